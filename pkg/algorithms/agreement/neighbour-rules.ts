@@ -1,7 +1,7 @@
 /**
- * The neighbour rules, for incomplete graphs. Both drop as many of the neighbours' values on each side as there
- * may be liars, and take the unweighted mean of the rest and the node's own value. They have no memory of
- * earlier rounds, and do not stop by themselves.
+ * The neighbor rules, which are used on incomplete graphs. Both drop up to f of the neighbors' values from each end,
+ * then take the unweighted mean of the remaining values and the node's own value. They keep no state between rounds and
+ * have no stopping condition.
  *
  * Source: LeBlanc, Zhang, Koutsoukos, Sundaram 2013 (W-MSR); Vaidya, Tseng, Liang 2012 (IABC, algorithm 1).
  */
@@ -9,15 +9,15 @@ import type { Arithmetic } from './arithmetic.ts';
 import { reduce } from './multiset.ts';
 import type { NeighbourRuleName } from './plan.ts';
 
-/** Which values of its neighbours a node includes in the mean. */
+/** Determines which of its neighbors' values a node includes in the mean. */
 interface NeighbourRule {
   readonly name: NeighbourRuleName;
-  /** What the rule computes, for help texts and generated documents. */
+  /** Describes the rule in help text and generated docs. */
   readonly summary: string;
   /**
-   * @param others The neighbours' values, ascending; not modified.
-   * @param f The most liars among all nodes.
-   * @returns the values that are kept, possibly none. O(length).
+   * @param others The neighbors' values in ascending order. The list isn't modified.
+   * @param f The maximum number of Byzantine nodes in the whole graph.
+   * @returns the values to keep, which may be none. O(length).
    */
   readonly keep: <V>(
     arithmetic: Arithmetic<V>,
@@ -31,8 +31,7 @@ export const NEIGHBOUR_RULES: Readonly<Record<NeighbourRuleName, NeighbourRule>>
   'w-msr': {
     name: 'w-msr',
     summary:
-      'the mean of the own value and those of the neighbours, without the f highest above the own one and ' +
-      'the f lowest below it',
+      "the mean of the node's own value and its neighbors' values, dropping up to f above its own and f below",
     keep: ({ compare }, own, others, f) => {
       const lower = others.filter((value) => compare(value, own) < 0).length;
       const higher = others.filter((value) => compare(value, own) > 0).length;
@@ -42,16 +41,16 @@ export const NEIGHBOUR_RULES: Readonly<Record<NeighbourRuleName, NeighbourRule>>
   iabc: {
     name: 'iabc',
     summary:
-      'the mean of the own value and those of the neighbours, without their f lowest and f highest',
-    // On a graph that violates IABC's condition a node may receive 2f values or fewer, and then drops them all.
+      "the mean of the node's own value and its neighbors' values, dropping the neighbors' f lowest and f highest",
+    // If the graph violates the IABC condition, a node might receive 2f values or fewer. It then drops them all.
     keep: (_, __, others, f) => reduce(others, Math.min(f, Math.ceil(others.length / 2))),
   },
 });
 
 /**
- * The next value by a neighbour rule. It lies between the lowest and the highest of the honest values from which
- * it was computed, as long as at most f neighbours lie.
- * @param others The neighbours' values, in any order; not modified.
+ * Computes the next value using a neighbor rule. As long as at most f neighbors are Byzantine, the result is within the
+ * range of the honest values that it was computed from.
+ * @param others The neighbors' values, in any order. The list isn't modified.
  */
 export function applyNeighbourRule<V>(
   arithmetic: Arithmetic<V>,

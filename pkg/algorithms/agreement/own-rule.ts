@@ -1,40 +1,41 @@
 /**
- * User-defined averaging rules (`rule: own`). The function is passed alongside the plan, because a plan is plain
- * data and holds only the rule's source code.
+ * Custom averaging rules (`rule: own`). The function is passed separately from the plan, because a plan is plain data
+ * and only holds the rule's source code.
  */
 import { invariant } from '../../core/errors.ts';
 import type { Arithmetic } from './arithmetic.ts';
 
-/** What a rule knows besides the values that it averages. */
+/** The information available to a rule, in addition to the values that it averages. */
 export interface RuleContext {
   /** The number of nodes. */
   readonly n: number;
-  /** At most this many of them are faulty. */
+  /** The maximum number of faulty nodes. */
   readonly f: number;
-  /** The value that the node holds. */
+  /** The node's current value. */
   readonly own: number;
-  /** All values that the node received, its own included, ascending, before the model drops any. */
+  /** All the values that the node received, including its own, in ascending order and before trimming. */
   readonly heard: readonly number[];
-  /** On a graph (`sync-graph`): the name of the node. Otherwise empty. */
+  /** The node's ID when running on a graph (`sync-graph`). Otherwise, an empty string. */
   readonly self: string;
-  /** On a graph: the value of each node that it hears, by name. One that is silent counts with `own`. Otherwise empty. */
+  /** On a graph, each in-neighbor's value by ID, with `own` substituted for silent neighbors. Otherwise, empty. */
   readonly neighbours: Readonly<Record<string, number>>;
 }
 
 /**
- * Computes the next value of a node.
- * @param values What is left after the model has dropped the extreme values, ascending; at least one.
- * @returns a number within the range of the honest values. Any from the lowest to the highest of `values` and `own` is.
- *   Each node has its own copy of the module, so top-level variables can remember earlier rounds. A restart resets them.
+ * Computes a node's next value. Each node has its own copy of the module, so you can use top-level variables to keep
+ * state between rounds. A restart resets them.
+ * @param values The values that remain after the model drops the extremes, in ascending order. Never empty.
+ * @returns a number within the range of honest values. Anything in the range spanned by `values` and `own` is safe.
  */
 export type OwnRule = (values: readonly number[], context: RuleContext) => number;
 
 /**
- * The next value by a user-defined rule. A result that leaves the range of what the rule has averaged only through
- * rounding is clamped to that range: in doubles, the mean of three times 0.1 is above 0.1. Neither the rule's arguments nor
- * the result are ever -0, as the sign would depend on the order of 0 and -0, which compare as equal.
+ * Computes the next value using a custom rule. If rounding error alone puts the result outside the range of the
+ * averaged values, we clamp it to that range. For example, with doubles, the mean of 0.1, 0.1, and 0.1 is greater than
+ * 0.1. The arguments and the result are never -0, because the sign would otherwise depend on the order of 0 and -0,
+ * which compare as equal.
  *
- * @param arithmetic `float`, whose values are numbers in JSON as well.
+ * @param arithmetic Must be `float`, whose values are also numbers in JSON.
  */
 export function applyOwnRule<V>(
   { toJson, parse }: Arithmetic<V>,
@@ -47,14 +48,14 @@ export function applyOwnRule<V>(
   const { own, heard, ...sizes } = context;
   const known = { own: numberOf(own), heard: heard.map(numberOf) };
   const result = rule(values, { ...sizes, ...known, self: '', neighbours: {} });
-  // The rule may have used `values` alone, its own value too, or all that it heard.
+  // The rule might have averaged only `values`, `values` plus the node's own value, or everything the node received.
   const [clamped = result] = [values, [...values, known.own], known.heard].flatMap((used) => {
     const [low, high] = [Math.min(...used), Math.max(...used)];
     const isNear = distanceOutside(result, low, high) <= roundingError(used.length, low, high);
     return isNear ? [Math.min(high, Math.max(low, result))] : [];
   });
   const next = parse(clamped + 0);
-  invariant(next !== undefined, 'a rule returns a finite number');
+  invariant(next !== undefined, 'A rule must return a finite number');
   return next;
 }
 
@@ -62,7 +63,7 @@ function distanceOutside(result: number, low: number, high: number): number {
   return Math.max(low - result, result - high, 0);
 }
 
-/** The largest rounding error of a mean of `count` doubles, as in `kinds/agreement/checks/contraction.ts`. */
+/** Bounds the rounding error in a mean of `count` doubles, as in `kinds/agreement/checks/contraction.ts`. */
 function roundingError(count: number, low: number, high: number): number {
   return count * (Math.max(Math.abs(low), Math.abs(high)) * 2 ** -51 + Number.MIN_VALUE);
 }

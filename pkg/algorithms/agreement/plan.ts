@@ -1,6 +1,6 @@
 /**
- * The resolved parameters of a run of approximate agreement. The lab gives them to every node and writes them
- * into the first record of the trace, and the checkers use them.
+ * The resolved parameters of an approximate agreement run. They're sent to every node, written to the first trace
+ * record, and used by the checks.
  */
 
 import type { CrashPoint } from '../../core/crash-point.ts';
@@ -10,24 +10,24 @@ import type { DelphiSpec } from './rounds/delphi-grid.ts';
 import { fromText, type Rational } from '../../core/rational.ts';
 import { memoizeWeakly } from '../../core/memoize.ts';
 
-/** The algorithm, named after its timing and failure model. It determines what a node waits for and trims. */
+/** The algorithm, named after its timing and fault model. It determines what a node waits for and trims. */
 export type Model = (typeof MODELS)[number];
 
 /** How a node averages the values that are left after trimming. */
 export type AverageName = 'mean' | 'midpoint' | 'select' | 'median';
 
-/** How a node averages the values of its neighbours in a graph. */
+/** How a node averages its neighbors' values in a graph. */
 export type NeighbourRuleName = 'w-msr' | 'iabc';
 
 type BuiltInRule = AverageName | NeighbourRuleName;
 
-/** `own`: a user-defined function (`own-rule.ts`). */
+/** `own` means a custom rule (see `own-rule.ts`). */
 export type RuleName = BuiltInRule | 'own';
 
-/** Who decides when the run stops: the oracle (`master`), a fixed number of rounds, or each node. */
+/** How a run stops: when the master (an oracle) says so, after a fixed number of rounds, or by local estimates. */
 export type StopKind = 'master' | 'rounds' | 'local';
 
-/** Each model is described in the folder `algorithms`. */
+/** Each model is described in the `models` folder. */
 export const MODELS = [
   'sync-crash',
   'async-crash',
@@ -46,28 +46,28 @@ export const AVERAGES: readonly AverageName[] = ['mean', 'midpoint', 'select', '
 export const RULES: readonly BuiltInRule[] = [...AVERAGES, 'w-msr', 'iabc'];
 export const STOPS: readonly StopKind[] = ['master', 'rounds', 'local'];
 
-/** The model and the averaging rule of a node, with the number of nodes and faults. */
+/** A node's model and averaging rule, along with the number of nodes and faults. */
 export interface AgreementSetting {
   readonly model: Model;
   readonly rule: RuleName;
   /** Number of nodes. */
   readonly n: number;
-  /** The most faulty nodes (f or t in the papers). `0 <= f < n`. */
+  /** The maximum number of faulty nodes (f or t in the papers), where `0 <= f < n`. */
   readonly f: number;
-  /** In sync-mixed: f by kind of fault. */
+  /** For sync-mixed, the breakdown of f by kind of fault. */
   readonly mixed?: FaultMix | undefined;
-  /** The contraction factor of one round that a user-defined rule claims. */
+  /** The per-round contraction factor that a custom rule claims. */
   readonly claimed?: Rational | undefined;
 }
 
-/** The most faulty nodes by kind (`models/synchronous.ts`). */
+/** The maximum number of faulty nodes of each kind (see `models/synchronous.ts`). */
 export interface FaultMix {
   readonly asymmetric: number;
   readonly symmetric: number;
   readonly benign: number;
 }
 
-/** The part of a plan on which rules and bounds depend. */
+/** Extracts the part of a plan that rules and bounds depend on. */
 export function settingOfPlan({
   model,
   rule,
@@ -86,82 +86,82 @@ export function settingOfPlan({
   };
 }
 
-/** Whether the rule is built in, and trims and averages all received values regardless of their senders. */
+/** Whether this is a built-in rule that trims and averages all received values, regardless of who sent them. */
 export function isAverage(rule: RuleName): rule is AverageName {
   return rule !== 'w-msr' && rule !== 'iabc' && rule !== 'own';
 }
 
 export interface AgreementPlan {
   readonly experiment: 'agreement';
-  /** All nodes of the experiment, in id order; n is their number. */
+  /** All n nodes in the experiment, sorted by ID. */
   readonly ids: readonly NodeId[];
-  /** On an incomplete graph: the receivers of each node. Absent: all send to all. */
+  /** The nodes that each node sends to. If absent, the graph is complete. */
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
   /**
-   * On an incomplete graph that tolerates f liars: the number of rounds in which one part of the honest nodes
-   * reaches the others, for every split into two parts (`algorithms/topology/propagation.ts`).
+   * For an incomplete graph that tolerates f Byzantine nodes, the number of rounds it takes one group of honest nodes
+   * to propagate to the other, however they're split into two groups (see `algorithms/topology/propagation.ts`).
    */
   readonly propagation?: number;
   /**
-   * On a graph without faults: the weight that each node gives to each of its senders, as a fraction such as "1/3". The
-   * rest is that of its own value. Absent: all are equal.
+   * For a fault-free graph, the weight that each node gives to each of its senders, as a fraction such as "1/3". The
+   * remaining weight goes to the node's own value. If absent, all weights are equal.
    */
   readonly weights?: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** On a graph: f limits the liars that each honest node hears. Absent: it limits all faulty nodes together. */
+  /** If set, f limits the Byzantine in-neighbors of each honest node instead of the total number of faulty nodes. */
   readonly fPer?: 'neighbourhood';
-  /** The initial value of each node, by id. */
+  /** Each node's initial value, keyed by ID. */
   readonly inputs: Readonly<Record<string, ValueJson>>;
   readonly model: Model;
   readonly rule: RuleName;
-  /** With `rule: own`: the user's file, bundled with its imports. */
+  /** For `rule: own`, the user's file bundled with its imports. */
   readonly code?: string;
-  /** With `rule: own`: the contraction factor of one round that the rule claims, such as "1/2". */
+  /** For `rule: own`, the per-round contraction factor that the rule claims, such as "1/2". */
   readonly claimed?: string;
   readonly f: number;
-  /** In sync-mixed: f by kind of fault. */
+  /** For sync-mixed, the breakdown of f by kind of fault. */
   readonly mixed?: FaultMix;
-  /** In async-delphi: the positions of its checkpoints. */
+  /** For async-delphi, the parameters of the checkpoint grid. */
   readonly delphi?: DelphiSpec;
-  /** In sync-fca: d_0, the largest distance between the inputs of honest nodes. */
+  /** For sync-fca, d_0, the maximum distance between honest inputs. */
   readonly delta?: ValueJson;
-  /** The largest allowed distance between decisions. Above 0. */
+  /** The maximum allowed distance between decisions. Must be positive. */
   readonly epsilon: ValueJson;
   readonly stop: StopKind;
-  /** The fixed number of rounds R; present exactly when `stop` is `rounds`. */
+  /** The fixed number of rounds R. Present if and only if `stop` is `rounds`. */
   readonly rounds?: number;
   /** A node that reaches this round without a decision gives up. */
   readonly maxRounds: number;
   readonly arithmetic: 'float' | 'rational';
-  /** In synchronous models: the longest duration of a round. */
+  /** The maximum duration of a round in the synchronous models. */
   readonly roundMs: Millis;
   /**
-   * If the network may lose messages: how long a node waits without progress before it requests missing values
-   * again. Absent: nothing is repeated.
+   * On a lossy network, how long a node waits without progress before it requests the missing values. If absent, nodes
+   * never retransmit.
    */
   readonly resendMs?: Millis;
   /** The Byzantine nodes. */
   readonly liars: readonly NodeId[];
-  /** Which nodes crash after how many sends. */
+  /** The nodes that crash, and how many messages each one sends first. */
   readonly crashes: readonly CrashPoint[];
-  /** Present when the experiment intentionally runs outside its model: the reason. No guarantee holds. */
+  /** If the experiment deliberately runs outside the fault model, this says why. No guarantees apply. */
   readonly outsideModel?: string;
 }
 
-/** Which nodes exchange values: all of them, or the neighbours in the plan's graph. */
+/** Determines which nodes exchange values: either all of them, or only neighbors in the plan's graph. */
 type PlanTopology = Pick<AgreementPlan, 'ids' | 'speaksTo'>;
 
-/** The nodes to which `self` sends its values. */
+/** Returns the nodes that `self` sends its values to. */
 export function receiversOf(self: NodeId, { ids, speaksTo }: PlanTopology): readonly NodeId[] {
   return speaksTo === undefined ? ids.filter((id) => id !== self) : (speaksTo[self] ?? []);
 }
 
-/** The nodes whose values `self` receives, in the order of `ids`. */
+/** Returns the nodes that send their values to `self`, in the order of `ids`. */
 export function sendersOf(self: NodeId, plan: PlanTopology): readonly NodeId[] {
   if (plan.speaksTo === undefined) return plan.ids.filter((id) => id !== self);
   return sendersByNode(plan).get(self) ?? [];
 }
 
-/** Checks ask for every node in every round, so the graph is only reversed once. */
+/** Caches the reversed graph, because the checks look up every node's senders in every round. */
 const sendersByNode = memoizeWeakly(({ ids, speaksTo }: PlanTopology) => {
   const senders = new Map(ids.map((id): [NodeId, NodeId[]] => [id, []]));
   for (const from of ids) for (const to of new Set(speaksTo?.[from])) senders.get(to)?.push(from);

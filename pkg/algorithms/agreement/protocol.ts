@@ -1,4 +1,4 @@
-/** The entry point of this folder: the process of an honest node, and the messages that it accepts. */
+/** The entry point for this folder. Provides an honest node's process and the messages that it accepts. */
 
 import type { NodeId } from '../../core/ids.ts';
 import type { Explorable } from '../../core/process.ts';
@@ -42,15 +42,15 @@ export const PROTOCOLS: Readonly<Record<Model, RoundProtocol<AgreementMessage>>>
   'async-delphi': DELPHI_PROTOCOL,
 };
 
-/** Whether the rounds of the algorithm end by the clock. */
+/** Whether the algorithm's rounds have deadlines. */
 export function isSynchronous({ model }: Pick<AgreementPlan, 'model'>): boolean {
   return ALGORITHMS[model].timing === 'synchronous';
 }
 
 /**
- * The process of node `self`, which must be one of `plan.ids`.
- * @param memory The memory of an earlier process of this node; absent on the first start.
- * @param ownRule The function behind `rule: own`.
+ * Creates the process for node `self`, which must be in `plan.ids`.
+ * @param memory The state that the node saved before it restarted. Omit it on the first start.
+ * @param ownRule The function that implements `rule: own`.
  */
 export function agreementProcess(
   self: NodeId,
@@ -63,6 +63,6 @@ export function agreementProcess(
   );
 }
 
-/** The messages of all agreement algorithms. */
+/** A message from any of the agreement algorithms. */
 export type AgreementMessage =
   ValueMessage | WitnessMessage | GradecastMessage | BinaryMessage | DelphiMessage;

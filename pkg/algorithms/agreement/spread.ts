@@ -1,8 +1,8 @@
-/** The exact distance between values, which approximate agreement reduces. */
+/** Exact computation of the spread (max − min), which is the quantity that approximate agreement reduces. */
 import { withArithmetic, type ArithmeticName } from './arithmetic.ts';
 import { ZERO, compare, sub, type Rational } from '../../core/rational.ts';
 
-/** The lowest and the highest item, or undefined for an empty list. The first of equal items wins. O(length). */
+/** Returns the lowest and highest items, or undefined for an empty list. Ties go to the first item. O(length). */
 export function lowestAndHighest<T>(
   items: readonly T[],
   order: (a: T, b: T) => number,
@@ -17,16 +17,15 @@ export function lowestAndHighest<T>(
   return { low, high };
 }
 
-/** The largest minus the smallest value; 0 for an empty list. O(length). */
+/** Returns the largest value minus the smallest, or 0 for an empty list. O(length). */
 export function spread(values: readonly Rational[]): Rational {
   const range = lowestAndHighest(values, compare);
   return range === undefined ? ZERO : sub(range.high, range.low);
 }
 
 /**
- * Parses the values of a run as exact fractions. A double is converted without loss, so comparisons are
- * exact.
- * @returns a parser that gives undefined for anything that is not a value of this arithmetic.
+ * Returns a parser that reads a run's values as exact fractions. Doubles are converted without loss, so comparisons are
+ * exact. The parser returns undefined for anything that isn't a valid value in this arithmetic.
  */
 export function exactReader(name: ArithmeticName): (json: unknown) => Rational | undefined {
   return withArithmetic(name, ({ parse, toExact }) => (json: unknown) => {
@@ -36,21 +35,25 @@ export function exactReader(name: ArithmeticName): (json: unknown) => Rational |
 }
 
 /**
- * A value of a valid experiment or plan, as the fraction with which its nodes compute. Experiments and plans keep
- * values as the file has them, because traces and results store them.
+ * Converts a value from a validated experiment or plan to the exact fraction that its nodes compute with. Experiments
+ * and plans keep values in their original form, because they're stored in traces and results.
  */
-export function exactValue(arithmetic: ArithmeticName, json: unknown, name = 'a value'): Rational {
+export function exactValue(
+  arithmetic: ArithmeticName,
+  json: unknown,
+  name = 'The value',
+): Rational {
   const exact = exactReader(arithmetic)(json);
-  if (exact === undefined) throw new RangeError(`${name} is not a number of this arithmetic`);
+  if (exact === undefined) throw new RangeError(`${name} isn't a valid ${arithmetic} number`);
   return exact;
 }
 
-/** The spread of such values. */
+/** Returns the spread of values from a validated experiment or plan. */
 export function spreadOf(arithmetic: ArithmeticName, values: readonly unknown[]): Rational {
   return spread(values.map((json) => exactValue(arithmetic, json)));
 }
 
-/** The epsilon of a valid experiment or plan. */
+/** Returns the epsilon of a validated experiment or plan as an exact fraction. */
 export function epsilonOf(problem: {
   readonly arithmetic: ArithmeticName;
   readonly epsilon: unknown;

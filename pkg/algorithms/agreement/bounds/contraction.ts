@@ -1,9 +1,9 @@
 /**
- * How fast the algorithms provably converge: the worst-case contraction of one round and of a whole run, and the
- * number of rounds that is enough to reach epsilon. `lower-bound.ts` computes how many rounds are necessary.
+ * Proven convergence rates: the worst-case contraction per round and per run, and the number of rounds that's
+ * sufficient to reach epsilon. For the number of rounds that's necessary, see `lower-bound.ts`.
  *
- * Rounds are counted by repeated exact multiplication, not by logarithms. For a ratio of 125 and a factor of
- * 1/5, logarithms give 4 instead of 3. For 6^20 + 1 and 1/6 they give 20 instead of 21, so the run would end too
+ * We count rounds by repeated exact multiplication because logarithms are inexact. For a ratio of 125 and a factor of
+ * 1/5, logarithms give 4 instead of 3. For 6^20 + 1 and 1/6, they give 20 instead of 21, which would end the run too
  * early.
  */
 
@@ -17,14 +17,15 @@ import type { Arithmetic, ArithmeticName } from '../arithmetic.ts';
 import { spread } from '../spread.ts';
 
 /**
- * The contraction factor of one round: the largest possible spread(after) / spread(before), over all inputs and
- * all actions that the model allows the adversary. Every factor is tight: the tests find an adversary that
- * attains it by exhaustive search.
+ * Returns the per-round contraction factor: the maximum of spread(after) / spread(before) over all inputs and all
+ * adversary behavior that the model allows. Every factor is tight, and the tests use exhaustive search to find an
+ * adversary that attains it.
  *
- * @returns 0 without faults if all nodes then see the same values. undefined when the spread need not shrink in
- *   a round (a factor of 1), the algorithm does not support the rule, or the setting is outside its model. For
- *   sync-crash it is the worst round of a run with f crashes; the whole run does better: see `worstCaseSpread`.
- *   For a user-defined rule it is the factor that the rule claims.
+ * For sync-crash, this is the worst single round of a run with f crashes. The run as a whole converges faster (see
+ * `worstCaseSpread`). For a custom rule, this is the factor that the rule claims.
+ *
+ * @returns 0 if there are no faults and all nodes therefore see the same values. Returns undefined if the spread might
+ * not shrink (a factor of 1), the algorithm doesn't support the rule, or the setting is outside the fault model.
  */
 export function provenFactor(setting: AgreementSetting): Rational | undefined {
   if (!checkResilience(setting, 'rounds').holds) return undefined;
@@ -37,10 +38,10 @@ export function provenFactor(setting: AgreementSetting): Rational | undefined {
 }
 
 /**
- * A node's estimate under `stop: local` (Dolev, Lynch, Pinter, Stark, Weihl 1986), which the integrity check repeats.
- * H: the number of rounds after round 0 that reduce the spread of the received values to epsilon. Liars could
- * raise H without limit, so it is capped at `maxRounds - 1`. The configuration requires that `maxRounds` is
- * enough for the inputs (`kinds/agreement/rules/numbers.ts`), so all nodes are within epsilon by then.
+ * Computes a node's estimate H under `stop: local` (Dolev, Lynch, Pinter, Stark, Weihl 1986). The integrity check uses
+ * this function too. H is the number of rounds after round 0 needed to reduce the spread of the received values to
+ * epsilon. Byzantine nodes could inflate H without limit, so it's capped at `maxRounds - 1`. The cap is safe because
+ * validation ensures that `maxRounds` is enough for the inputs (see `kinds/agreement/rules/numbers.ts`).
  */
 export function estimateRounds<V>(
   { toExact, parse }: Pick<Arithmetic<V>, 'toExact' | 'parse'>,
@@ -48,21 +49,20 @@ export function estimateRounds<V>(
   heard: readonly V[],
 ): number {
   const epsilon = parse(plan.epsilon);
-  invariant(epsilon !== undefined, 'epsilon is a number of this arithmetic');
+  invariant(epsilon !== undefined, "epsilon must be a valid number in the run's arithmetic");
   const goal = targetSpread(plan.arithmetic, toExact(epsilon));
   const limit = plan.maxRounds - 1;
   return roundsToReach(settingOfPlan(plan), spread(heard.map(toExact)), goal, limit) ?? limit;
 }
 
 /**
- * The largest possible spread(after `rounds` rounds) / spread(before the first).
+ * Returns the largest possible ratio of the spread after `rounds` rounds to the initial spread.
  *
- * If each fault can do harm only once, the ratio of a built-in rule is given by `Algorithm.runRatios`. Otherwise
- * it is provenFactor^rounds, which a fixed adversary attains.
+ * If each fault can affect only one round, `Algorithm.runRatios` gives the ratio for built-in rules. Otherwise, the
+ * ratio is provenFactor^rounds, which a fixed adversary attains. O(f^2 min(rounds, f)) for sync-crash.
  *
- * @param rounds At least 0; 0 rounds give 1.
- * @returns undefined when no factor is proven or the setting is outside its model. O(f^2 min(rounds, f)) for
- *   sync-crash.
+ * @param rounds Must be at least 0. The ratio for 0 rounds is 1.
+ * @returns undefined if there's no proven factor or the setting is outside the fault model.
  */
 export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rational | undefined {
   if (!checkResilience(setting, 'rounds').holds) return undefined;
@@ -82,13 +82,13 @@ export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rati
 }
 
 /**
- * The smallest number R of rounds after which the nodes are within `epsilon`.
+ * Returns the smallest number of rounds R that guarantees the nodes are within `epsilon` of each other.
  *
- * @param inputSpread Spread of the inputs, at least 0.
- * @param epsilon At least 0; 0 can only be reached by an exact rule.
- * @param maxRounds The largest R of interest, which also bounds the running time.
- * @returns 0 when the inputs are already close enough; undefined when R is above `maxRounds`, no factor below 1
- *   is proven, or the setting is outside its model.
+ * @param inputSpread Must be at least 0.
+ * @param epsilon Must be at least 0. Only a rule that achieves exact agreement can reach 0.
+ * @param maxRounds The largest R to consider. This also bounds the running time.
+ * @returns 0 if the inputs are already close enough. Returns undefined if R exceeds `maxRounds`, there's no proven
+ * factor below 1, or the setting is outside the fault model.
  */
 export function roundsToReach(
   setting: AgreementSetting,
@@ -113,19 +113,19 @@ export function roundsToReach(
 }
 
 /**
- * The spread for which a run computes its number of rounds. With doubles, a spread that is epsilon in theory may
- * be slightly larger (0.12 - 0.11 with epsilon 0.01). So the target is a millionth below epsilon, which costs
- * one more round if theory ends exactly at epsilon.
+ * Returns the target spread used to compute a run's number of rounds. With doubles, a spread that's exactly epsilon in
+ * theory can come out slightly larger (for example, 0.12 - 0.11 with epsilon 0.01). We therefore aim one part in a
+ * million below epsilon, which costs an extra round when the bound lands exactly on epsilon.
  *
- * This margin is enough while epsilon > n^2 M 2^-31 for values of size at most M. Rounding widens the spread by
- * at most n M 2^-51 per round (`kinds/agreement/checks/contraction.ts`). As every relevant factor is at
- * most 1 - 1/n, all rounds together widen it by at most n times as much.
+ * This margin is sufficient as long as epsilon > n^2 M 2^-31, where M bounds the magnitude of the values. Rounding
+ * widens the spread by at most n M 2^-51 per round (see `kinds/agreement/checks/contraction.ts`). Every relevant
+ * factor is at most 1 - 1/n, so the total over all rounds is at most n times that amount.
  */
 export function targetSpread(arithmetic: ArithmeticName, epsilon: Rational): Rational {
   return arithmetic === 'float' ? mul(epsilon, fraction(999_999n, 1_000_000n)) : epsilon;
 }
 
-/** See `Algorithm.runRatios`. No such ratios are known for a user-defined rule. */
+/** See `Algorithm.runRatios`. These ratios aren't known for custom rules. */
 function runRatiosOf(setting: AgreementSetting): Iterable<Rational> | undefined {
   return setting.rule === 'own' ? undefined : ALGORITHMS[setting.model].runRatios?.(setting);
 }
@@ -137,7 +137,7 @@ function countRounds(
   factor: Rational,
   maxRounds: number,
 ): number | undefined {
-  // Compares spread * factor^R <= epsilon without fractions, as reducing them would cost more than it saves.
+  // Cross-multiply to test spread * factor^R <= epsilon, because reducing fractions would cost more than it saves.
   let reached = inputSpread.n * epsilon.d;
   let wanted = epsilon.n * inputSpread.d;
   let rounds = 0;

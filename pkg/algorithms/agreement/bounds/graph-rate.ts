@@ -1,15 +1,15 @@
 /**
- * The proven convergence rate on a graph that tolerates the liars. The range of the honest values need not
- * shrink in every round, but it shrinks in every block of l rounds, by the factor 1 - alpha^l / 2.
+ * The proven convergence rate on a graph that tolerates f Byzantine nodes. The range of honest values might not shrink
+ * in every round, but it shrinks by a factor of 1 - alpha^l / 2 in every block of l rounds.
  *
- * Proof: divide the range [low, high] at its midpoint. Within l rounds, the nodes above it propagate to those
- * below, or the reverse (`algorithms/topology/propagation.ts`). Assume the former. A node above keeps its own value with a
- * weight of at least alpha. A node that receives f + 1 values of at least x keeps one of them with that weight,
- * as only f are dropped on that side, and everything else that it keeps is at least low. So after l rounds all
- * nodes are above low by at least alpha^l times half the range, while high has not grown.
+ * Proof: split the range [low, high] at its midpoint. Within l rounds, the nodes above the midpoint propagate to the
+ * nodes below it, or vice versa (see `algorithms/topology/propagation.ts`). Assume the former. A node above the
+ * midpoint gives its own value a weight of at least alpha. A node that receives f + 1 values of at least x keeps one
+ * of them with that weight, because it drops only f values on that side. Every other value it keeps is at least low.
+ * So after l rounds, every node exceeds low by at least alpha^l times half the range, and high hasn't increased.
  *
- * Source: Vaidya, Tseng, Liang 2012, lemma 5 and theorem 3, for IABC. The same holds for W-MSR, whose lists are
- * longer. The bound is usually far from tight: it proves that a run ends, and limits its length.
+ * Source: Vaidya, Tseng, Liang 2012, lemma 5 and theorem 3, for IABC. The same argument applies to W-MSR, which
+ * averages more values. The bound is usually far from tight, but it proves termination and limits the length of a run.
  */
 import { sendersOf, type AgreementPlan } from '../plan.ts';
 import { ONE, compare, fraction, sub, type Rational } from '../../../core/rational.ts';
@@ -22,23 +22,20 @@ export interface GraphRate {
 
 type GraphPlan = Pick<AgreementPlan, 'ids' | 'speaksTo' | 'rule' | 'f' | 'propagation'>;
 
-/** The proven rate for a run; undefined when its graph does not tolerate f liars. */
+/** Returns the proven rate for a run, or undefined if its graph doesn't tolerate f Byzantine nodes. */
 export function provenGraphRate(plan: GraphPlan): GraphRate | undefined {
   const { ids, rule, f, propagation } = plan;
   if (propagation === undefined || rule === 'own') return undefined;
   const degree = Math.max(...ids.map((id) => sendersOf(id, plan).length));
-  // The number of values in the longest mean: W-MSR may drop nothing, IABC drops 2f.
+  // The maximum number of values that a node averages. W-MSR might not drop any, while IABC drops 2f.
   const longest = degree + 1 - (rule === 'iabc' ? 2 * f : 0);
   const weight = fraction(1n, 2n * BigInt(longest) ** BigInt(propagation));
   return { rounds: propagation, factor: sub(ONE, weight) };
 }
 
 /**
- * The number of rounds after which nodes with an initial spread of `spread` are proven to be within `epsilon`.
- * @param maxRounds The largest result of interest.
- * @returns undefined when that is not proven within `maxRounds`.
- *
- * Exact powers of factors near 1 are long numbers, so this uses bisection, which needs few of them.
+ * Returns the number of rounds guaranteed to reduce `spread` to `epsilon`, or undefined if that exceeds `maxRounds`.
+ * Exact powers of a factor near 1 have many digits, so we use binary search to compute as few of them as possible.
  */
 export function roundsAtRate(
   { rounds, factor }: GraphRate,
@@ -60,7 +57,7 @@ export function roundsAtRate(
   return enough * rounds;
 }
 
-/** The largest possible spread(after `after` rounds) / spread(before the first). In lowest terms. */
+/** Returns the largest possible ratio of the spread after `after` rounds to the initial spread, in lowest terms. */
 export function ratioAtRate({ rounds, factor }: GraphRate, after: number): Rational {
   const blocks = BigInt(Math.floor(after / rounds));
   return { n: factor.n ** blocks, d: factor.d ** blocks };

@@ -1,11 +1,11 @@
 /**
- * The lower bound for all algorithms: the spread that some adversary leaves after R rounds, as a share of the
- * spread of the inputs, whatever the nodes compute. It is printed next to the measured and the proven values.
+ * A lower bound that applies to every algorithm: the fraction of the input spread that some adversary can preserve
+ * after R rounds, no matter what the nodes compute. It's printed next to the measured value and the proven upper bound.
  *
  * Source: Abraham and Stern 2026, "A Lower Bound for Approximate Agreement with Send Omissions"
- * (decentralizedthoughts.github.io). It proves, with all constants, what Fekete 1990, "Asymptotically optimal
- * algorithms for approximate agreement", shows in sections 7 and 8. The rate 1 / (ceil(n/f) + 1) of Függer,
- * Nowak, Schwarz 2018 is asymptotic: it bounds no finite number of rounds, and is not used here.
+ * (decentralizedthoughts.github.io), which proves, with explicit constants, the results in sections 7 and 8 of
+ * Fekete 1990, "Asymptotically optimal algorithms for approximate agreement". We don't use the rate 1 / (ceil(n/f) + 1)
+ * from Függer, Nowak, Schwarz 2018, because it's asymptotic and gives no bound for a finite number of rounds.
  */
 import { invariant } from '../../../core/errors.ts';
 import type { Algorithm } from '../models/algorithm.ts';
@@ -16,9 +16,9 @@ import type { Model, AgreementSetting } from '../plan.ts';
 import { ONE, ZERO, compare, fraction, mul, type Rational } from '../../../core/rational.ts';
 
 /**
- * Models that the theorems do not cover. In the first four, a round has several communication steps. In
- * sync-fca, values may leave the range of the inputs. In sync-crash, a crash keeps the order of sending, while
- * the theorem allows any messages to be omitted.
+ * Models that the theorems don't cover. The first four use several communication steps per round. In sync-fca, values
+ * can leave the range of the inputs. In sync-crash, a crashing node sends its messages in order, whereas the theorem
+ * allows any subset of them to be omitted.
  */
 const NOT_COVERED: readonly Model[] = [
   'async-witness',
@@ -30,16 +30,16 @@ const NOT_COVERED: readonly Model[] = [
 ];
 
 /**
- * The lower bound on spread(after `rounds` rounds) / spread(inputs) under the faults of a setting; 0 where none
- * is known. Bounds for synchronous rounds also hold for asynchronous ones: their runs include those in which all
- * messages are in time, and omitted messages count as slow.
- * - Liars: max t_1 ... t_R / (n + t)^R over t_1 + ... + t_R <= t (section 7).
- * - Omissions, and crashes without a clock: 1 / (3 m (2 m + 3)^(R - 1)), where m = ceil(n / floor(f/R)) and
+ * Returns a lower bound on spread(after `rounds` rounds) / spread(inputs), or 0 if none is known for the setting.
+ * Synchronous bounds also apply to asynchronous models, because an asynchronous run can deliver every message on time
+ * and treat omitted messages as slow.
+ * - Byzantine faults: max t_1 ... t_R / (n + t)^R over t_1 + ... + t_R <= t (section 7).
+ * - Omissions and asynchronous crashes: 1 / (3 m (2 m + 3)^(R - 1)), where m = ceil(n / floor(f/R)) and
  *   n > f + 1 (claim 5).
  *
- * Both are 0 beyond f rounds.
+ * Both bounds are 0 for more than f rounds. Takes O(R) multiplications.
  *
- * @param rounds At least 0; 0 rounds give 1. O(R) multiplications.
+ * @param rounds Must be at least 0. The ratio for 0 rounds is 1.
  */
 export function lowerBoundRatio(setting: AgreementSetting, rounds: number): Rational {
   const { model, n } = setting;
@@ -54,17 +54,17 @@ export function lowerBoundRatio(setting: AgreementSetting, rounds: number): Rati
 }
 
 /**
- * The number of rounds that every algorithm needs in the worst case, under the faults of this setting.
+ * Returns a lower bound on the number of rounds that any algorithm needs in the worst case for this setting.
  *
- * @returns 0 when the inputs are already close enough; 1 when no better bound is known.
- * @throws {InvariantError} when epsilon is not above 0.
+ * @returns 0 if the inputs are already close enough, or 1 if no better bound is known.
+ * @throws {InvariantError} if epsilon isn't positive.
  */
 export function lowerBoundRounds(
   setting: AgreementSetting,
   spread: Rational,
   epsilon: Rational,
 ): number {
-  invariant(epsilon.n > 0n, 'epsilon must be above 0');
+  invariant(epsilon.n > 0n, 'epsilon must be positive');
   let rounds = 0;
   while (compare(mul(spread, lowerBoundRatio(setting, rounds)), epsilon) > 0) rounds += 1;
   return rounds;

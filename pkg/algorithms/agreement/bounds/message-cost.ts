@@ -1,25 +1,22 @@
 /**
- * The most messages that a round may cost on the graph of a plan. The formulas of the algorithms
- * (`algorithms/*.ts`) are for complete graphs, and are converted here to the actual edges.
+ * The maximum number of messages per round on a plan's graph. The formulas in `models/*.ts` assume a complete graph, so
+ * this file scales them to the actual edges.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { ALGORITHMS } from '../models/registry.ts';
 import { receiversOf, settingOfPlan, type AgreementPlan } from '../plan.ts';
 
-/** The most messages that one node sends in a round. */
+/** Returns the maximum number of messages that one node sends in a round. */
 export function nodeMessagesPerRound(plan: AgreementPlan, id: NodeId): number {
   return broadcastsPerRound(plan) * receiversOf(id, plan).length;
 }
 
-/** The most messages that all nodes together send in a round. O(n + edges). */
+/** Returns the maximum number of messages per round, summed over all nodes. O(n + edges). */
 export function planMessagesPerRound(plan: AgreementPlan): number {
   return plan.ids.reduce((sum, id) => sum + nodeMessagesPerRound(plan, id), 0);
 }
 
-/**
- * How often per round a node sends a message to all its receivers. In every algorithm this is the same for all
- * nodes.
- */
+/** Returns how many times per round a node sends to all its receivers. This is the same for every node. */
 function broadcastsPerRound(plan: AgreementPlan): number {
   const setting = settingOfPlan(plan);
   const { n } = setting;

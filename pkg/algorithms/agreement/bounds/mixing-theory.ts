@@ -1,9 +1,10 @@
 /**
- * What the mixing matrix W says about x(t + 1) = W x(t). Its rows have the sum 1, and no entry is negative.
+ * Analyzes the iteration x(t + 1) = W x(t), where the mixing matrix W is nonnegative and each row sums to 1.
  *
- * If some node reaches all others, W has one left eigenvector p for 1 with the sum 1 (Perron and Frobenius), and no round
- * changes p·x. The values converge to it unless the nodes that reach all others are periodic. They do so at the rate rho,
- * the second largest modulus of an eigenvalue (Xiao and Boyd 2004).
+ * If some node can reach every other node, W has a unique left eigenvector p with eigenvalue 1 whose entries sum to 1
+ * (Perron-Frobenius), and p·x is the same in every round. The values converge to p·x unless the component formed by
+ * those root nodes is periodic. The convergence rate is rho, the second largest eigenvalue modulus (Xiao and Boyd
+ * 2004).
  */
 import { indicesBelow, type Graph, inNeighbours } from '../../topology/graph.ts';
 import { gcd } from '../../../core/rational.ts';
@@ -12,20 +13,20 @@ import { getOrInsert, groupBy } from '../../../core/maps.ts';
 
 type Matrix = readonly Float64Array[];
 
-/** Computing rho takes a multiple of n^3 steps. */
+/** Limits the matrix size, because computing rho takes O(n^3) steps. */
 export const RATE_NODES_MAX = 200;
 const SQUARINGS = 26;
 const SHARE_MAX = 1e100;
 
-/** A rate is only reported if changing the entries by this share moves it by less than the tolerance. */
+/** We only report a rate if a relative change of `share` in the entries moves it by at most `tolerance`. */
 const PERTURBATION = { share: 1e-13, tolerance: 5e-5 };
 
-/** For each node, those whose values have weight in its own next one. */
+/** For each node, lists the nodes whose values it gives a positive weight. */
 function heardIn(matrix: Matrix): Graph {
   return matrix.map((row) => indicesBelow(row.length).filter((j) => itemAt(row, j) > 0));
 }
 
-/** The distances from a node to those that it reaches. */
+/** Returns the distance from `first` to every node that it can reach. */
 function distancesFrom(first: number, graph: Graph): ReadonlyMap<number, number> {
   const distances = new Map([[first, 0]]);
   for (const [node, distance] of distances)
@@ -34,10 +35,10 @@ function distancesFrom(first: number, graph: Graph): ReadonlyMap<number, number>
   return distances;
 }
 
-/** A group of nodes that all influence each other, and hear nobody else: by their distances from one of them. */
+/** Finds a strongly connected component with no incoming edges. Maps each member to its distance from one root. */
 function rootsOf(heard: Graph): ReadonlyMap<number, number> {
   const speaks = inNeighbours(heard);
-  // The last node that no earlier one influences is heard only by those that it influences itself.
+  // Find the last node that no earlier node influences. Any node that influences it must be in its own component.
   const influenced = new Set<number>();
   let root = 0;
   for (const node of heard.keys()) {
@@ -48,7 +49,7 @@ function rootsOf(heard: Graph): ReadonlyMap<number, number> {
   return distancesFrom(root, heard);
 }
 
-/** The greatest common divisor of the lengths of the cycles among the roots. Above 1, the values go round for ever. */
+/** Returns the GCD of the cycle lengths among the roots. If it's greater than 1, the values oscillate forever. */
 export function periodOf(matrix: Matrix): number {
   const heard = heardIn(matrix);
   const roots = rootsOf(heard);
@@ -60,8 +61,8 @@ export function periodOf(matrix: Matrix): number {
 }
 
 /**
- * The left eigenvector p, by elimination without subtraction (Grassmann, Taksar, Heyman 1985).
- * @param matrix Some node must reach all others.
+ * Computes the left eigenvector p by subtraction-free elimination (Grassmann, Taksar, Heyman 1985).
+ * @param matrix Must have a node that can reach all the others.
  */
 export function influenceOf(matrix: Matrix): Float64Array {
   const roots = [...rootsOf(heardIn(matrix)).keys()];
@@ -77,7 +78,7 @@ export function influenceOf(matrix: Matrix): Float64Array {
   let shares = [1];
   for (let j = 1; j < roots.length; j++) {
     const next = shares.reduce((sum, share, i) => sum + share * itemAt(itemAt(rows, i), j), 0);
-    // Along a line, the shares can grow exponentially.
+    // Rescale to avoid overflow, because the entries can grow exponentially along a path.
     shares = next > SHARE_MAX ? [...shares.map((share) => share / next), 1] : [...shares, next];
   }
   const total = shares.reduce((sum, share) => sum + share, 0);
@@ -87,8 +88,8 @@ export function influenceOf(matrix: Matrix): Float64Array {
 }
 
 /**
- * rho, or at most a millionth more. The eigenvalues of W are those of its strongly connected parts, so each part is
- * examined by itself. That keeps a long one-way chain from underflowing.
+ * Computes rho, overestimating it by at most one millionth. The eigenvalues of W are the eigenvalues of its strongly
+ * connected components, so we analyze each component separately. This avoids underflow on long one-way chains.
  * @returns undefined for more than `RATE_NODES_MAX` nodes, or if rounding errors could change the result.
  */
 export function convergenceRate(matrix: Matrix, influence: Float64Array): number | undefined {
@@ -100,7 +101,7 @@ export function convergenceRate(matrix: Matrix, influence: Float64Array): number
   );
   const rates = [...parts.values()].map((nodes) => {
     const block = nodes.map((i) => Float64Array.from(nodes, (j) => itemAt(itemAt(matrix, i), j)));
-    // Only the roots have the eigenvalue 1, which subtracting p removes. The other nodes have no influence.
+    // Only the root component has eigenvalue 1, and subtracting p removes it. p is 0 at all other nodes.
     const shares = nodes.map((node) => itemAt(influence, node));
     const minus = (entry: (i: number, j: number) => number): Matrix =>
       block.map((row, i) => row.map((_, j) => entry(i, j)));
@@ -128,8 +129,8 @@ export function convergenceRate(matrix: Matrix, influence: Float64Array): number
 }
 
 /**
- * Whether a strongly connected matrix is similar to the symmetric one with the entries sqrt(w_ij w_ji), whose eigenvalues
- * aren't sensitive to rounding. This works with logarithms, because p can be too small for a double.
+ * Whether a strongly connected matrix is similar to the symmetric matrix with entries sqrt(w_ij w_ji), whose
+ * eigenvalues aren't sensitive to rounding. We use logarithms because the entries of p can be too small for a double.
  */
 function hasDetailedBalance(block: Matrix): boolean {
   const heard = heardIn(block);
@@ -143,13 +144,13 @@ function hasDetailedBalance(block: Matrix): boolean {
   return true;
 }
 
-/** The k-th root of the norm of the k-th power falls toward the spectral radius (Gelfand's formula). */
+/** Uses Gelfand's formula: the k-th root of the norm of the k-th power approaches the spectral radius from above. */
 function spectralRadius(matrix: Matrix): number {
   let power = matrix;
   let logarithm = 0;
   for (let squarings = 0; squarings <= SQUARINGS; squarings++) {
     const norm = Math.hypot(...power.map((row) => Math.hypot(...row)));
-    // What is left of a matrix that brings all values together at once is rounding.
+    // If the matrix makes all values equal in a single round, only rounding error is left here.
     if (norm <= (squarings === 0 ? 1e-14 : 0)) return 0;
     logarithm += Math.log(norm) / 2 ** squarings;
     power = squared(power.map((row) => row.map((entry) => entry / norm)));
@@ -170,8 +171,8 @@ function squared(matrix: Matrix): Matrix {
 }
 
 /**
- * Whether p_i w_ij = p_j w_ji, as for equal weights on a graph without directions, and for every symmetric matrix. Then each
- * single round multiplies the distance from the limit by at most rho, in the Euclidean norm with the weights p.
+ * Whether p_i w_ij = p_j w_ji, which holds for any symmetric matrix and for equal weights on an undirected graph. If
+ * so, each round multiplies the distance from the limit by at most rho, in the p-weighted Euclidean norm.
  */
 export function isReversible(matrix: Matrix, influence: Float64Array): boolean {
   const flow = (i: number, j: number): number =>

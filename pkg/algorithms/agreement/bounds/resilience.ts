@@ -1,4 +1,4 @@
-/** How many faults each model tolerates. A run with more faults is refused, or marked as outside its model. */
+/** How many faults each model tolerates. A run with more is rejected or labeled as outside the fault model. */
 
 import { ALGORITHMS } from '../models/registry.ts';
 import type { Model, AgreementSetting, StopKind, AgreementPlan } from '../plan.ts';
@@ -7,8 +7,8 @@ import type { NodeId } from '../../../core/ids.ts';
 import { count } from '../../../core/wording.ts';
 
 /**
- * Whether n nodes tolerate f faults. Without faults the condition always holds.
- * @param stop `local` needs more nodes in the crash models.
+ * Checks whether n nodes can tolerate f faults. The condition always holds if f is 0.
+ * @param stop In the crash models, `local` requires more nodes.
  */
 export function checkResilience(setting: AgreementSetting, stop: StopKind): Resilience {
   const { model, n, f } = setting;
@@ -19,22 +19,22 @@ export function checkResilience(setting: AgreementSetting, stop: StopKind): Resi
   const holds = f <= most;
   const rule = `n > ${factor === 1 ? '' : factor}f`;
   const scope = stop === 'local' ? `${model} with stop: local` : model;
-  const nodes = n === 1 ? '1 node tolerates' : `${n} nodes tolerate`;
+  const nodes = n === 1 ? '1 node' : `${n} nodes`;
   return {
     holds,
     rule,
-    condition: `${nodes} at most ${count(most, 'fault')} in ${scope} (${rule})`,
+    condition: `${scope} requires ${rule}, so ${nodes} can tolerate at most ${count(most, 'fault')}`,
   };
 }
 
-/** The largest f for which n nodes keep the guarantees of the model. At least 0 for n >= 1. */
+/** Returns the largest f that n nodes can tolerate in this model. The result is at least 0 for n >= 1. */
 export function maxTolerableFaults(model: Model, n: number, stop: StopKind): number {
   return Math.floor((n - 1) / ALGORITHMS[model].nodesPerFault(stop));
 }
 
 /**
- * The nodes whose values do not count, and of which nothing is required. There are none if faulty nodes only
- * omit messages: their values are as valid as any others, and must converge too.
+ * Returns the nodes that are exempt from the guarantees and whose values don't count. If faulty nodes only omit
+ * messages, the list is empty, because their values are still valid and must converge too.
  */
 export function byzantineNodesOf({ model, liars }: AgreementPlan): readonly NodeId[] {
   return ALGORITHMS[model].tolerates === 'lies' ? liars : [];

@@ -1,4 +1,4 @@
-/** Relaxed validity: the proven distance by which FCA and Delphi may leave the range of the honest values. */
+/** Relaxed validity: proven bounds on how far FCA and Delphi can stray outside the range of honest values. */
 import { DelphiGrid, validityRelaxation } from '../rounds/delphi-grid.ts';
 import { fcaInputMargin, fcaRoundMargin } from '../fca.ts';
 import type { AgreementPlan } from '../plan.ts';
@@ -6,16 +6,13 @@ import { ZERO, type Rational } from '../../../core/rational.ts';
 import { exactReader, spread } from '../spread.ts';
 
 interface ValidityMargin {
-  /** How far values may lie outside the range of the honest inputs, in any round. */
+  /** How far a value in any round can be outside the range of honest inputs. */
   readonly ofInputs: Rational;
-  /**
-   * How far values of the next round may lie outside the range of the honest values of `round`. Absent: nothing
-   * is proven.
-   */
+  /** How far the next round's values can be outside the honest range of `round`. Absent if no bound is proven. */
   ofRound?(round: number): Rational;
 }
 
-/** @returns undefined for algorithms with strict validity, whose values never leave the honest range. */
+/** Returns undefined for algorithms with strict validity, whose values never leave the honest range. */
 export function validityMargin(plan: AgreementPlan): ValidityMargin | undefined {
   if (plan.model === 'async-delphi' && plan.delphi !== undefined) {
     return { ofInputs: validityRelaxation(new DelphiGrid(plan.delphi), honestSpread(plan)) };
@@ -24,7 +21,7 @@ export function validityMargin(plan: AgreementPlan): ValidityMargin | undefined 
   return { ofInputs: fcaInputMargin(plan), ofRound: (round) => fcaRoundMargin(plan, round) };
 }
 
-/** The spread of the inputs of honest nodes. */
+/** Returns the spread of the honest nodes' inputs. */
 export function honestSpread({ ids, liars, inputs, arithmetic }: HonestInputs): Rational {
   const read = exactReader(arithmetic);
   const honest = ids.filter((id) => !liars.includes(id));

@@ -1,10 +1,10 @@
 /**
- * Finds the worst case of one round by exhaustive search. It uses only the definition of the models, and none of
- * the formulas behind `provenFactor`.
+ * Finds the worst case for one round by exhaustive search. The search relies only on the definitions of the models, so
+ * it's independent of the formulas behind `provenFactor`.
  *
- * Inputs and lies are 0 or 1 only. That is enough for the built-in rules: for a given number of values each rule
- * is linear in the sorted values, so it commutes with thresholding, and a spread over real values is an average
- * of spreads over thresholded values. A user-defined rule may do worse for other inputs.
+ * Inputs and Byzantine values are limited to 0 and 1, which is sufficient for the built-in rules. For a fixed number of
+ * values, each rule is linear in the sorted values, so it commutes with thresholding, and a spread over real values is
+ * an average of spreads over thresholded values. A custom rule might do worse on other inputs.
  */
 import { rational } from '../arithmetic.ts';
 import type { FaultMix, Model, AgreementSetting } from '../plan.ts';
@@ -18,23 +18,23 @@ export interface BitCounts {
   readonly ones: number;
 }
 
-/** The values that one node may hold at the end of a round. */
+/** The values that one node might have received by the end of a round. */
 interface NodeView extends BitCounts {
   /** The node's own input, which is included in the counts. */
   readonly own: number;
 }
 
-/** One choice of inputs for the surviving correct nodes, with every view that one of these nodes may get. */
+/** One assignment of inputs to the surviving correct nodes, with every view that any of them could end up with. */
 interface Scenario extends BitCounts {
   /** The inputs of the nodes that crash in the round. */
   readonly dying?: BitCounts;
   readonly views: readonly NodeView[];
 }
 
-/** How a node turns a multiset of 0 and 1 into its next value. */
+/** Computes a node's next value from a multiset of zeros and ones. */
 export type NextValue = (received: readonly number[], own: number) => Rational;
 
-/** A node's view at the end of a round, and the next value that follows from it. */
+/** A node's view at the end of a round, and the value it computes from that view. */
 export interface NodeOutcome {
   readonly held: NodeView;
   readonly value: Rational;
@@ -51,13 +51,13 @@ interface Divergence {
 export interface WorstRound {
   /** Largest spread(after) / spread(before). */
   readonly factor: Rational;
-  /** An execution that attains the factor; absent when the factor is 0. */
+  /** An execution that attains the factor. Absent if the factor is 0. */
   readonly parting?: Divergence;
-  /** Validity: whether nodes with equal inputs always keep that value. */
+  /** Whether validity holds: if all inputs are equal, every node keeps that value. */
   readonly valid: boolean;
 }
 
-/** The worst round of `n` nodes of which at most f (sync-crash: exactly `crashing`) fail. */
+/** Finds the worst round for `n` nodes with up to f faults (or exactly `crashing` crashes, for sync-crash). */
 export function worstRound(
   setting: Pick<AgreementSetting, 'model' | 'n' | 'f' | 'mixed'>,
   next: NextValue,
@@ -81,7 +81,7 @@ export function worstRound(
   return { ...worst, valid };
 }
 
-/** Turns a rule into a function of a node's view, which computes each result only once. */
+/** Wraps a rule as a memoized function of a node's view. */
 export function nextValueByView(next: NextValue): (held: NodeView) => Rational {
   const cache = new Map<string, Rational>();
   return ({ own, zeros, ones }) =>
@@ -90,7 +90,7 @@ export function nextValueByView(next: NextValue): (held: NodeView) => Rational {
     );
 }
 
-/** Candidate pairs of distinct nodes, among them the pair whose next values differ most. */
+/** Returns candidate pairs of distinct nodes. The pair whose next values differ the most is always included. */
 function extremePairs(
   { zeros, ones, views }: Scenario,
   next: (held: NodeView) => Rational,
@@ -121,11 +121,11 @@ export function scenariosOf(
 ): readonly Scenario[] {
   if (mixed !== undefined) return mixedScenarios(n, mixed);
   const worlds = SCENARIOS[model];
-  if (worlds === undefined) throw new RangeError(`no search is written for ${model}`);
+  if (worlds === undefined) throw new RangeError(`Worst-case search doesn't support ${model}`);
   return worlds(n, f, crashing);
 }
 
-/** Each liar may send a different value to each node. */
+/** Each Byzantine node can send a different value to each recipient. */
 const byzantineScenarios: ScenarioSource = (n, f) =>
   mixedScenarios(n, { asymmetric: f, symmetric: 0, benign: 0 });
 
@@ -140,7 +140,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
         ),
       })),
     ),
-  // No crash is needed: delaying f messages to each node has the same effect.
+  // We don't need to model crashes, because delaying f messages to each node has the same effect.
   'async-crash': (n, f) =>
     splits(n).map((all) => ({
       ...all,
@@ -150,9 +150,9 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
     })),
   'sync-byzantine': byzantineScenarios,
   'sync-mixed': byzantineScenarios,
-  // If a liar is not graded everywhere, some nodes hold a 0 in place of its value.
+  // If only some nodes give a Byzantine node's value a grade, the rest use 0 instead.
   'sync-gradecast': byzantineScenarios,
-  // Faulty nodes reach only some of the others, but their values are valid, and they must agree as well.
+  // A faulty node might reach only some of its peers, but its values are valid and it must still reach agreement.
   'sync-omission': (n, f) =>
     splits(n - f).flatMap((reaching) =>
       splits(f).map((faulty) => ({
@@ -178,7 +178,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
     })),
 };
 
-/** Benign nodes are silent, symmetric nodes send one lie to all, and asymmetric nodes any lie to each node. */
+/** Benign nodes are silent, symmetric nodes send everyone the same value, and asymmetric nodes can equivocate. */
 function mixedScenarios(n: number, { asymmetric, symmetric, benign }: FaultMix): Scenario[] {
   return splits(n - asymmetric - symmetric - benign).flatMap((correct) =>
     splits(symmetric).map((symmetricLies) => ({
@@ -196,7 +196,7 @@ const copies = (value: number, count: number): number[] =>
   Array.from({ length: count }, () => value);
 const hasBothValues = ({ zeros, ones }: BitCounts): boolean => zeros > 0 && ones > 0;
 
-/** Every way to give `count` nodes an input. */
+/** Lists every way to assign 0 or 1 to `count` nodes, ignoring order. */
 function splits(count: number): BitCounts[] {
   return Array.from({ length: count + 1 }, (_, ones) => ({ zeros: count - ones, ones }));
 }

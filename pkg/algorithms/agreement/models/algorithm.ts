@@ -1,129 +1,116 @@
 /**
- * The description of an algorithm: the faults that it tolerates, what a node waits for and trims, and what is
- * proven. The descriptions are in `synchronous.ts` and `asynchronous.ts`, and `registry.ts` lists them. The
- * configuration, the checkers, the documents and `--list algorithms` use these descriptions. `protocol.ts` runs
- * the algorithms; it is separate, so that code which only reads descriptions does not load the processes.
+ * Describes an algorithm: which faults it tolerates, what a node waits for and trims, and what it guarantees. The
+ * descriptions are defined in `synchronous.ts` and `asynchronous.ts` and listed in `registry.ts`. They're used by
+ * validation, the checks, the docs, and `--list algorithms`. The implementations are in `protocol.ts`, so code that
+ * only needs the descriptions doesn't have to load them.
  */
 import type { Model, RuleName, AgreementSetting, StopKind } from '../plan.ts';
 import type { Rational } from '../../../core/rational.ts';
 
-/** The text about an algorithm in `docs/theory.md`, in Markdown. */
+/** The algorithm's section in `docs/theory.md`, in Markdown. */
 interface AlgorithmDoc {
   /** How a node computes its next value. */
   readonly update: string;
   /** The number of messages in a round without faults, as a formula. */
   readonly messages: string;
-  /** Explains the formula. */
+  /** An explanation of the `messages` formula. */
   readonly messagesNote?: string;
   /** What the algorithm does not guarantee. */
   readonly caveats: readonly string[];
 }
 
 export interface Algorithm {
-  /** The name in the configuration: `agreement.model`. */
+  /** The value of `agreement.model` that selects this algorithm. */
   readonly model: Model;
-  /** A summary in one line. */
+  /** A one-line summary. */
   readonly doc: string;
-  /** The paper, and its section. */
+  /** The paper and section that describe the algorithm. */
   readonly source: string;
   readonly timing: 'synchronous' | 'asynchronous';
-  /**
-   * The worst faults that are tolerated. Tolerating lies includes omissions, and tolerating omissions includes
-   * crashes.
-   */
+  /** The most severe fault type tolerated. Byzantine faults (`lies`) include omissions, which include crashes. */
   readonly tolerates: 'crashes' | 'omissions' | 'lies';
-  /**
-   * Whether a node that lacks a message requests it, and resends its own. Such algorithms tolerate lost messages
-   * and restarted nodes.
-   */
+  /** Whether nodes request missing messages and resend their own, which lets them survive loss and restarts. */
   readonly retransmits: boolean;
-  /** The supported ways of averaging; the first is the default. */
+  /** The supported averaging rules. The first is the default. */
   readonly rules: readonly [RuleName, ...RuleName[]];
-  /**
-   * Set when the rule `mean` does more than average the trimmed values, so that no user-defined rule can replace
-   * it.
-   */
+  /** Set if the `mean` rule does more than average the trimmed values, so a custom rule can't replace it. */
   readonly specialMean?: true;
-  /** The supported stop modes. */
   readonly stops: readonly StopKind[];
-  /** The k of the resilience condition "n > kf", which depends on the stop mode. */
+  /** The k in the resilience condition n > kf, which depends on the stop mode. */
   nodesPerFault(stop: StopKind): number;
-  /** Present when the resilience condition has another form. */
+  /** Present if the resilience condition isn't of the form n > kf. */
   condition?(setting: AgreementSetting): Resilience;
-  /** How many values end a round, including the node's own. */
+  /** The number of values needed to complete a round, including the node's own value. */
   quorum(setting: AgreementSetting): number;
   /**
-   * How many values the next value must be computed from, and whether the node's own must be among them.
-   * @param senders How many other nodes send to this node: fewer than n - 1 on an incomplete graph.
+   * How many values a node must use to compute its next value, and whether its own value must be one of them.
+   * @param senders The number of other nodes that send to this node. On an incomplete graph, it can be less than n - 1.
    */
   valuesUsed(
     setting: AgreementSetting,
     senders: number,
   ): { readonly least: number; readonly most: number; readonly own: boolean };
-  /** What replaces a value that is missing at the end of a round: nothing, the node's own value, or 0 at all nodes. */
+  /** How to handle a value that's missing when a round ends: leave it out, use the node's own value, or use 0. */
   readonly missing: 'left out' | 'own' | 'zero';
-  /**
-   * Set when any two nodes have n - f senders in common, and have received the same value from each, even from a
-   * liar.
-   */
+  /** Set if any two nodes receive identical values from n - f common senders, even Byzantine ones. */
   readonly commonCore?: true;
   /**
-   * How many values are dropped on each side.
-   * @param estimating True in round 0 of `stop: local`, from which a node estimates how many rounds it needs.
-   *   The estimate holds only if all later values of correct nodes lie within the range that each of them
-   *   received in round 0. This takes a trim of f, and of 2f in async-byzantine.
+   * The number of values to drop from each end.
+   * @param estimating True in round 0 under `stop: local`, when a node estimates how many rounds it needs. The estimate
+   *   is only valid if all later values of correct nodes are within the range that each correct node received in
+   *   round 0. That requires trimming f values, or 2f in async-byzantine.
    */
   trim(setting: AgreementSetting, estimating: boolean): number;
-  /** The k of select_k: in how many values the multisets of two nodes may differ. 0 selects all. */
+  /** The k in select_k: the number of values in which two nodes' multisets can differ. 0 selects every value. */
   selectStep(setting: AgreementSetting): number;
   /**
-   * The largest possible spread(after) / spread(before) of any one round, for a setting inside its condition
-   * with f > 0. 1 or more when the spread need not shrink.
+   * The largest possible spread(after) / spread(before) in a single round, assuming that f > 0 and the resilience
+   * condition holds. A factor of 1 or more means that the spread might not shrink.
    */
   factor(setting: AgreementSetting): Rational;
-  /** Set when the factor of a round depends on how many nodes crash in it. */
+  /** Set if a round's factor depends on how many nodes crash during that round. */
   readonly factorByCrashes?: true;
-  /** Set when other nodes vouch for each value, and a node drops a value that gets too few votes. */
+  /** Set if nodes vote on each other's values and drop any value that gets too few votes. */
   readonly vouchesForValues?: true;
-  /** Set when a node hears only its neighbours in a graph. */
+  /** Set if nodes only receive values from their neighbors in a graph. */
   readonly onGraph?: true;
-  /** Set when faults are counted by their kind: asymmetric, symmetric and benign. */
+  /** Set if asymmetric, symmetric, and benign faults are counted separately. */
   readonly mixesFaults?: true;
-  /** Present when nodes may differ after a round even if f is 0, because they need not use the same values. */
+  /** Set if nodes can disagree after a round even when f is 0, because they might not use the same values. */
   readonly differsWithoutFaults?: true;
   /**
-   * Present when only the spread after R rounds is bounded, by `factor`^R times the spread of the inputs. A
-   * single round that begins with a smaller spread may widen it.
+   * Set if the only guarantee is that the spread after R rounds is at most `factor`^R times the input spread. A round
+   * that starts with a smaller spread can widen it.
    */
   readonly boundsWholeRunOnly?: true;
   /**
-   * Present when a run does better than its rounds one by one, because each fault can do harm only once: the
-   * largest possible spread(after R rounds) / spread(before the first) for R = 1, 2, ...; the last is 0.
+   * Yields the largest possible spread(after R rounds) / spread(inputs) for R = 1, 2, ..., ending with 0. Present if
+   * each fault can affect only one round, so that a run converges faster than the per-round factor suggests.
    */
   runRatios?(setting: AgreementSetting): Iterable<Rational>;
-  /** How many messages all nodes together send in a round without faults. With `amplifiesEchoes` it is the minimum. */
+  /** The total number of messages sent in a fault-free round. If `amplifiesEchoes` is set, this is a minimum. */
   messagesPerRound(setting: AgreementSetting): number;
-  /** Set when nodes also repeat what enough others have sent, so that a round may take more messages. */
+  /** Set if nodes also echo values that enough peers have sent, so a round can take extra messages. */
   readonly amplifiesEchoes?: true;
   readonly page: AlgorithmDoc;
 }
 
-/** Whether the algorithm supports a rule. A user-defined rule may take the place of the mean, and of the rules for graphs. */
+/** Whether the algorithm supports a rule. A custom rule can replace `mean` or the graph rules. */
 export function supportsRule({ rules, specialMean, onGraph }: Algorithm, rule: RuleName): boolean {
   if (rule !== 'own') return rules.includes(rule);
   return onGraph === true || (rules.includes('mean') && specialMean !== true);
 }
 
-/** Every node sends its value to every other: n (n - 1). */
+/** Returns the number of messages needed for every node to send its value to every other node. */
 export function allToAll({ n }: AgreementSetting): number {
   return n * (n - 1);
 }
 
-/** Whether a setting is inside its model. */
+/** Whether a setting satisfies its model's resilience condition. */
 export interface Resilience {
   readonly holds: boolean;
-  /** Such as `n > 3f`. */
+  /** The condition as a formula, such as `n > 3f`. */
   readonly rule: string;
-  /** The condition with this setting's numbers, for people. */
+  /** A sentence that explains the condition using this setting's numbers. It has no final period. */
   readonly condition: string;
 }

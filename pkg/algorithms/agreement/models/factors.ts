@@ -1,19 +1,20 @@
 /**
- * The formulas for worst-case contraction factors, from which the descriptions of the algorithms are built.
- * Every factor here is tight: the tests find an adversary that attains it by exhaustive search.
+ * Formulas for the worst-case contraction factors used in the algorithm descriptions. Every factor is tight, and the
+ * tests use exhaustive search to find an adversary that attains it.
  */
 import { largestProduct, selectedCount } from '../multiset.ts';
 import { isAverage, type AgreementSetting, type AverageName, type RuleName } from '../plan.ts';
 import { HALF, ONE, ZERO, fraction, max, type Rational } from '../../../core/rational.ts';
 
 /**
- * The factor of an algorithm whose worst case is the same in every round. It follows from two numbers: after
- * trimming, two nodes average `kept` values each, which differ in at most `differing` of them.
- * - mean: differing/kept; select: one of c(kept, differing) selected values differs.
- * - midpoint: 1/2, as some value is common to both.
- * - median: 1, except 1/2 when `kept` is even and one value differs. In that case the numbers of values above
- *   any threshold differ by at most 1, but moving both middle values across it takes 2.
- * - the neighbour rules: 1.
+ * Returns the factor for an algorithm whose worst case is the same in every round. After trimming, any two nodes each
+ * average `kept` values, and at most `differing` of those values differ.
+ * - mean: differing/kept.
+ * - select: 1/c(kept, differing), because only one of the selected values differs.
+ * - midpoint: 1/2, because the nodes have at least one value in common.
+ * - median: 1, or 1/2 if `kept` is even and one value differs. In that case, the number of values above any threshold
+ *   differs by at most 1, but it takes a difference of 2 to move both middle values across the threshold.
+ * - neighbor rules: 1.
  */
 export function steadyFactor(rule: RuleName, kept: number, differing: number): Rational {
   if (!isAverage(rule)) return ONE;
@@ -26,20 +27,19 @@ export function steadyFactor(rule: RuleName, kept: number, differing: number): R
 }
 
 /**
- * The worst-case factor of a synchronous round in which `crashing` of the `alive` nodes crash, each after
- * sending to any subset of the others. The spread before is that of all `alive` nodes, the spread after that of
- * the survivors.
+ * Returns the worst-case factor for a synchronous round in which `crashing` of the `alive` nodes crash, each after
+ * sending to any subset of its peers. The factor compares the survivors' spread to the spread of all `alive` nodes.
  *
- * - No crash, or a single survivor: 0.
+ * - No crashes, or a single survivor: 0.
  * - mean: crashing/alive. midpoint: 1/2.
- * - median: 1/2 for one crash, otherwise 1, by the argument at `steadyFactor`.
+ * - median: 1/2 for one crash and 1 otherwise, by the same argument as in `steadyFactor`.
  * - select: see `selectCrashFactor`.
  *
- * @param f The setting's f, which is the select step.
- * @param alive Nodes that had not crashed when the round began.
- * @param crashing How many of them crash in this round; `0 <= crashing <= alive`.
- * @returns undefined for select when more than f crash: then the run is outside its model and the select step is
- *   too short. The other averages do not depend on f. Also undefined for the neighbour rules.
+ * @param f The setting's f, which is also the select step.
+ * @param alive The number of live nodes at the start of the round.
+ * @param crashing The number of nodes that crash in this round, from 0 to `alive`.
+ * @returns undefined for the neighbor rules. Also undefined for select if more than f nodes crash, because the run is
+ *   then outside the fault model and the select step is too small. The other averaging rules don't depend on f.
  */
 export function crashRoundFactor(
   rule: RuleName,
@@ -52,7 +52,7 @@ export function crashRoundFactor(
   return isAverage(rule) ? CRASH_FACTORS[rule](f, survivors, crashing) : undefined;
 }
 
-/** For each rule: the factor when c nodes crash and s >= 2 survive. */
+/** Computes a rule's factor when c nodes crash and s >= 2 nodes survive. */
 type CrashFactor = (f: number, s: number, c: number) => Rational | undefined;
 
 const CRASH_FACTORS: Readonly<Record<AverageName, CrashFactor>> = {
@@ -63,19 +63,19 @@ const CRASH_FACTORS: Readonly<Record<AverageName, CrashFactor>> = {
 };
 
 /**
- * The factor of select_f when c <= f of s + c nodes crash. Let q = ceil(s/f) be the number of selected values
- * among those of the s survivors, and r = qf - s the number of further values until one more is selected:
- * - 1/(q+1) when r = 0;
- * - 1/q when r > 0 and c < r + 2;
- * - 2/(q+1) when r > 0 and c >= r + 2.
+ * Returns the factor for select_f when c <= f of s + c nodes crash. Let q = ceil(s/f) be the number of values selected
+ * from the s survivors, and let r = qf - s be the number of values that can be added without increasing that count.
+ * - If r = 0, the factor is 1/(q+1).
+ * - If r > 0 and c < r + 2, the factor is 1/q.
+ * - If r > 0 and c >= r + 2, the factor is 2/(q+1).
  *
- * Proof: it is enough to consider the values 0 and 1. A node with z zeros among m values selects ceil(z/f) zeros
- * of ceil(m/f) values. As c <= f, two nodes differ by at most one in either number. So their means differ by
+ * Proof: it suffices to consider the values 0 and 1. A node with z zeros among m values selects ceil(m/f) values, of
+ * which ceil(z/f) are zeros. Since c <= f, two nodes differ by at most one in each count. So their means differ by
  * (p+1)/q - p/q, or by (p+1)/q - p/(q+1) if the node with fewer zeros has the longer list. The latter is at most
- * 2/(q+1), at p = q - 1. It requires that one node receives the 0 of one crashing node and the other the 1 of
- * more than r crashing nodes. When r = 0, a node that receives the 0 of any crashing node already selects q + 1
- * values. Checked by exhaustive search for up to 16 nodes and f up to 7: every one of these settings attains its
- * factor.
+ * 2/(q+1), at p = q - 1. It requires one node to receive a 0 from one crashing node, and the other to receive a 1 from
+ * more than r crashing nodes. When r = 0, a node that receives a 0 from any crashing node already selects q + 1 values.
+ *
+ * Exhaustive search confirms that the factor is attained in every setting with up to 16 nodes and f up to 7.
  */
 function selectCrashFactor(f: number, s: number, c: number): Rational {
   const q = Math.ceil(s / f);
@@ -85,9 +85,9 @@ function selectCrashFactor(f: number, s: number, c: number): Rational {
 }
 
 /**
- * The worst round in a run with at most f crashes. It is a first round. A later round with fewer live nodes is
- * no worse than a first round with as many survivors, as no factor decreases with the number of crashes if the
- * number of survivors is the same. The whole run does better: see `worstCaseSpread`. O(f).
+ * Returns the factor for the worst round in a run with at most f crashes. We only need to consider the first round. For
+ * a fixed number of survivors, more crashes never lower the factor, so a later round is no worse than a first round
+ * with the same number of survivors. The run as a whole converges faster (see `worstCaseSpread`). O(f).
  */
 export function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
   return Array.from(
@@ -97,13 +97,13 @@ export function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
 }
 
 /**
- * `Algorithm.runRatios` of sync-crash. The f crashes are distributed over the rounds in the worst way: ratio R
- * is the maximum of the products of `crashRoundFactor`, and 0 from R = f + 1 on, for any rule. That no run is
- * worse follows round by round. That some run is as bad is checked by trying all runs of up to 5 nodes.
+ * Implements `Algorithm.runRatios` for sync-crash. The ratio for R rounds is the maximum product of `crashRoundFactor`
+ * over all ways to distribute f crashes among the rounds. For every rule, it's 0 once R >= f + 1. The upper bound
+ * follows by induction on the rounds. We check that it's tight by enumerating all runs with up to 5 nodes.
  *
- * Dynamic programming over the number of crashes left: with `left` of them, n - f + left nodes are alive. A
- * round without a crash makes the ratio 0, so only rounds with crashes are considered. O(f^2) per ratio.
- * Intermediate fractions are not reduced, as that would take most of the time.
+ * This uses dynamic programming over the number of remaining crashes. With `left` crashes remaining, n - f + left nodes
+ * are alive. A crash-free round makes the ratio 0, so we only consider rounds with crashes. Each ratio takes O(f^2)
+ * steps. We don't reduce intermediate fractions, because that would dominate the running time.
  */
 export function* crashRatios({ rule, n, f }: AgreementSetting): Generator<Rational, void> {
   const factors = Array.from({ length: f + 1 }, (_, left) =>
@@ -125,14 +125,14 @@ export function* crashRatios({ rule, n, f }: AgreementSetting): Generator<Ration
   }
 }
 
-/** Sufficient for `compare`, `max` and further products. */
+/** Multiplies without reducing. The result is still valid for `compare`, `max`, and further multiplication. */
 function unreducedProduct(a: Rational, b: Rational): Rational {
   return { n: a.n * b.n, d: a.d * b.d };
 }
 
 /**
- * `Algorithm.runRatios` of sync-gradecast. If t_r liars do their harm in round r, a share of t_r / (n - 2t)
- * remains, and each of the t liars can do harm only once. After t + 1 rounds nothing is left.
+ * Implements `Algorithm.runRatios` for sync-gradecast. If t_r Byzantine nodes equivocate in round r, the spread is
+ * multiplied by t_r / (n - 2t). Each of the t nodes can do this only once, so the spread is 0 after t + 1 rounds.
  */
 export function* gradecastRatios({ n, f }: AgreementSetting): Generator<Rational, void> {
   const kept = BigInt(n - 2 * f);

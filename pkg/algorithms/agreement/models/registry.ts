@@ -1,4 +1,4 @@
-/** All algorithms, by their name in the configuration. */
+/** All algorithms, keyed by their `agreement.model` name. */
 import type { Model } from '../plan.ts';
 import type { Algorithm } from './algorithm.ts';
 import {

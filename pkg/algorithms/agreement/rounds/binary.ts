@@ -1,16 +1,16 @@
 /**
- * Binary approximate agreement: inputs 0 and 1, asynchronous, with liars at the optimal n > 3t, and two phases
- * of plain messages per round. `EchoRound` describes a round, and why it halves the distance.
+ * Asynchronous binary approximate agreement, with inputs 0 and 1. It tolerates Byzantine nodes with optimal resilience
+ * (n > 3t) and uses two phases of plain messages per round. See `EchoRound` for how a round halves the spread.
  *
- * A node that is in a later round, or has decided, still takes part in the rounds of slower nodes.
+ * A node that has decided or moved on to a later round still participates in earlier rounds to help slower nodes.
  *
- * The process reports two facts besides those of `RoundProcess`, so that what other nodes claim to have received
- * can be checked: `echo` when the node sends ECHO of a value that is not its own, and `echo2`. Bounded: for each
- * of `maxRounds` rounds, at most three messages of each node are stored.
+ * In addition to the `RoundProcess` events, this process emits `echo` when it echoes a value other than its own, and
+ * `echo2` when it sends an ECHO2. These events let us verify what other nodes claim to have received. The process
+ * stores at most three messages per node for each of `maxRounds` rounds.
  *
- * Source: BinAA of Bandarupalli, Bhat, Bagchi, Kate, Liu-Zhang, Reiter, "Delphi: Efficient asynchronous
- * approximate agreement for distributed oracles", DSN 2024 (arXiv 2405.02431), algorithm 1. The amplification at
- * t + 1 is that of Mostéfaoui, Moumen, Raynal 2014.
+ * Source: BinAA, algorithm 1 in Bandarupalli, Bhat, Bagchi, Kate, Liu-Zhang, Reiter, "Delphi: Efficient asynchronous
+ * approximate agreement for distributed oracles", DSN 2024 (arXiv 2405.02431). The amplification at t + 1 echoes comes
+ * from Mostéfaoui, Moumen, Raynal 2014.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
@@ -21,7 +21,7 @@ import { valueOfRound } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** ECHO: the sender's value in `round`, or one that t + 1 nodes have echoed. ECHO2: n - t nodes have echoed it. */
+/** ECHO carries the sender's value or a value echoed by t + 1 nodes. ECHO2 carries a value echoed by n - t nodes. */
 const binaryMessage = messages({ echo: valueOfRound, echo2: valueOfRound });
 export type BinaryMessage = TypeOf<typeof binaryMessage>;
 
@@ -32,7 +32,7 @@ export const BINARY_PROTOCOL: RoundProtocol<BinaryMessage> = {
 };
 
 class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
-  /** Rounds are never dropped, as slower nodes may still be in them. */
+  /** We never discard old rounds, because slower nodes might still be in them. */
   readonly #rounds = new Map<number, EchoRound<V>>();
 
   protected override sendValue(): void {
@@ -67,7 +67,7 @@ class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
     for (const { kind, value: voted } of votes) {
       const value = this.arithmetic.toJson(voted);
       const own = this.history[round];
-      // The fact `round` already contains the node's own value.
+      // The `round` event already records the node's own value.
       if (kind === 'echo2' || own === undefined || !this.arithmetic.equals(own, voted)) {
         this.emit({ kind, round, value });
       }
@@ -86,7 +86,7 @@ export interface EchoVote<V> {
   readonly value: V;
 }
 
-/** A correct node sends ECHO of its own value, and of one other. */
+/** A correct node echoes its own value and at most one other value. */
 const ECHOES_MAX = 2;
 
 /** The nodes that support a value. */
@@ -97,33 +97,31 @@ interface Support<V> {
 }
 
 /**
- * One round of binary approximate agreement, at one node. The node sends ECHO of its own value, and of any other
- * value once t + 1 nodes have sent ECHO of it. It sends ECHO2 of the first value with ECHO from n - t nodes. The
- * round ends with v when n - t nodes have sent ECHO2 of v, or with v and w when n - t nodes have sent ECHO of
- * each. The next value is v, or halfway between the two. After the round has ended at a node, the node still
- * takes part in it for the sake of slower nodes.
+ * One node's state for one round of binary approximate agreement. The node echoes its own value, and any other value
+ * that t + 1 nodes have echoed. It sends an ECHO2 for the first value that n - t nodes have echoed. The round ends with
+ * v once n - t nodes have sent an ECHO2 for v, or with v and w once n - t nodes have echoed each of them. The next
+ * value is v, or the midpoint of v and w. The node keeps participating after its round ends, to help slower nodes.
  *
- * With n > 3t, and correct nodes that begin with one of two values a and b (or all with the same one):
- * - No other value counts. The first correct node to send ECHO of another value would need t + 1 nodes that did
- *   so before, and there are only t liars. So a correct node sends ECHO at most twice, and only a and b can
- *   reach n - t.
- * - No two correct nodes end with different single values. Two quorums of n - t nodes have at least n - 2t > t
- *   nodes in common, so at least one correct one, and a correct node sends ECHO2 only once. So if some node ends
- *   with a, the others end with a or (a + b) / 2. Again two values are left, at half the distance: the factor is
- *   1/2. Starting from 0 and 1, the values of round r are two neighbouring multiples of 2^-r.
- * - The round ends. At least t + 1 of the 2t + 1 or more correct nodes hold the same value, so all correct nodes
- *   send ECHO of it, and all send ECHO2 of some value. If all send ECHO2 of the same value, that ends the round.
- *   If not, each of a and b has ECHO from n - t nodes at some node, and n - 2t > t of them are correct. So all
- *   correct nodes send ECHO of both, and the round ends with both.
+ * Suppose that n > 3t and that every correct node starts with either a or b (possibly all with the same value).
+ * - No other value matters. Before the first correct node could echo another value, t + 1 nodes would have to echo it,
+ *   but only t nodes are Byzantine. So a correct node sends at most two ECHOs, and only a and b can get n - t of them.
+ * - Two correct nodes can't end with different single values. Any two quorums of n - t nodes share at least n - 2t > t
+ *   nodes, so they share a correct node, and a correct node sends only one ECHO2. So if some node ends with a, the
+ *   others end with a or (a + b) / 2. That leaves two values at half the distance, so the factor is 1/2. Starting from
+ *   0 and 1, the values in round r are two adjacent multiples of 2^-r.
+ * - The round terminates. At least t + 1 of the 2t + 1 or more correct nodes hold the same value, so every correct node
+ *   echoes that value and sends an ECHO2 for some value. If those ECHO2s all match, the round ends. Otherwise, a and b
+ *   each have n - t ECHOs at some node, and n - 2t > t of those came from correct nodes. So every correct node echoes
+ *   both values, and the round ends with both.
  *
- * Without liars the factor is 1/2 as well, as a quorum of n can be reached in either of the two ways.
+ * The factor is 1/2 even without Byzantine nodes, because a quorum of n can be reached in either of the two ways.
  */
 export class EchoRound<V> {
   readonly #self: NodeId;
   readonly #quorum: number;
   readonly #amplifyThreshold: number;
   readonly #key: (value: V) => string;
-  /** By value. At most three entries per sender: see `receive`. */
+  /** Votes, keyed by value. `receive` limits each sender to three entries. */
   readonly #support = new Map<string, Support<V>>();
   #started = false;
   #sentEcho2 = false;
@@ -135,7 +133,7 @@ export class EchoRound<V> {
     this.#key = key;
   }
 
-  /** An independent round with the same state. */
+  /** Returns an independent copy of this round's state. */
   copy(): EchoRound<V> {
     const t = this.#amplifyThreshold - 1;
     const other = new EchoRound<V>({ self: this.#self, n: this.#quorum + t, t, key: this.#key });
@@ -147,7 +145,7 @@ export class EchoRound<V> {
     return other;
   }
 
-  /** Begins the round at this node, with its own value. */
+  /** Starts the round with this node's own value. */
   start(own: V): readonly EchoVote<V>[] {
     this.#started = true;
     this.#supportOf(own).echo.add(this.#self);
@@ -155,9 +153,9 @@ export class EchoRound<V> {
   }
 
   /**
-   * Processes a peer's vote, and returns the votes that this node casts in response. Messages that arrive before
-   * the round begins here are stored.
-   * @returns undefined for a duplicate, or when the sender has used up its votes of this kind.
+   * Processes a peer's vote and returns the votes that this node casts in response. Votes that arrive before this node
+   * starts the round are buffered.
+   * @returns undefined if the vote is a duplicate or the sender has already cast the maximum number of this kind.
    */
   receive(from: NodeId, { kind, value }: EchoVote<V>): readonly EchoVote<V>[] | undefined {
     const limit = kind === 'echo' ? ECHOES_MAX : 1;
@@ -171,8 +169,8 @@ export class EchoRound<V> {
   }
 
   /**
-   * The result of the round, each value with the nodes that support it; undefined while the round is not over.
-   * With one value these nodes have sent ECHO2 of it, with two values ECHO.
+   * The resulting values paired with the nodes that voted for them, or undefined if the round hasn't ended. The votes
+   * are ECHO2s if there's one value, and ECHOs if there are two.
    */
   get outcome(): readonly ReceivedValue<V>[] | undefined {
     const all = [...this.#support.values()];
@@ -191,7 +189,7 @@ export class EchoRound<V> {
     ];
   }
 
-  /** Casts and returns all votes that follow from the votes so far, including this node's own. */
+  /** Casts and returns every vote that's triggered by the votes so far, including this node's own votes. */
   #castDueVotes(): readonly EchoVote<V>[] {
     const votes: EchoVote<V>[] = [];
     for (const support of this.#support.values()) {

@@ -1,11 +1,11 @@
 /**
- * Delphi: asynchronous approximate agreement with liars, n > 3t, and two phases of plain messages per round. In
- * return, validity is relaxed by the spread of the inputs. `DelphiGrid` converts values to weights of
- * checkpoints and back, and `BundleRound` agrees on the weights.
+ * Delphi is an asynchronous approximate agreement algorithm that tolerates Byzantine nodes (n > 3t) using only two
+ * phases of plain messages per round. The tradeoff is that validity is relaxed by the spread of the inputs.
+ * `DelphiGrid` converts between values and checkpoint weights, and `BundleRound` runs agreement on the weights.
  *
- * The value of a round is the output computed from its weights. The process reports one fact besides those of
- * `RoundProcess`: `weights`, the weights at the start of each round. The list `heard` of the fact `round`
- * contains only the node's own output.
+ * A node's value in each round is the output computed from that round's weights. In addition to the `RoundProcess`
+ * events, this process emits `weights`, which records the weights at the start of each round. The `heard` list in a
+ * `round` event contains only the node's own output.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
@@ -29,12 +29,12 @@ import { aValue } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** More checkpoints than honest nodes ever name in one message. */
+/** This limit is higher than the number of checkpoints that an honest node ever lists in one message. */
 const CHECKPOINTS_MAX = 100_000;
 
 const aCheckpoint = that(isCheckpoint, 'a checkpoint');
 
-/** ECHO or ECHO2 of many checkpoints at once. */
+/** A batch of ECHO or ECHO2 votes for many checkpoints. */
 const bundleFields = {
   round: asInteger,
   /** The checkpoints, each with the weight that the sender votes for. */
@@ -121,7 +121,7 @@ class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
   }
 }
 
-/** The votes of one kind on many checkpoints: a `DelphiMessage` with its weights parsed. */
+/** A batch of votes of one kind for many checkpoints. This is a `DelphiMessage` with its weights parsed. */
 export interface Bundle {
   readonly kind: 'echo' | 'echo2';
   readonly values: readonly (readonly [Checkpoint, Rational])[];
@@ -131,29 +131,30 @@ export interface Bundle {
 type Votes = readonly EchoVote<Rational>[];
 
 /**
- * One round of binary agreement on the weights of all checkpoints at once. There are infinitely many
- * checkpoints, but nearly all have weight 0 at all nodes. These share one state, called the rest. When a node
- * first names a checkpoint, the checkpoint gets its own state, a copy of the rest's state, as all messages about
- * the rest were also about this checkpoint. So each checkpoint goes through exactly the steps of an `EchoRound`,
- * and has the same guarantees as if it had separate messages.
+ * Runs one round of binary agreement on the weights of all checkpoints in parallel. There are infinitely many
+ * checkpoints, but almost all of them have weight 0 at every node, so those share a single state (`#rest`). The first
+ * time a node mentions a checkpoint, the checkpoint gets its own copy of the shared state, because every earlier
+ * message about the shared state also applied to it. Each checkpoint therefore goes through exactly the steps of an
+ * `EchoRound`, and has the same guarantees as if it had its own messages.
  *
- * One message carries ECHO, or ECHO2, of many checkpoints. A message about the rest lists the exceptions, as
- * messages may overtake each other.
+ * One message carries ECHO or ECHO2 votes for many checkpoints. Messages can be reordered, so a vote on the shared
+ * state explicitly lists the checkpoints that it excludes.
  *
- * Bounded: an honest node sends ECHO only of checkpoints that some honest node supports. Except for the rest, it
- * sends ECHO2 only of checkpoints that were named in an ECHO. Messages of a node that names more are ignored.
+ * Memory use is bounded. An honest node only echoes checkpoints that some honest node supports, and apart from the
+ * shared state, it only sends an ECHO2 for checkpoints that appeared in an ECHO. If a node mentions more checkpoints
+ * than that allows, we ignore the message.
  */
 export class BundleRound {
   readonly #rest: EchoRound<Rational>;
   readonly #named = new Map<Checkpoint, EchoRound<Rational>>();
   readonly #mentionsMax: Readonly<Record<Bundle['kind'], number>>;
-  /** The checkpoints that each node has named, by kind of message. */
+  /** The checkpoints that each node has mentioned, by message kind. */
   readonly #mentionsBySender = {
     echo: new Map<NodeId, Set<Checkpoint>>(),
     echo2: new Map<NodeId, Set<Checkpoint>>(),
   };
 
-  /** @param supported How many checkpoints one honest node supports with its input. */
+  /** @param supported The number of checkpoints that an honest node's input supports. */
   constructor({
     self,
     n,
@@ -164,7 +165,7 @@ export class BundleRound {
     this.#mentionsMax = { echo: n * supported, echo2: n * n * supported };
   }
 
-  /** Begins the round at this node, with its own weights. */
+  /** Starts the round with this node's own weights. */
   start(weights: Weights): readonly Bundle[] {
     for (const checkpoint of weights.keys()) this.#stateOf(checkpoint);
     const rest = this.#rest.start(ZERO);
@@ -175,7 +176,7 @@ export class BundleRound {
     return this.#bundleVotes(rest, votes);
   }
 
-  /** @returns undefined when the sender names more checkpoints than an honest node would. */
+  /** Returns undefined if the sender has mentioned more checkpoints than an honest node would. */
   receive(from: NodeId, { kind, values, restBut }: Bundle): readonly Bundle[] | undefined {
     const names = getOrInsert(this.#mentionsBySender[kind], from, () => new Set());
     const mentioned = [...values.map(([checkpoint]) => checkpoint), ...(restBut ?? [])];
@@ -203,7 +204,7 @@ export class BundleRound {
     return this.#bundleVotes(rest, votes);
   }
 
-  /** The weights at the end of the round; undefined while some checkpoint is undecided. */
+  /** The weights at the end of the round, or undefined if any checkpoint is still undecided. */
   get outcome(): Weights | undefined {
     if (this.#rest.outcome === undefined) return undefined;
     const weights = new Map<Checkpoint, Rational>();
@@ -229,7 +230,7 @@ export class BundleRound {
     return getOrInsert(this.#named, checkpoint, () => this.#rest.copy());
   }
 
-  /** Combines the votes on the rest and on the named checkpoints into at most one message of each kind. */
+  /** Combines the votes on the shared state and on individual checkpoints into at most one message of each kind. */
   #bundleVotes(rest: Votes, votes: ReadonlyMap<Checkpoint, Votes>): readonly Bundle[] {
     return (['echo', 'echo2'] as const).flatMap((kind): readonly Bundle[] => {
       const coversRest = rest.some((vote) => vote.kind === kind);

@@ -1,18 +1,21 @@
 /**
- * Agreement by gradecast: synchronous, with liars, n > 3t, and faster than any rule without memory.
+ * Synchronous agreement using gradecast. It tolerates Byzantine nodes (n > 3t) and converges faster than any memoryless
+ * rule.
  *
- * An iteration (a round of this lab) has three phases of `roundMs`. Each node sends its value to all (cast). All
- * nodes send what they have received to all (heard). For each node, they vote for the value that n - t nodes
- * have received (vote). A value with n - t votes gets grade 2, and one with t + 1 votes grade 1. If one correct
- * node gives grade 2, all correct nodes give at least grade 1 to the same value. So a liar that makes correct
- * nodes differ gets a grade below 2 from all of them, and they ignore its later values: every liar can do harm
- * only once. A node continues with the trimmed mean of the graded values. Values without a grade count as 0 at
- * all nodes.
+ * Each iteration in the paper is one round here, and has three phases that last `roundMs` each:
+ * 1. `cast`: each node broadcasts its value.
+ * 2. `heard`: each node broadcasts the values that it received.
+ * 3. `vote`: for each sender, each node votes for the value that n - t nodes received.
  *
- * The messages of all n gradecasts of a phase are combined: an iteration takes 3 n (n - 1) messages.
+ * A value gets grade 2 if it has n - t votes, or grade 1 if it has t + 1 votes. If one correct node gives a value grade
+ * 2, every correct node gives that value at least grade 1. So if a Byzantine node makes correct nodes disagree, they
+ * all give it a grade below 2 and ignore it from then on. Each Byzantine node can therefore disrupt only one round. A
+ * node's next value is the trimmed mean of the graded values, with 0 substituted for ungraded values.
  *
- * Source: M. Ben-Or, D. Dolev, E. Hoch, "Simple gradecast based algorithms", 2010 (arXiv 1007.1049); gradecast:
- * Feldman and Micali 1988.
+ * All n gradecasts in a phase are batched together, so an iteration takes 3 n (n - 1) messages.
+ *
+ * Source: M. Ben-Or, D. Dolev, E. Hoch, "Simple gradecast based algorithms", 2010 (arXiv 1007.1049). Gradecast itself
+ * comes from Feldman and Micali 1988.
  */
 import { millis, type Millis, type NodeId } from '../../../core/ids.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
@@ -34,11 +37,14 @@ import { getOrInsert } from '../../../core/maps.ts';
 const quote = pair(asNodeId, aValue);
 type Quote = TypeOf<typeof quote>;
 
-/** More nodes than any experiment has. */
+/** This limit is higher than the number of nodes in any experiment. */
 const QUOTES_MAX = 10_000;
 const quoteFields = { round: asInteger, quotes: list(quote, QUOTES_MAX) };
 
-/** `cast`: the sender's value. `heard`: the casts that it received. `vote`: the values that n - t nodes received. */
+/**
+ * `cast` carries the sender's value, `heard` relays the casts that it received, and `vote` lists the values that
+ * n - t nodes received.
+ */
 const gradecastMessage = messages({ cast: valueOfRound, heard: quoteFields, vote: quoteFields });
 export type GradecastMessage = TypeOf<typeof gradecastMessage>;
 
@@ -56,18 +62,18 @@ const LAST_PHASE = PHASES.length - 1;
 const DEADLINE_TIMER = 'deadline';
 
 class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
-  /** The messages of the current and later phases, by step (3 round + phase) and sender. */
+  /** Messages for the current and future phases, keyed by step (3 * round + phase) and then by sender. */
   readonly #messagesByStep = new Map<number, Map<NodeId, GradecastMessage>>();
   /** Nodes that got a grade below 2, and so are known to be faulty. */
   readonly #caught = new Set<NodeId>();
-  /** Nodes that missed a deadline, which proves a fault in this model. The node no longer waits for them. */
+  /** Nodes that missed a deadline. In this model, that proves they're faulty, so we stop waiting for them. */
   readonly #silent = new Set<NodeId>();
   #phase = 0;
   #startedAt: Millis | undefined;
   #deadlinePassed = false;
 
   protected override onRoundStart(): void {
-    // The step depends on the phase: only now is the step before it the vote of the last round.
+    // Reset the phase first, so that `#step - 1` refers to the previous round's vote phase.
     this.#phase = 0;
     this.#messagesByStep.delete(this.#step - 1);
   }
@@ -103,7 +109,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
       if (this.#phase === LAST_PHASE) return this.#grade(tally, own);
       this.#messagesByStep.delete(this.#step);
       this.#phase += 1;
-      // Values of nodes known to be faulty are not quoted, so their casts fail everywhere.
+      // We don't relay values from nodes that are known to be faulty, so their gradecasts fail everywhere.
       const quotes = this.#quotesWithSupport(tally, this.#phase === 1 ? 1 : this.#quorum);
       const kind = this.#phase === 1 ? 'heard' : 'vote';
       this.#sendPhase({ kind, round: this.round, quotes }, now);
@@ -142,7 +148,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     };
   }
 
-  /** n - t: any set of this many nodes contains a majority of the correct nodes. */
+  /** Any set of n - t nodes contains a majority of the correct nodes. */
   get #quorum(): number {
     return this.setting.n - this.setting.f;
   }
@@ -151,7 +157,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     return this.round * PHASES.length + this.#phase;
   }
 
-  /** Sends this node's message of the current phase, counts it locally too, and sets the deadline of the phase. */
+  /** Sends this node's message for the current phase, records it locally, and sets the phase's deadline. */
   #sendPhase(body: GradecastMessage, now: Millis): void {
     this.#messagesOf(this.#step).set(this.self, body);
     this.sendTo(this.peers, Object.freeze(body));
@@ -169,7 +175,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     );
   }
 
-  /** Counts the values that this phase's messages attribute to each origin, one per sender. */
+  /** Tallies the values that this phase's messages attribute to each origin. Each sender counts once per origin. */
   #tally(): GradecastTally<V> {
     const tally = new GradecastTally(this.voter.key);
     for (const [from, message] of this.#messagesOf(this.#step)) {
@@ -189,7 +195,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     return tally;
   }
 
-  /** For each origin not known to be faulty, its most reported value if `atLeast` nodes report that value. */
+  /** Returns each origin's most reported value if it has `atLeast` reports. Skips origins known to be faulty. */
   #quotesWithSupport(tally: GradecastTally<V>, atLeast: number): readonly Quote[] {
     const quotes: Quote[] = [];
     for (const id of this.plan.ids) {
@@ -201,8 +207,8 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
   }
 
   /**
-   * Returns the values of grade 1 or 2, and marks nodes with a grade below 2 as faulty. The node's own value
-   * always counts: other nodes lack it only if the network is too slow.
+   * Returns the values with grade 1 or 2, and marks nodes with a grade below 2 as faulty. The node's own value always
+   * counts, because its peers can only miss that value if the network is too slow.
    */
   #grade(tally: GradecastTally<V>, own: V): readonly ReceivedValue<V>[] {
     const heard: ReceivedValue<V>[] = [[this.self, own]];
@@ -228,7 +234,7 @@ interface Support<V> {
   readonly count: number;
 }
 
-/** Counts reports about values: one report of each sender about each origin. */
+/** Tallies the values reported for each origin. Each sender contributes one report per origin. */
 class GradecastTally<V> {
   readonly #key: (value: V) => string;
   readonly #supportByOrigin = new Map<NodeId, Map<string, { readonly value: V; count: number }>>();
@@ -242,7 +248,7 @@ class GradecastTally<V> {
     getOrInsert(supports, this.#key(value), () => ({ value, count: 0 })).count += 1;
   }
 
-  /** The most frequently reported value of `origin`; undefined when there is none. */
+  /** Returns the most frequently reported value for `origin`, or undefined if there are no reports. */
   best(origin: NodeId): Support<V> | undefined {
     let best: Support<V> | undefined;
     for (const support of this.#supportByOrigin.get(origin)?.values() ?? []) {

@@ -1,24 +1,24 @@
 /**
- * Reliable broadcast among n > 3t nodes of which t may lie. Either all correct nodes deliver the same value of a
- * broadcast, or none delivers any. If the origin is correct, all deliver its value. No clock is needed. A
- * broadcast costs at most (n - 1) + 2 n (n - 1) messages: a node that delivers before it receives the origin's
- * `init` does not send an echo.
+ * Reliable broadcast among n > 3t nodes, up to t of which can be Byzantine. Either all correct nodes deliver the same
+ * value for a broadcast, or none of them delivers a value. If the origin is correct, they all deliver its value. The
+ * protocol makes no timing assumptions. A broadcast takes at most (n - 1) + 2 n (n - 1) messages. It can take fewer,
+ * because a node doesn't send an echo if it delivers before receiving the origin's `init`.
  *
  * Source: G. Bracha, "Asynchronous Byzantine agreement protocols", Information and Computation 75 (1987).
  *
- * One `ReliableBroadcast` handles all broadcasts of a run at one node; its owner sends the messages. A broadcast
- * is identified by its origin and round, and a correct origin starts one per round. Bounded: at most n
- * broadcasts for each of `maxRounds` rounds, each with one echo and one ready per node. After delivery, only a
- * marker remains of a broadcast.
+ * Each node uses one `ReliableBroadcast` for the whole run, and the caller is responsible for sending the messages. A
+ * broadcast is identified by its origin and round, and a correct origin starts one broadcast per round. We store at
+ * most n broadcasts for each of `maxRounds` rounds, each with one echo and one ready per node. Once a broadcast is
+ * delivered, its state is replaced with a marker.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** A message of one broadcast. `V` must have exactly one `key` for each value. */
+/** A message that belongs to one broadcast. Each value of `V` must have exactly one `key`. */
 export interface BroadcastStep<V> {
   /**
-   * `init`: the value, from its origin; `echo`: the sender has received this value from the origin; `ready`: the
-   * sender knows that enough nodes have echoed it.
+   * `init` carries the value from its origin. `echo` means that the sender received this value from the origin. `ready`
+   * means that the sender knows enough nodes have echoed it.
    */
   readonly kind: 'init' | 'echo' | 'ready';
   readonly origin: NodeId;
@@ -32,13 +32,13 @@ export interface BroadcastProgress<V> {
   readonly delivered: BroadcastStep<V> | undefined;
 }
 
-/** A node that counts votes for values. */
+/** The options that a node needs to count votes. */
 export interface VoterOptions<V> {
   readonly self: NodeId;
   readonly n: number;
-  /** The most nodes that lie. Nothing is guaranteed unless n > 3t. */
+  /** The maximum number of Byzantine nodes. The guarantees only hold if n > 3t. */
   readonly t: number;
-  /** Equal for equal values. */
+  /** Must return the same key for equal values. */
   readonly key: (value: V) => string;
 }
 
@@ -57,26 +57,26 @@ export class ReliableBroadcast<V> {
   readonly #echoQuorum: number;
   readonly #amplifyThreshold: number;
   readonly #deliverThreshold: number;
-  /** The state of each broadcast, by `round:origin`; `over` after delivery. */
+  /** The state of each broadcast, keyed by `round:origin`. It becomes `over` after delivery. */
   readonly #instances = new Map<string, Instance<V> | 'over'>();
 
   constructor({ self, n, t, key }: VoterOptions<V>) {
     this.#self = self;
     this.#key = key;
-    // Two sets of this size share a correct node, so no two values can get as many echoes.
+    // Any two sets of this size share a correct node, so only one value can get this many echoes.
     this.#echoQuorum = Math.floor((n + t) / 2) + 1;
     this.#amplifyThreshold = t + 1;
     this.#deliverThreshold = 2 * t + 1;
   }
 
-  /** Broadcasts this node's value of a round. Must be called only once per round. */
+  /** Broadcasts this node's value for a round. Call it at most once per round. */
   start(round: number, value: V): BroadcastProgress<V> {
     const init: BroadcastStep<V> = { kind: 'init', origin: this.#self, round, value };
     const { send, delivered } = this.receive(this.#self, init);
     return { send: [init, ...send], delivered };
   }
 
-  /** Processes a message of node `from`. Messages that do not count (a second echo, a forged origin) have no effect. */
+  /** Processes a message from a node. Invalid messages, such as a second echo or a forged `init`, are ignored. */
   receive(from: NodeId, step: BroadcastStep<V>): BroadcastProgress<V> {
     const { origin, round } = step;
     const instance = this.#instanceOf(`${round}:${origin}`);
@@ -87,7 +87,7 @@ export class ReliableBroadcast<V> {
     return this.#castVote(instance, { ...step, kind: 'echo' });
   }
 
-  /** Everything that affects the processing of further messages, as plain data. */
+  /** Returns all the state that affects how future messages are processed, as plain data. */
   fingerprint(): readonly (readonly [string, readonly string[]])[] {
     return [...this.#instances]
       .map(([name, instance]): readonly [string, readonly string[]] => {
@@ -128,7 +128,7 @@ export class ReliableBroadcast<V> {
   }
 }
 
-/** One vote per node. */
+/** Counts votes, allowing one per node. */
 class Votes<V> {
   readonly #key: (value: V) => string;
   readonly #votes = new Map<NodeId, string>();
@@ -138,7 +138,7 @@ class Votes<V> {
     this.#key = key;
   }
 
-  /** @returns false when `from` has voted before. */
+  /** Records a vote. Returns false if `from` has already voted. */
   add(from: NodeId, value: V): boolean {
     if (this.#votes.has(from)) return false;
     const key = this.#key(value);

@@ -1,33 +1,33 @@
 /**
- * The messages of algorithms that simply send a value to all.
+ * Messages for the algorithms in which each node simply broadcasts its value.
  *
- * | kind     | meaning                                                  | sent                      |
- * | -------- | -------------------------------------------------------- | ------------------------- |
- * | `value`  | my value at the start of `round`                         | to all, as `round` begins |
- * | `halted` | my value for `round` and every later one: I have decided | to all, once (`local`)    |
- * | `again`  | my value of `round`; I still lack yours, so repeat it    | on a lossy network only   |
+ * - `value` carries the sender's value at the start of `round`. It's broadcast when that round starts.
+ * - `halted` means that the sender has decided, and carries its value for `round` and all later rounds. It's broadcast
+ *   once, under `stop: local`.
+ * - `again` carries the sender's value for `round` and asks the recipient to resend its own value. It's only sent on a
+ *   lossy network or after a restart.
  *
- * All three are idempotent: a sender counts once per round.
+ * All three are idempotent, because each sender counts only once per round.
  */
 import { tryParse, messages, that, type TypeOf, asInteger } from '../../../wire/schema.ts';
 import type { ValueJson } from '../arithmetic.ts';
 
-/** The longest fraction accepted, in characters. Honest fractions grow by a few digits per round. */
+/** The maximum length of a fraction, in characters. Honest fractions grow by a few digits per round. */
 const VALUE_TEXT_MAX = 20_000;
 
-/** A double, or a fraction as text. A liar may send NaN, so the process checks whether the value is usable. */
+/** A double, or a fraction as a string. A Byzantine node can send NaN, so the process must validate the value. */
 export const aValue = that(
   (value): value is ValueJson =>
     typeof value === 'number' || (typeof value === 'string' && value.length <= VALUE_TEXT_MAX),
-  'a number, or a fraction as text',
+  'a number or a string containing a fraction',
 );
 
-/** The fields of a message that carries a value. The values of round 0 are the inputs. */
+/** The fields of a message that carries a value. In round 0, the value is the sender's input. */
 export const valueOfRound = { round: asInteger, value: aValue };
 
 const valueMessage = messages({ value: valueOfRound, halted: valueOfRound, again: valueOfRound });
 export type ValueMessage = TypeOf<typeof valueMessage>;
 export const parseValueMessage = tryParse(valueMessage);
 
-/** Describes the expected shape in error messages. */
+/** Describes the expected message format, for use in errors. */
 export const VALUE_SHAPE = 'a message {kind: value | halted | again, round, value}';

@@ -1,10 +1,10 @@
 /**
- * The algorithms in which each node simply sends its value to all: those of Dolev, Lynch, Pinter, Stark, Weihl
- * 1986 and their relatives. `ValueProcess` exchanges the values; `SyncValueProcess` and `AsyncValueProcess` decide when a
- * round is complete.
+ * The algorithms in which each node simply broadcasts its value (Dolev, Lynch, Pinter, Stark, Weihl 1986, and
+ * variants). `ValueProcess` exchanges the values, and `SyncValueProcess` and `AsyncValueProcess` decide when a round is
+ * complete.
  *
- * A node that halts by its own estimate announces that once. Its value is frozen from then on, and receivers use
- * it in place of the messages that the node no longer sends.
+ * When a node halts based on its own estimate, it announces its final value once. Its peers then use that value in
+ * place of the messages that it no longer sends.
  */
 
 import { type Millis, type NodeId, compareNodeIds, millis, idSetOf } from '../../../core/ids.ts';
@@ -17,14 +17,14 @@ import { ALGORITHMS } from '../models/registry.ts';
 
 export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
   protected readonly inbox = new Inbox<V>(this.plan.maxRounds, this.irregular);
-  /** May contain this node. */
+  /** On a complete graph, this set also includes the node itself. */
   readonly #senderSet = this.plan.speaksTo === undefined ? this.ids : idSetOf(this.senders);
-  /** Frozen values of nodes that have decided, with the round from which they are valid. */
+  /** The final values of nodes that have halted, and the first round that each value applies to. */
   readonly #halted = new Map<NodeId, { readonly round: number; readonly value: V }>();
 
   /** Called once the value of the current round has been sent. */
   protected abstract startTimer(now: Millis): void;
-  /** The parts of the inbox and of the timing model that affect future behaviour. */
+  /** Returns the inbox and timing state that affects future behavior. */
   protected abstract inboxFingerprint(): Json;
 
   protected override onRoundStart(): void {
@@ -39,7 +39,7 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
     this.startTimer(now);
   }
 
-  /** Asks the peers to repeat what they sent to this node's previous process. */
+  /** Asks the peers to resend what they sent before this node restarted. */
   protected override onResume(now: Millis): void {
     this.#send(this.peers, 'again', this.round);
     this.startTimer(now);
@@ -74,7 +74,7 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
     };
   }
 
-  /** Received values as plain data, for a fingerprint. */
+  /** Converts received values to plain data for a fingerprint. */
   protected valuesToJson(heard: readonly ReceivedValue<V>[]): Json {
     return heard.map(([from, value]) => [from, this.arithmetic.toJson(value)]);
   }
@@ -84,7 +84,7 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
     this.#send([to], 'again', this.round);
   }
 
-  /** Replies to a peer that lacks this node's value of `round`, if the node has reached that round. */
+  /** Responds to a peer that's missing this node's value for `round`, if this node has reached that round. */
   #resendValue(to: NodeId, round: number): void {
     if (this.hasDecided && this.plan.stop === 'local' && round >= this.round) {
       this.#send([to], 'halted', this.round);
@@ -103,9 +103,9 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
 const RESEND_TIMER = 'resend';
 
 /**
- * Asynchronous rounds: a round is complete with the first n - f values, including the node's own. Timers are
- * used only if the network may lose messages (`plan.resendMs`): a node that makes no progress then requests the
- * missing values again, which turns a fair-lossy link into a reliable one.
+ * Asynchronous rounds. A round completes as soon as the node has n - f values, including its own. Timers are only used
+ * on a lossy network (`plan.resendMs`), where a node that isn't making progress requests the missing values again. This
+ * turns a fair-lossy link into a reliable link.
  */
 export class AsyncValueProcess<V> extends ValueProcess<V> {
   protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
@@ -145,21 +145,21 @@ export class AsyncValueProcess<V> extends ValueProcess<V> {
 const DEADLINE_TIMER = 'deadline';
 
 /**
- * Synchronous rounds: round r ends when all expected values have arrived, and at the latest at
- * `start + (r + 1) * roundMs`.
+ * Synchronous rounds. Round r ends when all the expected values have arrived or at `start + (r + 1) * roundMs`,
+ * whichever comes first.
  *
- * The deadlines are absolute, so that a node that had to wait for a silent peer is still in time for nodes that
- * did not have to wait. Every correct node begins round r by `start + r * roundMs`. So its value arrives before
- * the deadline of the others if `roundMs` covers the longest delay plus the skew of the starts.
+ * Deadlines are absolute, so a node that had to wait for a silent peer doesn't fall behind nodes that didn't. Every
+ * correct node starts round r by `start + r * roundMs`, so its value arrives before its peers' deadlines as long as
+ * `roundMs` covers the longest delay plus the skew between start times.
  *
- * In a synchronous model silence proves a fault, so a node never waits again for a peer that missed a deadline
- * (but uses the values that the peer still sends in time). If the network may lose messages, silence proves
- * nothing, and nodes wait for all others in every round.
+ * In a synchronous model, silence proves that a peer is faulty. So once a peer misses a deadline, the node stops
+ * waiting for it, but still uses any of its values that arrive in time. On a lossy network, silence proves nothing, so
+ * nodes wait for every peer in every round.
  *
- * If nodes may lie, a missing value is replaced by the node's own (Dolev et al. 1986: "default"). So the rule
- * always gets one value per sender, plus the node's own.
+ * With Byzantine faults, a node replaces each missing value with its own (the "default" value in Dolev et al. 1986), so
+ * the rule always gets one value per sender plus the node's own value.
  *
- * On an incomplete graph a node sends only to its out-neighbours, and waits only for its in-neighbours.
+ * On an incomplete graph, a node only sends to its out-neighbors and only waits for its in-neighbors.
  */
 export class SyncValueProcess<V> extends ValueProcess<V> {
   readonly #silent = new Set<NodeId>();

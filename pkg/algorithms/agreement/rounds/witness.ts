@@ -1,13 +1,13 @@
 /**
- * The witness algorithm: asynchronous approximate agreement with liars at the optimal n > 3t.
+ * The witness algorithm: asynchronous approximate agreement with optimal Byzantine resilience (n > 3t).
  *
- * In round h a node sends its value by reliable broadcast, so that a liar cannot send different values to
- * different nodes. Once it has delivered n - t values, it reports their senders. Node j is a witness for i once
- * i has delivered all values that j has reported. The round ends with n - t witnesses, and uses all values
- * delivered by then. Any two correct nodes have a correct witness in common, and so at least n - t values. That
- * is why the range halves with n > 3t, while plain sending needs n > 5t.
+ * In round h, a node sends its value by reliable broadcast, which prevents Byzantine nodes from equivocating. Once it
+ * has delivered n - t values, it reports who sent them. Node j becomes a witness for node i once i has delivered every
+ * value that j reported. The round ends when the node has n - t witnesses, and it uses all the values delivered so far.
+ * Any two correct nodes share a correct witness, so they share at least n - t values. That's why the range halves with
+ * only n > 3t, whereas plain messages require n > 5t.
  *
- * A node that has decided still takes part in the broadcasts of slower nodes.
+ * A node that has decided still participates in slower nodes' broadcasts.
  *
  * Source: I. Abraham, Y. Amit, D. Dolev, "Optimal resilience asynchronous approximate agreement", OPODIS 2004.
  */
@@ -31,9 +31,9 @@ import { getOrInsert } from '../../../core/maps.ts';
 
 class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
   readonly #broadcast = new ReliableBroadcast(this.voter);
-  /** The delivered values of this round and later ones, by round. */
+  /** The delivered values for the current and future rounds, keyed by round. */
   readonly #delivered = new Map<number, Map<NodeId, V>>();
-  /** The reports of each node for the same rounds, one per node and round. */
+  /** The reports for the current and future rounds. Each node has at most one report per round. */
   readonly #reports = new Map<number, Map<NodeId, readonly NodeId[]>>();
 
   protected override onRoundStart(): void {
@@ -93,7 +93,7 @@ class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
     }
   }
 
-  /** Stores a report. A report with too few nodes, or with duplicates, comes from a liar. */
+  /** Stores a report. Only a Byzantine node would send a report that has duplicates or lists too few nodes. */
   #receiveReport(from: NodeId, round: number, ids: readonly NodeId[]): void {
     const distinct = new Set(ids);
     const isInvalid = distinct.size !== ids.length || ids.some((id) => !this.ids.has(id));
@@ -124,7 +124,7 @@ function entriesOfRound<T>(map: Map<number, Map<NodeId, T>>, round: number): Map
   return getOrInsert(map, round, () => new Map());
 }
 
-/** Entries by round and node as plain data, for a fingerprint. */
+/** Converts entries keyed by round and node to plain data for a fingerprint. */
 function roundsToJson<T>(
   map: ReadonlyMap<number, ReadonlyMap<NodeId, T>>,
   toJson: (item: T) => Json,
@@ -135,10 +135,10 @@ function roundsToJson<T>(
   ]);
 }
 
-/** More nodes than any experiment has. */
+/** This limit is higher than the number of nodes in any experiment. */
 const IDS_MAX = 10_000;
 
-/** A step of the reliable broadcast of `origin`'s value of `round`. */
+/** One step in the reliable broadcast of `origin`'s value for `round`. */
 const step = { origin: asNodeId, ...valueOfRound };
 
 const witnessMessage = messages({
