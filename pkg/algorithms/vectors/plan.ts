@@ -1,4 +1,4 @@
-/** The resolved parameters of a run of `experiment: vectors`, for the nodes and the checkers. */
+/** The resolved parameters of an `experiment: vectors` run, used by the nodes and the checks. */
 import type { CrashPoint } from '../../core/crash-point.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { ValueJson } from '../agreement/arithmetic.ts';
@@ -7,27 +7,27 @@ import type { VectorValidity, VectorRuleName } from './rules.ts';
 
 export interface VectorsPlan {
   readonly experiment: 'vectors';
-  /** All nodes, in id order. */
+  /** All nodes, sorted by ID. */
   readonly ids: readonly NodeId[];
-  /** The initial point of each node, by id. All have the same number of coordinates. */
+  /** Each node's initial point, keyed by ID. All points have the same number of coordinates. */
   readonly inputs: Readonly<Record<string, PointJson>>;
   readonly rule: VectorRuleName;
-  /** The validity that the run has to satisfy. */
+  /** The validity condition that the run must satisfy. */
   readonly validity: VectorValidity;
-  /** The most nodes that crash or lie. Above what the rule tolerates, the run is outside its model. */
+  /** The maximum number of faulty nodes. If the rule can't tolerate this many, the run is outside the fault model. */
   readonly f: number;
-  /** The largest allowed distance between decisions. Above 0. */
+  /** The maximum allowed distance between decisions. Must be positive. */
   readonly epsilon: ValueJson;
-  /** R: a node decides the point that it holds at the start of this round. */
+  /** The number of rounds R. A node decides the point that it holds at the start of round R. */
   readonly rounds: number;
   /** The Byzantine nodes. */
   readonly liars: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
-  /** Present when the experiment intentionally runs outside its model: the reason. */
+  /** If the experiment deliberately runs outside the fault model, this says why. */
   readonly outsideModel?: string;
 }
 
-/** d: the number of coordinates. */
+/** Returns d, the number of coordinates. */
 export function dimensionOf({ inputs }: Pick<VectorsPlan, 'inputs'>): number {
   return Object.values(inputs)[0]?.length ?? 0;
 }

@@ -1,4 +1,4 @@
-/** Points of R^d with exact coordinates, and the geometry that agreement on them needs. */
+/** Points in R^d with exact coordinates, and the geometry needed for vector agreement. */
 import { rational, type ValueJson } from '../agreement/arithmetic.ts';
 import {
   HALF,
@@ -13,26 +13,23 @@ import {
   type Rational,
 } from '../../core/rational.ts';
 
-/** The d coordinates. */
+/** A list of d coordinates. */
 export type Point = readonly Rational[];
 
-/** A point on the wire, in the trace and in an experiment file. */
+/** The form of a point in messages, traces, and experiment files. */
 export type PointJson = readonly ValueJson[];
 
-/** The lowest and the highest number of coordinates in the lab. One coordinate is plain agreement. */
+/** The supported range of dimensions. For one dimension, use scalar agreement instead. */
 export const DIMENSIONS = { min: 2, max: 4 } as const;
 
-/**
- * Parses a point from external data.
- * @returns undefined unless it has exactly d usable coordinates.
- */
+/** Parses a point from external data. Returns undefined unless it has exactly d valid coordinates. */
 export function parsePoint(json: unknown, d: number): Point | undefined {
   if (!Array.isArray(json) || json.length !== d) return undefined;
   const point = json.flatMap((coordinate: unknown) => rational.parse(coordinate) ?? []);
   return point.length === d ? point : undefined;
 }
 
-/** Parses a list, and returns only the valid points of R^d. */
+/** Parses a list of points, skipping any that aren't valid points in R^d. */
 export function parsePoints(jsons: readonly unknown[], d: number): readonly Point[] {
   return jsons.map((json) => parsePoint(json, d)).filter((point) => point !== undefined);
 }
@@ -41,7 +38,7 @@ export function pointToJson(point: Point): PointJson {
   return point.map(rational.toJson);
 }
 
-/** Orders by the first coordinate that differs; 0 for equal points. */
+/** Compares two points lexicographically. Returns 0 if they're equal. */
 export function comparePoints(a: Point, b: Point): number {
   for (const [i, coordinate] of a.entries()) {
     const order = compare(coordinate, b[i] ?? ZERO);
@@ -54,17 +51,17 @@ export function midpointOf(a: Point, b: Point): Point {
   return a.map((coordinate, i) => mul(add(coordinate, b[i] ?? ZERO), HALF));
 }
 
-/** The nearest point whose coordinates are multiples of `step`; ties are rounded up. */
+/** Returns the nearest point whose coordinates are multiples of `step`. Ties are rounded up. */
 export function snapToGrid(point: Point, step: Rational): Point {
   return point.map((coordinate) => {
     const { n, d } = add(div(coordinate, step), HALF);
-    // Integer division rounds towards 0.
+    // Integer division rounds toward 0.
     const below = n < 0n && n % d !== 0n ? n / d - 1n : n / d;
     return mul(fraction(below), step);
   });
 }
 
-/** The square of the Euclidean distance. Roots would not be exact, and comparisons do not need them. */
+/** Returns the squared Euclidean distance. A square root wouldn't be exact, and comparisons don't need it. */
 export function distanceSquared(a: Point, b: Point): Rational {
   const differences = a.map((coordinate, i) => sub(coordinate, b[i] ?? ZERO));
   return sum(differences.map((side) => mul(side, side)));
@@ -77,9 +74,8 @@ interface Extremes {
 }
 
 /**
- * The two points that are farthest apart. Of pairs with the same distance it returns the first in the order of
- * `comparePoints`, so that the result does not depend on the order of arrival. O(n^2 d).
- * @returns undefined for no points.
+ * Returns the two points that are farthest apart, or undefined if there are no points. Ties are broken with
+ * `comparePoints`, so the result doesn't depend on arrival order. O(n^2 d).
  */
 export function extremesOf(points: readonly Point[]): Extremes | undefined {
   const sorted = points.toSorted(comparePoints);
@@ -95,24 +91,24 @@ export function extremesOf(points: readonly Point[]): Extremes | undefined {
   return best;
 }
 
-/** The square of the diameter; 0 for no points. */
+/** Returns the squared diameter, or 0 if there are no points. */
 export function diameterSquared(points: readonly Point[]): Rational {
   return extremesOf(points)?.squared ?? ZERO;
 }
 
-/** The corners of the smallest axis-parallel box that contains all points. */
+/** Two opposite corners of an axis-aligned bounding box. */
 interface Box {
   readonly low: Point;
   readonly high: Point;
 }
 
-/** The coordinates of all points, one list per axis, ascending. */
+/** Returns the points' coordinates along each axis, in ascending order. */
 export function boxSides(points: readonly Point[]): readonly (readonly Rational[])[] {
   const [first = []] = points;
   return first.map((_, i) => points.map((point) => point[i] ?? ZERO).toSorted(compare));
 }
 
-/** @returns undefined for no points. */
+/** Returns the bounding box, or undefined if there are no points. */
 export function boxOf(points: readonly Point[]): Box | undefined {
   if (points.length === 0) return undefined;
   const sides = boxSides(points);
@@ -122,7 +118,7 @@ export function boxOf(points: readonly Point[]): Box | undefined {
   };
 }
 
-/** The square of the diagonal of the box around the points; 0 for no points. */
+/** Returns the squared diagonal of the bounding box, or 0 if there are no points. */
 export function diagonalSquared(points: readonly Point[]): Rational {
   const box = boxOf(points);
   return box === undefined ? ZERO : distanceSquared(box.low, box.high);

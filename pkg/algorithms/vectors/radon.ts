@@ -1,17 +1,16 @@
 /**
- * Safe points when one of the received points may be a lie. Any d + 2 points of R^d can be divided into two
- * groups whose convex hulls intersect (Radon 1921). Whichever point is a lie, one of the groups does not contain
- * it. So a common point of the hulls lies in the convex hull of honest points: it is in the safe area.
+ * Finds safe points when at most one of the received points is Byzantine. Any d + 2 points in R^d can be split into two
+ * groups whose convex hulls intersect (Radon 1921). Whichever point is Byzantine, one of the groups doesn't contain it.
+ * So any point in both hulls is in the convex hull of the honest points, which puts it in the safe area.
  *
- * For more than one lie, Radon's theorem has to be replaced by Tverberg's, whose groups must be searched for.
+ * Tolerating more than one Byzantine point would require Tverberg's theorem, and a search to find its partition.
  */
 import { ONE, ZERO, compare, div, mul, sub, sum, type Rational } from '../../core/rational.ts';
 import { comparePoints, type Point } from './point.ts';
 
 /**
- * The Radon point of every d + 2 of the points, without duplicates.
- * @param points In any order.
- * @returns an empty list for fewer than d + 2 points.
+ * Returns the distinct Radon points of all subsets of d + 2 points, or an empty list if there are too few points.
+ * @param points The points, in any order.
  */
 export function safePoints(points: readonly Point[]): readonly Point[] {
   const dimension = points[0]?.length ?? 0;
@@ -22,8 +21,8 @@ export function safePoints(points: readonly Point[]): readonly Point[] {
 }
 
 /**
- * A point in the convex hulls of both groups of a Radon partition. O(d^3).
- * @param points Exactly d + 2. The result is the same for the same points in the same order.
+ * Returns a point that's in the convex hulls of both groups of a Radon partition. O(d^3).
+ * @param points Exactly d + 2 points. The same points in the same order always give the same result.
  */
 export function radonPoint(points: readonly Point[]): Point {
   const weights = affineDependence(points);
@@ -37,10 +36,7 @@ export function radonPoint(points: readonly Point[]): Point {
   );
 }
 
-/**
- * Weights, not all 0, for which both their sum and the weighted sum of the points are 0. Uses Gauss-Jordan
- * elimination.
- */
+/** Uses Gauss-Jordan elimination to find weights, not all 0, that sum to 0 and give a weighted sum of 0. */
 function affineDependence(points: readonly Point[]): readonly Rational[] {
   const dimension = points[0]?.length ?? 0;
   const coordinates = Array.from({ length: dimension }, (_, i) => points.map((p) => p[i] ?? ZERO));

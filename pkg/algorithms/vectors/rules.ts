@@ -1,4 +1,4 @@
-/** How a node computes its next point from the received ones, and how fast the nodes converge. */
+/** The rules for computing a node's next point from the points it received, and their convergence rates. */
 
 import { invariant } from '../../core/errors.ts';
 import { ZERO, compare, fraction, mul, type Rational } from '../../core/rational.ts';
@@ -16,49 +16,43 @@ import {
 import { safePoints } from './radon.ts';
 import { exactValue } from '../agreement/spread.ts';
 
-/** Where all points stay: in the convex hull of the inputs, or only in the box around them. */
+/** The region that all points must stay in: the convex hull of the inputs, or just their bounding box. */
 export type VectorValidity = 'hull' | 'box';
 
 export interface VectorRule {
-  /** The worst faults that the rule tolerates. */
+  /** The most severe fault type that the rule tolerates. */
   readonly tolerates: 'crashes' | 'lies';
-  /** The k of its condition "n > kf", for points with this many coordinates. */
+  /** The k in the resilience condition n > kf, for the given dimension. */
   readonly nodesPerFault: (dimension: number) => number;
-  /** The most faults that the rule supports, whatever n is. */
+  /** The maximum number of faults that the rule supports, regardless of n. */
   readonly faultsMax: number;
   /**
-   * The next point.
-   * @param points At least one, the node's own first, the others in any order.
-   * @param f The most lies among them.
+   * Computes the next point.
+   * @param points The node's own point, followed by any other points in any order.
+   * @param f The maximum number of Byzantine points in the list.
    */
   readonly next: (points: readonly Point[], f: number) => Point;
-  /**
-   * Whether the next point is moved to the nearest grid point, as its number of digits would otherwise grow
-   * without bound.
-   */
+  /** Whether to snap the next point to a grid, to keep its number of digits from growing without bound. */
   readonly snaps: boolean;
-  /** The strongest validity that the rule guarantees. */
+  /** The strongest validity condition that the rule guarantees. */
   readonly validity: VectorValidity;
-  /** The square of the size that the rule reduces; never below the square of the diameter. */
+  /** The square of the size measure that the rule shrinks. It's never less than the squared diameter. */
   readonly sizeSquared: (points: readonly Point[]) => Rational;
-  /**
-   * The factor by which one round reduces `sizeSquared`, at least, if every two nodes have a sender in common (a
-   * non-split round).
-   */
+  /** The worst-case contraction of `sizeSquared` in a non-split round, where every two nodes share a sender. */
   readonly factorSquared: Rational;
 }
 
 export const VECTOR_RULES = {
   /**
-   * The midpoint of the two received points that are farthest apart. Each round multiplies the diameter by at
+   * Takes the midpoint of the two received points that are farthest apart. Each round multiplies the diameter by at
    * most sqrt(7/8).
    *
-   * Proof: let D be the diameter. Let two nodes receive points with diameters r and s, with a common point z,
-   * and let m and k be their midpoints. The four distances between the end points are at most D, so
-   * |m - k|^2 <= D^2 - (r^2 + s^2)/4 (parallelogram law). As z is within r of both end points of r,
-   * |m - z|^2 <= 3/4 r^2, and likewise |k - z|^2 <= 3/4 s^2. So |m - k|^2 <= 3/4 (r + s)^2 <= 3/2 (r^2 + s^2).
-   * If r^2 + s^2 >= D^2/2, the first bound gives 7/8 D^2; otherwise the second gives 3/4 D^2. (With a threshold
-   * of 4/7 instead of 1/2 they give 6/7, so the bound is not tight.)
+   * Proof: let D be the diameter. Suppose two nodes receive sets with diameters r and s and a common point z, and let m
+   * and k be their midpoints. The four distances between the endpoints are at most D, so by the parallelogram law,
+   * |m - k|^2 <= D^2 - (r^2 + s^2)/4. Since z is within r of both of the first node's endpoints, |m - z|^2 <= 3/4 r^2,
+   * and likewise |k - z|^2 <= 3/4 s^2. So |m - k|^2 <= 3/4 (r + s)^2 <= 3/2 (r^2 + s^2). If r^2 + s^2 >= D^2/2, the
+   * first bound gives 7/8 D^2. Otherwise, the second gives 3/4 D^2. (A threshold of 4/7 instead of 1/2 gives 6/7, so
+   * the bound isn't tight.)
    *
    * Source: Függer and Nowak, "Fast multidimensional asymptotic and approximate consensus" (DISC 2018),
    * MidExtremes.
@@ -70,7 +64,7 @@ export const VECTOR_RULES = {
     snaps: false,
     next: (points) => {
       const extremes = extremesOf(points);
-      invariant(extremes !== undefined, 'a round ended without points');
+      invariant(extremes !== undefined, 'A round must end with at least one point');
       return midpointOf(...extremes.ends);
     },
     validity: 'hull',
@@ -78,9 +72,9 @@ export const VECTOR_RULES = {
     factorSquared: fraction(7n, 8n),
   },
   /**
-   * The midpoint of each coordinate separately: the centre of the box around the received points. Each side of
-   * the box around all points is halved, as by `midpoint` in plain agreement, and so is its diagonal. The centre
-   * of a box around points may be outside their convex hull.
+   * Takes the midpoint of each coordinate separately, which gives the center of the received points' bounding box. As
+   * with `midpoint` in scalar agreement, each round halves every side of the overall bounding box, and therefore its
+   * diagonal. The center of a bounding box can be outside the convex hull of the points.
    */
   'coordinate-wise': {
     tolerates: 'crashes',
@@ -89,7 +83,7 @@ export const VECTOR_RULES = {
     snaps: false,
     next: (points) => {
       const box = boxOf(points);
-      invariant(box !== undefined, 'a round ended without points');
+      invariant(box !== undefined, 'A round must end with at least one point');
       return midpointOf(box.low, box.high);
     },
     validity: 'box',
@@ -97,8 +91,8 @@ export const VECTOR_RULES = {
     factorSquared: fraction(1n, 4n),
   },
   /**
-   * `coordinate-wise` for nodes that may lie: the f lowest and the f highest values of each coordinate are
-   * dropped first. Each side of the box around the honest points is halved, as by `midpoint` in async-byzantine.
+   * A Byzantine-tolerant version of `coordinate-wise` that first drops the f lowest and f highest values of each
+   * coordinate. As with `midpoint` in async-byzantine, each round halves every side of the honest points' bounding box.
    */
   'trimmed-midpoint': {
     tolerates: 'lies',
@@ -118,17 +112,18 @@ export const VECTOR_RULES = {
     factorSquared: fraction(1n, 4n),
   },
   /**
-   * Applies `mid-extremes` to safe points, one for each d + 2 of the received points, of which one may be a lie.
+   * Computes a safe point for each subset of d + 2 received points, then applies `mid-extremes` to the safe points. At
+   * most one received point can be Byzantine.
    *
-   * Proof: all safe points are in the convex hull of honest points (by Radon's theorem). Two nodes have received
-   * n - 1 points each, including their own, so they have n - 2 senders in common. Of these, n - 3 are honest and
-   * sent the same point to both. With n > d + 4 these are at least d + 2 points, from which both nodes compute
-   * the same safe point. That is all that the proof of `mid-extremes` needs: points within the honest diameter
-   * D, and a common one. It gives sqrt(6/7) D. Moving points to a grid of step g changes the distance of two
-   * points by at most g sqrt(d) <= 2 g. With g <= epsilon / 256 the result is at most sqrt(7/8) D, or epsilon.
+   * Proof: by Radon's theorem, every safe point is in the convex hull of the honest points. Any two nodes each receive
+   * n - 1 points, including their own, so they have n - 2 senders in common. Of those, n - 3 are honest and sent the
+   * same point to both. If n > d + 4, that's at least d + 2 points, from which both nodes compute the same safe point.
+   * The `mid-extremes` proof only needs a common point and for all points to be within the honest diameter D, so it
+   * gives sqrt(6/7) D. Snapping to a grid with step g changes the distance between two points by at most
+   * g sqrt(d) <= 2 g. With g <= epsilon / 256, the result is at most the larger of sqrt(7/8) D and epsilon.
    *
-   * The condition is that of plain sending, like n > 5f with one coordinate. With reliable broadcast,
-   * n > (d + 2) f would be enough. Source: Mendes, Herlihy 2013; Vaidya, Garg 2013. The derivation is ours.
+   * This resilience condition is for plain messages, like n > 5f in one dimension. With reliable broadcast,
+   * n > (d + 2) f would be enough. Source: Mendes, Herlihy 2013; Vaidya, Garg 2013. The derivation above is our own.
    */
   'safe-area': {
     tolerates: 'lies',
@@ -156,14 +151,14 @@ export const VECTOR_RULE_NAMES = [
 ] as const;
 
 /**
- * The squared contraction factor for f faults. Without faults all nodes receive the same points, and one round
- * makes all points equal.
+ * Returns the squared contraction factor for f faults. Without faults, every node receives the same points, so they all
+ * agree after one round.
  */
 export function vectorFactorSquared(rule: VectorRuleName, f: number): Rational {
   return f === 0 ? ZERO : VECTOR_RULES[rule].factorSquared;
 }
 
-/** The next point of a node with this plan, from the received points, its own first. */
+/** Computes a node's next point from the points it received. The node's own point must come first. */
 export function nextPoint(
   { rule, f, epsilon }: Pick<VectorsPlan, 'rule' | 'f' | 'epsilon'>,
   points: readonly Point[],
@@ -173,10 +168,7 @@ export function nextPoint(
   return snaps ? snapToGrid(point, gridStep(epsilon)) : point;
 }
 
-/**
- * How far each coordinate may be outside the guaranteed range at the end, because points are moved to a grid:
- * half a step per round.
- */
+/** Returns how far grid snapping can push a coordinate outside the guaranteed range: half a step per round. */
 export function snappingMargin({
   rule,
   epsilon,
@@ -186,10 +178,10 @@ export function snappingMargin({
   return mul(gridStep(epsilon), fraction(BigInt(rounds), 2n));
 }
 
-/** The largest power of 2 that is at most epsilon / 256. */
+/** Returns the largest power of 2 that's at most epsilon / 256. */
 function gridStep(epsilon: VectorsPlan['epsilon']): Rational {
   const most = mul(exactValue('rational', epsilon), fraction(1n, 256n));
-  invariant(compare(most, ZERO) > 0, 'epsilon is above 0');
+  invariant(compare(most, ZERO) > 0, 'epsilon must be positive');
   let [n, d] = [1n, 1n];
   while (n * most.d <= most.n * d) n *= 2n;
   while (n * most.d > most.n * d) d *= 2n;
@@ -197,10 +189,10 @@ function gridStep(epsilon: VectorsPlan['epsilon']): Rational {
 }
 
 /**
- * The smallest R with size * factor^R <= epsilon, with all three squared.
+ * Returns the smallest R with size * factor^R <= epsilon. The comparison uses the squares of all three quantities.
  * @param sizeSquared The squared size of the inputs, as the rule measures it.
- * @param epsilon Above 0; not squared.
- * @returns undefined when R is above `maxRounds`.
+ * @param epsilon Must be positive. Pass epsilon itself, not its square.
+ * @returns undefined if R exceeds `maxRounds`.
  */
 export function vectorRounds(
   { rule, f }: { readonly rule: VectorRuleName; readonly f: number },

@@ -1,13 +1,11 @@
 /**
- * Approximate agreement on points of R^d, asynchronous, with at most f nodes that crash or, if the rule
- * tolerates it, lie.
+ * Asynchronous approximate agreement on points in R^d. Up to f nodes can crash, or be Byzantine if the rule allows it.
  *
- * In round r a node sends its point to all, waits for the points of n - f nodes, including its own, and computes
- * the next point by the rule (`rules.ts`). With n > 2f any two sets of n - f nodes have a node in common. So
- * every round is non-split, which the rules for crashes require. The point held at the start of round R is the
- * decision.
+ * In round r, a node broadcasts its point, waits for points from n - f nodes (including itself), and applies the rule
+ * to get its next point (see `rules.ts`). If n > 2f, any two sets of n - f nodes overlap, so every round is non-split,
+ * as the crash-tolerant rules require. The node decides the point that it holds at the start of round R.
  *
- * Facts: `round` {round, value, heard: [[from, point], ...]}, `decide` {round, value}.
+ * The node emits the events `round` {round, value, heard: [[from, point], ...]} and `decide` {round, value}.
  */
 
 import type { Millis, NodeId } from '../../core/ids.ts';
@@ -27,7 +25,7 @@ export class VectorNode implements Process<PointMessage> {
   readonly #peers: readonly NodeId[];
   readonly #inbox: Inbox<Point>;
   #effects: Effect<PointMessage>[] = [];
-  /** Undefined before the start. */
+  /** Undefined until the node starts. */
   #point: Point | undefined;
   #round = 0;
 
@@ -53,7 +51,7 @@ export class VectorNode implements Process<PointMessage> {
 
   #start(): void {
     const input = parsePoint(this.#plan.inputs[this.#self], dimensionOf(this.#plan));
-    if (input === undefined) throw new RangeError(`node ${this.#self} has no usable input`);
+    if (input === undefined) throw new RangeError(`Node ${this.#self} doesn't have a valid input`);
     this.#beginRound(input, []);
   }
 
@@ -63,7 +61,7 @@ export class VectorNode implements Process<PointMessage> {
     else this.#inbox.record(round, from, point);
   }
 
-  /** Completes rounds as long as all their points have arrived. */
+  /** Advances through every round whose points have already arrived. */
   #advance(): void {
     const { ids, f, rounds } = this.#plan;
     const others = ids.length - f - 1;
@@ -79,7 +77,7 @@ export class VectorNode implements Process<PointMessage> {
     }
   }
 
-  /** Begins a round with a new point. The fact is emitted before any message that depends on it. */
+  /** Starts a round with a new point. The `round` event is emitted before any message that depends on it. */
   #beginRound(point: Point, heard: readonly ReceivedValue<Point>[]): void {
     this.#point = point;
     const state = { round: this.#round, value: pointToJson(point) };
