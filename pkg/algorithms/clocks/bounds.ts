@@ -1,34 +1,33 @@
 /**
- * The proven bounds for clocks synchronized by the fault-tolerant midpoint, and the lower bound for all
- * algorithms. All times are in ms.
+ * Proven bounds for clock synchronization with the fault-tolerant midpoint, and a lower bound that applies to every
+ * algorithm. All times are in milliseconds.
  *
- * A hardware clock runs at a rate between 1 - rho and 1 + rho, and a message takes between d - eps and d + eps.
- * Clock p shows T^r, the time of round r, at the real time t_p. Let x_p = -t_p, which is larger for clocks that
- * are ahead. All correct clocks show T^r within beta of each other.
+ * A hardware clock runs at a rate between 1 - rho and 1 + rho, and a message takes between d - eps and d + eps. Clock p
+ * reaches T^r, the start of round r, at real time t_p. Let x_p = -t_p, so x is larger for clocks that are ahead. All
+ * correct clocks reach T^r within beta of each other.
  *
- * 1. The message of q arrives when the clock of p shows T^r + rate_p (delay + x_p - x_q). p assumes the delay d,
- *    so its estimate of x_q - x_p has an error of at most e = eps + rho (d + eps + beta).
- * 2. p corrects its clock by y_p - x_p, where y_p is the midpoint of x_p and its estimates. All y lie within e
- *    of the range of all x, so a correction is at most a = beta + e. They differ by at most beta / 2 + 2e
- *    (`faultTolerantMidpoint`). Without faults all nodes trim the same values, and only 2e remains.
- * 3. p shows T^(r+1) at the real time P - y_p, except for its drift since t_p, which is at most rho
- *    (P + a) / (1 - rho). So beta' = beta / 2 + 2e + 2 rho (P + a) / (1 - rho), which tends to about 4 eps + 4
- *    rho P.
- * 4. In between, some clocks are corrected and others are not yet. They show T^r + t + x_p or T^r + t + y_p,
- *    except for the drift, so any two of them differ by at most max(beta + e, beta / 2 + 2e) + 2 rho
- *    (P + a) / (1 - rho).
+ * 1. Node q's message arrives when p's clock reads T^r + rate_p (delay + x_p - x_q). Node p assumes a delay of d, so
+ *    its estimate of x_q - x_p is off by at most e = eps + rho (d + eps + beta).
+ * 2. Node p corrects its clock by y_p - x_p, where y_p is the midpoint of x_p and p's estimates. Every y is within e of
+ *    the range of the x values, so a correction is at most a = beta + e. The y values differ by at most beta / 2 + 2e
+ *    (see `faultTolerantMidpoint`). Without faults, all nodes trim the same values, so only the 2e term remains.
+ * 3. Node p reaches T^(r+1) at real time P - y_p, plus its drift since t_p, which is at most rho (P + a) / (1 - rho).
+ *    So beta' = beta / 2 + 2e + 2 rho (P + a) / (1 - rho), which converges to about 4 eps + 4 rho P.
+ * 4. Partway through a round, only some of the clocks have been corrected. Ignoring drift, each clock reads either
+ *    T^r + t + x_p or T^r + t + y_p. So any two clocks differ by at most
+ *    max(beta + e, beta / 2 + 2e) + 2 rho (P + a) / (1 - rho).
  *
- * Source: Welch and Lynch 1988. Differences: the constants are derived for these rates, for messages to oneself
- * that take no time, and for each round instead of the steady state.
+ * Source: Welch and Lynch 1988. Our constants differ from the paper's because we use the clock rates above, assume that
+ * a node's messages to itself take no time, and bound each round rather than the steady state.
  */
 
-/** The parameters on which the bounds depend. */
+/** The parameters that the bounds depend on. */
 export interface ClockSetting {
-  /** The most faulty nodes. */
+  /** The maximum number of faulty nodes. */
   readonly f: number;
-  /** P: the time between two rounds, by the logical clocks. */
+  /** The period P between rounds, as measured by the logical clocks. */
   readonly periodMs: number;
-  /** rho: the rates of hardware clocks lie within 1 - rho and 1 + rho. At least 0, and below 1. */
+  /** The drift bound rho, where 0 <= rho < 1. Hardware clocks run at rates between 1 - rho and 1 + rho. */
   readonly drift: number;
   /** The range of message delays, in real time. */
   readonly delay: { readonly minMs: number; readonly maxMs: number };
@@ -38,30 +37,30 @@ export interface ClockSetting {
 
 /** The proven bounds for one round. */
 export interface RoundBound {
-  /** beta: all correct clocks show the time of the round within this much real time. */
+  /** The bound beta. All correct clocks reach the round's start time within this much real time of each other. */
   readonly apartMs: number;
-  /** e: the largest error of an estimate of a correct clock. */
+  /** The bound e on the error in an estimate of a correct clock. */
   readonly errorMs: number;
-  /** The largest difference between two correct clocks, at any time from the first clock's T^r to its T^(r+1). */
+  /** The maximum skew between two correct clocks, from when the first clock reaches T^r until it reaches T^(r+1). */
   readonly skewMs: number;
-  /** How much the real duration of the round may differ from the period, for the first and the last clock. */
+  /** How much the round's real duration can differ from the period, for both the first clock and the last. */
   readonly rateMs: number;
 }
 
-/** u: the difference between the longest and the shortest message delay. */
+/** Returns u, the difference between the longest and shortest message delays. */
 function uncertainty({ delay }: Pick<ClockSetting, 'delay'>): number {
   return delay.maxMs - delay.minMs;
 }
 
 /**
- * No algorithm can guarantee a smaller difference between n clocks, even with perfect clocks and without faults.
- * Source: Lundelius and Lynch, "An upper and lower bound for clock synchronization" (1984): u (1 - 1/n).
+ * Returns u (1 - 1/n). No algorithm can guarantee a smaller skew among n clocks, even with no drift and no faults.
+ * Source: Lundelius and Lynch, "An upper and lower bound for clock synchronization" (1984).
  */
 export function skewLowerBound(setting: Pick<ClockSetting, 'delay'>, n: number): number {
   return uncertainty(setting) * (1 - 1 / n);
 }
 
-/** The bounds of the first `rounds` rounds. */
+/** Returns the bounds for the first `rounds` rounds. */
 export function roundBounds(setting: ClockSetting, rounds: number): readonly RoundBound[] {
   const bounds: RoundBound[] = [];
   let betaMs = initialBeta(setting);
@@ -73,22 +72,19 @@ export function roundBounds(setting: ClockSetting, rounds: number): readonly Rou
 }
 
 /**
- * The steady state: the limit of the bounds, which does not depend on the initial clocks. `Infinity` when the
- * drift exceeds the correction.
+ * Returns the steady-state bounds, which don't depend on the initial clock values. They're `Infinity` if the clocks
+ * drift faster than they can be corrected.
  */
 export function steadyBound(setting: ClockSetting): RoundBound {
   return boundOf(setting, steadyBeta(setting));
 }
 
-/** W: a node that waits this long for the messages of a round receives those of all correct nodes. */
+/** Returns W, the time that a node must wait to be sure of receiving a round's messages from all correct nodes. */
 export function requiredWaitMs(setting: ClockSetting): number {
   return (1 + setting.drift) * (largestBeta(setting) + setting.delay.maxMs);
 }
 
-/**
- * The shortest period for which these bounds guarantee that every node ends a round before any node begins the
- * next one.
- */
+/** Returns the shortest period that guarantees every node finishes a round before any node starts the next. */
 export function requiredPeriodMs(setting: ClockSetting): number {
   const betaMs = largestBeta(setting);
   const { errorMs } = boundOf(setting, betaMs);
@@ -114,24 +110,24 @@ function nextBeta(setting: ClockSetting, betaMs: number): number {
   return contractionFactor(setting) * betaMs + 2 * errorMs + 2 * (rateMs - errorMs);
 }
 
-/** The share of beta that a midpoint may leave. */
+/** Returns the largest fraction of beta that can remain after taking the midpoint. */
 function contractionFactor({ f }: ClockSetting): number {
   return f === 0 ? 0 : 1 / 2;
 }
 
-/** beta of round 0: the clock that is furthest ahead is one period before T^0. */
+/** Returns beta for round 0. The clock that's furthest ahead starts one period before T^0. */
 function initialBeta({ spreadMs, periodMs, drift }: ClockSetting): number {
   return (spreadMs + periodMs) / (1 - drift) - periodMs / (1 + drift);
 }
 
-/** The fixed point of `nextBeta`, which is linear in beta. */
+/** Returns the fixed point of `nextBeta`, which is linear in beta. */
 function steadyBeta(setting: ClockSetting): number {
   const least = nextBeta(setting, 0);
   const slope = nextBeta(setting, 1) - least;
   return slope < 1 ? least / (1 - slope) : Infinity;
 }
 
-/** The largest beta of any round: beta moves monotonically from its initial to its steady value. */
+/** Returns the largest beta in any round. Beta moves monotonically from its initial value to its steady state. */
 function largestBeta(setting: ClockSetting): number {
   return Math.max(initialBeta(setting), steadyBeta(setting));
 }

@@ -1,16 +1,15 @@
 /**
- * Clock synchronization by the fault-tolerant midpoint, for n > 3f; nodes may lie.
+ * Clock synchronization using the fault-tolerant midpoint. It tolerates f Byzantine nodes if n > 3f.
  *
- * A logical clock shows the hardware clock, which drifts, plus a correction. Round r begins when the logical
- * clock shows T^r = T^0 + r P: then the node sends a message to all. For a time W it records when the messages
- * of others arrive. The message of a perfectly synchronized clock would arrive at T^r plus the mean of the known
- * delay bounds, so the difference is an estimate of how far the other clock is ahead. The estimate for the
- * node's own clock is 0. A missing message counts as if it had arrived at the end of the wait. The node drops
- * the f lowest and the f highest of the n estimates, and adds the midpoint of the others to its correction. When
- * the clock shows T^R the node is done.
+ * A node's logical clock is its drifting hardware clock plus a correction. Round r starts when the logical clock reads
+ * T^r = T^0 + r P. The node then broadcasts a message, and records the arrival times of its peers' messages for a
+ * duration W. A message from a perfectly synchronized clock would arrive at T^r plus the mean of the known delay
+ * bounds, so the difference from that time estimates how far ahead the sender's clock is. The estimate for the node's
+ * own clock is 0, and a missing message is treated as arriving at the end of the wait. The node drops the f lowest and
+ * f highest of the n estimates and adds the midpoint of the rest to its correction. It stops when its clock reads T^R.
  *
- * Facts, each with `local` (the hardware clock) and `value` (the logical clock, after the fact), in ms: `clock`
- * at the start; `round` {round}; `adjust` {round, by, heard: [[node, estimate], ...]}.
+ * The node emits `clock` when it starts, then `round` {round} and `adjust` {round, by, heard: [[node, estimate], ...]}.
+ * Each event includes `local` (the hardware clock) and `value` (the logical clock after the event), in milliseconds.
  *
  * Source: Welch and Lynch 1988.
  */
@@ -25,14 +24,14 @@ import { reduce } from '../agreement/multiset.ts';
 import { tryParse, messages, type TypeOf, asInteger } from '../../wire/schema.ts';
 import type { ClockFact } from '../agreement/facts.ts';
 
-/** The first timer fires when the clock shows T^r, the second when the wait W is over. */
+/** The first timer fires when the clock reads T^r, and the second fires after the wait W. */
 const [ROUND_TIMER, ADJUST_TIMER] = ['round', 'adjust'];
 
 export class ClockNode implements Process<ClockMessage> {
   readonly #self: NodeId;
   readonly #plan: ClocksPlan;
   readonly #peers: readonly NodeId[];
-  /** When the messages of others arrived, by the hardware clock, which corrections do not change. */
+  /** The arrival times of the peers' messages. We use the hardware clock because corrections don't affect it. */
   readonly #arrivals: Inbox<Millis>;
   #effects: Effect<ClockMessage>[] = [];
   /** How far the logical clock is ahead of the hardware clock. */
@@ -97,7 +96,7 @@ export class ClockNode implements Process<ClockMessage> {
     this.#awaitRound(now);
   }
 
-  /** The estimates of how far each node's clock is ahead of this node's. */
+  /** Estimates how far each node's clock is ahead of this node's clock. */
   #estimates(): readonly (readonly [NodeId, number])[] {
     const { ids, delay, waitMs } = this.#plan;
     const meanDelay = (delay.minMs + delay.maxMs) / 2;
@@ -123,17 +122,16 @@ export class ClockNode implements Process<ClockMessage> {
 }
 
 /**
- * The fault-tolerant midpoint: drops the f lowest and the f highest estimates, and returns the midpoint of the
- * rest.
+ * Drops the f lowest and f highest estimates and returns the midpoint of the rest.
  *
- * Let all but f of n > 3f estimates have an error of at most x. Then the result lies within x of the range of
- * the true values. The results of two nodes differ by at most half of that range plus 2x: at least one true
- * value is neither below the remaining range of one node nor above that of the other.
+ * Suppose that all but f of the n > 3f estimates are off by at most x. Then the result is within x of the range of the
+ * true values. Two nodes' results differ by at most half that range plus 2x, because at least one true value is neither
+ * below one node's trimmed range nor above the other's.
  *
- * Source: Welch and Lynch, "A new fault-tolerant algorithm for clock synchronization" (Information and
- * Computation 77, 1988), mid(reduce(ARR)).
+ * Source: mid(reduce(ARR)) in Welch and Lynch, "A new fault-tolerant algorithm for clock synchronization" (Information
+ * and Computation 77, 1988).
  *
- * @param estimates In any order, more than 2f of them.
+ * @param estimates More than 2f estimates, in any order.
  */
 export function faultTolerantMidpoint(estimates: readonly number[], f: number): number {
   const kept = reduce(
@@ -143,12 +141,12 @@ export function faultTolerantMidpoint(estimates: readonly number[], f: number): 
   const [lowest, highest] = [kept[0], kept.at(-1)];
   invariant(
     lowest !== undefined && highest !== undefined,
-    'the midpoint needs more than 2f estimates',
+    'The fault-tolerant midpoint requires more than 2f estimates',
   );
   return (lowest + highest) / 2;
 }
 
-/** "My clock shows the time of `round` now." What counts is the time of its arrival. */
+/** Announces that the sender's clock has just reached the start of `round`. What matters is when it arrives. */
 const clockMessage = messages({ tick: { round: asInteger } });
 export type ClockMessage = TypeOf<typeof clockMessage>;
 export const parseClockMessage = tryParse(clockMessage);

@@ -1,31 +1,28 @@
-/** The resolved parameters of a run of `experiment: clocks`, for the nodes and the checkers. */
+/** The resolved parameters of an `experiment: clocks` run, used by the nodes and the checks. */
 import type { CrashPoint } from '../../core/crash-point.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { ClockSetting } from './bounds.ts';
 
 export interface ClocksPlan extends ClockSetting {
   readonly experiment: 'clocks';
-  /** All nodes, in id order. */
+  /** All nodes, sorted by ID. */
   readonly ids: readonly NodeId[];
-  /** By id: how far the logical clock is ahead of the hardware clock at the start, in ms. */
+  /** How many milliseconds each node's logical clock starts ahead of its hardware clock, keyed by ID. */
   readonly inputs: Readonly<Record<string, number>>;
-  /** R: how often the clocks are corrected. */
+  /** The number of times R that the clocks are corrected. */
   readonly rounds: number;
-  /**
-   * T^0: the clock time at which round 0 begins, in ms, one period after the initial time of the clock that is
-   * furthest ahead.
-   */
+  /** The clock time T^0 when round 0 starts, which is one period after the highest initial clock reading. */
   readonly firstMs: number;
-  /** W: how long a node collects the messages of a round, by its own clock, in ms. */
+  /** The time W that a node spends collecting a round's messages, as measured by its own clock. */
   readonly waitMs: number;
-  /** The two-faced nodes. These and the nodes that crash are at most f. */
+  /** The two-faced (Byzantine) nodes. Together with the nodes that crash, there are at most f. */
   readonly liars: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
-  /** Present when the experiment intentionally runs outside its model: the reason. */
+  /** If the experiment deliberately runs outside the fault model, this says why. */
   readonly outsideModel?: string;
 }
 
-/** T^r: the clock time at which round r begins, in ms. */
+/** Returns T^r, the clock time when round r starts, in milliseconds. */
 export function roundTime({ firstMs, periodMs }: ClocksPlan, round: number): number {
   return firstMs + round * periodMs;
 }

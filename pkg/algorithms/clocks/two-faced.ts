@@ -1,8 +1,8 @@
 /**
- * A two-faced clock: the Byzantine node of clock synchronization. To nodes that are ahead it shows a time ahead
- * of all, and to the others a time behind all, so that neither group corrects towards the other. To do so it
- * sends its tick early to the first group and late to the second, by the largest possible difference between
- * clocks. Like an honest node, it learns from arrival times which nodes are ahead. It emits no facts.
+ * A two-faced clock, which is the Byzantine strategy for clock synchronization. It appears furthest ahead to nodes that
+ * are ahead, and furthest behind to the rest, so that neither group corrects toward the other. To do this, it sends its
+ * tick early to the first group and late to the second, offset by the maximum possible skew. Like an honest node, it
+ * uses arrival times to learn which nodes are ahead. It doesn't emit any events.
  */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -15,17 +15,14 @@ const [EARLY_TIMER, LATE_TIMER] = ['early', 'late'];
 export class TwoFacedClock implements Process<ClockMessage> {
   readonly #honest: ClockNode;
   readonly #plan: ClocksPlan;
-  /**
-   * How early and how late the ticks are sent: the largest difference between correct clocks, so that both are
-   * still accepted.
-   */
+  /** How early or late to send ticks. This is the maximum skew between correct clocks, so they're still accepted. */
   readonly #leadMs: number;
-  /** The peers, in descending order of their clocks. */
+  /** The peers, sorted from furthest ahead to furthest behind. */
   #ranked: readonly NodeId[];
   /** The rounds of the next early tick and of the next late tick. */
   #earlyRound = 0;
   #lateRound = 0;
-  /** Each of its ticks is sent at the wrong time. */
+  /** Counts every tick sent, because they're all mistimed. */
   #lies = 0;
 
   constructor(self: NodeId, plan: ClocksPlan) {
@@ -60,7 +57,7 @@ export class TwoFacedClock implements Process<ClockMessage> {
     return to.map((id) => ({ kind: 'send', to: id, body: { kind: 'tick', round } }));
   }
 
-  /** Derives from the facts of the wrapped honest node when to send ticks, and to which peers. */
+  /** Uses the wrapped honest node's events to decide when to send ticks and which peers to send them to. */
   #scheduleTicks(fact: Fact): readonly Effect<ClockMessage>[] {
     const { kind, value, heard } = fact;
     if (kind === 'adjust') this.#rankPeers(heard);
