@@ -1,18 +1,16 @@
 /**
- * Decides for graphs of any size whether they tolerate f Byzantine nodes, in the sense of `iabcCut` with the threshold
- * f + 1. Some graphs are not covered; for these only the search of `conditions.ts` gives an answer.
+ * Decides whether a graph of any size tolerates f Byzantine nodes, as defined by `iabcCut` with threshold f + 1. These
+ * shortcuts don't cover every graph. The rest need the exhaustive search in `conditions.ts`.
  *
- * A group is closed when each of its nodes hears (has as in-neighbours) at most f nodes outside the group, not counting
- * the faulty nodes F. The graph tolerates f liars exactly if no choice of F leaves two disjoint, non-empty closed
- * groups. Each function explains why its answer holds; the tests compare the answers with the search.
+ * A group is closed if each of its nodes has at most f in-neighbors outside the group, not counting the faulty nodes F.
+ * The graph tolerates f Byzantine nodes if and only if no choice of F leaves two disjoint, nonempty closed groups. Each
+ * function explains why its result is correct, and the tests compare the results with the exhaustive search.
  */
 import type { Cut } from './conditions.ts';
 import { hopsFrom, inNeighbours, type Graph } from './graph.ts';
 import { searchFromEach } from './reachability.ts';
 
-/**
- * @returns two groups that f Byzantine nodes can keep apart, 'none', or undefined when a search is necessary.
- */
+/** Returns two groups that f Byzantine nodes can keep apart, 'none', or undefined if a full search is needed. */
 export function cutAtAnySize(graph: Graph, f: number): Cut | 'none' | undefined {
   if (f === 0) return cutWithoutFaults(graph) ?? 'none';
   const n = graph.length;
@@ -27,9 +25,9 @@ export function cutAtAnySize(graph: Graph, f: number): Cut | 'none' | undefined 
 }
 
 /**
- * Whether each node sends to the next 4f + 1 on a circle, whatever other edges there are. If each sends to the next k, the
- * graph is ceil(k/2)-robust (Usevitch and Panagou 2017), so here (2f + 1)-robust. Without any nodes of which each other one
- * hears at most f, it is still (f + 1)-robust (LeBlanc et al. 2013).
+ * Whether each node sends to the next 4f + 1 nodes around a circle, regardless of any other edges. If each node sends
+ * to the next k, the graph is ceil(k/2)-robust (Usevitch and Panagou 2017), so this graph is (2f + 1)-robust. It's
+ * still (f + 1)-robust after removing any set that has at most f in-neighbors of each other node (LeBlanc et al. 2013).
  */
 export function isRobustCirculant(graph: Graph, f: number): boolean {
   const [n, reach] = [graph.length, 4 * f + 1];
@@ -40,8 +38,8 @@ export function isRobustCirculant(graph: Graph, f: number): boolean {
 }
 
 /**
- * A node that hears at most 2f others is a closed group by itself if f of them are faulty, or all if there
- * are fewer. All remaining nodes are a closed group too, as they hear only one node outside.
+ * A node with at most 2f in-neighbors forms a closed group by itself if f of them are faulty (or all of them, if it has
+ * fewer than f). The remaining nodes also form a closed group, because they have at most one outside in-neighbor.
  */
 function cutAround(node: number, senders: Graph, f: number): Cut {
   const heard = senders[node] ?? [];
@@ -55,20 +53,20 @@ function cutAround(node: number, senders: Graph, f: number): Cut {
 }
 
 /**
- * A node of a closed group hears at least `least` others, of which at most f are faulty and at most f are
- * outside. So a closed group has at least least - 2f + 1 nodes, and two of them must fit into n - f nodes.
+ * Each node in a closed group has at least `least` in-neighbors, of which at most f are faulty and at most f are
+ * outside the group. So a closed group has at least least - 2f + 1 nodes, and two groups must fit within n - f nodes.
  */
 function isDense(least: number, n: number, f: number): boolean {
   return 2 * (least - 2 * f + 1) > n - f;
 }
 
 /**
- * The number of hubs: nodes that send to all others and hear them. More than 2f hubs are enough if n > 3f,
- * because f + 1 of them are correct. A group without a hub would hear f + 1 nodes outside it, so every closed
- * group has one. That hub hears all nodes, so its group contains all but f of the n - f correct nodes. Two
- * such groups would have 2 (n - 2f) > n - f nodes.
+ * Counts the hubs, which are nodes with edges to and from every other node. If n > 3f, having more than 2f hubs is
+ * sufficient, because at least f + 1 of them are correct. A group without a hub would have f + 1 outside in-neighbors,
+ * so every closed group contains a hub. That hub receives from every node, so its group contains all but f of the
+ * n - f correct nodes. Two such groups would need 2 (n - 2f) > n - f nodes, which is impossible.
  *
- * This is the core network of Vaidya, Tseng, Liang 2012, with any additional edges.
+ * This is the core network from Vaidya, Tseng, Liang 2012, plus any additional edges.
  */
 function hubCount(graph: Graph, senders: Graph): number {
   const others = graph.length - 1;
@@ -78,12 +76,12 @@ function hubCount(graph: Graph, senders: Graph): number {
 }
 
 /**
- * Without faults a group is closed when it hears no node outside. Two disjoint closed groups exist unless
- * some node reaches all others (Charron-Bost, Függer, Nowak 2015 call such a graph rooted).
+ * Without faults, a group is closed if it has no incoming edges. Two disjoint closed groups exist unless some node can
+ * reach all the others (Charron-Bost, Függer, Nowak 2015 call such a graph rooted).
  *
- * Visit the nodes in order and mark all that each one reaches. The last node that was not marked before is
- * heard only by nodes that it reaches itself: they are one group. The nodes that it does not reach are the
- * other one.
+ * We visit the nodes in order and mark everything that each one reaches. Take the last node that was unmarked when we
+ * visited it. It can reach every node that can reach it, so those nodes form one group. The nodes that it can't reach
+ * form the other.
  */
 function cutWithoutFaults(graph: Graph): Cut | undefined {
   const nodes = [...graph.keys()];

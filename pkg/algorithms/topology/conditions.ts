@@ -1,22 +1,21 @@
 /**
- * Decides exactly which incomplete graphs tolerate faults. If a graph does not, the evidence is two groups
- * that can stay apart. Deciding robustness is coNP-complete (Zhang, Fata, Sundaram 2015), so the search is
- * exponential, and graphs above `DECIDABLE_NODES_MAX` must not be passed.
+ * Decides exactly whether an incomplete graph tolerates faults. If it doesn't, the counterexample is a pair of groups
+ * that can be kept apart. Deciding robustness is coNP-complete (Zhang, Fata, Sundaram 2015), so the search takes
+ * exponential time. Don't pass graphs with more than `DECIDABLE_NODES_MAX` nodes.
  *
- * Sources: LeBlanc, Zhang, Koutsoukos, Sundaram 2013 (robustness); Vaidya, Tseng, Liang 2012 (the condition
- * of IABC). Each function explains why its condition is a search for closed groups. Here a node
- * "hears" its in-neighbours.
+ * Sources: LeBlanc, Zhang, Koutsoukos, Sundaram 2013 (robustness); Vaidya, Tseng, Liang 2012 (the IABC condition). Each
+ * function explains how its condition reduces to a search for closed groups.
  */
 import { membersOf, setOf, subsets, bitCount, firstBits, lowestBit } from './bit-sets.ts';
 import { type Graph, inNeighbours } from './graph.ts';
 
 /**
- * The largest graph for which a condition is decided. Among ten families of graphs with up to 5 faults, the
- * slowest took 0.8 s with 18 nodes, 1.8 s with 20 and 39 s with 24.
+ * The maximum number of nodes for an exhaustive search. In a benchmark of ten graph families with up to 5 faults, the
+ * slowest took 0.8 s with 18 nodes, 1.8 s with 20 nodes, and 39 s with 24 nodes.
  */
 export const DECIDABLE_NODES_MAX = 18;
 
-/** Why a condition does not hold: the faulty nodes can keep two groups apart. Node numbers are ascending. */
+/** A counterexample in which the faulty nodes can keep two groups apart. Each list is in ascending order. */
 export interface Cut {
   readonly left: readonly number[];
   readonly right: readonly number[];
@@ -24,22 +23,21 @@ export interface Cut {
 }
 
 /**
- * A counterexample to the condition under which a graph tolerates f Byzantine nodes that may send different
- * values to different nodes: for every set F of at most f nodes and every partition L, C, R of the others
- * with L and R not empty, some node of L hears `threshold` nodes of C and R, or some node of R hears as many
- * of L and C. The threshold is f + 1 with synchronous rounds and 2f + 1 with asynchronous ones.
+ * Finds a counterexample to the condition for tolerating f Byzantine nodes that can equivocate. The condition is that
+ * for every set F of at most f nodes, and every partition L, C, R of the other nodes with L and R nonempty, either some
+ * node in L has at least `threshold` in-neighbors in C and R, or some node in R has that many in L and C. The threshold
+ * is f + 1 for synchronous rounds and 2f + 1 for asynchronous rounds.
  *
- * So L and R are a counterexample exactly if both are closed in the graph without F. Only the largest sets F
- * matter: both groups stay closed if a node moves to F from C, or from a group that has other nodes.
+ * So L and R are a counterexample if and only if both are closed once F is removed. We only need to try the largest
+ * sets F, because both groups stay closed if a node moves into F from C or from a group that has other members.
  *
- * @returns a cut with f faulty nodes, or fewer if there are not enough nodes; undefined when the condition
- *   holds.
+ * @returns a cut with f faulty nodes (or fewer, if the graph is too small), or undefined if the condition holds.
  */
 export function iabcCut(graph: Graph, f: number, threshold: number): Cut | undefined {
   return findCut(graph, threshold, { faulty: f, as: 'removed' });
 }
 
-/** Like `iabcCut`, for exactly these faulty nodes: two groups that they can keep apart. */
+/** Like `iabcCut`, but finds two groups that this specific set of faulty nodes can keep apart. */
 export function cutBy(faulty: readonly number[], graph: Graph, threshold: number): Cut | undefined {
   const found = new SeparationSearch(graph, threshold).find({ removed: setOf(faulty) });
   if (found === undefined) return undefined;
@@ -47,22 +45,22 @@ export function cutBy(faulty: readonly number[], graph: Graph, threshold: number
 }
 
 /**
- * A counterexample to (r, s)-robustness: for any two disjoint, non-empty sets of nodes, either every node of
- * one set hears r or more nodes outside it, or both sets together have at least s such nodes. With r = s = f
- * + 1 this is necessary and sufficient for W-MSR to tolerate f nodes that send the same value to all.
+ * Finds a counterexample to (r, s)-robustness. A graph is (r, s)-robust if, for any two disjoint, nonempty sets of
+ * nodes, either every node in one set has at least r in-neighbors outside that set, or the two sets together contain at
+ * least s such nodes. With r = s = f + 1, this is necessary and sufficient for W-MSR to tolerate f faulty nodes that
+ * each send the same value to all their neighbors.
  *
- * The search exempts s - 1 nodes, which may hear more, from the threshold. They may be inside or outside a
- * group.
+ * The search exempts s - 1 nodes from the threshold. The exempt nodes can be inside or outside a group.
  *
- * @returns undefined when the graph is (r, s)-robust.
+ * @returns undefined if the graph is (r, s)-robust.
  */
 export function robustnessCut(graph: Graph, r: number, s: number): Cut | undefined {
   return findCut(graph, r, { faulty: s - 1, as: 'exempt' });
 }
 
 /**
- * The largest r for which the graph is r-robust: of any two disjoint, non-empty sets of nodes, one has a node
- * that hears r or more nodes outside it. At most ceil(n/2), which complete graphs attain.
+ * Returns the largest r for which the graph is r-robust, meaning that of any two disjoint, nonempty sets, at least one
+ * contains a node with r or more in-neighbors outside that set. Complete graphs attain the maximum, ceil(n/2).
  */
 export function robustness(graph: Graph): number {
   const most = Math.ceil(graph.length / 2);
@@ -71,7 +69,7 @@ export function robustness(graph: Graph): number {
   return r;
 }
 
-/** Tries every set of `faulty` nodes until one has a cut. The sets are smaller if fewer than two nodes would remain. */
+/** Tries every set of `faulty` nodes until it finds a cut. Uses smaller sets if needed to leave two nodes. */
 function findCut(
   graph: Graph,
   threshold: number,
@@ -88,21 +86,21 @@ function findCut(
   return undefined;
 }
 
-/** Two groups that do not hear enough of each other, as bit sets. */
+/** Two groups with too few edges between them to influence each other, as bit sets. */
 interface Separation {
   readonly left: number;
   readonly right: number;
 }
 
 /**
- * The search behind all conditions on incomplete graphs: two disjoint, non-empty groups in which no node
- * hears enough nodes outside its own group. Such groups can stay apart for ever.
+ * The search that all the graph conditions use. It looks for two disjoint, nonempty groups in which no node has enough
+ * in-neighbors outside its own group. Such groups can stay apart forever.
  *
- * A set is closed when each member, except exempt ones, hears fewer than `threshold` nodes outside the set.
- * The union of closed sets is closed, so every set has one largest closed subset. It is found by removing
- * nodes that hear too many, until there are none. The search keeps, for each group, the largest closed set
- * that it may still become, and decides for one node at a time which group loses it. Two groups exist exactly
- * if some branch makes the sets disjoint before either has lost all members.
+ * A set is closed if every nonexempt member has fewer than `threshold` in-neighbors outside the set. The union of
+ * closed sets is closed, so every set has a unique largest closed subset. We find that subset by repeatedly removing
+ * nodes that have too many outside in-neighbors. The search tracks the largest closed set that each group could still
+ * become, and branches on which group gives up each shared node. Two groups exist if and only if some branch makes the
+ * sets disjoint before either becomes empty.
  */
 class SeparationSearch {
   readonly #inNeighbours: readonly number[];
@@ -112,9 +110,8 @@ class SeparationSearch {
   #exempt = 0;
 
   /**
-   * @param graph At most 30 nodes, the capacity of a bit set.
-   * @param threshold How many nodes outside its group a member must hear to be influenced by them; at least
-   *   1.
+   * @param graph Must have at most 30 nodes, which is the capacity of a bit set.
+   * @param threshold The number of outside in-neighbors it takes to influence a group member. Must be at least 1.
    */
   constructor(graph: Graph, threshold: number) {
     this.#inNeighbours = inNeighbours(graph).map(setOf);
@@ -123,10 +120,9 @@ class SeparationSearch {
   }
 
   /**
-   * Two such groups, or undefined when there are none. Exponential in the number of nodes.
-   * @param removed Nodes that belong to neither group and are not counted as heard.
-   * @param exempt Nodes that may be in a group without meeting the threshold. A group of only such nodes
-   *   counts as empty.
+   * Returns two disjoint closed groups, or undefined if there are none. Takes exponential time in the number of nodes.
+   * @param removed Nodes that belong to neither group and don't count as in-neighbors.
+   * @param exempt Nodes that the threshold doesn't apply to. A group with only exempt nodes counts as empty.
    */
   find({ removed = 0, exempt = 0 }): Separation | undefined {
     this.#universe = this.#all & ~removed;
@@ -134,7 +130,7 @@ class SeparationSearch {
     const all = this.#closedPart(this.#universe);
     const first = all & ~exempt;
     if (first === 0) return undefined;
-    // The groups are interchangeable, so the left one loses this node.
+    // The groups are interchangeable, so we can assume that this node isn't in the left group.
     return this.#search(all & ~(1 << lowestBit(first)), all, 0);
   }
 
@@ -153,7 +149,7 @@ class SeparationSearch {
     );
   }
 
-  /** The largest closed subset. */
+  /** Returns the largest closed subset of `within`. */
   #closedPart(within: number): number {
     let set = within;
     for (;;) {
@@ -169,8 +165,8 @@ class SeparationSearch {
   }
 
   /**
-   * A lower bound on the size of closed subsets that count: a member's group contains all nodes that the
-   * member hears, except threshold - 1. Infinity when there is no such subset.
+   * Returns a lower bound on the size of a closed subset with a nonexempt member, or Infinity if there's no such
+   * subset. The subset must contain all but threshold - 1 of that member's in-neighbors.
    */
   #leastSize(set: number): number {
     let least = Infinity;

@@ -1,15 +1,15 @@
-/** Grids of several dimensions, and honeycombs. Edges go both ways, and neighbours are ascending. O(n). */
+/** Builds multidimensional grids and honeycombs in O(n). They're undirected, with sorted neighbor lists. */
 import { undirectedGraph, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 
-/** The shortest side of a box with room for n nodes. */
+/** Returns the smallest side length of a grid that can hold n nodes. */
 export function sideOf(n: number, dimensions: number): number {
   let side = Math.max(1, Math.floor(n ** (1 / dimensions)));
   while (side ** dimensions < n) side += 1;
   return side;
 }
 
-/** A grid with equal sides in any number of dimensions, filled row by row; the last layer may be incomplete. */
+/** A grid with equal sides in any number of dimensions, filled row by row. The last layer can be incomplete. */
 export function box(n: number, dimensions: number): Graph {
   return undirectedGraph(n, boxEdges(n, dimensions));
 }
@@ -24,7 +24,7 @@ function* boxEdges(n: number, dimensions: number): Generator<Edge, void> {
   }
 }
 
-/** A full cube whose opposite faces touch. */
+/** A full cubic grid that wraps around in all three dimensions. */
 export function cubicTorus(n: number): Graph {
   const side = sideOf(n, 3);
   const edges = function* (): Generator<Edge, void> {
@@ -38,7 +38,7 @@ export function cubicTorus(n: number): Graph {
   return undirectedGraph(n, edges());
 }
 
-/** Hexagons, laid out as a brick wall: rows of nodes, in which every second node has an edge to the next row. */
+/** A hexagonal lattice laid out like a brick wall, where every second node in a row has an edge to the next row. */
 export function honeycomb(n: number): Graph {
   const side = sideOf(n, 2);
   const edges = function* (): Generator<Edge, void> {

@@ -1,25 +1,22 @@
-/** The positions of the nodes of a small graph in a picture, and the edges between them. */
+/** Computes the node positions and edges needed to draw a small graph. */
 import { buildTopology } from './build.ts';
 import { sideOf } from './lattice.ts';
 import type { Edge, TopologyName, TopologySpec } from './spec.ts';
 import { relax, type Position } from './stress-layout.ts';
 
 export interface Layout {
-  /** The position of each node, centred in the unit square. */
+  /** The position of each node. The layout is centered in the unit square. */
   readonly places: readonly Position[];
-  /** Each pair of neighbours once, whatever the direction of their edges. */
+  /** One entry per pair of neighbors, regardless of edge direction. */
   readonly edges: readonly Edge[];
-  /** The distance of the two nearest nodes, at most 1. */
+  /** The distance between the two closest nodes, capped at 1. */
   readonly gap: number;
 }
 
-/** A picture with more nodes would be unreadable. */
+/** A figure with more nodes than this would be unreadable. */
 const NODES_MAX = 200;
 
-/**
- * Lays out a topology. `topologyProblem` must have returned undefined.
- * @returns undefined for too many nodes.
- */
+/** Lays out a topology that has passed `topologyProblem`. Returns undefined if there are too many nodes. */
 export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   if (n > NODES_MAX) return undefined;
   const shape: Shape =
@@ -40,7 +37,7 @@ export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   return { places, edges, gap: Math.min(1, ...gaps) };
 }
 
-/** On a circle, these graphs would hide their structure. */
+/** A circular layout would hide the structure of these graphs. */
 const IRREGULAR: ReadonlySet<TopologyName> = new Set([
   'edges',
   'geometric',
@@ -49,7 +46,7 @@ const IRREGULAR: ReadonlySet<TopologyName> = new Set([
   'tree',
 ]);
 
-/** The position of node i of n, at any scale. */
+/** Returns the position of node i out of n, at an arbitrary scale. */
 type Shape = (i: number, n: number) => Position;
 
 const SHAPES: Readonly<Partial<Record<TopologyName, Shape>>> = {
@@ -76,7 +73,7 @@ function snake(i: number, n: number): Position {
   return [y % 2 === 0 ? x : sideOf(n, 2) - 1 - x, y];
 }
 
-/** Draws the layers of a cube below each other. Each row is shifted, so that edges between layers miss its nodes. */
+/** Stacks a cube's layers vertically. Each row is offset so that edges between layers don't pass through nodes. */
 function layers(i: number, n: number): Position {
   const side = sideOf(n, 3);
   const [within, layer] = inRows(i, side * side);
@@ -89,7 +86,7 @@ function circle(i: number, n: number): Position {
   return [Math.sin(angle), -Math.cos(angle)];
 }
 
-/** Scales and centres positions to fit the unit square. */
+/** Scales and centers positions to fit the unit square. */
 function fitToUnitSquare(places: readonly Position[]): readonly Position[] {
   const [xs, ys] = [places.map(([x]) => x), places.map(([, y]) => y)];
   const [left, right] = [Math.min(...xs), Math.max(...xs)];

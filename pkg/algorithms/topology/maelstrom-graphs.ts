@@ -1,20 +1,20 @@
 /**
- * The graphs of the Gossip Glomers challenges. All are symmetric, with neighbours in the same order as in
+ * The graphs used in the Gossip Glomers challenges. They're all undirected and list neighbors in the same order as
  * Maelstrom. Source: Maelstrom, `workload/broadcast.clj`.
  */
 import { indicesBelow, type Graph } from './graph.ts';
 
-/** Every node is a neighbour of every other. */
+/** Every node is connected to every other node. */
 export function completeGraph(n: number): Graph {
   return indicesBelow(n).map((i) => indicesBelow(n).filter((j) => j !== i));
 }
 
-/** Node i is a neighbour of i - 1 and i + 1. */
+/** Node i is connected to nodes i - 1 and i + 1. */
 export function line(n: number): Graph {
   return indicesBelow(n).map((i) => [i - 1, i + 1].filter((j) => j >= 0 && j < n));
 }
 
-/** A square of side ceil(sqrt n), filled row by row. Neighbours: down, up, right, left, where they exist. */
+/** A square grid of side ceil(sqrt n), filled row by row. Neighbors are ordered down, up, right, left. */
 export function grid(n: number): Graph {
   const side = Math.ceil(Math.sqrt(n));
   return indicesBelow(n).map((i) => {
@@ -24,10 +24,7 @@ export function grid(n: number): Graph {
   });
 }
 
-/**
- * A tree in which node i has the children b i + 1 .. b i + b. Neighbours: first the parent, then the
- * children.
- */
+/** A tree in which node i has children b i + 1 .. b i + b. Each node lists its parent first, then its children. */
 export function tree(n: number, branching: number): Graph {
   return indicesBelow(n).map((i) => {
     const parent = i === 0 ? [] : [Math.floor((i - 1) / branching)];

@@ -1,6 +1,6 @@
 /**
- * Well-known graphs that are not random. Neighbours are ascending, and edges go both ways, except in `chord`.
- * `build.ts` checks the requirements on n and on the parameters.
+ * Well-known deterministic graphs. Neighbor lists are sorted, and all the graphs are undirected except `chord`.
+ * `build.ts` validates n and the parameters.
  */
 import { indicesBelow, undirectedGraph, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
@@ -10,7 +10,7 @@ export function ring(n: number): Graph {
   return undirectedGraph(n, path(0, n, n));
 }
 
-/** Node 0 is connected to all others. */
+/** Node 0 is connected to every other node. */
 export function star(n: number): Graph {
   return undirectedGraph(n, spokes(n));
 }
@@ -21,7 +21,7 @@ export function wheel(n: number): Graph {
   return undirectedGraph(n, [...spokes(n), ...rim]);
 }
 
-/** A grid with rows of `columns` nodes, closed in both directions. */
+/** A grid with `columns` nodes per row that wraps around in both directions. */
 export function torus(n: number, columns: number): Graph {
   const edges = indicesBelow(n).flatMap((i): readonly Edge[] => {
     const column = i % columns;
@@ -33,7 +33,7 @@ export function torus(n: number, columns: number): Graph {
   return undirectedGraph(n, edges);
 }
 
-/** Nodes are connected when their numbers differ in one bit. */
+/** Two nodes are connected if their indices differ in exactly one bit. */
 export function hypercube(n: number): Graph {
   return undirectedGraph(
     n,
@@ -44,8 +44,8 @@ export function hypercube(n: number): Graph {
 }
 
 /**
- * Node i sends to i + offset (modulo n) for each offset, in one direction. With the offsets 1 .. 2f + 1 it is
- * the chord network of Vaidya, Tseng, Liang 2012 (section on special networks).
+ * A directed graph in which node i sends to i + offset (modulo n) for each offset. With offsets 1 .. 2f + 1, this is
+ * the chord network from Vaidya, Tseng, Liang 2012 (in the section on special networks).
  */
 export function chord(n: number, offsets: readonly number[]): Graph {
   const away = new Set(offsets.map((offset) => offset % n));
@@ -55,9 +55,9 @@ export function chord(n: number, offsets: readonly number[]): Graph {
 }
 
 /**
- * The first `size` nodes are connected to all nodes; the others are not connected to each other. This is the
- * core network of Vaidya, Tseng, Liang 2012. With `size` 2f + 1 and n > 3f it tolerates f Byzantine nodes
- * with the fewest edges known.
+ * The core network from Vaidya, Tseng, Liang 2012. The first `size` nodes are connected to every node, and the rest
+ * aren't connected to each other. With `size` 2f + 1 and n > 3f, it has the fewest edges of any graph known to tolerate
+ * f Byzantine nodes.
  */
 export function core(n: number, size: number): Graph {
   return undirectedGraph(
@@ -66,14 +66,14 @@ export function core(n: number, size: number): Graph {
   );
 }
 
-/** Each half of the nodes is a complete graph, and node i is connected to node i + n/2. */
+/** Each half of the nodes forms a clique, and node i is connected to node i + n/2. */
 export function twoCliques(n: number): Graph {
   const half = n / 2;
   const matching = indicesBelow(half).map((i): Edge => [i, i + half]);
   return undirectedGraph(n, [...clique(0, half), ...clique(half, n), ...matching]);
 }
 
-/** The first and the last `size` nodes are complete graphs, connected by a line of the nodes between them. */
+/** The first and last `size` nodes form two cliques, which are joined by a path through the remaining nodes. */
 export function barbell(n: number, size: number): Graph {
   return undirectedGraph(n, [
     ...clique(0, size),
@@ -82,7 +82,7 @@ export function barbell(n: number, size: number): Graph {
   ]);
 }
 
-/** Connects each node of `from .. to - 1` to the next one, modulo n. */
+/** Connects each node in `from .. to - 1` to the next node, modulo n. */
 function path(from: number, to: number, n: number): readonly Edge[] {
   return indicesBelow(to - from).map((i) => [from + i, (from + i + 1) % n]);
 }

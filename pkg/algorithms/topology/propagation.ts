@@ -1,8 +1,8 @@
 /**
- * How fast information crosses a graph with faulty nodes. A set A of honest nodes propagates to the other
- * honest nodes if the set of reached nodes grows to all of them. In each round it grows by the nodes that
- * hear more than f of those reached before. If the graph tolerates f liars, one of any two complementary sets
- * propagates to the other.
+ * Measures how fast information spreads through a graph with faulty nodes. Start with a set A of honest nodes, and in
+ * each round, add every honest node that has more than f in-neighbors in the set. A propagates to the other honest
+ * nodes if the set eventually includes them all. If the graph tolerates f Byzantine nodes, then for any two
+ * complementary sets, one propagates to the other.
  *
  * Source: Vaidya, Tseng, Liang 2012, definitions 2 and 3, lemma 2.
  */
@@ -11,12 +11,12 @@ import { DECIDABLE_NODES_MAX } from './conditions.ts';
 import { inNeighbours, type Graph, leastInDegree } from './graph.ts';
 
 /**
- * The number of rounds after which one part has propagated to the other, for every choice of at most f liars
- * and every split of the honest nodes into two parts. The graph must tolerate f liars.
+ * Returns the number of rounds it takes one group to propagate to the other, maximized over all choices of at most f
+ * Byzantine nodes and all splits of the honest nodes into two groups. The graph must tolerate f Byzantine nodes.
  *
- * @returns the exact number for graphs small enough to be decided. For larger ones n - f - 1, which is always
- *   enough: the first part has at least f + 1 nodes, and each round reaches at least one more. For a complete
- *   graph 1, as one part has more than f nodes.
+ * The result is exact for graphs that are small enough to search. For larger graphs, it's n - f - 1, which is always
+ * enough because the propagating group has at least f + 1 nodes and gains at least one per round. For a complete graph,
+ * it's 1, because one of the groups has more than f nodes.
  */
 export function propagationRounds(graph: Graph, f: number): number {
   const n = graph.length;
@@ -33,11 +33,11 @@ export function propagationRounds(graph: Graph, f: number): number {
   return most;
 }
 
-/** The most rounds that any split of the honest nodes needs. */
+/** Returns the maximum number of rounds needed by any split of the honest nodes. */
 function slowestSplit(senders: readonly number[], honest: number, f: number): number {
   const first = honest & -honest;
   let most = 1;
-  // All subsets of the others, each together with the first node: this gives every split once.
+  // Combine the first node with each subset of the other nodes, so that we visit every split exactly once.
   const others = honest & ~first;
   for (let part = others; part !== 0;) {
     part = (part - 1) & others;
@@ -49,7 +49,7 @@ function slowestSplit(senders: readonly number[], honest: number, f: number): nu
   return most;
 }
 
-/** Rounds until all honest nodes are reached from `start`; Infinity if that never happens. */
+/** Returns the number of rounds needed to reach all honest nodes from `start`, or Infinity if that never happens. */
 function roundsFrom(start: number, senders: readonly number[], honest: number, f: number): number {
   let reached = start;
   for (let rounds = 0; ; rounds++) {

@@ -4,19 +4,19 @@ import { inNeighbours, type Graph } from './graph.ts';
 type Component = readonly [first: number, ...others: number[]];
 
 /**
- * The strongly connected components that no edge enters. In an undirected graph these are all its connected components.
- * O(n + edges).
- * @param among The nodes to consider. The others must have no edges.
+ * Returns the strongly connected components that have no incoming edges. In an undirected graph, these are simply the
+ * connected components. O(n + edges).
+ * @param among The nodes to consider. Any other nodes must have no edges.
  */
 export function connectedComponents(graph: Graph, among: readonly number[]): readonly Component[] {
-  // A search that began downstream of a source component is covered by a later one. So searching again in reverse order
-  // keeps only the roots that lie within source components.
+  // If a search started downstream of a source component, a later search also reaches its root. So searching again in
+  // reverse order keeps only the roots that are in source components.
   const roots = searchFromEach(graph, among).map(([first]) => first);
   const sources = searchFromEach(graph, roots.toReversed()).map(([first]) => first);
   return searchFromEach(inNeighbours(graph), sources.toReversed());
 }
 
-/** Searches from each root in turn. A result holds the nodes that no earlier search has reached, its root first. */
+/** Searches from each root in turn. Each result lists the root, then the nodes that no earlier search reached. */
 export function searchFromEach(graph: Graph, roots: readonly number[]): readonly Component[] {
   const parts: Component[] = [];
   const seen = new Uint8Array(graph.length);
@@ -39,7 +39,7 @@ export function searchFromEach(graph: Graph, roots: readonly number[]): readonly
 /**
  * Finds the nodes that are reachable from a set of nodes. O(n + edges).
  * @param passes Whether an edge can be used.
- * @returns for each node 1 if it is in `from` or can be reached from there, else 0.
+ * @returns an array with 1 for each node that's in `from` or reachable from it, and 0 for the rest.
  */
 export function reachableFrom(
   graph: Graph,

@@ -1,12 +1,11 @@
 /**
- * The topologies by name, with a line of help for each. To add one, extend `TopologySpec`, add a line here
- * and a case in `build.ts`; the compiler names the places.
+ * The named topologies, each with a one-line description. To add a topology, extend `TopologySpec`, then add a
+ * description here and a case in `build.ts`. The compiler will flag anything you miss.
  */
 
 /**
- * A topology with its parameters. The number of nodes is given when it is built. Random topologies have a
- * seed of their own, so that runs with other seeds use the same graph, and results about it hold for all of
- * them.
+ * A topology and its parameters. The number of nodes is supplied when the graph is built. Random topologies have their
+ * own seed, so runs with different seeds can share a graph, and anything proven about that graph applies to them all.
  */
 export type TopologySpec =
   | { readonly kind: 'complete' | 'line' | 'ring' | 'star' | 'wheel' | 'grid' }
@@ -28,44 +27,40 @@ export type TopologySpec =
   | { readonly kind: 'geometric'; readonly radius: number; readonly seed: number }
   | { readonly kind: 'edges'; readonly edges: readonly Edge[] };
 
-/** Lattices in which each node has one more edge, to a random node. */
+/** Lattices in which each node has one extra edge to a random node. */
 export type ImperfectName = 'imperfect-grid' | 'imperfect-grid-3d' | 'imperfect-honeycomb';
 
-/** Node `from` sends to node `to`. Both are positions among the nodes, from 0. */
+/** Node `from` sends to node `to`. Both are zero-based node indices. */
 export type Edge = readonly [from: number, to: number];
 
 export type TopologyName = TopologySpec['kind'];
 
-/**
- * A description of each topology, for help texts and generated documents. Edges go both ways unless stated
- * otherwise.
- */
+/** Describes each topology for help text and generated docs. Edges are undirected unless stated otherwise. */
 export const TOPOLOGIES: Readonly<Record<TopologyName, string>> = {
-  complete: 'every node speaks to every other node',
-  line: 'each node with the one before and the one after it',
-  ring: 'a line whose ends speak to each other',
-  star: 'the first node with all others',
-  wheel: 'the first node with all others, which form a ring',
+  complete: 'every node is connected to every other node',
+  line: 'each node is connected to the previous node and the next node',
+  ring: 'a line whose ends are connected to each other',
+  star: 'the first node is connected to all the others',
+  wheel: 'the first node is connected to all the others, which form a ring',
   grid: 'a square grid',
   'grid-3d': 'a cubic grid',
-  'torus-3d': 'a cubic grid whose opposite faces touch',
-  honeycomb: 'hexagons side by side',
-  'imperfect-grid': 'a square grid in which each node also speaks to a random other one',
-  'imperfect-grid-3d': 'the same with a cubic grid',
-  'imperfect-honeycomb': 'the same with hexagons',
-  'two-cliques': 'two complete halves; each node also speaks to its counterpart in the other half',
-  hypercube: 'nodes whose numbers from 0 differ in one binary digit; their number is a power of 2',
-  torus: 'a grid of full rows, `columns` wide, whose opposite borders touch',
+  'torus-3d': 'a cubic grid that wraps around in all three dimensions',
+  honeycomb: 'a hexagonal grid',
+  'imperfect-grid': 'a square grid in which each node has one extra random neighbor',
+  'imperfect-grid-3d': 'a cubic grid in which each node has one extra random neighbor',
+  'imperfect-honeycomb': 'a hexagonal grid in which each node has one extra random neighbor',
+  'two-cliques': 'two equal cliques, with each node linked to its counterpart in the other',
+  hypercube: 'connects nodes whose zero-based indices differ in one bit (n must be a power of 2)',
+  torus: 'a grid with full rows, `columns` nodes wide, that wraps around at the edges',
   tree: 'a tree in which each node has up to `k` children',
-  chord: 'a circle; each node sends only to those that are `offsets` places after it',
-  core: '`size` nodes in the middle speak to all others, which speak only to these',
-  barbell: 'two cliques of `clique` nodes at the ends of a line of the others',
-  'random-regular': 'each node speaks to `degree` others, chosen at random',
-  'erdos-renyi': 'each pair of nodes speaks with `probability`',
+  chord: 'a directed circle in which each node sends to the nodes `offsets` positions ahead',
+  core: '`size` core nodes are connected to every node, and the rest only to the core',
+  barbell: 'two cliques of `clique` nodes each, joined by a line of the remaining nodes',
+  'random-regular': 'each node has `degree` neighbors, chosen at random',
+  'erdos-renyi': 'each pair of nodes is connected with the given `probability`',
   'small-world':
-    'a ring in which each node speaks to its `degree` nearest; each edge is moved with ' +
-    'probability `rewire`',
+    'a ring in which each node is connected to its `degree` nearest nodes, and each edge is then rewired with probability `rewire`',
   geometric:
-    'nodes at random places of a square with side 1; each speaks to all within the distance `radius`',
-  edges: 'the edges of a list: `n1 > n2` one way, `n1 <> n2` both ways',
+    'nodes are placed at random in a unit square and connected to all nodes within `radius`',
+  edges: 'an explicit edge list, where `n1 > n2` is one-way and `n1 <> n2` is two-way',
 };

@@ -1,6 +1,6 @@
 /**
- * Places the nodes of any graph so that their distances in the picture resemble those in the graph: stress
- * majorization (Gansner, Koren and North, "Graph Drawing by Stress Majorization", 2004, section 2.3).
+ * Lays out an arbitrary graph so that distances in the figure approximate distances in the graph. Uses stress
+ * majorization (Gansner, Koren, and North, "Graph Drawing by Stress Majorization", 2004, section 2.3).
  */
 import type { Edge } from './spec.ts';
 import { hopsFrom, undirectedGraph } from './graph.ts';
@@ -10,7 +10,7 @@ export type Position = readonly [x: number, y: number];
 
 const SWEEPS = 80;
 
-/** O(n³), for at most a few hundred nodes. The same input gives the same picture. */
+/** Computes a deterministic layout. This takes O(n³) time, so it's only suitable for a few hundred nodes. */
 export function relax(start: readonly Position[], edges: readonly Edge[]): readonly Position[] {
   const hops = hopsBetween(start.length, edges);
   const places = [...start];
@@ -31,7 +31,7 @@ export function relax(start: readonly Position[], edges: readonly Edge[]): reado
   return places;
 }
 
-/** Nodes without a path between them count as one hop further apart than any others. */
+/** Treats disconnected nodes as one hop farther apart than the most distant connected pair. */
 function hopsBetween(n: number, edges: readonly Edge[]): readonly (readonly number[])[] {
   const graph = undirectedGraph(n, edges);
   const distances = graph.map((_, from) => hopsFrom(graph, from));
