@@ -1,35 +1,35 @@
 /**
- * What a node must keep when its process is killed: what a user's protocol has saved, and the values of agreement.
- * With these, a restarted process sends the same value for each round as before, so a restart does no more harm
- * than a slow network.
+ * The state that a node must keep across a crash: anything that a custom protocol saved, and the node's values in an
+ * agreement run. This lets a restarted node send the same value for each round as it did before, so a restart is no
+ * worse than a slow network.
  *
- * Without them, the new process could send another value for a round than the old process did. To its peers that
- * is a Byzantine fault, and the crash models tolerate none. Received values are not kept: nothing that the node
- * has sent depends on the values of an unfinished round.
+ * Without this state, a restarted node could send two different values for the same round. Its peers would see that as
+ * a Byzantine fault, which the crash models don't tolerate. We don't keep received values, because nothing that the
+ * node has sent depends on the values of an unfinished round.
  */
 import type { Json } from '../core/json.ts';
 import type { Fact } from '../core/process.ts';
 import type { ValueJson } from './agreement/arithmetic.ts';
 
 export interface Memory {
-  /** v_0, v_1, ...: the values held so far. */
+  /** The values that the node has held so far (v_0, v_1, and so on). */
   readonly values: readonly ValueJson[];
-  /** Under `stop: local`, the round at which the node decides, once it is known. */
+  /** Under `stop: local`, the round in which the node decides. Undefined until it's known. */
   readonly lastRound?: number | undefined;
   readonly decidedRound?: number | undefined;
-  /** What a user's protocol saved last. */
+  /** The last value that a custom protocol saved. */
   readonly saved?: Json;
 }
 
-/** The memory before the first fact. */
+/** The state before any events have been recorded. */
 export const EMPTY_MEMORY: Memory = { values: [] };
 
-/** Whether a fact changes the memory, and so must reach stable storage. */
+/** Whether an event changes the saved state, and so must be written to stable storage. */
 export function mustRemember({ kind }: Fact): boolean {
   return kind === 'round' || kind === 'estimate' || kind === 'decide' || kind === 'save';
 }
 
-/** The memory after one more fact. Facts that need not be remembered do not change it. */
+/** Returns the saved state after applying an event. Events that don't need to be persisted leave it unchanged. */
 export function remember(memory: Memory, fact: Fact): Memory {
   const { round, value, rounds } = fact;
   if (fact.kind === 'round' && (typeof value === 'number' || typeof value === 'string')) {
