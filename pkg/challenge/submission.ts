@@ -160,7 +160,7 @@ const wordsOf = (text: string): string =>
     .join(' ')
     .trim();
 
-/** Whether a file matches the starter file that `--start` writes, ignoring line comments, types, and whitespace. */
+/** Whether a file matches the starter file that `--start` writes, ignoring comments, types, and whitespace. */
 function isStarter(path: string, challenge: Challenge): boolean {
   try {
     return (
@@ -248,7 +248,7 @@ function refusal(text: string): LabError {
 
 function bareCodeOf(file: string): string {
   return sourceOf(file).replaceAll(
-    /^\s*(?:\/\/|#|import type ).*$| satisfies Protocol<any, any>|\s|\u00EF\u00BB\u00BF/gm,
+    /^[ \t]*(?:(?:\/\/|#|import type ).*$|\/\*[^]*?\*\/|"""[^]*?""")| satisfies Protocol<any, any>|\s|\u00EF\u00BB\u00BF/gm,
     '',
   );
 }

@@ -59,14 +59,17 @@ export function invariant(condition: unknown, message: string): asserts conditio
 }
 
 function formatIssue(file: string, issue: ConfigIssue): string {
-  const { path, value, message } = issue;
   const inFile = [file, issue.line, issue.column].filter((part) => part !== undefined).join(':');
-  const place = issue.source ?? inFile;
-  if (path === '') return `${place}: ${message}`;
+  return `${issue.source ?? inFile}: ${describeIssue(issue)}`;
+}
+
+/** Describes an issue without its location: `network.loss must be less than 1, but got 5.` */
+export function describeIssue({ path, value, message }: ConfigIssue): string {
+  if (path === '') return message;
   if (!/^(?:must|is missing)\b/.test(message))
-    return `${place}: ${path}${value === undefined ? '' : ` = ${value}`}: ${message}`;
+    return `${path}${value === undefined ? '' : ` = ${value}`}: ${message}`;
   const got = value === undefined ? '' : `, but got ${value}`;
-  return `${place}: ${path} ${message.replace(/\.(?= [A-Z])|\.?$/, () => `${got}.`)}`;
+  return `${path} ${message.replace(/\.(?= [A-Z])|\.?$/, () => `${got}.`)}`;
 }
 
 /**

@@ -2,7 +2,7 @@
  * Handles faults that a user injects into a live run from the browser, such as `{"fault": "pause", "nodes": ["n1"]}`.
  * Parses and applies each request, and adds the faults to the experiment afterward.
  */
-import { LabError } from '../core/errors.ts';
+import { describeIssue, LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { pathText } from '../experiment/schema/problem.ts';
 import { validate } from '../config/validate.ts';
@@ -58,7 +58,9 @@ export function withInjectedFaults(
   const experiment = attempts.find((attempt) => attempt.experiment !== undefined)?.experiment;
   if (experiment !== undefined) return { ...experiment, name: config.name };
   const problems = attempts[0]?.problems ?? [];
-  const text = problems.map(({ path, message }) => `${pathText(path)}: ${message}`).join('; ');
+  const text = problems
+    .map(({ path, message }) => describeIssue({ path: pathText(path), message }))
+    .join(' ');
   throw new LabError('ERR_INJECTED', `The injected faults can't be reproduced: ${text}`);
 }
 

@@ -128,12 +128,22 @@ function judgeCriteria(
   });
 }
 
+/** Scripts depend on the names in `--json` output, so only the table uses these clearer ones. */
+const TABLE_LABELS: Readonly<Record<string, string>> = {
+  'duplicated ids': 'duplicate IDs',
+  'messages an operation': 'messages per operation',
+  'median latency, ms': 'median latency (ms)',
+  'maximum latency, ms': 'maximum latency (ms)',
+  'no number': 'no limit',
+};
+
 function formatTable(rows: readonly Row[]): string {
   const table = plainTable(['Challenge', 'Criterion', 'Target', 'Measured', 'Met']);
   for (const { challenge: name, criterion, wanted, measured, holds } of rows) {
     const value = jsonText(typeof measured === 'number' ? Number(measured.toFixed(3)) : measured);
     const verdict = holds === undefined ? '-' : holds ? 'yes' : 'NO';
-    table.push([name, criterion, wanted, value, verdict]);
+    const labels = [criterion, wanted].map((text) => TABLE_LABELS[text] ?? text);
+    table.push([name, ...labels, value, verdict]);
   }
   return table.toString();
 }

@@ -222,8 +222,16 @@ function measuresOf({ config }: SweepReport): readonly Measure[] {
   ];
 }
 
-/** Extra names that `--y` accepts, in addition to the ones in tables and figures. */
-const OTHER_NAMES: Readonly<Record<string, string>> = { 'sent in all': 'sent' };
+/** Labels from earlier releases, which `--y` still accepts. */
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  'sent in all': 'sent',
+  'messages of the whole run': 'sent',
+  'decided, ms': 'decidedMs',
+  'largest error of a decision': 'decisionError',
+  'living nodes declared dead': 'falseRemovals',
+  'proven bound of the skew': 'steadyMs',
+  'time until all read a value': 'stableMs',
+};
 
 function meanOf(key: string, head = key, name = wordsOfName(key).name): Measure {
   return {

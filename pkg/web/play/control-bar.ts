@@ -1,5 +1,5 @@
 /** Renders an experiment's controls (see `controls.ts`) as dropdowns and counters. */
-import type { ConfigIssue } from '../../core/errors.ts';
+import { describeIssue, type ConfigIssue } from '../../core/errors.ts';
 import { button, element } from '../dom.ts';
 import type { Control } from './controls.ts';
 
@@ -20,7 +20,7 @@ export class ControlBar {
   /** Explains why a choice is invalid, and restores the current values. */
   showRejection(issues: readonly ConfigIssue[]): void {
     this.show(this.#controls);
-    const reasons = issues.map(({ path, message }) => `${path}: ${message.replace(/\.?$/, '.')}`);
+    const reasons = issues.map((issue) => describeIssue(issue).replace(/(?<![.?])$/, '.'));
     this.#rejection.textContent = `That change isn't allowed. ${reasons.join(' ')}`;
   }
 

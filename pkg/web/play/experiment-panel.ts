@@ -1,5 +1,5 @@
 /** The experiment panel: a YAML editor, buttons to open, save, and share the file, and the command to run it. */
-import type { ConfigIssue } from '../../core/errors.ts';
+import { describeIssue, type ConfigIssue } from '../../core/errors.ts';
 import type { PlayLaunch } from '../../lab/play/scene.ts';
 import { button, element, download } from '../dom.ts';
 import { encodeFragment } from './share-link.ts';
@@ -156,8 +156,7 @@ class Editor {
     this.#area.setAttribute('aria-invalid', `${issues.length > 0}`);
     this.#issues.replaceChildren(
       ...issues.map((issue) => {
-        const { line, path, message } = issue;
-        const text = path === '' ? message : `${path}: ${message}`;
+        const [line, text] = [issue.line, describeIssue(issue)];
         if (line === undefined) return element('li', {}, text);
         return element(
           'li',
