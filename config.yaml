@@ -1,30 +1,30 @@
 # yaml-language-server: $schema=./docs/config.schema.json
 #
-# Seven nodes agree to within 0.001 while up to three of them are killed in the middle of a broadcast.
+# Seven nodes agree to within 0.001, even though up to three of them crash in the middle of a broadcast.
 #
 #   node cmd/run.js --config config.yaml
 #
-# Change anything here, or for one run only: --set agreement.f=1. All other settings have defaults;
-# docs/config.md lists them. A mistake is reported with its line before anything starts.
+# Edit this file, or override a setting for one run with --set agreement.f=1. All other settings have
+# defaults, which are listed in docs/config.md. Errors are reported with a line number before the run starts.
 
-name: first-run # part of the run folder's name
+name: first-run # used in the name of the run folder
 experiment: agreement
-engine: tcp # tcp: one process per node | sim: all in one process, in virtual time
-# seed: 7 # repeats all random choices; without it, a seed is drawn and printed
+engine: tcp # tcp runs one process per node; sim runs all nodes in one process, in virtual time
+# seed: 7 # makes random choices repeatable; by default, a random seed is chosen and printed
 
 nodes:
   count: 7 # n1 to n7
-  inputs: [0.30, 0.40, 0.50, 0.90, 0.10, 0.75, 0.20] # the number that each starts with
+  inputs: [0.30, 0.40, 0.50, 0.90, 0.10, 0.75, 0.20] # each node's initial value
 
 agreement:
-  model: async-crash # nodes may crash, and messages may take any time; --list algorithms shows all models
-  rule: mean # how a node averages the numbers that it received; --list rules shows all rules
-  f: 3 # at most this many nodes may fail; this model needs n > 2f
-  epsilon: 0.001 # decisions may lie this far apart
+  model: async-crash # nodes can crash, and delays are unbounded; --list algorithms shows all models
+  rule: mean # how a node averages the values it receives; --list rules shows all rules
+  f: 3 # maximum number of faulty nodes; this model requires n > 2f
+  epsilon: 0.001 # maximum difference between decisions
 
 network:
-  delayMs: { min: 0, max: 20 } # of each message, drawn uniformly
+  delayMs: { min: 0, max: 20 } # each message gets a uniformly random delay
 
 faults:
   crash:
-    probability: 0.03 # at each message sent, until f nodes have crashed
+    probability: 0.03 # chance of crashing after each send, until f nodes have crashed

@@ -1,4 +1,4 @@
-// Seven thermostats agree on the temperature, although one sensor is broken and one process is killed.
+// Seven thermostats agree on the temperature, even though one sensor is broken and one process is killed.
 import { createDistribution } from 'murmuration';
 
 const here = createDistribution({ ip: '127.0.0.1', port: 0 });

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Twenty nodes compute the mean of their inputs although no node sees them all. In every cycle,
-# each node exchanges its estimate with another one, and both continue with the mean of the two.
+# Twenty nodes compute the mean of their inputs, even though no node sees every input. In each cycle,
+# every node exchanges estimates with a peer, and both keep the average.
 #
 #   node cmd/run.js --config examples/averaging.yaml
 
@@ -15,5 +15,5 @@ averaging:
   cycleMs: 100
   cycles: 20
 
-# A crashed node takes its share of the sum with it, which changes the result: the report shows by how much.
+# When a node crashes, its share of the sum is lost. The report shows how much that shifts the result.
 # faults: { plan: [{ node: n3, afterSends: 4 }] }

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Challenge 3d of Gossip Glomers over real TCP: 25 nodes, 100 operations a second, 100 ms on every link. As in
-# Maelstrom, the result shows the messages per operation, and the time until all nodes have a value.
+# Runs Gossip Glomers challenge 3d over TCP, with 25 nodes, 100 operations per second, and 100 ms of latency per link.
+# As in Maelstrom, the results show messages per operation and how long a value takes to reach every node.
 #
 #   node cmd/run.js --config examples/broadcast.yaml
 #   node cmd/run.js --config examples/broadcast.yaml --set broadcast.variant=batched   # challenge 3e
-#   node cmd/run.js --config examples/broadcast.yaml --set engine=sim                  # the same, simulated
+#   node cmd/run.js --config examples/broadcast.yaml --set engine=sim                  # run in the simulator
 
 experiment: broadcast
 nodes: { count: 25 }

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Two of seven nodes lie: in every round they send the largest honest value to one half of the others and
-# the smallest to the other half. Each node drops the two lowest and the two highest values. This keeps
-# every honest node inside the range of the honest inputs, and their values still come together.
+# Two of seven nodes are Byzantine. In every round, they send the largest honest value to half of the other
+# nodes and the smallest to the rest. Each node discards the two lowest and two highest values, which keeps
+# the honest nodes within the range of honest inputs and still lets them converge.
 #
-# Try: --set agreement.rule=median               may never converge under this attack
-#      --set faults.liars.strategy=silent        liars that say nothing: every round lasts roundMs
+# Try: --set agreement.rule=median               might never converge under this attack
+#      --set faults.liars.strategy=silent        the Byzantine nodes send nothing, so every round lasts roundMs
 #      --set 'faults={liars: {nodes: 3, strategy: fringe}, allowOverBudget: true}' --set agreement.maxRounds=20
-#                                                a third liar is one too many (n > 3f): the others never agree
+#                                                a third Byzantine node violates n > 3f, so the honest nodes never agree
 experiment: agreement
 nodes:
   count: 7

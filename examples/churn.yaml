@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Nodes come and go while they spread rumors and watch each other. How do coverage and false accusations depend on
-# how long a node stays? Coverage falls with shorter stays. False removals come from lost messages instead:
-# try --set network.loss=0.35 --set membership.suspicionMs=50
+# Nodes leave and rejoin while spreading rumors and monitoring each other. The sweep shows how uptime affects
+# coverage and false removals. Coverage drops with shorter uptimes, but false removals are caused by message loss.
+# To see them, try --set network.loss=0.35 --set membership.suspicionMs=50
 experiment: gossip
 engine: sim
 nodes: { count: 12 }

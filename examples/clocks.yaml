@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Seven clocks that drift, half a second apart at the start, are brought together to within a few
-# milliseconds, although two of them show an early time to some nodes and a late one to others. Messages
-# take 2 to 6 ms, but no node knows how long a message took. This limits how close the clocks can come.
+# Seven drifting clocks start half a second apart and synchronize to within a few milliseconds, even though
+# two of them report an early time to some nodes and a late time to others. Messages take 2 to 6 ms, and nodes
+# can't tell how long a given message took, which limits how closely the clocks can be synchronized.
 #
 #   node cmd/run.js --config examples/clocks.yaml
 
 experiment: clocks
-engine: sim # over TCP all nodes share the clock of the machine; only the simulator has different clocks
+engine: sim # only the simulator gives each node its own clock; over TCP, nodes share the system clock
 nodes: { count: 7 }
 
 clocks:
@@ -18,7 +18,7 @@ clocks:
 
 network:
   delayMs: { min: 2, max: 6 }
-  clockDrift: 0.0001 # 0.1 ms a second, fast or slow
+  clockDrift: 0.0001 # clocks gain or lose up to 0.1 ms per second
 
 faults:
-  liars: { nodes: 2 } # the last two show different times to different nodes
+  liars: { nodes: 2 } # the last two nodes report different times to different peers

@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Every node is told to crash at its first message, but only two do: the crashes are chosen before the
-# run, and never more than f nodes crash.
+# Every node is set to crash after its first message, but only two actually do. Crashes are planned before
+# the run and are limited to f nodes.
 #
-# Try: --set agreement.f=3                       exactly three
-#      --set 'faults.plan=[{node: n4, afterSends: 2}]'   n4 dies after its second message, nobody else
+# Try: --set agreement.f=3                       exactly three nodes crash
+#      --set 'faults.plan=[{node: n4, afterSends: 2}]'   only n4 crashes, after its second message
 experiment: agreement
 nodes:
   count: 7

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Sixteen nodes, five of which may crash: 240 messages per round, and never more than five
-# crashes, because they are chosen before the run.
+# Sixteen nodes exchange 240 messages per round, and up to five of them crash. Crashes are planned before
+# the run, so there are never more than five.
 #
-# Try: --set agreement.f=7                       16 nodes tolerate at most 7 crashes; slower: 1/2 per round
-#      --set agreement.f=8                       the lab refuses, and names the condition
-#      --set agreement.stop=local                each node estimates the rounds for itself (n > 3f)
+# Try: --set agreement.f=7                       the maximum for 16 nodes; the spread shrinks only to 1/2 per round
+#      --set agreement.f=8                       rejected because the model requires n > 2f
+#      --set agreement.stop=local                each node estimates how many rounds it needs (requires n > 3f)
 experiment: agreement
 nodes:
   count: 16

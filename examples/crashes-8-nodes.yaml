@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Eight nodes, delays of 5 ms, three may crash: small enough to run hundreds of times with different
-# seeds. No run may hang, and never may more than three nodes crash.
+# Eight nodes with 5 ms delays and up to three crashes. This is small enough to run hundreds of times with
+# different seeds. No run should hang or have more than three crashes.
 #
 # Try: for seed in 1 2 3; do node cmd/run.js --config examples/crashes-8-nodes.yaml --seed $seed --quiet; done
 experiment: agreement

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# The same eleven price quotes as in price-oracle.yaml, but messages may take any time.
-# async-byzantine would need 16 nodes for three liars, and async-witness sends many more messages. Delphi
-# needs 11 nodes and two steps of messages per round: the nodes agree on how close they are to a set of
-# checkpoints. In return, an answer may leave the range of the honest quotes, by the larger of rho0 and
-# their spread; the check `validity` allows for that.
+# Uses the eleven price quotes from price-oracle.yaml, but with unbounded message delays. To tolerate three
+# Byzantine nodes, async-byzantine would need 16 nodes, and async-witness would send many more messages. Delphi
+# needs only 11 nodes and two communication steps per round, because nodes agree on how close they are to a set
+# of checkpoints. The trade-off is that a decision can fall outside the range of honest quotes, by up to rho0 or
+# their spread, whichever is larger. The `validity` check allows for this.
 #
 # Try: --set faults.liars.strategy=extreme       checkpoints that no honest node supports are ignored
-#      --set agreement.delphi.rho0=0.5           two more levels, and one more round
-#      --set agreement.f=4                       the lab refuses, and names the condition
+#      --set agreement.delphi.rho0=0.5           adds two levels and one round
+#      --set agreement.f=4                       rejected because the model requires n > 3f
 experiment: agreement
 nodes:
   count: 11

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Another name for crashes-8-nodes.yaml, which explains the experiment.
+# Another name for crashes-8-nodes.yaml, which has the full description.
 experiment: agreement
 nodes:
   count: 8

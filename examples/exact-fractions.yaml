@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Exact fractions instead of floating-point numbers: nothing is rounded, so the factor by which each round
-# reduces the spread can be compared exactly with the proven one. 0.1 is exactly 1/10 here; fractions are
-# written as texts.
+# Uses exact fractions instead of floating-point numbers. Nothing is rounded, so each round's contraction
+# factor can be compared exactly with the proven bound. Write fractions as strings. Decimals are exact too,
+# so 0.1 means 1/10.
 #
-# Try: --set 'agreement.epsilon="1/1000000000000000000000"'   smaller than floating-point numbers can distinguish
-#      --set agreement.arithmetic=float          the lab refuses the texts, line by line
+# Try: --set 'agreement.epsilon="1/1000000000000000000000"'   a tolerance below floating-point precision
+#      --set agreement.arithmetic=float          rejected with an error for each line that has a fraction
 experiment: agreement
 nodes:
   count: 5

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Another name for exact-fractions.yaml, which explains the experiment.
+# Another name for exact-fractions.yaml, which has the full description.
 experiment: agreement
 nodes:
   count: 5

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Ten nodes watch each other. One is paused for a while (its connections stay open), one is killed, and one
-# is kept so busy that it answers late. The others must notice the first two, but not accuse the third.
+# Ten nodes monitor each other. One is paused for a while with its connections open, one is killed, and one is
+# so busy that it responds late. The other nodes must detect the first two without declaring the third dead.
 #
 #   node cmd/run.js --config examples/failure-detection.yaml
 
@@ -9,7 +9,7 @@ experiment: gossip
 nodes: { count: 10 }
 
 membership:
-  detectMs: 3000 # all others must notice a failure within this time
+  detectMs: 3000 # time limit for every other node to detect a failure
 
 faults:
   schedule:

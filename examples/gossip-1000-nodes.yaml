@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# A thousand nodes in the simulator, with every tenth message lost. Still, all of them hear all rumors.
+# Simulates a thousand nodes with 10% message loss. Every rumor still reaches every node.
 #
 #   node cmd/run.js --config examples/gossip-1000-nodes.yaml
 

@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Agreement by gradecast (Ben-Or, Dolev, Hoch 2010): a node that sends different values is
-# detected by all others and ignored from then on. Three of ten nodes lie in the most harmful way, which
-# works only once: the first round reduces the spread to f / (n - 2f), as is proven, the next one to 0.
+# Agreement using gradecast (Ben-Or, Dolev, and Hoch 2010). If a node sends conflicting values, the other nodes detect
+# it and ignore it from then on. Three of ten nodes use the worst-case Byzantine strategy, which works only once. The
+# first round shrinks the spread to f / (n - 2f), matching the proven bound, and the second shrinks it to 0.
 #   node cmd/run.js --config examples/gradecast.yaml
-# Try: --set agreement.arithmetic=rational   compute in exact fractions
+# Try: --set agreement.arithmetic=rational   use exact fractions
 experiment: agreement
 nodes:
   count: 10

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# An incomplete graph: four nodes in the middle are connected to all others, and one of the four lies. With
-# the rule w-msr, a node drops the highest value above its own and the lowest below it. If 2f + 1 nodes are
-# connected to all others, f liars cannot keep the rest apart. The lab checks the graph before the run.
+# Agreement on an incomplete graph. Four core nodes are connected to every other node, and one of them is Byzantine.
+# With w-msr, a node discards the highest value above its own and the lowest value below it. If the core has 2f + 1
+# nodes, f Byzantine nodes can't prevent convergence. Murmuration checks the graph before the run.
 #
 #   node cmd/run.js --config examples/graph.yaml
-#   node cmd/run.js --config examples/graph.yaml --set agreement.topology=ring  (the lab refuses: one liar can divide a ring)
+#   node cmd/run.js --config examples/graph.yaml --set agreement.topology=ring  # rejected: one Byzantine node can split a ring
 name: graph
 experiment: agreement
 seed: 1
@@ -18,6 +18,6 @@ agreement:
   topology: { kind: core, size: 4 }
   f: 1
   epsilon: 0.001
-  stop: master # with this rule, nodes do not know when to stop
+  stop: master # with this rule, nodes can't tell when to stop
 network: { delayMs: { min: 0, max: 5 } }
 faults: { liars: { nodes: [n1], strategy: split-brain } }

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# The simplest gossip ("infect and die"): a node that hears a rumor tells it to three others, once. Now and
-# then a node misses a rumor, and no node notices. The result compares how often that happened with the
-# exact probability.
+# Infect-and-die is the simplest gossip protocol. When a node first receives a rumor, it forwards it to three
+# peers and never sends it again. Occasionally a rumor misses a node, and the protocol doesn't detect it. The
+# results compare the observed miss rate with the exact probability.
 #
 #   node cmd/run.js --config examples/infect-and-die.yaml
 
@@ -11,7 +11,7 @@ nodes: { count: 10 }
 
 gossip:
   mode: spec
-  fanOut: 3 # each node tells three others. Try {ln: 3}, or {missing: 0.001}
+  fanOut: 3 # each node forwards a rumor to three peers; try {ln: 3} or {missing: 0.001}
   messages:
     count: 200
     perSecond: 100

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# A rumor among a million simulated nodes. A tenth of the messages is lost, and 1000 nodes crash before it begins.
+# Spreads a rumor among a million simulated nodes with 10% message loss. 1,000 nodes crash before the rumor starts.
 #
 #   node cmd/run.js --config examples/million.yaml
 

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Eight nodes are cut into two halves for six seconds while rumors go on. Each half thinks that the
-# other is dead. After the cut they find each other again, and each half gets the rumors that it missed.
+# Eight nodes are partitioned into two halves for six seconds while rumors are spreading. Each half considers the
+# other dead. When the partition heals, the halves rediscover each other and catch up on the rumors they missed.
 #
 #   node cmd/run.js --config examples/partition.yaml
 

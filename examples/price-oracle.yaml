@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Eleven reporters agree on the price of a bitcoin: what eleven exchanges quoted at one moment of July
-# 2023, in US dollars. They differ by almost 40 dollars; the answers must differ by at most 2.
+# Eleven reporters agree on the price of a bitcoin. The inputs are simultaneous quotes from eleven exchanges in
+# July 2023, in US dollars. The quotes span almost $40, and the decisions must be within $2 of each other.
 #
-# Three reporters may fail. With 11 nodes and f = 3, async-crash (n > 2f) and sync-byzantine (n > 3f)
-# are possible, async-byzantine (n > 5f) is not: it would need 16. Reporters may
-# send wrong prices, so the model is sync-byzantine, and three reporters send different prices to different
-# peers. The decisions still come together, inside the range of the honest prices.
+# Up to three reporters can fail. With 11 nodes and f = 3, both async-crash (n > 2f) and sync-byzantine (n > 3f)
+# are possible, but async-byzantine (n > 5f) would need 16 nodes. Reporters might send false prices, so this
+# example uses sync-byzantine. Three reporters send different prices to different peers, but the decisions still
+# converge within the range of honest prices.
 #
-# Try: --set agreement.f=2                       the lab refuses: three liars are more than f
-#      --set agreement.model=async-byzantine     the lab refuses, and names the condition
-#      --set faults.liars.strategy=extreme       prices far outside the range are dropped at once
+# Try: --set agreement.f=2                       rejected because three Byzantine nodes exceed f
+#      --set agreement.model=async-byzantine     rejected because that model requires n > 5f
+#      --set faults.liars.strategy=extreme       prices far outside the range are discarded immediately
 experiment: agreement
 nodes:
   count: 11

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# How many rounds does a rumor need to reach all nodes? n1 starts one, and in every round each node exchanges
-# rumors with another one (push-pull). The result compares the number of rounds with theory.
+# Measures how many rounds a rumor needs to reach every node. n1 starts the rumor, and in each round, every node
+# exchanges rumors with a peer (push-pull). The results compare the round count with the theoretical prediction.
 #
 #   node cmd/run.js --config examples/rumor-counting.yaml
 

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Another name for slow-network.yaml, which explains the experiment.
+# Another name for slow-network.yaml, which has the full description.
 experiment: agreement
 nodes:
   count: 4

@@ -1,4 +1,4 @@
-// Three nodes, a group of them, a service on all, one call to all, and the end. See docs/services.md.
+// Starts a group of three nodes, installs a service on each, calls it, and shuts down. See docs/services.md.
 import { createDistribution } from 'murmuration';
 
 const here = createDistribution({ ip: '127.0.0.1', port: 0 });

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# A slow network: four nodes, one of which may crash, and delays of 1 to 5 seconds. At every message, a node
-# crashes with a probability of 3 %. Decisions must be at most 0.001 apart.
+# Four nodes run on a slow network, with delays of 1 to 5 seconds. A node has a 3% chance of crashing after each
+# message it sends, and at most one node crashes. Decisions must be within 0.001 of each other.
 #
-# A run takes about twenty seconds: at most seven rounds, each as long as the second fastest of three
-# messages (a node waits for n - f = 3 values, its own included).
+# A run takes about 20 seconds. There are at most seven rounds, and each lasts until the second of three messages
+# arrives, because a node waits for n - f = 3 values, including its own.
 #
-# Try: --set 'network.delayMs={min: 1, max: 5}'  the same, a thousand times faster
-#      --set agreement.rule=midpoint             reduces the spread to 1/2 per round instead of 1/3
+# Try: --set 'network.delayMs={min: 1, max: 5}'  runs the same experiment 1,000 times faster
+#      --set agreement.rule=midpoint             shrinks the spread to 1/2 per round instead of 1/3
 experiment: agreement
 nodes:
   count: 4

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Two questions: does the number of rounds until agreement change when some nodes start with equal inputs,
-# and does it change with the number of nodes? (f = 1, a crash with a probability of 3 % at each message,
-# epsilon 0.001, delays of 1 to 5 ms.)
+# Does the number of rounds needed for agreement change when some nodes start with the same input? Does it
+# change with the node count? Every run uses f = 1, epsilon 0.001, delays of 1 to 5 ms, and a 3% chance of
+# crashing after each send.
 #
-# Inputs always range from 0 to 1: at equal distances, in two groups, or all equal except one.
+# Inputs always range from 0 to 1. They're evenly spaced, split into two groups, or all equal except for one.
 #
-# Try: --set sweep.repeat=1000                   narrower intervals
-#      --set engine=tcp                          real processes, one run at a time: some minutes
+# Try: --set sweep.repeat=1000                   gives narrower confidence intervals
+#      --set engine=tcp                          uses real processes, one run at a time, and takes a few minutes
 experiment: agreement
 seed: 1
 engine: sim
@@ -18,7 +18,7 @@ faults: { crash: { probability: 0.03 } }
 sweep:
   repeat: 100
   nodes:
-    - { count: 4, inputs: [0, 0.33, 0.67, 1] } # at equal distances
+    - { count: 4, inputs: [0, 0.33, 0.67, 1] } # evenly spaced
     - { count: 4, inputs: [0, 1, 0, 1] } # two groups
     - { count: 4, inputs: [1, 0, 0, 0] } # all equal except one
     - { count: 8, inputs: [0, 0.14, 0.29, 0.43, 0.57, 0.71, 0.86, 1] }

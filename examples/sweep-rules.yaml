@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# One node lies. What does it cost to be prepared for two, and which rule agrees soonest? Each combination of the
-# number of nodes n, the number f of tolerated liars and the rule runs 20 times. report.html has a panel for each f.
+# With one Byzantine node, what does it cost to tolerate two, and which rule converges fastest? Each combination of
+# node count, fault limit (f), and rule runs 20 times. report.html has a panel for each value of f.
 #
-# Then: node cmd/murmuration.js report runs/latest --to svg      # the figures as files, for a paper
+# Then: node cmd/murmuration.js report runs/latest --to svg      # export the figures, for example for a paper
 name: sweep-rules
 experiment: agreement
 seed: 1

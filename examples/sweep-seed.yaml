@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Another name for sweep-inputs.yaml, which explains the experiment.
+# Another name for sweep-inputs.yaml, which has the full description.
 name: sweep-seed
 experiment: agreement
 seed: 1
@@ -12,7 +12,7 @@ faults: { crash: { probability: 0.03 } }
 sweep:
   repeat: 100
   nodes:
-    - { count: 4, inputs: [0, 0.33, 0.67, 1] } # at equal distances
+    - { count: 4, inputs: [0, 0.33, 0.67, 1] } # evenly spaced
     - { count: 4, inputs: [0, 1, 0, 1] } # two groups
     - { count: 4, inputs: [1, 0, 0, 0] } # all equal except one
     - { count: 8, inputs: [0, 0.14, 0.29, 0.43, 0.57, 0.71, 0.86, 1] }

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# How do the rounds and the time until agreement depend on n, f and the delay? 60 runs over TCP, in about a minute.
+# Measures how n, f, and the delay affect the rounds and time needed for agreement. The 60 TCP runs take about a minute.
 #
-# Try: --set engine=sim                          the same in the simulator, in two seconds
+# Try: --set engine=sim                          runs the same sweep in the simulator, in two seconds
 experiment: agreement
 engine: tcp
 seed: 1

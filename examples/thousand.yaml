@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Another name for gossip-1000-nodes.yaml, which explains the experiment.
+# Another name for gossip-1000-nodes.yaml, which has the full description.
 
 experiment: gossip
 engine: sim

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Seven nodes agree on a point of the plane, three of them may crash, and all stay in the convex hull of
-# the inputs. All coordinates are exact fractions.
+# Seven nodes agree on a point in the plane, and up to three of them crash. Every node stays within the convex
+# hull of the inputs. All coordinates are exact fractions.
 #
 #   node cmd/run.js --config examples/vectors.yaml
 #   node cmd/run.js --config examples/vectors.yaml --set engine=sim

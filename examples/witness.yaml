@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Agreement with liars, and messages that may take any time, among n > 3f nodes: reliable broadcast and
-# witnesses (Abraham, Amit, Dolev 2004). Without reliable broadcast, n > 5f would be needed. Two of seven
-# nodes send one value to one half of the nodes and another to the other half, but reliable broadcast
-# ensures that all honest nodes use the same value.
+# Asynchronous Byzantine agreement with n > 3f, using reliable broadcast and witnesses (Abraham, Amit, and
+# Dolev 2004). Without reliable broadcast, it would require n > 5f. Two of the seven nodes send one value to
+# half of their peers and a different value to the rest, but reliable broadcast ensures that all honest nodes
+# use the same value.
 #   node cmd/run.js --config examples/witness.yaml
-# Try: --set faults.liars.strategy=witness-lies   wrong reports of what was delivered
-#      --set agreement.f=3                         the lab refuses: 7 nodes tolerate at most two liars
+# Try: --set faults.liars.strategy=witness-lies   Byzantine nodes misreport which values were delivered
+#      --set agreement.f=3                         rejected because 7 nodes tolerate at most two Byzantine nodes
 experiment: agreement
 nodes:
   count: 7

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: with n = 2f, a node can wait for only f values, as f nodes may crash. So each half of the nodes may
-# hear only itself for ever, and the halves never come together. (async-crash-split.yaml goes
-# further: there they decide.)
+# Must fail: with n = 2f, a node can wait for only f values, because the other f nodes might have crashed.
+# If each half of the cluster only ever hears from its own members, the halves never converge.
+# In async-crash-split.yaml, they go on to decide different values.
 #
 #   node cmd/sim.js --config examples/controls/async-crash-half.yaml --runs 1000
 name: async-crash-half
@@ -15,7 +15,7 @@ nodes:
 agreement:
   model: async-crash
   rule: mean
-  f: 2 # n = 4 is not above 2f
+  f: 2 # n = 4 violates n > 2f
   epsilon: 0.001
   stop: master
   maxRounds: 3

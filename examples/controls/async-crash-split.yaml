@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: with n = 2f, a node can wait for only f values, as f nodes may crash. So the two halves
-# may decide without having heard each other. Whether they do depends on the order of messages.
+# Must fail: with n = 2f, a node can wait for only f values, because the other f nodes might have crashed.
+# Depending on message order, the two halves of the cluster can decide without hearing from each other.
 #
 #   node cmd/sim.js --config examples/controls/async-crash-split.yaml --check epsilon-agreement
 #
-# Nodes decide by their own estimate (stop: local), because otherwise no node would decide. That needs
-# n > 3f, so the result names this condition; async-crash-half.yaml is about n > 2f alone.
+# Nodes decide when to stop based on their own estimates (`stop: local`), because otherwise none would decide.
+# That requires n > 3f, so the results report that condition. To test only n > 2f, see async-crash-half.yaml.
 #
-# (A node that hears both halves cannot decide and gives up: most runs fail only in this way.)
+# A node that hears from both halves can't decide and gives up. In most runs, that's the only failure.
 name: async-crash-split
 experiment: agreement
 seed: 1
@@ -19,7 +19,7 @@ nodes:
 agreement:
   model: async-crash
   rule: mean
-  f: 3 # n = 6 is not above 2f
+  f: 3 # n = 6 violates n > 2f
   epsilon: 0.001
   stop: local
   maxRounds: 10

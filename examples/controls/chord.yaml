@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: on the chord network of 7 nodes, each of which speaks to the next five, two liars keep one
-# group at 0 and another at 1 for ever, although every node hears 2f + 1 others (Vaidya, Tseng, Liang 2012).
+# Must fail: in a 7-node chord network, each node sends to the next five, so it also hears from 2f + 1 nodes. Even so,
+# two Byzantine nodes can hold one group at 0 and another at 1 forever (Vaidya, Tseng, and Liang 2012).
 #
 #   node cmd/sim.js --config examples/controls/chord.yaml --runs 10
 name: chord
@@ -17,7 +17,7 @@ agreement:
   topology: { kind: chord, offsets: [1, 2, 3, 4, 5] }
   f: 2
   epsilon: 0.001
-  stop: rounds # the graph does not tolerate the liars, so the run takes maxRounds
+  stop: rounds # the graph can't tolerate f Byzantine nodes, so the run lasts maxRounds
   maxRounds: 50
   outsideModel: label
 network: { delayMs: { min: 0, max: 20 } }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: the median converges with most faults, but no proof says that it always does, and liars that send
-# different values to different nodes show why: each half of the nodes keeps its own middle value.
+# Must fail: the median rule converges under most faults, but it has no convergence guarantee. When Byzantine nodes
+# send different values to different peers, each half of the cluster keeps its own median.
 #
 #   node cmd/sim.js --config examples/controls/median.yaml --runs 1000
 name: median

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: with n = 3f, liars that send different values to different nodes keep the honest ones apart for ever.
+# Must fail: with n = 3f, Byzantine nodes can keep the honest nodes apart forever by sending them different values.
 #
 #   node cmd/sim.js --config examples/controls/sync-byzantine-third.yaml --runs 1000
 name: sync-byzantine-third
@@ -13,7 +13,7 @@ nodes:
 agreement:
   model: sync-byzantine
   rule: mean
-  f: 2 # n = 6 is not above 3f
+  f: 2 # n = 6 violates n > 3f
   epsilon: 0.001
   stop: master
   maxRounds: 50

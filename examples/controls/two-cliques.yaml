@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: two complete halves, each node with one counterpart in the other half. Every node hears four
-# others, and one liar still keeps the halves apart: the one value from the other half is always dropped.
+# Must fail: the graph has two cliques, and each node is linked to one node in the other clique. Every node has four
+# neighbors, but one Byzantine node still keeps the cliques apart, because the value from the other is always discarded.
 #
 #   node cmd/sim.js --config examples/controls/two-cliques.yaml --runs 10
 name: two-cliques
@@ -17,7 +17,7 @@ agreement:
   topology: two-cliques
   f: 1
   epsilon: 0.001
-  stop: rounds # the graph does not tolerate the liars, so the run takes maxRounds
+  stop: rounds # the graph can't tolerate f Byzantine nodes, so the run lasts maxRounds
   maxRounds: 50
   outsideModel: label
 network: { delayMs: { min: 0, max: 20 } }

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: dropping the lowest and the highest of each coordinate keeps a liar from moving anybody out of the
-# box around the honest inputs, but not out of their convex hull. All honest inputs lie in the plane
-# x + y + z = 1; decisions do not. With rule: safe-area they do, and with validity: box, which is all that
-# trimmed-midpoint promises, the same run passes.
+# Must fail: discarding the lowest and highest value of each coordinate keeps honest nodes within the bounding box of
+# the honest inputs, but a Byzantine node can still pull them out of the convex hull. All honest inputs are on the
+# plane x + y + z = 1, but the decisions aren't. With `rule: safe-area`, they stay on the plane. The same run also
+# passes with `validity: box`, which is all that trimmed-midpoint guarantees.
 #
 #   node cmd/run.js --config examples/controls/vectors-liar.yaml
 #   node cmd/run.js --config examples/controls/vectors-liar.yaml --set vectors.rule=safe-area
@@ -15,7 +15,7 @@ nodes: { count: 8 }
 vectors:
   inputs: [[1, 0, 0], [0, 1, 0], [0, 0, 1], [1, 0, 0], [0, 1, 0], [0, 0, 1], [1, 0, 0], [0, 0, 0]]
   rule: trimmed-midpoint
-  validity: hull # trimmed-midpoint does not keep it
+  validity: hull # trimmed-midpoint doesn't guarantee this
   f: 1
   epsilon: 0.1
   outsideModel: label

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A counter that keeps its sum in lin-kv, and retries when another node changes the sum first.
+// A counter that stores its sum in lin-kv and retries if another node updates the sum first.
 //   node cmd/maelstrom.js test -w g-counter --bin examples/glomers/counter.mjs --node-count 3 --time-limit 2 --recovery-time 1
 import { KeyValue, isMissing, isOutdated, runNode } from 'murmuration/maelstrom';
 

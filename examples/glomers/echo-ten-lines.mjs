@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A node in plain JavaScript: it answers every echo with what it was asked.
+// A plain JavaScript node that echoes each request's payload back to the sender.
 //   node cmd/maelstrom.js test -w echo --bin examples/glomers/echo-ten-lines.mjs --time-limit 1
 import { runNode } from 'murmuration/maelstrom';
 

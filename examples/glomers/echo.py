@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# The same node in Python, without a library: read a line, write a line.
+# An echo node in Python that uses no client library. It writes one response line for each request line.
 import json, sys
 
 for number, line in enumerate(sys.stdin):

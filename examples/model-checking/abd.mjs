@@ -1,5 +1,5 @@
-// One register on majorities (Attiya, Bar-Noy, Dolev 1995).
-// bug 'no write-back': a read answers without storing what it has seen, so a later read can return an older value.
+// A single register replicated with majority quorums (Attiya, Bar-Noy, and Dolev 1995).
+// Bug 'no write-back': a read returns without writing its value back, so a later read can return an older value.
 const isAbove = (a, b) => a.time > b.time || (a.time === b.time && a.by > b.by);
 
 export default {

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# A register on three nodes, with one write and two reads. The check linearizable is built in.
+# A register on three nodes, with one write and two reads. The `linearizable` check is built in.
 #
 #   node cmd/murmuration.js explore --config examples/model-checking/abd.yaml
 #   node cmd/murmuration.js explore --config examples/model-checking/abd.yaml --set 'protocol.settings.bug=no write-back'

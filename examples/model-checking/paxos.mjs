@@ -1,6 +1,6 @@
-// Single-decree Paxos (Lamport 1998). n1 to n3 are servers; each further node is a client, which has its name proposed
-// by one server and then asks the next one for the outcome.
-// bug 'own value': a proposer disregards what the promises report. bug 'nothing saved' needs a restart.
+// Single-decree Paxos (Lamport 1998). n1 to n3 are servers, and the remaining nodes are clients. Each client asks one
+// server to propose the client's ID, then asks the next server for the outcome.
+// Bug 'own value': a proposer ignores previously accepted values. Bug 'nothing saved' only shows up after a restart.
 const SERVERS = ['n1', 'n2', 'n3'];
 const isAbove = (a, b) => a[0] > b[0] || (a[0] === b[0] && a[1] > b[1]);
 const serverOf = (node, step) => SERVERS[(node.ids.indexOf(node.self) + step) % 3];
@@ -66,7 +66,7 @@ export default {
   invariants: {
     'one value'({ nodes }) {
       const chosen = new Set(nodes.map(({ state }) => state.chosen).filter(Boolean));
-      return chosen.size <= 1 || `The values of ${[...chosen].join(' and ')} were both chosen`;
+      return chosen.size <= 1 || `The values from ${[...chosen].join(' and ')} were both chosen`;
     },
   },
 };

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Three servers choose one value, while two clients each want another.
+# Three servers choose a single value while two clients propose different ones.
 #
 #   node cmd/murmuration.js explore --config examples/model-checking/paxos.yaml
 #   node cmd/murmuration.js explore --config examples/model-checking/paxos.yaml --restarts 1

@@ -1,5 +1,5 @@
-// Two-phase commit (Gray 1978); n1 coordinates. Whoever is not yet bound may lose patience and abort.
-// bug 'impatient': a participant that has voted yes also aborts when its time is up.
+// Two-phase commit (Gray 1978), with n1 as the coordinator. A node that hasn't voted yet can time out and abort.
+// Bug 'impatient': a participant aborts on timeout even after it has voted yes.
 export default {
   state: ({ ids }) => ({ phase: 'working', yes: ids.map(() => false) }),
   start(node) {
@@ -26,7 +26,7 @@ export default {
       const [yes, no] = ['commit', 'abort'].map((end) =>
         nodes.find(({ state }) => state.phase === end),
       );
-      if (yes && no) return `${yes.id} has committed, but ${no.id} has aborted`;
+      if (yes && no) return `${yes.id} committed, but ${no.id} aborted`;
     },
   },
 };

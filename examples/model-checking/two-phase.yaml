@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Four nodes commit together or abort together, although each may lose patience.
+# Four nodes either all commit or all abort, even though any of them can time out.
 #
 #   node cmd/murmuration.js explore --config examples/model-checking/two-phase.yaml
 #   node cmd/murmuration.js explore --config examples/model-checking/two-phase.yaml --set protocol.settings.bug=impatient
-#   node cmd/murmuration.js explore --config examples/model-checking/two-phase.yaml --set protocol.f=1  (it blocks if n1 crashes)
+#   node cmd/murmuration.js explore --config examples/model-checking/two-phase.yaml --set protocol.f=1  # blocks if n1 crashes
 experiment: protocol
 protocol: { file: ./two-phase.mjs }
 nodes: { count: 4 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# A rule of your own (mine.mjs) against W-MSR and IABC, on a graph of your own (network.edges), under three attacks.
-# Each combination runs 20 times, with random inputs and one liar.
+# Compares a custom rule (mine.mjs) with W-MSR and IABC on a custom graph (network.edges), under three attacks.
+# Each combination runs 20 times, with random inputs and one Byzantine node.
 #
 # Then: node cmd/murmuration.js report runs/latest --to svg --y spread --only attack=split-brain
 name: compare

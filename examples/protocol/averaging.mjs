@@ -1,4 +1,4 @@
-// Averaging on a ring: each node gives half of its difference to its successor. The sum of all never changes.
+// Averaging on a ring. Each node splits the difference with its successor, which preserves the sum of the values.
 /** @satisfies {import('murmuration/protocol').Protocol<{ value: number, round: number }, { kind: string, value: number }>} */
 export default {
   state: ({ input }) => ({ value: input, round: 0 }),
@@ -30,13 +30,16 @@ export default {
   checks: {
     'sum is kept': ({ nodes }) => {
       const lost = nodes.reduce((sum, { input, state }) => sum + input - (state?.value ?? 0), 0);
-      return Math.abs(lost) < 1e-9 || `${lost} of the sum of all inputs is lost`;
+      return (
+        Math.abs(lost) < 1e-9 ||
+        `The sum of the values differs from the sum of the inputs by ${lost}`
+      );
     },
     close: ({ living, settings }) => {
       const values = living.map(({ decision }) => decision);
       const apart = Math.max(...values) - Math.min(...values);
       return (
-        apart <= settings.within || `decisions are ${apart} apart, more than ${settings.within}`
+        apart <= settings.within || `The decisions are ${apart} apart (limit: ${settings.within})`
       );
     },
   },

@@ -1,5 +1,5 @@
-// Binary consensus with coins (Ben-Or 1983, protocol B): n nodes agree on 0 or 1 while f < n/5 of them lie, though
-// messages may take any time. Nobody can be sure to get there, but a round ends it with a probability above 0.
+// Randomized binary consensus (Ben-Or 1983, protocol B). The nodes agree on 0 or 1 despite unbounded delays and f < n/5
+// Byzantine nodes. No round is guaranteed to reach a decision, but each has a nonzero probability of doing so.
 import type { Node, Protocol } from 'murmuration/protocol';
 
 type Value = 0 | 1 | '?';
@@ -8,7 +8,7 @@ type State = {
   round: number;
   phase: 1 | 2;
   decided: boolean;
-  /** What came from whom, by round and phase. */
+  /** The values received, keyed by round and phase, then by sender. */
   heard: Record<string, Record<string, Value>>;
 };
 type Self = Node<State, Message, unknown, 0 | 1>;
@@ -40,7 +40,10 @@ export default {
         .filter(
           ({ decision }) => decision !== null && !nodes.some(({ input }) => input === decision),
         )
-        .map(({ id, decision }) => `${id} decided ${decision}, which no honest node began with`),
+        .map(
+          ({ id, decision }) =>
+            `${id} decided ${decision}, which wasn't the input of any honest node`,
+        ),
   },
 
   measures: {
@@ -55,7 +58,7 @@ function say(node: Self, value: Value): void {
   hear(node, message, node.self);
 }
 
-/** Keeps the first value of each node: a liar may send several. */
+/** Keeps only the first value from each sender, because a Byzantine node can send several. */
 function hear(node: Self, { round, phase, value }: Message, from: string): void {
   const { state } = node;
   if (round < state.round || ![0, 1, '?'].includes(value)) return;
@@ -64,7 +67,7 @@ function hear(node: Self, { round, phase, value }: Message, from: string): void 
   if (round === state.round && phase === state.phase) goOn(node);
 }
 
-/** Ends the phase when all have been heard that one can wait for. */
+/** Ends the phase once n - f values have arrived, which is as many as a node can safely wait for. */
 function goOn(node: Self): void {
   const { state, ids, f } = node;
   const heard = Object.values(state.heard[`${state.round}/${state.phase}`] ?? {});
@@ -81,7 +84,7 @@ function goOn(node: Self): void {
     state.decided = true;
     node.decide(most);
   }
-  const isProposed = count(most) > f; // by an honest node
+  const isProposed = count(most) > f; // At least one honest node proposed it.
   delete state.heard[`${state.round}/1`];
   delete state.heard[`${state.round}/2`];
   state.round += 1;

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Six nodes agree on 0 or 1 by tossing coins, while one of them plays two honest nodes, each for one half of the others.
-# They never decide differently, and only on what an honest node began with.
+# Six nodes use coin flips to agree on 0 or 1. One is Byzantine and acts as a different honest node toward each half
+# of its peers. The honest nodes never decide different values, and the decision is always an honest node's input.
 #
 #   node cmd/run.js --config examples/protocol/ben-or.yaml
 #   node cmd/run.js --config examples/protocol/ben-or.yaml --set faults.liars.strategy=alter
-#   node cmd/sim.js --config examples/protocol/ben-or.yaml --runs 200     the same with 200 seeds
+#   node cmd/sim.js --config examples/protocol/ben-or.yaml --runs 200     # try 200 seeds
 experiment: protocol
 protocol:
   file: ./ben-or.ts

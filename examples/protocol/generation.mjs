@@ -1,15 +1,15 @@
-// Gossip in the manner of Cassandra. Each node spreads its own record, and of two versions the one with the higher
-// generation wins. A node takes a new generation at each start.
+// Cassandra-style gossip. Each node spreads its own record, and the version with the higher generation wins. A node
+// picks a new generation every time it starts.
 //
-// bug 'wall clock': the generation is the time of day. If the clock was set back, the others keep the old record.
-// Fix: it is at least one more than the last one, which is saved (Cassandra, SystemKeyspace.incrementAndGetGeneration).
+// Bug 'wall clock': the generation is the wall-clock time. If the clock goes backward, other nodes keep the old record.
+// Fix: save the generation, and always increase it (see Cassandra's SystemKeyspace.incrementAndGetGeneration).
 export default {
   state: () => ({ records: {} }),
 
   start(node, saved) {
     const isNaive = node.settings.bug === 'wall clock';
     const generation = isNaive || !saved ? Date.now() : Math.max(Date.now(), saved.generation + 1);
-    // Stands for a configuration file that somebody edits before each start.
+    // `edition` simulates a configuration file that's edited before each start.
     const record = { generation, edition: (saved?.edition ?? 0) + 1 };
     node.save(record);
     node.emit('started', record);
@@ -35,7 +35,7 @@ export default {
           const [seen, own] = [state, other.state].map(({ records }) => records[other.id]?.edition);
           return seen === own
             ? []
-            : `${id} has edition ${seen} of ${other.id}, which is at edition ${own}`;
+            : `${id} has edition ${seen} of ${other.id}'s record, but the latest is edition ${own}`;
         }),
       ),
   },

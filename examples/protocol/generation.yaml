@@ -1,4 +1,4 @@
-# Three nodes gossip about their settings, while they are restarted and their clocks jump.
+# Three nodes gossip their configuration while the simulator restarts them and makes their clocks jump.
 # Find the bug:  node cmd/sim.js --config examples/protocol/generation.yaml --set 'protocol.settings.bug=wall clock'
 
 experiment: protocol
@@ -7,7 +7,7 @@ protocol:
   file: ./generation.mjs
   settings: { gossipMs: 100 }
   f: 1
-  settleMs: 3000 # the checks look at the nodes this long after the last fault
+  settleMs: 3000 # how long to wait after the last fault before running the checks
 nodes: { count: 3 }
 network: { delayMs: { min: 1, max: 20 } }
 faults: { random: { all: 5 } }

@@ -1,15 +1,15 @@
-// Membership in the manner of SWIM. Each node owns one record, and of two versions the higher incarnation wins.
-// A node comes back from a restart with other metadata, and counts its incarnations from 1 again.
+// SWIM-style membership. Each node owns one record, and the version with the higher incarnation wins. After a
+// restart, a node has new metadata, and its incarnation starts over at 1.
 //
-// bug 'same incarnation': it objects only to news with a higher incarnation, or that call it suspect or dead.
-// Fix: it also objects when the incarnation is its own and the metadata are not (hashicorp/memberlist, aliveNode).
+// Bug 'same incarnation': a node only refutes updates that have a higher incarnation or mark it suspect or dead.
+// Fix: also refute updates with the same incarnation but different metadata (see aliveNode in hashicorp/memberlist).
 const RANK = { alive: 0, suspect: 1, dead: 2 };
 
 export default {
   state: () => ({ members: {}, probed: null }),
 
   start(node, saved) {
-    // Stands for a configuration file that somebody edits before each start.
+    // `edition` simulates a configuration file that's edited before each start.
     const edition = (saved ?? 0) + 1;
     node.save(edition);
     node.state.members[node.self] = { incarnation: 1, status: 'alive', meta: `edition ${edition}` };
@@ -43,7 +43,7 @@ export default {
           const [seen, own] = [state.members[other.id], other.state.members[other.id]];
           if (seen?.status === 'alive' && seen.meta === own.meta) return [];
           const text = seen === undefined ? 'unknown' : `${seen.status} with ${seen.meta}`;
-          return `${id} has ${other.id} as ${text}, but it is alive with ${own.meta}`;
+          return `${id} sees ${other.id} as ${text}, but ${other.id} is alive with ${own.meta}`;
         }),
       ),
   },
@@ -66,7 +66,7 @@ function demote(node, id, from, to) {
   if (known?.status === from) adopt(node, id, { ...known, status: to });
 }
 
-/** Outbids what others say about this node, if it is wrong. */
+/** Refutes an incorrect update about this node by moving to a higher incarnation. */
 function object(node, news) {
   const own = node.state.members[node.self];
   const isStale = news.incarnation === own.incarnation && news.meta !== own.meta;

@@ -1,4 +1,4 @@
-"""Runs a Python class as a node of Murmuration. A class overrides the handlers that it needs:
+"""Runs a Python class as a Murmuration node. Subclass Node and override the handlers that you need:
 
     from murmuration import Node, run
 
@@ -12,8 +12,8 @@
 
     run(Leader)
 
-Messages are JSON: tuples and sets arrive as lists, and the keys of a dict are all strings or all whole numbers.
-What a program prints goes to the log of its node."""
+Messages are sent as JSON, so tuples and sets arrive as lists. A dict's keys must be all strings or all integers.
+Anything that the program prints goes to the node's log."""
 
 import decimal
 import json
@@ -26,30 +26,30 @@ class Node:
     def __init__(self, event):
         self.id, self.ids, self.peers = event["self"], event["ids"], event["peers"]
         self.input, self.settings, self.f = event["input"], event["settings"], event["f"]
-        self.now = 0  # milliseconds since the run began
+        self.now = 0  # milliseconds since the run started
         self._date = 0
-        self.random = random.Random(event["seed"])  # the same numbers in each run with this seed
+        self.random = random.Random(event["seed"])  # seeded, so that runs are repeatable
         self._effects = []
         self._decided = False
         self._common = {*vars(self), "_common"}
 
-    # What happens to a node.
+    # Event handlers
 
     def start(self, saved=None):
-        """saved: after a restart, what was saved last, or None."""
+        """Called at startup. After a restart, `saved` is the last saved value, or None."""
 
     def message(self, message, sender): ...
 
     def timer(self, name): ...
 
     def request(self, id, name, args):
-        """A client asks; self.answer(id, value) answers."""
+        """Handles a client request. Respond with self.answer(id, value)."""
 
     def down(self, peer): ...
 
     def back(self, peer): ...
 
-    # What a node can do.
+    # Actions
 
     def send(self, to, message):
         self._effects.append({"send": to, "message": _sendable(message)})
@@ -59,7 +59,7 @@ class Node:
             self.send(peer, message)
 
     def after(self, ms, name):
-        """Calls timer(name) once. Replaces a timer of that name."""
+        """Calls timer(name) once, after `ms` milliseconds. Replaces any timer with the same name."""
         self._effects.append({"after": ms, "timer": name})
 
     def cancel(self, name):
@@ -67,7 +67,7 @@ class Node:
 
     def decide(self, value=None):
         if self._decided:
-            raise RuntimeError(f"{self.id} has decided already")
+            raise RuntimeError(f"{self.id} has already decided")
         self._decided = True
         self._effects.append({"decide": _shown(value)})
 
@@ -75,24 +75,24 @@ class Node:
         self._effects.append({"answer": id, "value": _shown(value)})
 
     def save(self, value):
-        """Keeps a value over a restart. It is on disk before anything that is sent afterwards."""
+        """Persists a value across restarts. It's written to disk before any later message is sent."""
         self._effects.append({"save": _sendable(value)})
 
     def emit(self, name, data=None):
-        """Writes a fact into the trace, for checks and people."""
+        """Records an event in the trace, for use in checks and debugging."""
         self._effects.append({"emit": name, "data": _shown(data)})
 
     def time_of_day(self):
-        """Like self.now, but the fault `clock` makes it jump."""
+        """Like self.now, but jumps when a `clock` fault is injected."""
         return self._date
 
     def state(self):
-        """What the debugger shows and invariants see: all attributes that the protocol has added."""
+        """Returns the state that the debugger and invariants see: every attribute that the protocol added."""
         return {name: value for name, value in vars(self).items() if name not in self._common}
 
 
 def run(protocol, checks=None):
-    """checks: functions by name that look at a finished run, and return a list of what is wrong."""
+    """Runs the node. `checks` maps names to functions that take a finished run and return a list of violations."""
     answers, sys.stdout = sys.stdout, sys.stderr
     node = None
     for line in sys.stdin:
@@ -106,7 +106,7 @@ def run(protocol, checks=None):
             answer = {"violations": {name: check(event["run"]) for name, check in (checks or {}).items()}}
         else:
             node.now, node._date = told["now"], told.get("date", told["now"])
-            # Handlers are looked up in the class, as an attribute may be called state, message or timer too.
+            # Look up handlers on the class, because an instance attribute might also be named state, message, or timer.
             if kind == "start":
                 type(node).start(node, saved)
             elif kind == "message":
@@ -129,19 +129,19 @@ _NUMBERED = "__keys_are_numbers__"
 
 
 def _sendable(value):
-    """A copy, since the program may change the value after it was sent."""
+    """Returns a serializable copy, because the program might modify the value after sending it."""
     if isinstance(value, _SIMPLE):
         return value
     if isinstance(value, (list, tuple, set, frozenset)):
         return [_sendable(item) for item in _in_order(value)]
     if not isinstance(value, dict):
-        raise TypeError(f"no message can carry a {type(value).__name__}: send numbers, strings, lists and dicts")
+        raise TypeError(f"A {type(value).__name__} can't be serialized. Use numbers, strings, lists, and dicts instead.")
     copy = {key: _sendable(item) for key, item in value.items()}
     if all(isinstance(key, str) for key in copy):
         return copy
     if all(type(key) is int for key in copy):
         return {**copy, _NUMBERED: True}
-    raise TypeError("the keys of a dict in a message must be all strings, or all whole numbers")
+    raise TypeError("This dict can't be serialized. Its keys must be all strings or all integers.")
 
 
 def _received(fields):
@@ -149,7 +149,7 @@ def _received(fields):
 
 
 def _shown(value, enclosing=()):
-    """Any value as JSON, for checks and people."""
+    """Converts any value to JSON-compatible data for checks and display."""
     if isinstance(value, _SIMPLE):
         return value
     if isinstance(value, (numbers.Real, decimal.Decimal)):
@@ -176,7 +176,7 @@ def _in_order(items):
 
 
 if __name__ == "__main__":
-    # python3 murmuration.py mine.py: files beside mine.py can be imported, but hide no standard module.
+    # Usage: python3 murmuration.py mine.py. Files next to mine.py can be imported, but can't shadow standard modules.
     import os
     import runpy
 

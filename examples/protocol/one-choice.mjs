@@ -1,5 +1,5 @@
-// What every protocol for a single decision must keep, in whatever language it is: nobody is told another choice than
-// anybody else. `protocol.checks` names this file.
+// The safety property of any single-decree protocol, in any language: every client is told the same choice. To use
+// these checks, set `protocol.checks` to this file.
 /** @type {Pick<import('murmuration/protocol').Protocol, 'checks' | 'sometimes'>} */
 export default {
   checks: {
@@ -10,7 +10,7 @@ export default {
       return answers
         .filter(({ answer }) => answer !== answers[0].answer)
         .map(({ node, answer, answeredAt }) => ({
-          text: `the choice is ${answer}, but it was ${answers[0].answer} before`,
+          text: `The response was ${answer}, but an earlier response was ${answers[0].answer}`,
           at: answeredAt,
           node,
         }));

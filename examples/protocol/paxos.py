@@ -1,20 +1,20 @@
-"""Paxos for one decision (Lamport 2001): clients propose commands, and all are told the one that was chosen. A node asks
-more than half of the others for a promise, then it may propose; what more than half have accepted is chosen. The setting
-`bug` plants a mistake."""
+"""Single-decree Paxos (Lamport 2001). Clients propose commands, and every client learns which one was chosen. A node
+can propose once it has promises from a majority, and a command is chosen once a majority has accepted it. Use the `bug`
+setting to inject a bug."""
 
 from murmuration import Node, run
 
 
 class Paxos(Node):
     def start(self, saved=None):
-        # Ballots are [round, node]: no two nodes have the same, and a higher one overrides a lower one.
+        # A ballot is [round, node ID], so no two nodes share one. Higher ballots override lower ones.
         self.promised, self.accepted = saved or ([0, ""], None)
         self.ballot, self.promises, self.accepts = None, {}, set()
         self.chosen, self.waiting = None, {}
         self.bug = self.settings.get("bug")
 
     def keep(self):
-        """On disk before anybody is told."""
+        """Saves the acceptor's state. Call this before sending any message that depends on it."""
         if self.bug != "nothing saved":
             promised = [0, ""] if self.bug == "promise not saved" else self.promised
             self.save([promised, self.accepted])
@@ -47,7 +47,7 @@ class Paxos(Node):
         self.promised = self.ballot = [self.promised[0] + 1, self.id]
         self.promises, self.accepts = {}, set()
         self.keep()
-        # Random, so that two nodes do not overtake each other for ever.
+        # Randomize the timeout so that two proposers don't keep preempting each other.
         self.after(50 + 100 * self.random.random(), "again")
         self.tell_all({"kind": "prepare", "ballot": self.ballot})
 
@@ -73,7 +73,7 @@ class Paxos(Node):
             self.learn(message["command"])
 
     def command(self):
-        """What may have been chosen already stays: the command with the highest ballot."""
+        """Returns the command to propose. Prefers the highest-ballot accepted command, which may already be chosen."""
         earlier = [accepted for accepted in self.promises.values() if accepted]
         own = next(iter(self.waiting.values()))
         return own if not earlier or self.bug == "own command" else max(earlier)[1]

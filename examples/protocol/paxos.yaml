@@ -1,10 +1,10 @@
-# Five programs in Python choose one command, though they are killed at the worst moments and start again from what they
-# have saved.
+# Five Python nodes choose a single command, even though they're killed at the worst possible moments and have to
+# recover from their saved state.
 #
 #   node cmd/run.js --config examples/protocol/paxos.yaml --engine sim
 #   node cmd/sim.js --config examples/protocol/paxos.yaml --runs 100
 #
-# Plant a mistake, and let the lab find it: quorum, own command, nothing saved, promise not saved
+# To see the simulator find a bug, inject one of these: quorum, own command, nothing saved, promise not saved
 #
 #   node cmd/sim.js --config examples/protocol/paxos.yaml --set 'protocol.settings.bug=nothing saved'
 experiment: protocol
@@ -12,7 +12,7 @@ protocol:
   program: [python3, ./paxos.py]
   checks: ./one-choice.mjs
   f: 2
-  answerMs: 1000 # every request is answered so soon after the last fault
+  answerMs: 1000 # time limit for responding to every request after the last fault
   load: { rate: 30, forMs: 300, operations: { propose: 1 } }
 nodes: { count: 5 }
 network: { delayMs: { min: 1, max: 20 } }

@@ -1,9 +1,9 @@
-// PBFT (Castro and Liskov 1999): nodes execute requests in the same order, though some of them lie. A leader gives each
-// request a place. More than two thirds must have heard of the same request for a place (they prepare it) before anybody
-// commits it, and as many must commit it before anybody executes it. A leader that is too slow loses its place.
+// PBFT (Castro and Liskov 1999). Nodes execute requests in the same order, even if some are Byzantine. The leader gives
+// each request a sequence number (`place`). More than two thirds of the nodes must prepare the request before any node
+// commits it, and the same number must commit it before any node executes it. A leader that's too slow is replaced.
 //
-// Signatures are left out: a lying node may tell different stories, but not forge what others have said. There are no
-// checkpoints, so a node that was cut off for long stays behind. `settings.bug` plants a mistake.
+// Signatures are omitted, so we assume that a Byzantine node can equivocate but can't forge other nodes' messages.
+// There are no checkpoints, so a node doesn't catch up after a long partition. Use `settings.bug` to inject a bug.
 /** @type {import('murmuration/protocol').Protocol} */
 export default {
   needs: ({ n, f }) => n > 3 * f,
@@ -24,7 +24,7 @@ export default {
   request(node, { id, name }) {
     const command = `${name} ${id}`;
     node.state.asked.push(id);
-    // All others hear of it, so that they notice when the leader does nothing.
+    // Broadcast the request so that the other nodes notice if the leader ignores it.
     node.broadcast({ kind: 'ask', command });
     ask(node, command);
   },
@@ -42,7 +42,7 @@ export default {
       begin(node, view, changes);
   },
 
-  // The leader is too slow, or the next one.
+  // The current leader (or the incoming one, during a view change) timed out.
   timer(node) {
     leave(node, node.state.view + 1);
   },
@@ -53,7 +53,7 @@ export default {
         for (const b of nodes) {
           const last = Math.min(a.state.executed.length, b.state.executed.length) - 1;
           if (a.state.executed[last] !== b.state.executed[last])
-            return `${a.id} executed ${a.state.executed[last]} at place ${last}, and ${b.id} ${b.state.executed[last]}`;
+            return `${a.id} executed ${a.state.executed[last]} at position ${last}, but ${b.id} executed ${b.state.executed[last]}`;
         }
       }
     },
@@ -66,7 +66,7 @@ export default {
 
 const leaderOf = ({ ids }, view) => ids[view % ids.length];
 
-/** Two sets of so many nodes have an honest node in common. Of 3f + 1 nodes, that is 2f + 1. */
+/** The quorum size. Any two quorums share an honest node. With 3f + 1 nodes, a quorum is 2f + 1. */
 const quorum = ({ ids, f, settings }) =>
   Math.floor((ids.length + f) / 2) + (settings.bug === 'quorum' ? 0 : 1);
 
@@ -85,7 +85,7 @@ function propose(node, command) {
   vote(node, 'prepare', { view, place, command });
 }
 
-/** Only one vote of each kind for a place in a view, and none while the leader is being replaced. */
+/** Casts at most one vote of each kind per sequence number and view. Doesn't vote during a view change. */
 function vote(node, kind, { view, place, command }) {
   const { state, self } = node;
   if (view !== state.view || state.isChanging) return;
@@ -128,11 +128,11 @@ function execute(node) {
   }
 }
 
-/** Follows this leader no more, and tells all others what it has prepared. */
+/** Starts a view change. Stops following the current leader and broadcasts this node's prepared certificates. */
 function leave(node, view) {
   const { state, self, settings } = node;
   Object.assign(state, { view, isChanging: true });
-  // Longer and longer, so that a leader gets the time that it needs.
+  // Back off exponentially so that a leader eventually gets enough time.
   node.after(settings.patienceMs * 2 ** view, 'late');
   node.broadcast({ kind: 'change', view, certificates: state.certificates });
   change(node, view, state.certificates, self);
@@ -143,7 +143,7 @@ function change(node, view, certificates, from) {
   const changes = (state.changes[view] ??= {});
   changes[from] = certificates;
   const left = Object.keys(changes).length;
-  // An honest node is among them, so there is a reason to leave.
+  // More than f nodes want a view change, so at least one of them is honest. Join them.
   if (view > state.view && left > f) return leave(node, view);
   if (node.self !== leaderOf(node, view) || view !== state.view || !state.isChanging) return;
   if (left < quorum(node)) return;
@@ -151,7 +151,7 @@ function change(node, view, certificates, from) {
   begin(node, view, changes);
 }
 
-/** What may have been executed keeps its place: the newest certificate for it counts. */
+/** Starts a view. Requests that may have been executed keep their sequence numbers. The newest certificate wins. */
 function begin(node, view, changes) {
   const { state, settings } = node;
   Object.assign(state, { view, isChanging: false });

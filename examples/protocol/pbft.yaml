@@ -1,16 +1,17 @@
-# Four nodes execute requests in the same order. One of them lies: to each half of the others it is another honest node.
+# Four nodes execute requests in the same order. One is Byzantine and acts as a different honest node toward each half
+# of its peers.
 #
 #   node cmd/run.js --config examples/protocol/pbft.yaml --engine sim
 #   node cmd/sim.js --config examples/protocol/pbft.yaml --runs 300
 #
-# Plant a mistake, and let the lab find it: quorum, no certificates
+# To see the simulator find a bug, inject one of these: quorum, no certificates
 #
 #   node cmd/sim.js --config examples/protocol/pbft.yaml --set protocol.settings.bug=quorum
 experiment: protocol
 protocol:
   file: ./pbft.mjs
-  watch: [view, executed] # the invariant does not need the votes
-  settings: { patienceMs: 150 } # so long a leader has for a request
+  watch: [view, executed] # the invariant doesn't need the votes
+  settings: { patienceMs: 150 } # how long the leader has to handle a request
   f: 1
   forMs: 3000
   load: { rate: 20, forMs: 1000, operations: { add: 1 } }

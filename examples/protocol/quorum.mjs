@@ -1,4 +1,4 @@
-// How many milliseconds a node waits for a majority, itself included: what every safe write costs at least.
+// Measures how many milliseconds a node waits for a majority (including itself), the minimum latency of a safe write.
 /** @type {import('murmuration/protocol').Protocol} */
 export default {
   state: (node) => ({ since: node.now, answers: 1 }),

@@ -1,5 +1,5 @@
-// Leader election of Raft (Ongaro and Ousterhout 2014, section 5.2), without its log: a node that hears no leader for
-// a while begins a new term and asks for votes; a node gives one vote per term, and more than half of them elect.
+// Raft leader election without the log (Ongaro and Ousterhout 2014, section 5.2). A node that doesn't hear from a
+// leader in time starts a new term and requests votes. Each node votes once per term, and a majority elects a leader.
 import type { Node, Protocol } from 'murmuration/protocol';
 
 type Message = { kind: 'ask' | 'vote' | 'heartbeat'; term: number };
@@ -51,7 +51,8 @@ export default {
       const leaders = nodes.filter(({ state }) => state.role === 'leader');
       for (const { id, state } of leaders) {
         const other = leaders.find((one) => one.id !== id && one.state.term === state.term);
-        if (other !== undefined) return `${id} and ${other.id} both lead in term ${state.term}`;
+        if (other !== undefined)
+          return `${id} and ${other.id} are both leaders in term ${state.term}`;
       }
     },
   },
@@ -65,7 +66,7 @@ export default {
   },
 } satisfies Protocol<State, Message, Settings>;
 
-/** Begins a term, or votes in it. Both are on disk before the vote leaves, so that nobody votes twice. */
+/** Starts a term or votes in it. The term and vote are saved before the vote is sent, so a node can't vote twice. */
 function enter(node: Self, term: number, votedFor: string | null): void {
   Object.assign(node.state, { role: 'follower', term, votedFor, votes: [] });
   node.save({ term, votedFor });
@@ -73,7 +74,7 @@ function enter(node: Self, term: number, votedFor: string | null): void {
   expectLeader(node);
 }
 
-/** Timeouts are random, so that two nodes seldom ask for votes at once. */
+/** Resets the election timer. The timeout is random so that two nodes rarely request votes at the same time. */
 function expectLeader(node: Self): void {
   node.after(node.settings.electionMs * (1 + node.random()), 'election');
 }

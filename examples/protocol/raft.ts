@@ -1,6 +1,6 @@
-// Raft (Ongaro and Ousterhout 2014): nodes agree on one log of requests, and each executes it on a store of its own.
-// A leader is elected as in raft-election.ts. It puts requests into its log and copies the log to the others. What more
-// than half of them have is committed: no later leader can be without it. `settings.bug` plants a mistake.
+// Raft (Ongaro and Ousterhout 2014). Nodes agree on a log of requests, and each node applies it to its own store.
+// The leader, elected as in raft-election.ts, appends requests to its log and replicates them. An entry is committed
+// once a majority has it, which means that every later leader has it too. Use `settings.bug` to inject a bug.
 import type { Node, Protocol, Request } from 'murmuration/protocol';
 
 type Entry = { term: number; by: string; request: Request | null };
@@ -26,10 +26,10 @@ type State = {
   committed: number;
   executed: number;
   values: Record<string, unknown>;
-  /** As a candidate or leader: who voted, and how much of the log each node is known to have. */
+  /** Used by candidates and leaders: who voted for this node, and how many entries each peer is known to have. */
   votes: string[];
   has: Record<string, number>;
-  /** What clients have asked this node. */
+  /** Client requests that this node hasn't responded to yet. */
   waiting: Record<number, Request>;
 };
 type Bug = 'quorum' | 'any log' | 'stale read' | 'log not saved' | 'vote not saved' | 'old terms';
@@ -61,7 +61,7 @@ export default {
 
   request(node, request) {
     const { state, settings } = node;
-    // A leader that was cut off may not know the newest value.
+    // A partitioned leader might not have the latest value.
     if (settings.bug === 'stale read' && state.role === 'leader' && request.name === 'read')
       return node.answer(request, state.values[request.args.key] ?? null);
     state.waiting[request.id] = request;
@@ -90,7 +90,7 @@ export default {
           (message.lastTerm === last && message.length < state.log.length);
         const isFree = state.votedFor === null || state.votedFor === from;
         if (message.term < state.term || !isFree) return;
-        // Otherwise the new leader could lack what is committed.
+        // Reject a candidate whose log is behind, because it might be missing committed entries.
         if (isBehind && settings.bug !== 'any log') return;
         enter(node, message.term, from);
         return node.send(from, { kind: 'voted', term: message.term });
@@ -119,17 +119,17 @@ export default {
       const leaders = nodes.filter(({ state }) => state.role === 'leader');
       for (const a of leaders) {
         const b = leaders.find(({ id, state }) => id !== a.id && state.term === a.state.term);
-        if (b !== undefined) return `${a.id} and ${b.id} both lead in term ${a.state.term}`;
+        if (b !== undefined) return `${a.id} and ${b.id} are both leaders in term ${a.state.term}`;
       }
     },
-    // Entries before the last common one were looked at when they were committed.
+    // Compare only the last entry that both nodes have committed. Earlier ones were checked when they were committed.
     'same log'({ nodes }) {
       for (const a of nodes) {
         for (const b of nodes) {
           const last = Math.min(a.state.committed, b.state.committed);
           const [x, y] = [a, b].map(({ state }) => state.log[last - 1]);
           if (x?.term !== y?.term || x?.request?.id !== y?.request?.id)
-            return `${a.id} and ${b.id} have committed different entries at ${last}`;
+            return `${a.id} and ${b.id} committed different entries at index ${last}`;
         }
       }
     },
@@ -146,7 +146,7 @@ function isQuorum({ ids, settings }: Self, count: number): boolean {
   return count > ids.length / 2 - (settings.bug === 'quorum' ? 1 : 0);
 }
 
-/** Begins a term, or votes in it. */
+/** Starts a term or votes in it. */
 function enter(node: Self, term: number, votedFor: string | null): void {
   const isNew = term > node.state.term;
   Object.assign(node.state, { role: 'follower', term, votedFor, votes: [] });
@@ -156,7 +156,7 @@ function enter(node: Self, term: number, votedFor: string | null): void {
   expectLeader(node);
 }
 
-/** On disk before anything that is sent afterwards. */
+/** Saves the persistent state. It's written to disk before any later message is sent. */
 function save(node: Self): void {
   const { term, votedFor, log } = node.state;
   const { bug } = node.settings;
@@ -167,7 +167,7 @@ function save(node: Self): void {
   });
 }
 
-/** Timeouts are random, so that two nodes seldom ask for votes at once. */
+/** Resets the election timer. The timeout is random so that two nodes rarely request votes at the same time. */
 function expectLeader(node: Self): void {
   node.after(node.settings.electionMs * (1 + node.random()), 'election');
 }
@@ -177,11 +177,11 @@ function lead(node: Self): void {
   Object.assign(state, { role: 'leader', leader: node.self });
   state.has = Object.fromEntries(node.peers.map((peer) => [peer, state.log.length]));
   node.cancel('election');
-  // Entries of earlier terms are committed with the first one of this term.
+  // Append a no-op. Committing the first entry of this term also commits the entries from earlier terms.
   add(node, { term: 0, by: node.self, request: null });
 }
 
-/** A request goes to the leader, again and again until it is executed. */
+/** Sends a request to the leader, and retries until it's executed. */
 function submit(node: Self, request: Request): void {
   const { state, self } = node;
   node.after(2 * node.settings.heartbeatMs, 'again');
@@ -199,7 +199,7 @@ function add(node: Self, { by, request }: Entry): void {
   copyLog(node);
 }
 
-/** Sends each node what it is not known to have. */
+/** Sends each peer the entries that it might be missing. */
 function copyLog(node: Self): void {
   const { term, log, committed, has } = node.state;
   node.after(node.settings.heartbeatMs, 'heartbeat');
@@ -225,7 +225,7 @@ function append(node: Self, message: Extract<Message, { kind: 'append' }>, from:
   const isMissing = termAt(state, after) !== afterTerm || state.log.length < after;
   if (isMissing)
     return node.send(from, { kind: 'appended', term, length: state.log.length, isMissing });
-  // Only what differs is replaced: this message may be older than one that came before.
+  // Only overwrite the log from the first mismatch on, because this message might have arrived out of order.
   const differs = entries.findIndex((entry, i) => state.log[after + i]?.term !== entry.term);
   if (differs >= 0) {
     state.log.splice(after + differs, Infinity, ...entries.slice(differs));
@@ -237,7 +237,7 @@ function append(node: Self, message: Extract<Message, { kind: 'append' }>, from:
   node.send(from, { kind: 'appended', term, length, isMissing });
 }
 
-/** What more than half of the nodes have is committed, if the last of it is of this term. */
+/** Commits the longest log prefix that a majority has, provided that its last entry is from the current term. */
 function commit(node: Self): void {
   const { state, peers, settings } = node;
   for (let length = state.log.length; length > state.committed; length -= 1) {

@@ -1,10 +1,11 @@
-# Five nodes keep one log, while they are killed and cut off at random times. Clients read and write, and all that they
-# are told must fit together.
+# Five nodes replicate a log while they're killed and partitioned at random times. Clients read and write, and their
+# operations must be linearizable.
 #
 #   node cmd/run.js --config examples/protocol/raft.yaml --engine sim
 #   node cmd/sim.js --config examples/protocol/raft.yaml --runs 300
 #
-# Plant a mistake, and let the lab find it: quorum, any log, stale read, log not saved, vote not saved, old terms
+# To see the simulator find a bug, inject one of these: quorum, any log, stale read, log not saved, vote not saved,
+# old terms
 #
 #   node cmd/sim.js --config examples/protocol/raft.yaml --set 'protocol.settings.bug=log not saved'
 experiment: protocol
@@ -12,7 +13,7 @@ protocol:
   file: ./raft.ts
   settings: { heartbeatMs: 50, electionMs: 150 }
   f: 2
-  answerMs: 5000 # every request is answered so soon after the last fault
+  answerMs: 5000 # time limit for responding to every request after the last fault
   load: { rate: 30, forMs: 1500, operations: { read: 1, write: 1 }, keys: 2 }
 nodes: { count: 5 }
 network: { delayMs: { min: 1, max: 20 } }

@@ -1,4 +1,4 @@
-// A rumor with acknowledgements: the origin answers its client once every living node has the rumor.
+// Rumor spreading with acknowledgments. The origin responds to its client once every live node has the rumor.
 import type { Node, Protocol } from 'murmuration/protocol';
 
 type Message = { kind: 'rumor'; id: number; text: string } | { kind: 'ack'; id: number };
@@ -38,7 +38,10 @@ export default {
         .flatMap(({ args }) =>
           living
             .filter(({ state }) => !state.heard.includes(args))
-            .map(({ id }) => `${id} lacks ${args}, which was answered`),
+            .map(
+              ({ id }) =>
+                `${id} is missing the rumor "${args}", which was already acknowledged to the client`,
+            ),
         ),
   },
 } satisfies Protocol<State, Message>;

@@ -1,5 +1,5 @@
-"""Averaging in rounds: each node sends its value to all, waits until it knows the values of a majority, and goes on
-with their mean. The decisions are close together, even if a minority of the nodes crashes."""
+"""Round-based averaging. Each node broadcasts its value, waits for values from a majority, and starts the next round
+with their mean. The decisions end up close together, even if a minority of the nodes crash."""
 
 from murmuration import Node, run
 
@@ -14,10 +14,10 @@ class Averaging(Node):
 
     def message(self, message, sender):
         if message["round"] < self.round:
-            return  # It comes too late.
+            return  # Ignore messages from earlier rounds.
         self.heard.setdefault(message["round"], []).append(message["value"])
 
-        # Values of later rounds may be here already, so several rounds can end at once.
+        # Values for later rounds may have already arrived, so one message can complete several rounds.
         while self.round < self.settings["rounds"]:
             values = [self.value] + self.heard.get(self.round, [])
             if len(values) <= len(self.ids) / 2:
@@ -31,10 +31,10 @@ class Averaging(Node):
 
 
 def close(run):
-    """Looks at a finished run. Returns what is wrong."""
+    """Checks a finished run and returns a list of violations."""
     values = [node["decision"] for node in run["living"]]
     apart = max(values) - min(values)
-    return [] if apart <= run["settings"]["within"] else [f"the decisions are {apart} apart"]
+    return [] if apart <= run["settings"]["within"] else [f"The decisions are {apart} apart"]
 
 
 run(Averaging, checks={"close": close})

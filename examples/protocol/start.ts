@@ -1,5 +1,5 @@
-// Averaging in rounds: each node sends its value to all, waits until it knows the values of a majority, and goes on
-// with their mean. The decisions are close together, even if a minority of the nodes crashes.
+// Round-based averaging. Each node broadcasts its value, waits for values from a majority, and starts the next round
+// with their mean. The decisions end up close together, even if a minority of the nodes crash.
 
 import type { Protocol } from 'murmuration/protocol';
 
@@ -8,7 +8,7 @@ type Message = { round: number; value: number };
 type Settings = { rounds: number; within: number };
 
 export default {
-  // What a node knows at the start: plain data, which the result shows.
+  // A node's initial state. Use plain data, which is shown in the results.
   state: ({ input }) => ({ round: 0, value: input, heard: {} }),
 
   start(node) {
@@ -17,10 +17,10 @@ export default {
 
   message(node, { round, value }) {
     const { state, settings, ids } = node;
-    if (round < state.round) return; // It comes too late.
+    if (round < state.round) return; // Ignore messages from earlier rounds.
     (state.heard[round] ??= []).push(value);
 
-    // Values of later rounds may be here already, so several rounds can end at once.
+    // Values for later rounds may have already arrived, so one message can complete several rounds.
     for (;;) {
       const values = [state.value, ...(state.heard[state.round] ?? [])];
       if (values.length <= ids.length / 2) return;
@@ -32,12 +32,12 @@ export default {
     }
   },
 
-  // Looked at when the run is over. Each check returns true, or what is wrong.
+  // Checks run at the end. Each one returns true or a description of the violation.
   checks: {
     close({ living, settings }) {
       const values = living.map(({ decision }) => decision);
       const apart = Math.max(...values) - Math.min(...values);
-      return apart <= settings.within || `the decisions are ${apart} apart`;
+      return apart <= settings.within || `The decisions are ${apart} apart`;
     },
   },
 } satisfies Protocol<State, Message, Settings, number>;

@@ -1,10 +1,10 @@
-// A key-value store in which every operation needs a majority, by Attiya, Bar-Noy and Dolev (1995).
+// A key-value store in which every operation requires a majority (Attiya, Bar-Noy, and Dolev 1995).
 /** @type {import('murmuration/protocol').Protocol} */
 export default {
   until: 'answered',
   state: () => ({ stored: {}, open: {}, last: 0 }),
 
-  // First a majority is asked for its newest value, then a majority stores the newest of them or the new one.
+  // First, ask a majority for the latest value. Then store that value (for a read) or the new one on a majority.
   request(node, { id, name, args: { key, value } }) {
     const write = name === 'write' ? value : undefined;
     node.state.open[id] = { id, key, write, newest: lookUp(node, key), replies: 1 };
@@ -38,7 +38,7 @@ function keep(node, key, entry) {
 function store(node, operation) {
   const { id, key, write, newest } = operation;
   if (write !== undefined) {
-    // Two writes of one node must not have the same turn.
+    // Two writes from the same node must have different timestamps (`turn`).
     const turn = Math.max(newest.turn, node.state.last) + 1;
     node.state.last = turn;
     operation.newest = { turn, by: node.self, value: write };

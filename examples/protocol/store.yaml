@@ -1,4 +1,4 @@
-# A store on five nodes of which two may crash, and clients whose reads and writes must fit together.
+# A key-value store on five nodes that tolerates two crashes. Client reads and writes must be linearizable.
 experiment: protocol
 protocol:
   file: ./store.mjs

@@ -1,7 +1,8 @@
-// Tendermint (Buchman, Kwon and Milosevic 2018): nodes decide on one proposal, though some of them lie. In each round
-// another node proposes. More than two thirds must prevote for a value before anybody precommits it, and as many must
-// precommit it before anybody decides. Who has precommitted a value is locked on it: in later rounds it prevotes for another
-// one only if more than two thirds have done so since. `settings.bug` plants a mistake.
+// Tendermint (Buchman, Kwon, and Milosevic 2018). Nodes decide on one proposal, even if some are Byzantine. The
+// proposer rotates every round. More than two thirds of the nodes must prevote for a value before any node precommits
+// it, and the same number must precommit it before any node decides. A node that precommits a value is locked on it,
+// and prevotes for a different value only if more than two thirds of the nodes have done so since it locked.
+// Use `settings.bug` to inject a bug.
 /** @type {import('murmuration/protocol').Protocol} */
 export default {
   needs: ({ n, f }) => n > 3 * f,
@@ -26,7 +27,7 @@ export default {
     } else {
       votesFor(node, kind, round)[from] ??= value;
     }
-    // An honest node is in a later round, so this one goes there as well.
+    // If more than f nodes are in a later round, at least one of them is honest, so skip ahead to that round.
     const ahead = Object.keys({
       ...votesFor(node, 'prevote', round),
       ...votesFor(node, 'precommit', round),
@@ -35,7 +36,7 @@ export default {
     advance(node);
   },
 
-  // Nobody waits for ever for a proposal, or for votes that agree.
+  // Time out instead of waiting forever for a proposal or for matching votes.
   timer(node, name) {
     const [step, round] = name.split(' ');
     const { state } = node;
@@ -51,7 +52,7 @@ export default {
       const values = [
         ...new Set(living.map(({ decision }) => decision).filter((one) => one !== null)),
       ];
-      return values.length < 2 || `the nodes decided ${values.join(' and ')}`;
+      return values.length < 2 || `The nodes decided different values: ${values.join(' and ')}`;
     },
   },
 
@@ -64,7 +65,7 @@ const proposerOf = ({ ids }, round) => ids[round % ids.length];
 
 const votesFor = ({ state }, kind, round) => (state.votes[`${kind} ${round}`] ??= {});
 
-/** Two sets of so many nodes have an honest node in common. Without a value, any votes count. */
+/** Any two quorums share an honest node. If `value` is undefined, votes for any value count toward the quorum. */
 function isQuorum({ ids, f }, votes, value) {
   const all = Object.values(votes);
   return all.filter((one) => value === undefined || one === value).length > (ids.length + f) / 2;
@@ -75,14 +76,14 @@ function begin(node, round) {
   Object.assign(state, { round, step: 'propose' });
   wait(node, 'propose');
   if (self !== proposerOf(node, round)) return;
-  // What may have been decided is proposed again, with the votes that prove it.
+  // If a value may already have been decided, propose it again, along with the prevotes that justify it.
   const proposal = state.valid ?? { value: input, since: -1, proof: {} };
   state.proposals[round] = proposal;
   node.broadcast({ kind: 'propose', round, ...proposal });
   advance(node);
 }
 
-/** Longer from round to round, until messages are fast enough. */
+/** Starts the timer for a step. The timeout grows every round, so it eventually exceeds the message delay. */
 function wait(node, step) {
   const { round, waits } = node.state;
   const name = `${step} ${round}`;
@@ -120,7 +121,7 @@ function advance(node) {
   if (isQuorum(node, votesFor(node, 'precommit', round))) wait(node, 'precommit');
   for (const [past, { value }] of Object.entries(proposals)) {
     if (state.decided || !isQuorum(node, votesFor(node, 'precommit', past), value)) continue;
-    // It goes on voting, until the others have decided as well.
+    // Keep voting after deciding, so that the other nodes can decide too.
     state.decided = true;
     node.decide(value);
   }

@@ -1,4 +1,4 @@
-# Three replicas keep a set, from which clients remove items.
+# Three nodes replicate a set while clients add and remove items.
 # Find the bug:  node cmd/sim.js --config examples/protocol/tombstones.yaml --set 'protocol.settings.bug=grace'
 
 experiment: protocol
@@ -7,7 +7,7 @@ protocol:
   file: ./tombstones.mjs
   settings: { repairMs: 100, graceMs: 500 }
   f: 1
-  settleMs: 3000 # the checks look at the nodes this long after the last fault
+  settleMs: 3000 # how long to wait after the last fault before running the checks
   load: { rate: 10, forMs: 1000, operations: { add: 1, remove: 1 } }
 nodes: { count: 3 }
 network: { delayMs: { min: 1, max: 20 } }

@@ -1,10 +1,10 @@
-"""Two-phase commit (Gray 1978): either all nodes commit, or none does. The first node asks all for their votes, and
-commits when all say yes. One event in, a list of effects out, a line of JSON each; print to stderr."""
+"""Two-phase commit (Gray 1978). Either all nodes commit or none do. The first node collects the votes and commits if
+they're all yes. Each input line is a JSON event, and each output line lists its effects, so log to stderr."""
 import json, sys
 
 
 def init(event):
-    # After a restart there is "saved": what was saved last, or null.
+    # The event has a "saved" field only after a restart. It holds the last saved value, or null.
     saved = event.get("saved") or {"vote": "no" if "saved" in event else None, "outcome": None}
     return {**event, **saved, "votes": {}, "told": [event["self"]]}
 
@@ -15,7 +15,7 @@ def start(node):
         return [{"decide": node["outcome"]}] + (tell(node) if first else [])
     if first:
         return vote(node) + count(node, node["self"], node["vote"]) + tell(node)
-    # Who comes back and has not voted can abort, as nobody commits without its vote.
+    # A node that restarts without having voted can safely abort, because no node commits without its vote.
     return vote(node) if node["vote"] == "no" else []
 
 
@@ -44,7 +44,7 @@ def save(node):
 
 
 def tell(node):
-    """The first node asks until all have voted, then tells the outcome until all have confirmed it."""
+    """Resends the vote request until every node votes, then resends the outcome until every node acknowledges it."""
     outcome = node["outcome"]
     reached = node["votes"] if outcome is None else node["told"]
     message = {"kind": "prepare"} if outcome is None else {"kind": "outcome", "outcome": outcome}
@@ -77,7 +77,7 @@ def atomic(run):
     aborted = [node["id"] for node in run["nodes"] if node["decision"] == "abort"]
     against = [node["id"] for node in run["nodes"] if node["input"] < run["settings"]["refuseBelow"]]
     mixed = [f"{', '.join(committed)} committed, but {', '.join(aborted)} aborted"] if committed and aborted else []
-    return mixed + [f"{node} voted no, and yet {committed[0]} committed" for node in against if committed]
+    return mixed + [f"{node} voted no, but {committed[0]} committed" for node in against if committed]
 
 
 node = None
