@@ -1,16 +1,16 @@
 /**
- * Detects that a rumor has died out: no node that still spreads it can reach a live, uninformed node. Without
- * this, a run with one unreachable node would never end.
+ * Detects when a rumor has died out, meaning that no node that is still spreading it can reach a live, uninformed node.
+ * Without this check, a run with an unreachable node would never end.
  */
 
 interface FrontierOptions {
-  /** The nodes to which `node` could push the rumor, or that could pull it from `node`; undefined: all. */
+  /** Returns the nodes that `node` could push to or that could pull from it. Undefined means all nodes. */
   readonly audienceOf: (node: number) => readonly number[] | undefined;
-  /** Whether a node still spreads the rumor. */
+  /** Whether a node is still spreading the rumor. */
   readonly isSpreading: (node: number) => boolean;
-  /** Whether a node is alive and lacks the rumor. */
+  /** Whether a node is alive and hasn't received the rumor. */
   readonly isUninformed: (node: number) => boolean;
-  /** Whether any live node lacks the rumor. */
+  /** Whether any live node is still uninformed. */
   readonly hasUninformed: () => boolean;
 }
 
@@ -28,7 +28,7 @@ export class RumorFrontier {
     for (const node of nodes) this.#nodes.push(node);
   }
 
-  /** A node that has no audience left never regains one, so this takes O(edges) in the whole run. */
+  /** Once a node has no audience left, it never gets one back, so the total cost over a run is O(edges). */
   get isOver(): boolean {
     if (!this.#options.hasUninformed()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {

@@ -1,12 +1,12 @@
 /**
- * The messages shared by the protocols that send rumors one by one.
+ * Message types shared by the protocols that send rumors individually.
  *
- * | kind    | meaning                                           | sent                               |
- * | ------- | ------------------------------------------------- | ---------------------------------- |
- * | `rumor` | a rumor; the only kind with a payload             | to peers that the protocol chooses |
- * | `heard` | I have it; `fresh` shows whether it was new to me | in reply to `rumor`                |
+ * | Message | Meaning                                            | Sent                            |
+ * | ------- | -------------------------------------------------- | ------------------------------- |
+ * | `rumor` | A rumor (the only message with a payload)          | To peers chosen by the protocol |
+ * | `heard` | I have the rumor. `fresh` says whether it was new. | In reply to `rumor`             |
  *
- * Both are idempotent. A user-defined mode sends rumors, and messages of its own.
+ * Both messages are idempotent. A custom protocol sends `rumor` messages along with its own message types.
  */
 import type { Json } from '../../core/json.ts';
 import {
@@ -22,31 +22,28 @@ import {
 } from '../../wire/schema.ts';
 import { isPayload, parseRumorId, type RumorId } from './rumor.ts';
 
-/** The most hops that a message may claim. */
+/** The highest hop count accepted in a message. */
 const HOPS_MAX = 1_000_000;
 
-export const aRumorId = that(
-  (id): id is RumorId => parseRumorId(id) !== undefined,
-  'the id of a rumor',
-);
-const aPayload = that(isPayload, 'plain data');
+export const aRumorId = that((id): id is RumorId => parseRumorId(id) !== undefined, 'a rumor ID');
+const aPayload = that(isPayload, 'a JSON value');
 
-/** The fields of a rumor, in every protocol. */
+/** The rumor fields that all protocols share. */
 export const rumorFields = { id: aRumorId, hops: integer({ max: HOPS_MAX }), payload: aPayload };
-/** `fresh`: the rumor was new to the sender of this reply. */
+/** `fresh` is true if the rumor was new to the node that sent this reply. */
 export const heardFields = { id: aRumorId, fresh: asBoolean };
 
 const rumorMessage = messages({ rumor: rumorFields });
 export type RumorMessage = TypeOf<typeof rumorMessage>;
 export type HeardMessage = MessageOf<{ heard: typeof heardFields }>;
 
-/** A message that only a user-defined mode understands. `kind` is used for counting, and is never `rumor`. */
+/** A message defined by a custom protocol. `kind` is used to count messages by type, and is never `rumor`. */
 export interface OwnMessage {
   readonly kind: string;
   readonly body: Json;
 }
 
-/** Parses a rumor or any other message of a user-defined mode. */
+/** Parses a custom protocol's message, which is either a rumor or one of the protocol's own types. */
 export const parseOwnMessage = tryParse((value, path): RumorMessage | OwnMessage => {
   const { kind, body } = asRecord(value, path);
   if (kind === 'rumor') return rumorMessage(value, path);

@@ -1,29 +1,29 @@
 /**
- * The variants of rumor mongering: who sends, and when a node loses interest.
+ * Rumor mongering variants, which differ in who initiates contact and when a node loses interest.
  *
  * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", 1.4.
  */
 import type { GossipOptions } from '../gossip.ts';
 
 /**
- * `push`: nodes that know a rumor send it. `pull`: all nodes request rumors, and get them in reply. `push-pull`:
- * both at once, with the same peer.
+ * With `push`, informed nodes send the rumor. With `pull`, all nodes request rumors from their peers. With `push-pull`,
+ * a node does both with the same peer.
  */
 export type MongeringMode = 'push' | 'pull' | 'push-pull';
 
 /**
- * When a node stops spreading a rumor. With `counter` it stops after k strikes, with `coin` after each strike
- * with probability 1/k; k is an integer, at least 1. With `feedback`, sending the rumor is a strike if the peer
- * replies that it knew the rumor. Without feedback (blind) every send is a strike. Strikes take effect only
- * after the rumor was sent to all peers of the round.
+ * Determines when a node stops spreading a rumor. With `counter`, it stops after k strikes. With `coin`, it stops with
+ * probability 1/k after each strike. In both cases, k is a positive integer. With `feedback`, a send counts as a strike
+ * if the peer replies that it already knew the rumor. Without feedback (the blind variant), every send is a strike.
+ * Strikes only take effect after the rumor has been sent to all of the round's peers.
  *
- * With pull, a counter and feedback, strikes are counted per round, as many peers may ask in one round. A round
- * is one strike if all peers that asked knew the rumor. If any of them did not, the counter is reset (Demers et
- * al., the note to table 3).
+ * Pull with a counter and feedback counts strikes per round, because many peers can pull in the same round. A round
+ * counts as one strike if every peer that pulled already knew the rumor. Otherwise, the counter is reset (Demers et
+ * al., note to table 3).
  */
 export type StopRule =
   | { readonly kind: 'never' }
-  /** After hearing the rumor k times, at least 2, from the next round on. The first time counts. */
+  /** Stops in the round after the rumor is received for the kth time, counting the first. k must be at least 2. */
   | { readonly kind: 'heard'; readonly k: number }
   | { readonly kind: 'counter'; readonly k: number; readonly feedback: boolean }
   | { readonly kind: 'coin'; readonly k: number; readonly feedback: boolean };
@@ -31,14 +31,14 @@ export type StopRule =
 export interface MongeringOptions extends GossipOptions {
   readonly mode: MongeringMode;
   /**
-   * The length of a round in ms, more than 0. It should be longer than a message and its reply take: later
-   * replies count in a later round.
+   * The round length in ms, which must be positive. It should exceed the round-trip time, because late replies count
+   * toward a later round.
    */
   readonly roundMs: number;
   readonly stop: StopRule;
   /**
-   * A node sends a rumor in at most this many rounds, whatever `stop` says. It pulls for this many rounds after
-   * its start or the last new rumor. An integer, at least 1.
+   * The maximum number of rounds in which a node sends a rumor, regardless of `stop`. A node also pulls for this many
+   * rounds after it starts or gets a new rumor. Must be a positive integer.
    */
   readonly roundsMax: number;
 }

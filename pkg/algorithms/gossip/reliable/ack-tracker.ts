@@ -1,17 +1,17 @@
 /**
- * At the origin: which peers have not acknowledged which rumors, and when to request their acks.
+ * Tracks which peers haven't acknowledged the origin's rumors, and decides when to request their acks.
  *
- * The origin requests acks only for a rumor that is old enough: at least `askMs` plus the control delay, and
- * three times as long as half of the acks usually take. It also waits until no new ack has come for a while, so
- * that a broadcast in progress is not disturbed. One request covers all acks that a peer owes. It is repeated
- * after `askMs`, then after twice that time, and so on up to `askMsMax`. Any ack from the peer resets this
- * backoff, and so does the peer's request for a rumor, as the reply may be lost. So losses are repaired soon,
- * and a hanging peer costs little. At most `asksMax` peers are asked at a time.
+ * The origin only requests acks once a rumor is old enough: at least `askMs` plus the control delay, and at least three
+ * times the typical time for half of the acks to arrive. It also waits for a lull in incoming acks, so that it doesn't
+ * interfere with a broadcast in progress. A single request covers all of a peer's outstanding acks, and is retried with
+ * exponential backoff from `askMs` up to `askMsMax`. The backoff resets when the peer sends any ack, and also when it
+ * requests a rumor, because the response could be lost. This repairs losses quickly while keeping the cost of a hung
+ * peer low. At most `asksMax` peers are contacted at a time.
  *
- * Once acks were requested for a rumor, their delay is measured from the first request. Otherwise rumors that
- * arrive only after a request would delay the next request, and so on without end.
+ * Once a rumor's acks have been requested, their delay is measured from the first request. Otherwise, rumors that only
+ * arrive after a request would push back the next request, and the timeout would keep growing.
  *
- * Memory: one word for each pair of a stored rumor and a silent peer.
+ * Uses one word of memory for each (stored rumor, silent peer) pair.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
@@ -28,9 +28,9 @@ interface PendingRumor {
   readonly bornAt: number;
   /** When acks for this rumor were first requested. */
   requestedAt: number | undefined;
-  /** When this many acks are missing, half of them have arrived. */
+  /** The value of `missingAcks` at which half of the acks have arrived. */
   readonly half: number;
-  /** No acks for this rumor are requested before this time. */
+  /** Don't request acks for this rumor before this time. */
   quietUntil: number;
 }
 
@@ -41,12 +41,11 @@ interface SilentPeer {
   waitMs: number;
 }
 
-/** The share of `askMs` for which no acks are requested after a new ack. */
+/** After each new ack, hold off on requests for this fraction of `askMs`. */
 const QUIET_SHARE = 1 / 4;
-/** A rumor is late after this many times the usual delay of half of its acks. */
+/** A rumor's acks are overdue after this multiple of the typical time for half of the acks to arrive. */
 const LATE_FACTOR = 3;
 
-/** Which peer to ask about which rumors. */
 interface AckRequest {
   readonly to: NodeId;
   readonly names: readonly RumorName[];
@@ -54,7 +53,7 @@ interface AckRequest {
 
 export class AckTracker {
   readonly #settings: ReceiptSettings;
-  /** The usual time until half of the acks for a rumor have arrived. */
+  /** The typical time for half of a rumor's acks to arrive. */
   readonly #halfAckedMs: RunningMedian;
   readonly #pending = new Map<RumorId, PendingRumor>();
   readonly #silentPeers = new Map<NodeId, SilentPeer>();
@@ -74,8 +73,8 @@ export class AckTracker {
   }
 
   /**
-   * Begins to track a new rumor.
-   * @param by The peers that have to acknowledge it, at least one. O(by).
+   * Starts tracking a new rumor. O(by).
+   * @param by The peers that must acknowledge it. Must not be empty.
    */
   expect(name: RumorName, by: readonly NodeId[], now: number): void {
     const id = rumorId(name);
@@ -91,9 +90,8 @@ export class AckTracker {
   }
 
   /**
-   * Records that a peer has a rumor.
-   * @returns whether that is news, and whether all peers have the rumor now, in which case it is no longer
-   *   tracked.
+   * Records that a peer has a rumor, and stops tracking the rumor once every peer has it.
+   * @returns whether the ack was new, and whether every peer now has the rumor.
    */
   recordAck(
     id: RumorId,
@@ -109,14 +107,14 @@ export class AckTracker {
     if (silent.unacked.size === 0) this.#silentPeers.delete(from);
     pending.quietUntil = now + QUIET_SHARE * askMs;
     const complete = this.#countAck(id, pending);
-    // One sample per rumor: the last acks of a broadcast are always late.
+    // Take only one sample per rumor, because the last acks of a broadcast are always slow.
     if (pending.missingAcks === pending.half) {
       this.#halfAckedMs.sample(now - (pending.requestedAt ?? pending.bornAt));
     }
     return { news: true, complete };
   }
 
-  /** Resets the backoff of a peer that has shown to be alive, so that its missing acks are requested again soon. */
+  /** Resets the backoff for a peer that is known to be alive, so that its missing acks are requested again soon. */
   markAlive(from: NodeId, now: number): void {
     const { askMs } = this.#settings;
     const silent = this.#silentPeers.get(from);
@@ -126,8 +124,8 @@ export class AckTracker {
   }
 
   /**
-   * The requests that are due; they count as sent. O(rumors + peers).
-   * @param ackDelayMs How long acks may be delayed by their senders.
+   * Returns the requests that are due and marks them as sent. O(rumors + peers).
+   * @param ackDelayMs How long peers are allowed to delay their acks.
    */
   takeDueRequests(now: number, ackDelayMs = 0): AckRequest[] {
     const { asksMax, askMsMax } = this.#settings;
@@ -144,13 +142,13 @@ export class AckTracker {
     return requests;
   }
 
-  /** The earliest time for the next request; Infinity when no acks are missing. */
+  /** Returns the earliest time for the next request, or Infinity if no acks are missing. */
   quietUntil(ackDelayMs: number): number {
     for (const { bornAt } of this.#pending.values()) return bornAt + this.#ackTimeoutMs(ackDelayMs);
     return Infinity;
   }
 
-  /** Gives up rumors that are no longer stored, as they could not be sent any more. */
+  /** Stops tracking rumors that are no longer stored, because they can't be resent. */
   giveUp(isStored: (id: RumorId) => boolean): void {
     for (const id of this.#pending.keys()) {
       if (isStored(id)) continue;
@@ -162,8 +160,8 @@ export class AckTracker {
   }
 
   /**
-   * Expects acks from the peers that joined, and no longer from those that left.
-   * @returns the rumors that all participants have now.
+   * Starts expecting acks from peers that joined, and stops expecting them from peers that left.
+   * @returns the rumors that every participant now has.
    */
   changePeers(left: readonly NodeId[], joined: readonly NodeId[]): RumorId[] {
     for (const [id, pending] of this.#pending) {
@@ -181,7 +179,7 @@ export class AckTracker {
     return complete;
   }
 
-  /** The rumors about which a peer is asked now. */
+  /** Returns the rumors for which this peer's acks should be requested now. */
   #overdueRumors({ unacked }: SilentPeer, now: number, ackDelayMs: number): RumorName[] {
     const bornBy = now - this.#ackTimeoutMs(ackDelayMs);
     const names: RumorName[] = [];
@@ -208,10 +206,7 @@ export class AckTracker {
     }));
   }
 
-  /**
-   * Counts one missing ack as settled.
-   * @returns whether it was the last.
-   */
+  /** Decrements a rumor's count of missing acks, and returns whether that was the last one. */
   #countAck(id: RumorId, pending: PendingRumor): boolean {
     pending.missingAcks -= 1;
     return pending.missingAcks === 0 && this.#pending.delete(id);

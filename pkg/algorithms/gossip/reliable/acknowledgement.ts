@@ -1,10 +1,9 @@
 /**
- * Acknowledgements in both directions. As a receiver, this node acknowledges rumors to their origins. As an
- * origin, it records which peers have its rumors, requests acks from silent peers, and reports when a rumor has
- * reached all nodes.
+ * Sends and collects acknowledgments. As a receiver, this node acknowledges rumors to their origins. As an origin, it
+ * tracks which peers have its rumors, requests acks from silent peers, and reports when a rumor has reached every node.
  *
- * Only stored rumors are acknowledged, not ids that merely count as seen: a rumor is complete only when all
- * nodes have delivered it.
+ * A node only acknowledges rumors that it has stored. It isn't enough for an ID to be marked as seen, because a rumor
+ * is only complete once every node has actually delivered it.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
@@ -15,14 +14,14 @@ import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** How often the origin checks, within `askMs`, whether a request for acks is due. */
+/** How many times per `askMs` the origin checks for overdue acks. */
 const CHECKS_PER_ASK = 4;
 
 export class Acknowledgement {
   readonly #context: ReliableContext;
   readonly #repair: Repair;
   readonly #tracker: AckTracker;
-  /** The acks that wait for the timer `ack`, by root. */
+  /** Acks that are waiting for the `ack` timer, grouped by root. */
   readonly #queuedAcks = new Map<NodeId, RumorName[]>();
 
   constructor(context: ReliableContext, repair: Repair) {
@@ -36,7 +35,7 @@ export class Acknowledgement {
     return this.#tracker.size;
   }
 
-  /** Begins to wait for the acks of all peers for a rumor that starts at this node. O(n). */
+  /** Starts waiting for every peer to acknowledge a rumor that this node published. O(n). */
   expectAcks({ id, name, bornAt }: StoredRumor): void {
     const { peers, settings } = this.#context;
     if (!settings.receipts) return;
@@ -50,9 +49,8 @@ export class Acknowledgement {
   }
 
   /**
-   * Queues the ack that the root of a received rumor needs. For a direct rumor, the announcement serves as the
-   * ack. If the root is unknown and is not the sender, no ack is queued until the root requests one: the sender
-   * may have invented the root.
+   * Queues an ack to the root of a received rumor. For a direct rumor, the announcement doubles as the ack. If the root
+   * is unknown and isn't the sender, the sender could have made it up, so we wait for the root to request an ack.
    */
   queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
     const { effects, peers, settings } = this.#context;
@@ -62,16 +60,16 @@ export class Acknowledgement {
     effects.wakeAfter('ack', settings.ackMs);
   }
 
-  /** Sends the queued acks. Called for the timer `ack`. */
+  /** Sends the queued acks. Called when the `ack` timer fires. */
   flushAcks(): void {
     for (const [root, names] of this.#queuedAcks) this.#sendAck(root, names);
     this.#queuedAcks.clear();
   }
 
-  /** Records that a peer has these rumors. Only the ids of this node's own rumors matter. */
+  /** Records that a peer has these rumors. Ignores IDs from other origins. */
   receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
     const { effects, origin, settings } = this.#context;
-    // Without acks, a list may contain more ids than can be processed.
+    // When acks are disabled, the list can contain too many IDs to process.
     if (!settings.receipts) return;
     const own = ids.find((span) => span.origin === origin);
     if (own === undefined) return;
@@ -88,7 +86,7 @@ export class Acknowledgement {
     this.#tracker.markAlive(from, this.#context.effects.now);
   }
 
-  /** Requests the acks that are overdue. Called for the timer `ask`. */
+  /** Requests overdue acks. Called when the `ask` timer fires. */
   requestAcks(): void {
     const { effects, store } = this.#context;
     this.#tracker.giveUp((id) => store.get(id) !== undefined);
@@ -98,7 +96,7 @@ export class Acknowledgement {
     this.#scheduleAckRequests();
   }
 
-  /** Handles an origin's `ask`: acknowledges the stored rumors, and treats the other ids as an offer. */
+  /** Handles an origin's `ask` by acknowledging the stored rumors and treating the remaining IDs as an offer. */
   receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
     const { store } = this.#context;
     const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
@@ -111,12 +109,12 @@ export class Acknowledgement {
     this.#repair.receiveOffer(by, lacking);
   }
 
-  /** Expects acks from the peers that joined, and no longer from those that left. */
+  /** Starts expecting acks from peers that joined, and stops expecting them from peers that left. */
   changePeers(left: readonly NodeId[], joined: readonly NodeId[]): void {
     for (const id of this.#tracker.changePeers(left, joined)) this.#reportComplete(id);
   }
 
-  /** One message holds at most the latest `IDS_MAX` ids. */
+  /** Sends only the latest `IDS_MAX` IDs, which is the most that fit in one message. */
   #sendAck(to: NodeId, names: readonly RumorName[]): void {
     this.#context.effects.send(to, { kind: 'ack', ids: spansOf(names.slice(-IDS_MAX)) });
   }
@@ -128,7 +126,7 @@ export class Acknowledgement {
     effects.wakeAt('ask', Math.max(quietUntil, effects.now + settings.askMs / CHECKS_PER_ASK));
   }
 
-  /** How long peers may delay their acks for rumors of this node. */
+  /** How long peers are allowed to delay their acks for this node's rumors. */
   get #ackDelayMs(): number {
     const { effects, controlDelay, peers } = this.#context;
     return peers.reachesAll ? controlDelay.waitMs(effects.now, peers.size) : 0;

@@ -1,12 +1,11 @@
 /**
- * Anti-entropy: now and then a node compares its stored rumors with those of a random peer. This repairs what
- * trees and announcements have missed, for example when an origin died during a broadcast or the network was
- * partitioned.
+ * Anti-entropy: each node periodically compares its stored rumors with a random peer's. This recovers rumors that the
+ * trees and announcements missed, for example because the origin crashed mid-broadcast or the network was partitioned.
  *
- * First the node sends a checksum. A peer with the same checksum does not reply. Otherwise the peer lists what
- * it stores; then this node knows what it lacks, and announces what the other lacks. Payloads are requested as
- * after any announcement. So a rumor that is still in flight, or was forgotten slightly earlier, does not cost a
- * payload.
+ * The node starts by sending a checksum. If the peer's checksum matches, it doesn't respond. Otherwise, it responds
+ * with a digest of its store, from which the node learns what it's missing and announces what the peer is missing.
+ * Payloads are then requested in the same way as after any other announcement. This avoids sending a payload for a
+ * rumor that is still in flight, or that one side expired slightly earlier than the other.
  *
  * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", section 1.3
  * (checksums, then exchange).
@@ -17,13 +16,13 @@ import type { Repair } from './repair.ts';
 import type { ReliableContext } from './context.ts';
 import type { Checksum } from './store.ts';
 
-/** The random share of the time between two comparisons. */
+/** The random variation in the interval between comparisons, as a fraction of the interval. */
 const JITTER = 0.25;
 
 export class AntiEntropy {
   readonly #context: ReliableContext;
   readonly #repair: Repair;
-  /** When this node's digest last reached peers on other messages. */
+  /** When this node's digest was last piggybacked on other messages. */
   #digestSentAt = -Infinity;
 
   constructor(context: ReliableContext, repair: Repair) {
@@ -31,19 +30,19 @@ export class AntiEntropy {
     this.#repair = repair;
   }
 
-  /** Starts the timer `sync`, unless it is already set. Called when there are rumors to compare. */
+  /** Starts the `sync` timer if it isn't already running. Called when there are rumors to compare. */
   schedule(): void {
     const { effects, random, settings } = this.#context;
     if (effects.isSet('sync') || settings.syncMs === Infinity) return;
     effects.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
   }
 
-  /** Postpones the next comparison, because peers have just learned by other means what this node has. */
+  /** Postpones the next comparison, because peers have just received this node's digest some other way. */
   postpone(now: number): void {
     this.#digestSentAt = now;
   }
 
-  /** Begins a comparison with a random peer. Called for the timer `sync`. */
+  /** Starts a comparison with a random peer. Called when the `sync` timer fires. */
   sendChecksum(): void {
     const { effects, peers, settings, store } = this.#context;
     store.expire(effects.now);
@@ -63,7 +62,7 @@ export class AntiEntropy {
     effects.send(from, { kind: 'digest', ids: store.ids.spans });
   }
 
-  /** Notes the rumors of a peer's digest that this node lacks, and announces those that the peer lacks. */
+  /** Records which rumors in a peer's digest this node is missing, and announces the ones that the peer is missing. */
   receiveDigest(from: NodeId, theirs: readonly IdSpan[]): void {
     const { effects, store } = this.#context;
     this.#repair.receiveAnnouncement(from, store.ids.missingFrom(theirs));

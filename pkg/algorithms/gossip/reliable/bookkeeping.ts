@@ -1,10 +1,10 @@
 /**
- * The bookkeeping after a rumor was passed on or delivered: stores it, schedules announcements and acks, and
- * processes the ids that came with it.
+ * Does the bookkeeping for a rumor that has been forwarded or delivered: stores it, schedules announcements and acks,
+ * and processes any piggybacked IDs.
  *
- * For a rumor that this node passes on, this happens at once. If the root sends the rumor to all nodes itself,
- * no node waits for the bookkeeping, so it is done in batches. The caches of a mostly idle process are cold: the
- * first of eight rumors takes as long as all others together (85 and 10 us, measured with 10 processes).
+ * For a rumor that this node forwards, this happens immediately. If the root sends the rumor directly to every node,
+ * nothing depends on the bookkeeping, so it's batched. Batching helps because a mostly idle process has cold caches:
+ * the first of eight rumors takes as long as the rest combined (85 us versus 10 us each, measured with 10 processes).
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorId } from '../rumor.ts';
@@ -16,17 +16,16 @@ import type { Repair } from './repair.ts';
 import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 
-/** At most this many rumors are processed together. */
 const BATCH_MAX = 8;
 
 /** A new rumor, and how it arrived. */
 interface Arrival {
   readonly rumor: StoredRumor;
-  /** The sender; absent for a rumor that starts at this node. */
+  /** The sender. Omitted if this node published the rumor. */
   readonly from?: NodeId;
   /** When the rumor arrived or started. */
   readonly at: number;
-  /** Whether the rumor came without being requested. */
+  /** Whether the rumor arrived without being requested. */
   readonly pushed: boolean;
   /** The other rumors that the sender has. */
   readonly has: readonly IdSpan[];
@@ -51,7 +50,7 @@ export class Bookkeeping {
     this.#parts = parts;
   }
 
-  /** Processes a rumor at the latest when the timer `lazy` fires, or with the next call of `flush`. */
+  /** Queues a rumor. It's processed by the next call to `flush`, or when the `lazy` timer fires at the latest. */
   enqueue(arrival: Arrival): void {
     this.#waiting.push(arrival);
     if (arrival.rumor.direct && this.#waiting.length < BATCH_MAX) {
@@ -61,7 +60,7 @@ export class Bookkeeping {
     }
   }
 
-  /** Processes all waiting rumors, as the next step may need them. */
+  /** Processes all queued rumors, because the next step might depend on them. */
   flush(): void {
     if (this.#waiting.length === 0) return;
     const arrivals = this.#waiting;
@@ -69,13 +68,13 @@ export class Bookkeeping {
     for (const arrival of arrivals) this.#process(arrival);
   }
 
-  /** A rumor that is stored, or will be. */
+  /** Looks up a rumor that is stored or queued. */
   find(id: RumorId): StoredRumor | undefined {
     const waiting = this.#waiting.find(({ rumor }) => rumor.id === id);
     return waiting?.rumor ?? this.#context.store.get(id);
   }
 
-  /** Processes the ids that a peer has: they announce other nodes' rumors, and acknowledge this node's own. */
+  /** Processes a peer's list of IDs. They serve as acks for this node's rumors, and as announcements for the rest. */
   receiveIds(from: NodeId, ids: readonly IdSpan[]): void {
     if (ids.length === 0) return;
     this.#parts.repair.receiveAnnouncement(from, ids);

@@ -1,6 +1,6 @@
 /**
- * Pushes payloads along the broadcast trees of all roots. For a direct rumor the root sends it to all nodes: a
- * tree of one hop, which does not have to be built.
+ * Pushes payloads along each root's broadcast tree. A direct rumor is sent by the root to every node, which amounts to
+ * a one-hop tree that doesn't need to be built.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { LruMap } from './lru.ts';
@@ -21,8 +21,8 @@ export class TreeBroadcast {
   }
 
   /**
-   * The peers to which this node pushes a rumor.
-   * @param from The sender; absent at the origin.
+   * Returns the peers that this node should push a rumor to.
+   * @param from The sender. Omitted at the origin.
    */
   childrenOf(rumor: StoredRumor, from?: NodeId): readonly NodeId[] {
     const { peers, routes } = this.#context;
@@ -32,8 +32,8 @@ export class TreeBroadcast {
   }
 
   /**
-   * Pushes a rumor to the peers that get it from this node. A large rumor is only offered.
-   * @param has Other rumors that this node has, to be listed with the payload.
+   * Pushes a rumor to this node's children. If the payload is large, sends an offer instead.
+   * @param has The IDs of other rumors that this node has, to piggyback on the payload.
    */
   push(rumor: StoredRumor, from?: NodeId, has: readonly IdSpan[] = []): void {
     const { effects, settings } = this.#context;
@@ -47,7 +47,7 @@ export class TreeBroadcast {
     for (const child of children) effects.send(child, message);
   }
 
-  /** The message that carries a rumor. Frozen, so that it is encoded only once for several receivers. */
+  /** Builds the message for a rumor. It's frozen so that it only has to be encoded once for multiple receivers. */
   rumorMessage(
     { id, root, direct, hops, payload, bornAt }: StoredRumor,
     pushed: boolean,
@@ -57,7 +57,7 @@ export class TreeBroadcast {
     return Object.freeze({ kind: 'rumor', id, root, hops, ageMs, pushed, direct, has, payload });
   }
 
-  /** Makes the peer that pushed a new rumor this node's parent, unless that peer was already pruned. */
+  /** Adopts the peer that pushed a new rumor as this node's parent, unless the peer has already been pruned. */
   onFreshPush(rumor: StoredRumor, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
     if (this.#recordPush(this.#treeOf(rumor), from, true)) this.#prune(rumor.name.origin, from);
@@ -66,7 +66,7 @@ export class TreeBroadcast {
   /** Counts a duplicate pushed by a peer, and prunes the peer after `pruneThreshold` of them. */
   onDuplicatePush(origin: string, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
-    // No peer needs to push this node's own rumors, or those of a root whose tree was forgotten.
+    // Peers never need to push this node's own rumors, or rumors from a root whose tree has been evicted.
     const tree = origin === this.#context.origin ? undefined : this.#trees.get(origin);
     if (tree === undefined || this.#recordPush(tree, from, false)) this.#prune(origin, from);
   }
@@ -75,7 +75,7 @@ export class TreeBroadcast {
     this.#trees.get(origin)?.removeChild(child);
   }
 
-  /** Handles a graft: from now on, this node pushes the rumors of this rumor's root to `child`. */
+  /** Handles a graft. From now on, this node pushes all rumors from the same root to `child`. */
   addChild(rumor: StoredRumor, child: NodeId): void {
     const { peers, settings } = this.#context;
     if (!peers.has(child) || child === rumor.root) return;
@@ -105,7 +105,7 @@ export class TreeBroadcast {
   #treeOf({ name: { origin }, root }: StoredRumor): BroadcastTree {
     const { peers } = this.#context;
     let tree = this.#trees.get(origin);
-    // A root without children, because all have left, starts with new ones: no other node would push its rumors.
+    // If all of a root's children have left, pick new ones. Otherwise, no node would push its rumors.
     if (tree === undefined || (root === peers.self && tree.children.length === 0)) {
       tree = new BroadcastTree(peers.draw(peers.fanOut, [root]));
       this.#trees.add(origin, tree);
@@ -114,28 +114,28 @@ export class TreeBroadcast {
   }
 }
 
-/** What is known about a peer that pushes rumors. */
+/** Per-peer state for deciding when to prune. */
 interface Pusher {
-  /** How many already known payloads the peer has pushed. */
+  /** The number of duplicate payloads that the peer has pushed. */
   duplicates: number;
-  /** When the peer was last sent `prune`; -Infinity for never. */
+  /** When the peer was last sent a `prune`, or -Infinity if it never was. */
   prunedAt: number;
 }
 
-/** The number of peers that are tracked. Beyond that tracking starts over. */
+/** The maximum number of peers to track. When the table fills up, it's cleared. */
 const PUSHERS_MAX = 64;
 
-/** A peer that still pushes this many ms after a `prune` is assumed not to have received it. */
+/** If a peer is still pushing this many ms after a `prune`, assume that the `prune` was lost. */
 const PRUNE_RETRY_MS = 250;
 
 /**
- * This node's place in the broadcast tree of one root: the parent, from which it gets the rumors of that root,
- * and the children, to which it pushes them.
+ * This node's position in one root's broadcast tree: the parent that it receives the root's rumors from, and the
+ * children that it pushes them to.
  *
  * Source: J. Leitao, J. Pereira, L. Rodrigues 2007, "Epidemic Broadcast Trees" (Plumtree), section 3.
- * Differences: there is one tree per root over the full membership, links have one direction, and a peer is
- * pruned only after it has pushed `pruneThreshold` duplicates (superfly/corrosion, pull request 492). The parent
- * is never pruned, so no node loses its last link.
+ * Unlike in the paper, there is one tree per root over the full membership, links are unidirectional, and a peer is
+ * only pruned after it has pushed `pruneThreshold` duplicates (superfly/corrosion, pull request 492). The parent is
+ * never pruned, so a node can't lose its last link.
  */
 export class BroadcastTree {
   #children: readonly NodeId[];
@@ -166,7 +166,7 @@ export class BroadcastTree {
 
   /**
    * Records that a peer has pushed a fresh rumor or a duplicate. The sender of a fresh rumor becomes the parent,
-   * unless a `prune` to it is still in flight: this node could then end up without a parent.
+   * unless a `prune` is still in flight to it, which could leave this node without a parent.
    * @returns whether to prune the peer. The caller must then send the `prune`.
    */
   recordPush(
@@ -187,7 +187,7 @@ export class BroadcastTree {
     return shouldPrune;
   }
 
-  /** Forgets a peer's duplicates and prunes, because this node asks that peer to be its parent. */
+  /** Clears a peer's duplicate count and prune status. Called when this node asks the peer to become its parent. */
   resetPusher(peer: NodeId): void {
     this.#pushers?.delete(peer);
   }

@@ -1,4 +1,4 @@
-/** The state that the parts of reliable gossip share. */
+/** State shared by the components of reliable gossip. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
 import type { StepEffects } from './step-effects.ts';
@@ -9,22 +9,22 @@ import type { ReliableSettings } from './settings.ts';
 import type { RumorStore, StoredRumor } from './store.ts';
 
 /**
- * The peers to which this node forwards a rumor, instead of a tree.
- * @param from The sender; absent at the origin.
+ * Returns the peers that this node should forward a rumor to. Used instead of a broadcast tree.
+ * @param from The sender. Undefined at the origin.
  */
 export type RumorRoutes = (rumor: StoredRumor, from: NodeId | undefined) => readonly NodeId[];
 
 export interface ReliableContext {
-  /** The origin in the ids of this node's own rumors. */
+  /** The origin part of this node's rumor IDs. */
   readonly origin: string;
   readonly settings: ReliableSettings;
   readonly random: Random;
   readonly peers: PeerSet;
   readonly effects: StepEffects;
   readonly controlDelay: ControlDelay;
-  /** The rumors received from others. */
+  /** The IDs of the rumors received from other nodes. */
   readonly seen: SeenIds;
   readonly store: RumorStore;
-  /** Absent: the protocol builds trees. */
+  /** If undefined, the protocol builds broadcast trees. */
   readonly routes: RumorRoutes | undefined;
 }

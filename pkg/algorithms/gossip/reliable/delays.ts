@@ -1,7 +1,7 @@
-/** The adaptive waits of reliable gossip: for payloads and replies, for acks, and for control messages. */
+/** Adaptive timeouts and delays for reliable gossip's payloads, responses, acks, and control messages. */
 import type { ReliableSettings } from './settings.ts';
 
-/** The weights of the latest sample. */
+/** The weight given to the newest sample in each moving average. */
 const MEAN_GAIN = 1 / 8;
 const DEVIATION_GAIN = 1 / 4;
 const DEVIATIONS = 4;
@@ -13,11 +13,11 @@ interface DelayBounds {
 }
 
 /**
- * Estimates how long to wait for a message that usually arrives: the mean delay plus four times the mean
- * deviation, as weighted averages within bounds.
+ * Estimates how long to wait for a message that usually arrives. The timeout is the mean delay plus four times the mean
+ * deviation (both moving averages), clamped to a range.
  *
- * Source: V. Jacobson 1988, "Congestion avoidance and control", appendix A. Added here: the estimate decays.
- * Delays measured under load say little once the load is over, and there may be no new samples to correct them.
+ * Source: V. Jacobson 1988, "Congestion avoidance and control", appendix A. We also let the estimate decay, because
+ * delays measured under load are misleading once the load is gone, and there might be no new samples to correct them.
  */
 export class DelayEstimate {
   readonly #minMs: number;
@@ -28,8 +28,8 @@ export class DelayEstimate {
   #sampledAt = 0;
 
   /**
-   * The wait in ms lies between `minMs` and `maxMs`, and is `minMs` before the first sample. It is halved for
-   * every `halvedMs` without samples; absent: never.
+   * The timeout starts at `minMs` and stays between `minMs` and `maxMs`. If `halvedMs` is set, the estimate is halved
+   * each time that long passes without a sample.
    */
   constructor({ minMs, maxMs, halvedMs = Infinity }: DelayBounds) {
     this.#minMs = minMs;
@@ -53,7 +53,7 @@ export class DelayEstimate {
     this.#deviationMs += DEVIATION_GAIN * (Math.abs(error) - this.#deviationMs);
   }
 
-  /** The share of the estimate that still counts. */
+  /** Returns the fraction of the estimate that remains after decay. */
   #decayAt(now: number): number {
     return 0.5 ** Math.floor((now - this.#sampledAt) / this.#halvedMs);
   }
@@ -63,19 +63,18 @@ export class DelayEstimate {
 const MEDIAN_STEP = 1.25;
 
 /**
- * A running estimate of a median, within bounds. Each sample above the estimate raises it by a fixed share, and
- * each sample below lowers it by the same share. So outliers have little effect, however large, unless they
- * persist.
+ * A running estimate of a median, clamped to a range. A sample above the estimate raises it by a fixed factor, and a
+ * sample below it lowers it by the same factor, so even extreme outliers have little effect unless they persist.
  *
- * Source: Q. Ma, S. Muthukrishnan, M. Sandler 2013, "Frugal streaming for estimating quantiles". Here steps are
- * a share of the estimate, as delays range from milliseconds to seconds.
+ * Source: Q. Ma, S. Muthukrishnan, M. Sandler 2013, "Frugal streaming for estimating quantiles". Our steps are
+ * proportional to the estimate, because delays range from milliseconds to seconds.
  */
 export class RunningMedian {
   readonly #min: number;
   readonly #max: number;
   #estimate: number;
 
-  /** The estimate starts at `min`, which is above 0. */
+  /** The estimate starts at `min`, which must be positive. */
   constructor({ min, max }: { readonly min: number; readonly max: number }) {
     this.#min = min;
     this.#max = max;
@@ -94,12 +93,12 @@ export class RunningMedian {
 
 type PaceSettings = Pick<ReliableSettings, 'paceMs' | 'paceMsMax'>;
 
-/** After this many ms without a rumor, the rate is 1/e of its earlier value. */
+/** The rate decays to 1/e of its value after this many ms without a rumor. */
 const RATE_DECAY_MS = 1000;
 
 /**
- * How long control messages about rumors may wait. The wait grows with the rate of rumors and the number of
- * nodes, so that control messages cost no more than the rumors themselves. The rate is a decaying count.
+ * Computes how long control messages can be delayed. The delay grows with the rumor rate (an exponentially decaying
+ * count) and the number of nodes, so that control messages never cost more than the rumors themselves.
  */
 export class ControlDelay {
   readonly #settings: PaceSettings;
@@ -110,7 +109,7 @@ export class ControlDelay {
     this.#settings = settings;
   }
 
-  /** Counts a new rumor. Waits computed for this rumor itself do not include it. */
+  /** Counts a new rumor. The rumor doesn't contribute to its own delay. */
   countRumor(now: number): void {
     this.#rate = this.#rateAt(now) + 1;
     this.#countedAt = now;
@@ -118,14 +117,14 @@ export class ControlDelay {
 
   /**
    * @param nodes The number of participants.
-   * @returns a wait in ms, from 0 to `paceMsMax`.
+   * @returns a delay in ms, from 0 to `paceMsMax`.
    */
   waitMs(now: number, nodes: number): number {
     const { paceMs, paceMsMax } = this.#settings;
     return Math.min(paceMsMax, paceMs * nodes * Math.max(0, this.#rateAt(now) - 1));
   }
 
-  /** The recent number of rumors per second. */
+  /** Returns the recent rate in rumors per second. */
   #rateAt(now: number): number {
     return this.#rate * Math.exp((this.#countedAt - now) / RATE_DECAY_MS);
   }

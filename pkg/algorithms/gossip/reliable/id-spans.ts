@@ -1,7 +1,7 @@
 /**
- * A compact form for many ids: for each origin, the first and the last counter of each run. Lists of ids on the
- * wire always have this form, with one entry per origin. (That is not checked: if a peer sends several entries
- * for an origin, some may be ignored.)
+ * A compact encoding for sets of rumor IDs. For each origin, it stores the first and last counter of each consecutive
+ * run. ID lists are always sent in this form, with one entry per origin. This isn't validated, so if a peer sends
+ * several entries for the same origin, some of them might be ignored.
  */
 import { badShape, asArray } from '../../../wire/schema.ts';
 import { COUNTER_MAX, isOrigin, type RumorName } from '../rumor.ts';
@@ -9,14 +9,14 @@ import { getOrInsert } from '../../../core/maps.ts';
 
 export interface IdSpan {
   readonly origin: string;
-  /** First, last, first, last, ...: both ends of each run are included. */
+  /** Inclusive ranges, flattened as [first, last, first, last, ...]. */
   readonly runs: readonly number[];
 }
 
-/** The most ids in one message, which also bounds the work of reading it. */
+/** The maximum number of IDs in one message, which also bounds the cost of processing it. */
 export const IDS_MAX = 65_536;
 
-/** @param names In any order, possibly with duplicates. O(k log k). */
+/** @param names Can be in any order and contain duplicates. O(k log k). */
 export function spansOf(names: Iterable<RumorName>): IdSpan[] {
   const byOrigin = new Map<string, number[]>();
   for (const { origin, counter } of names) {
@@ -39,7 +39,7 @@ function runsOf(counters: number[]): number[] {
   return runs;
 }
 
-/** All ids, one by one. */
+/** Iterates over the individual IDs in the spans. */
 export function* namesIn(spans: readonly IdSpan[]): Generator<RumorName> {
   for (const { origin, runs } of spans) {
     for (let i = 0; i < runs.length; i += 2) {
@@ -49,7 +49,7 @@ export function* namesIn(spans: readonly IdSpan[]): Generator<RumorName> {
   }
 }
 
-/** Whether `whole` contains all ids of `part`. The runs of both are in order. O(runs of both). */
+/** Whether `whole` contains every ID in `part`. Both must have sorted runs. Linear in the total number of runs. */
 export function spansCover(whole: readonly IdSpan[], part: readonly IdSpan[]): boolean {
   const byOrigin = new Map(whole.map(({ origin, runs }) => [origin, runs]));
   return part.every(({ origin, runs }) => runsCover(byOrigin.get(origin) ?? [], runs));
@@ -66,18 +66,18 @@ function runsCover(whole: readonly number[], part: readonly number[]): boolean {
 }
 
 /**
- * Parses an incoming list of ids. Every rumor carries one, so a single function reads each entry.
- * @param idsMax A caller that does not visit each id may allow more than `IDS_MAX`.
- * @throws {LabError} `ERR_BAD_SHAPE`, also for more than `idsMax` ids.
+ * Parses an incoming ID list. Every rumor carries one, so for speed, each entry is validated by a single function.
+ * @param idsMax Callers that don't iterate over individual IDs can allow more than `IDS_MAX`.
+ * @throws {LabError} `ERR_BAD_SHAPE` if the list is malformed or has more than `idsMax` IDs.
  */
 export function asIdSpans(value: unknown, path: string, idsMax = IDS_MAX): readonly IdSpan[] {
   const spans: IdSpan[] = [];
   let ids = 0;
   for (const entry of asArray(value, path, IDS_MAX)) {
-    if (!isIdSpan(entry)) throw badShape(entry, path, 'an origin, and its counters in runs');
+    if (!isIdSpan(entry)) throw badShape(entry, path, 'an origin with a list of counter ranges');
     const { runs } = entry;
     for (let i = 0; i < runs.length; i += 2) ids += (runs[i + 1] ?? 0) - (runs[i] ?? 0) + 1;
-    if (ids > idsMax) throw badShape(value, path, `at most ${idsMax} ids`);
+    if (ids > idsMax) throw badShape(value, path, `at most ${idsMax} IDs`);
     spans.push(entry);
   }
   return spans;
@@ -93,25 +93,25 @@ function isIdSpan(value: unknown): value is IdSpan {
     const counter: unknown = runs[i];
     if (!Number.isInteger(counter) || typeof counter !== 'number') return false;
     if (counter < least || counter > COUNTER_MAX) return false;
-    // A run may have a single counter, and the next run begins after it.
+    // A run can consist of a single counter, but the next run must start after it.
     least = i % 2 === 0 ? counter : counter + 1;
   }
   return true;
 }
 
 /**
- * A set of ids as runs of counters by origin. Two sets are compared by runs and not by ids: there may be
- * thousands of ids in a few runs.
+ * A set of IDs, stored as runs of counters for each origin. Set operations work on whole runs rather than individual
+ * IDs, because a few runs can cover thousands of IDs.
  */
 export class SpanSet {
-  /** First, last, first, last, ...: ascending, with a gap between any two runs. */
+  /** Sorted ranges, flattened as [first, last, first, last, ...]. There is always a gap between two runs. */
   readonly #runs = new Map<string, number[]>();
 
   get spans(): IdSpan[] {
     return Array.from(this.#runs, ([origin, runs]) => ({ origin, runs: [...runs] }));
   }
 
-  /** O(log runs), or O(runs) in the middle. */
+  /** O(log runs), or O(runs) if it has to splice the middle of the list. */
   add({ origin, counter }: RumorName): void {
     const runs = this.#runs.get(origin) ?? [];
     if (runs.length === 0) this.#runs.set(origin, runs);
@@ -125,7 +125,7 @@ export class SpanSet {
     else runs.splice(at + 2, 0, counter, counter);
   }
 
-  /** O(log runs), or O(runs) in the middle. */
+  /** O(log runs), or O(runs) if it has to splice the middle of the list. */
   delete({ origin, counter }: RumorName): void {
     const runs = this.#runs.get(origin) ?? [];
     const at = runAt(runs, counter);
@@ -148,7 +148,7 @@ export class SpanSet {
   }
 }
 
-/** The index of the last run that begins at or below a counter; -2 when there is none. */
+/** Returns the index of the last run that starts at or below `counter`, or -2 if there isn't one. */
 function runAt(runs: readonly number[], counter: number): number {
   let [low, high] = [0, runs.length / 2];
   while (low < high) {
@@ -166,7 +166,7 @@ function subtractSpans(these: readonly IdSpan[], those: readonly IdSpan[]): IdSp
     .filter(({ runs }) => runs.length > 0);
 }
 
-/** The runs of `these` without those of `those`. Both lists are ascending. */
+/** Subtracts the runs in `those` from the runs in `these`. Both lists must be sorted. */
 function subtractRuns(these: readonly number[], those: readonly number[]): number[] {
   const left: number[] = [];
   let other = 0;

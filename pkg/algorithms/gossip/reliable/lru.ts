@@ -1,4 +1,4 @@
-/** A map with a bounded number of entries, which drops the least recently used one. */
+/** A bounded map that evicts the least recently used entry. */
 import { dropOldest } from '../../../core/maps.ts';
 export class LruMap<V> {
   readonly #entries = new Map<string, V>();
@@ -25,7 +25,7 @@ export class LruMap<V> {
     return this.#entries.get(key);
   }
 
-  /** Adds an entry that does not exist yet. */
+  /** Adds an entry. The key must not already be in the map. */
   add(key: string, value: V): void {
     this.#entries.set(key, value);
     this.#latest = key;

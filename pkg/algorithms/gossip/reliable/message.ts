@@ -1,19 +1,19 @@
 /**
- * The messages of reliable gossip. `ihave`, `graft` and `prune` are those of Plumtree.
+ * Message types for reliable gossip. `ihave`, `graft`, and `prune` come from Plumtree.
  *
- * | kind     | meaning                                                        | sent to                           |
- * | -------- | -------------------------------------------------------------- | --------------------------------- |
- * | `rumor`  | a rumor; the only kind that carries a payload                  | children or all; nodes that asked |
- * | `offer`  | I have this large rumor: request it now                        | children                          |
- * | `ihave`  | I have these: request them if they do not arrive by themselves | random peers; roots, if `direct`  |
- * | `graft`  | send me these; with `adopt`, also later rumors of their roots  | a peer that has them              |
- * | `prune`  | stop pushing this origin's rumors: others are faster           | a peer that pushed duplicates     |
- * | `ack`    | I have these, which you started                                | their origin                      |
- * | `ask`    | I started these: acknowledge them, or request them now         | nodes whose acks are missing      |
- * | `sync`   | my store's count and checksum: send a digest if yours differ   | one random peer                   |
- * | `digest` | I store these                                                  | the sender of a different `sync`  |
+ * | Message  | Meaning                                                       | Sent to                               |
+ * | -------- | ------------------------------------------------------------- | ------------------------------------- |
+ * | `rumor`  | A rumor (the only message with a payload)                     | Children, all nodes, or a requester   |
+ * | `offer`  | I have this large rumor, so request it now                    | Children                              |
+ * | `ihave`  | I have these rumors, so request any that don't arrive         | Random peers, and roots if `direct`   |
+ * | `graft`  | Send me these rumors (with `adopt`, their roots' future ones) | A peer that has them                  |
+ * | `prune`  | Stop pushing this origin's rumors, because others are faster  | A peer that pushed duplicates         |
+ * | `ack`    | I have these rumors that you published                        | Their origin                          |
+ * | `ask`    | I published these rumors, so ack them or request them now     | Nodes whose acks are missing          |
+ * | `sync`   | Send a digest if your count or checksum differs from mine     | One random peer                       |
+ * | `digest` | These are the rumors in my store                              | The sender of a `sync` that differed  |
  *
- * All are idempotent, and may be lost, duplicated and reordered.
+ * All messages are idempotent, and can safely be lost, duplicated, or reordered.
  */
 import {
   tryParse,
@@ -38,11 +38,11 @@ const reliableMessage = messages({
     hops: rumorFields.hops,
     /** The time since the rumor started, in ms. */
     ageMs: asInteger,
-    /** Whether the rumor was pushed, and not sent in reply to a request. */
+    /** True if the rumor was pushed, and false if it was sent in response to a request. */
     pushed: asBoolean,
-    /** Whether the root sends the rumor to all nodes itself, so that others forward it only on request. */
+    /** Whether the root sends the rumor directly to every node. If so, other nodes only forward it on request. */
     direct: asBoolean,
-    /** Other rumors that the sender has: a piggybacked announcement, which also serves as an ack to their origins. */
+    /** A piggybacked announcement of the sender's other rumors, which doubles as an ack to their origins. */
     has: asIdSpans,
     payload: rumorFields.payload,
   },
@@ -52,7 +52,7 @@ const reliableMessage = messages({
   digest: ids,
   graft: { ...ids, adopt: asBoolean },
   offer: { id: aRumorId, bytes: asInteger },
-  prune: { origin: that(isOrigin, 'an origin of rumors') },
+  prune: { origin: that(isOrigin, 'a rumor origin') },
   sync: { count: asInteger, sum: asInteger },
 });
 export type ReliableMessage = TypeOf<typeof reliableMessage>;

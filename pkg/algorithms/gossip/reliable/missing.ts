@@ -1,16 +1,15 @@
 /**
- * The rumors that this node lacks although peers have announced them, and when to request (graft) each rumor
- * from which peer.
+ * Tracks rumors that have been announced but not yet received, and decides when to request (graft) each one and from
+ * which peer.
  *
- * An announcement may overtake the payload, so a node waits before it asks the first announcer: at least
- * `graftMs`, and as long as payloads recently lagged behind announcements. Then it waits for the reply: at least
- * `graftAgainMs`, and as long as replies recently took. After that it asks the next announcer, in turn, until
- * the rumor is beyond the horizon; the wait doubles with every second request. At most `graftsMax` requests are
- * in flight. Further requests wait, and usually the payload arrives by itself.
+ * An announcement can arrive before its payload, so a node waits before it contacts the first announcer. It waits for
+ * `graftMs` or the recent lag between announcements and payloads, whichever is longer. It then waits for the response
+ * for `graftAgainMs` or the recent response time, whichever is longer. After that, it tries the announcers round-robin
+ * until the rumor passes the horizon, doubling the timeout after every second request. At most `graftsMax` requests
+ * can be in flight. Additional requests are deferred, and their payloads usually arrive in the meantime.
  *
- * Source: Plumtree (see `broadcast.ts`), section 3.8: the two timers. Added here: the timers follow measured
- * delays, and are bounded. With fixed timers every node requests everything when a tree is slow (riak_core,
- * issue 371).
+ * The two timers come from Plumtree (see `broadcast.ts`), section 3.8. Ours also adapt to measured delays, within
+ * bounds. With fixed timers, every node requests every rumor when a tree is slow (riak_core, issue 371).
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
@@ -39,40 +38,39 @@ export interface Announcement {
   readonly by: NodeId;
   /** Whether the payload is sent only on request. */
   readonly offered: boolean;
-  /** The extra time that this payload takes to arrive because of its size, in ms. */
+  /** The extra time, in ms, that this payload takes to arrive because of its size. */
   readonly slackMs: number;
 }
 
-/** Which peer to ask for which rumors. */
 interface RepairRequest {
   readonly to: NodeId;
   readonly names: RumorName[];
-  /** Whether to ask for future rumors of their origins as well. */
+  /** Whether to also subscribe to future rumors from the same origins. */
   readonly adopt: boolean;
 }
 
-/** How often the wait for a reply is doubled. */
+/** The maximum number of times that the response timeout is doubled. */
 const DOUBLINGS_MAX = 4;
 
 /**
- * Delays measured under load say little later: half of the estimate is forgotten after this many ms without
- * samples. The estimate for payloads decays more slowly: if the network is slow and rumors are rare, a request
- * that is too early costs an additional payload.
+ * Delays measured under load soon become stale, so each estimate is halved after this many ms without a sample. The
+ * payload lag decays more slowly, because on a slow network with infrequent rumors, a premature request wastes a
+ * payload.
  */
 const [LAG_HALF_LIFE_MS, REPLY_HALF_LIFE_MS] = [10_000, 1000];
 
-/** Requested more than once, so it is unknown which request was answered (P. Karn, C. Partridge 1987). */
+/** Marks a peer that was asked more than once, so its response time is ambiguous (P. Karn, C. Partridge 1987). */
 const AMBIGUOUS = -1;
 
-/** For this many rumors that came by request, the node remembers when they were first announced. */
+/** The maximum number of grafted rumors whose first announcement time is remembered. */
 const GRAFTED_MAX = 64;
 
 export class MissingRumors {
   readonly #settings: ReliableSettings;
   readonly #rumors = new Map<RumorId, MissingRumor>();
-  /** The time of the first announcement of each rumor that came by request before it was pushed. */
+  /** The first announcement time of each rumor that arrived through a graft before it was pushed. */
   #grafted: Map<RumorId, number> | undefined;
-  /** How far payloads lag behind announcements, and how long replies take. */
+  /** Estimates of how far payloads lag behind announcements, and how long responses take. */
   readonly #lag: DelayEstimate;
   readonly #replyDelay: DelayEstimate;
 
@@ -91,7 +89,7 @@ export class MissingRumors {
     return this.#rumors.size;
   }
 
-  /** When the next request is due; Infinity when there is none. O(size). */
+  /** When the next request is due, or Infinity if there isn't one. O(size). */
   get dueAt(): number {
     let earliest = Infinity;
     for (const { dueAt } of this.#rumors.values()) earliest = Math.min(earliest, dueAt);
@@ -99,8 +97,8 @@ export class MissingRumors {
   }
 
   /**
-   * Records that a peer has a rumor that this node lacks.
-   * @returns when to request the rumor; Infinity when `missingMax` rumors are already tracked.
+   * Records that a peer has a rumor that this node is missing.
+   * @returns when to request the rumor, or Infinity if `missingMax` rumors are already being tracked.
    */
   recordAnnouncement(name: RumorName, { by, offered, slackMs }: Announcement, now: number): number {
     const { announcersMax, missingMax } = this.#settings;
@@ -124,8 +122,8 @@ export class MissingRumors {
     rumor.announcers = withAnnouncer(rumor.announcers, { by, first: offered }, announcersMax);
     rumor.slackMs = Math.max(rumor.slackMs, slackMs);
     rumor.adopt &&= !offered;
-    // An offered rumor, or one that was already requested, does not arrive by itself, so there is no wait for
-    // the payload. A peer that has just announced it is asked without the doubled waits for silent peers.
+    // A rumor that was offered or already requested won't be pushed to us, so don't wait for its payload. The peer has
+    // just announced it, so also skip the backoff that applies to unresponsive peers.
     const skipsLag = offered || rumor.tries > 0;
     const dueAt = skipsLag
       ? rumor.requestedAt + this.#replyDelay.waitMs(now) + rumor.slackMs
@@ -148,7 +146,7 @@ export class MissingRumors {
     this.#rumors.delete(id);
   }
 
-  /** Samples the lag of a push that came after a request: the rumor would have arrived without that request. */
+  /** Samples the lag of a push that arrived after a request, which shows that the request was unnecessary. */
   recordLatePush(id: RumorId, now: number): void {
     const announcedAt = this.#grafted?.get(id);
     if (announcedAt === undefined) return;
@@ -156,7 +154,7 @@ export class MissingRumors {
     this.#lag.sample(now - announcedAt, now);
   }
 
-  /** The requests that are due; they count as sent. O(size). */
+  /** Returns the requests that are due and marks them as sent. O(size). */
   takeDueRequests(now: number): Iterable<RepairRequest> {
     const { horizonMs, graftsMax } = this.#settings;
     const requests = new Map<string, RepairRequest>();
@@ -208,10 +206,7 @@ export class MissingRumors {
   }
 }
 
-/**
- * The list with one more announcer, if there is room. With `first`, the announcer goes to the front, and always
- * fits.
- */
+/** Appends an announcer if there is room. With `first`, prepends it instead, dropping the last one if necessary. */
 function withAnnouncer(
   announcers: readonly NodeId[],
   { by, first }: { readonly by: NodeId; readonly first: boolean },

@@ -1,22 +1,22 @@
 /**
- * Reliable gossip: a rumor reaches every node that is not cut off, and its origin learns that. This is the
- * protocol behind `gossip.send`.
+ * Reliable gossip, the protocol behind `gossip.send`. A rumor reaches every node that isn't partitioned from the
+ * others, and the origin finds out when it has.
  *
- * 1. Payloads travel along a broadcast tree per root (`broadcast.ts`). If the fan-out of the root covers all
- *    nodes, it sends them to all directly. Large payloads are offered first.
- * 2. Each node announces what it has received to a few random peers, and nodes that lack a rumor request it
+ * 1. Payloads are pushed along a per-root broadcast tree (`broadcast.ts`). If the root's fan-out covers every node, it
+ *    sends the payload to all of them directly. Large payloads are offered before they're sent.
+ * 2. Each node announces the rumors that it has received to a few random peers, which request any that they're missing
  *    (`repair.ts`).
  * 3. Each node acknowledges rumors to their origin, and the origin requests acks from silent nodes
- *    (`acknowledgement.ts`). In groups where all nodes send to all, most messages of 2 and 3 travel with
- *    payloads (`ControlDelay`).
- * 4. Now and then each node compares its stored rumors with a random peer (`anti-entropy.ts`).
+ *    (`acknowledgement.ts`). In groups where every node broadcasts directly, most announcements and acks are
+ *    piggybacked on payloads (`ControlDelay`).
+ * 4. Each node periodically compares its stored rumors with a random peer's (`anti-entropy.ts`).
  *
- * Acks go straight to the origin, which costs it a message per node. If they were gathered along the tree, a
- * node that dies would lose the acks of its whole branch.
+ * Acks go straight to the origin, which has to handle one message per node. If they were aggregated along the tree, a
+ * node crash would lose the acks for a whole subtree.
  *
- * Each of 2, 3 and 4 alone would bring a rumor to all nodes. They differ in speed, in cost, and in which nodes
- * must be alive. Rumors beyond the horizon are forgotten (`store.ts`). When none is left, no timer runs and
- * nothing is sent.
+ * Any one of mechanisms 2, 3, and 4 is enough to get a rumor to every node. They differ in speed, cost, and which nodes
+ * must be alive. Rumors older than the horizon are discarded (`store.ts`). Once there are none left, the node runs no
+ * timers and sends no messages.
  */
 import { invariant } from '../../../core/errors.ts';
 import type { Millis, NodeId } from '../../../core/ids.ts';
@@ -51,9 +51,9 @@ export { parseReliableMessage, type ReliableMessage } from './message.ts';
 export interface ReliableOptions extends GossipOptions {
   /** The settings that differ from `RELIABLE_DEFAULTS`. */
   readonly settings?: Partial<ReliableSettings>;
-  /** Fixed routes for payloads, instead of trees that the protocol builds. */
+  /** Fixed routes for payloads, to use instead of broadcast trees. */
   readonly routes?: RumorRoutes;
-  /** The peers that a node contacts on its own initiative, if each pair of nodes costs a connection. Absent: all. */
+  /** Limits the peers that a node contacts, for when each pair of nodes needs a connection. Defaults to all peers. */
   readonly overlay?: Overlay | undefined;
 }
 
@@ -101,7 +101,7 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
   step(event: Event<ReliableMessage>, now: Millis): readonly Effect<ReliableMessage>[] {
     const { effects } = this.#context;
     effects.begin(now);
-    // Rumors arrive often, and do not need the bookkeeping of earlier ones.
+    // Skip the flush for rumors, which arrive frequently and don't depend on earlier bookkeeping.
     if (event.kind !== 'message' || event.body.kind !== 'rumor') this.#bookkeeping.flush();
     switch (event.kind) {
       case 'start':
@@ -135,8 +135,8 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
   }
 
   /**
-   * Called when the surrounding program has sent `digest` to the peers in its own messages. These announce what
-   * a receiver lacks, and so replace the next anti-entropy comparison.
+   * Called after the host has piggybacked `digest` on its own messages. Those messages tell each receiver what it's
+   * missing, so they replace the next anti-entropy comparison.
    */
   onDigestSent(now: Millis): void {
     this.#antiEntropy.postpone(now);
@@ -207,7 +207,7 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
     const id = rumorId(name);
     const bytes = payloadBytes(payload);
     const root = peers.self;
-    // If routes are given, they decide who gets the rumor.
+    // Fixed routes, if there are any, determine which nodes get the rumor.
     const direct = peers.reachesAll && routes === undefined;
     const rumor = { id, name, root, direct, hops: 0, payload, bytes, bornAt: effects.now };
     const has = direct && bytes <= settings.eagerBytesMax ? this.#repair.takeUnannounced() : [];

@@ -1,8 +1,8 @@
 /**
- * Announces what this node has received, requests what others have, and answers requests.
+ * Repairs gaps in the broadcast by announcing received rumors, requesting missing ones, and responding to requests.
  *
- * Announcements go to new random peers each time, so a node outside the tree of a root learns of that root's
- * rumors. By requesting one (a graft) the node gets a parent in that tree.
+ * Each announcement goes to a new set of random peers, so a node that isn't in a root's tree still hears about that
+ * root's rumors. Requesting one of them (a graft) gives the node a parent in the tree.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
@@ -12,7 +12,7 @@ import { MissingRumors, type Announcement } from './missing.ts';
 import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 
-/** The wait for a large payload grows by 1 ms per this many bytes: 10 MB/s. */
+/** Timeouts for large payloads grow by 1 ms per this many bytes, which assumes a bandwidth of 10 MB/s. */
 const BYTES_PER_MS = 10_000;
 
 export class Repair {
@@ -21,7 +21,7 @@ export class Repair {
   readonly #missing: MissingRumors;
   /** The rumors received since the last announcement. */
   #unannounced: RumorName[] = [];
-  /** The roots of the direct rumors among them. The announcement serves as the ack to these roots. */
+  /** The roots of the unannounced direct rumors. The announcement doubles as the ack to these roots. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
   grafts = 0;
@@ -32,7 +32,7 @@ export class Repair {
     this.#missing = new MissingRumors(context.settings);
   }
 
-  /** The number of rumors that this node knows it lacks. */
+  /** The number of rumors that this node knows it's missing. */
   get missing(): number {
     return this.#missing.size;
   }
@@ -53,12 +53,12 @@ export class Repair {
   }
 
   /**
-   * Sets the timer `lazy` for the next announcement.
-   * @param direct Whether it is only about direct rumors, so that no other node waits for it.
+   * Sets the `lazy` timer for the next announcement.
+   * @param direct Whether the announcement only covers direct rumors, in which case no other node is waiting for it.
    */
   scheduleAnnouncement(direct: boolean): void {
     const { effects, controlDelay, peers, settings } = this.#context;
-    // The wait for direct rumors never becomes shorter than for those before them.
+    // A direct rumor never moves up an announcement that is already scheduled.
     if (direct && effects.isSet('lazy')) return;
     const { ackMs, lazyMs } = settings;
     effects.wakeAfter(
@@ -67,10 +67,10 @@ export class Repair {
     );
   }
 
-  /** Removes and returns the ids of the next announcement. The caller sends them, alone or with a payload. */
+  /** Removes and returns the IDs waiting to be announced. The caller must send them, alone or with a payload. */
   takeUnannounced(): readonly IdSpan[] {
     const { effects, settings } = this.#context;
-    // Rumors that are no longer stored are useless to others.
+    // There's no point in announcing rumors that are no longer stored.
     const fresh = this.#unannounced.slice(-settings.storeMax);
     this.#unannounced = [];
     this.#roots.clear();
@@ -83,7 +83,7 @@ export class Repair {
     this.#missing.recordLatePush(id, this.#context.effects.now);
   }
 
-  /** Notes the announced rumors that this node lacks. Their payloads may already be in flight. */
+  /** Records which of the announced rumors this node is missing. Their payloads might already be in flight. */
   receiveAnnouncement(by: NodeId, ids: readonly IdSpan[]): void {
     const { origin, seen } = this.#context;
     let left = IDS_MAX;
@@ -96,14 +96,14 @@ export class Repair {
     }
   }
 
-  /** Requests offered rumors at once, as the peer sends them only on request. */
+  /** Requests offered rumors immediately, because the peer won't send them otherwise. */
   receiveOffer(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
     const slackMs = bytes / BYTES_PER_MS;
     for (const name of names) this.#markMissing(name, { by, offered: true, slackMs });
     this.sendGrafts();
   }
 
-  /** Sends `ihave` to random peers, and to the roots of direct rumors. Called for the timer `lazy`. */
+  /** Sends `ihave` to random peers and to the roots of direct rumors. Called when the `lazy` timer fires. */
   announce(): void {
     const { effects, peers, settings } = this.#context;
     const to = new Set([...this.#roots, ...peers.draw(settings.lazyPeers)]);
@@ -112,7 +112,7 @@ export class Repair {
     for (const peer of to) effects.send(peer, message);
   }
 
-  /** Sends all requests that are due. Called for the timer `graft`. */
+  /** Sends all requests that are due. Called when the `graft` timer fires. */
   sendGrafts(): void {
     const { effects } = this.#context;
     for (const { to, names, adopt } of this.#missing.takeDueRequests(effects.now)) {
@@ -133,8 +133,8 @@ export class Repair {
       if (left === 0 || bytesLeft <= 0) return;
       left -= 1;
       bytesLeft -= rumor.bytes;
-      // If routes are given, nodes do not adopt children. A direct rumor needs no tree: its root will send the
-      // next rumor to this peer again.
+      // Nodes don't adopt children when routes are fixed. Direct rumors don't need a tree either, because the root will
+      // send its next rumor straight to this peer.
       const child = adopt && routes === undefined && !rumor.direct;
       if (child) this.#broadcast.addChild(rumor, peer);
       effects.send(peer, this.#broadcast.rumorMessage(rumor, child));

@@ -1,17 +1,17 @@
 /**
- * The ids that this node has received, so that nothing is delivered twice.
+ * Tracks the rumor IDs that this node has received, so that no rumor is delivered twice.
  *
- * Memory is bounded: `originsMax` origins with `runsMax` runs of counters each. A gap in the counters that is
- * older than the horizon cannot be repaired, so it is given up, and its counters count as received. While an
- * origin is remembered, no rumor of it is delivered twice. An origin is forgotten when `originsMax` others have
- * sent rumors since, and then starts over.
+ * Memory is bounded by `originsMax` origins with `runsMax` runs of counters each. A gap that is older than the horizon
+ * can't be repaired, so it's abandoned, and its counters are treated as received. Deduplication is guaranteed for as
+ * long as an origin is remembered. An origin is evicted once `originsMax` other origins have sent more recent rumors,
+ * and its history then starts over.
  */
 import type { RumorName } from '../rumor.ts';
 import type { IdSpan } from './id-spans.ts';
 import { LruMap } from './lru.ts';
 import type { ReliableSettings } from './settings.ts';
 
-/** The counters from `first` to `last`; `gapAt` is when the gap below was found. */
+/** The counters from `first` to `last`. `gapAt` is when the gap below this run was detected. */
 interface Run {
   first: number;
   last: number;
@@ -19,14 +19,14 @@ interface Run {
 }
 
 /**
- * A set of counters that contains nearly all of 1, 2, 3, ...: all counters up to a watermark, and runs above it.
- * Between the runs are gaps, whose counters have not arrived yet.
+ * A mostly contiguous set of positive counters, stored as a watermark plus the runs above it. The set contains every
+ * counter up to the watermark. The gaps between runs are counters that haven't arrived yet.
  *
- * Bounded: when there are too many runs, the oldest gap is given up, and so are gaps found before a given time.
- * Their counters then count as members of the set.
+ * To bound memory, the oldest gap is abandoned when there are too many runs. Gaps can also be abandoned by age. The
+ * counters in an abandoned gap become members of the set.
  */
 export class CounterSet {
-  /** Ascending, each with a gap below it. Lower gaps are older. */
+  /** Sorted in ascending order. Each run has a gap below it, and lower gaps are older. */
   readonly #runs: Run[] = [];
   #watermark = 0;
 
@@ -46,13 +46,13 @@ export class CounterSet {
     return run !== undefined && counter <= run.last;
   }
 
-  /** The whole set: first, last, first, last, ... of each run, ascending. O(runs). */
+  /** The whole set as sorted ranges, flattened as [first, last, first, last, ...]. O(runs). */
   get ranges(): number[] {
     const watermark = this.#watermark === 0 ? [] : [1, this.#watermark];
     return [...watermark, ...this.#runs.flatMap(({ first, last }) => [first, last])];
   }
 
-  /** The counters of a range that are not in the set. O(counters above the watermark). */
+  /** Yields the counters in a range that aren't in the set. O(counters above the watermark). */
   *missingIn(first: number, last: number): Generator<number> {
     for (let counter = Math.max(first, this.#watermark + 1); counter <= last; counter++) {
       if (!this.has(counter)) yield counter;
@@ -60,8 +60,8 @@ export class CounterSet {
   }
 
   /**
-   * Adds a counter. O(runs), but usually it is the next one.
-   * @returns false when the counter was already in the set.
+   * Adds a counter. O(runs) in the worst case, but counters usually arrive in order.
+   * @returns false if the counter was already in the set.
    */
   add(counter: number, now: number, runsMax: number): boolean {
     if (this.#runs.length === 0 && counter === this.#watermark + 1) {
@@ -73,7 +73,7 @@ export class CounterSet {
     return true;
   }
 
-  /** Gives up all gaps found before a time. */
+  /** Abandons all gaps that were detected before `time`. */
   giveUpBefore(time: number): void {
     for (let run = this.#runs[0]; run !== undefined && run.gapAt < time; run = this.#runs[0]) {
       this.#giveUpGap();
@@ -103,7 +103,7 @@ export class CounterSet {
     this.#watermark = this.#runs.shift()?.last ?? this.#watermark;
   }
 
-  /** The index of the last run that begins at or below a counter; -1 when there is none. */
+  /** Returns the index of the last run that starts at or below `counter`, or -1 if there isn't one. */
   #runIndexAt(counter: number): number {
     let index = this.#runs.length - 1;
     while (index >= 0 && (this.#runs[index]?.first ?? 0) > counter) index -= 1;
@@ -131,7 +131,7 @@ export class SeenIds {
     return counters.has(counter);
   }
 
-  /** All ids received. O(origins + runs). */
+  /** Returns all received IDs. O(origins + runs). */
   spans(): IdSpan[] {
     return Array.from(this.#origins.entries(), ([origin, { ranges }]) => ({
       origin,
@@ -139,12 +139,12 @@ export class SeenIds {
     }));
   }
 
-  /** Whether all ids of a span and all before them were received, which is the usual case. */
+  /** Whether every ID up to the end of the span has been received, which is the common case. */
   hasAllUpTo({ origin, runs }: IdSpan): boolean {
     return (runs.at(-1) ?? 0) <= (this.#origins.peek(origin)?.watermark ?? 0);
   }
 
-  /** The ids of a span that were not received. Counters up to the watermark take no time. */
+  /** Yields the IDs in a span that haven't been received. Counters up to the watermark are skipped at no cost. */
   *unseenIn({ origin, runs }: IdSpan): Generator<RumorName> {
     const counters = this.#origins.peek(origin) ?? NO_COUNTERS;
     for (let i = 0; i < runs.length; i += 2) {
@@ -154,7 +154,7 @@ export class SeenIds {
     }
   }
 
-  /** @returns false when the id was received before. */
+  /** @returns false if the ID has already been received. */
   add(name: RumorName, now: number): boolean {
     const { runsMax, horizonMs } = this.#settings;
     let counters = this.#origins.get(name.origin);

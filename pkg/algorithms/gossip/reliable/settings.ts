@@ -1,99 +1,92 @@
 /**
- * The settings of reliable gossip. The defaults suit processes on one machine or in one local network, where a
- * message takes a few milliseconds. On slower networks the waits for payloads, replies and acks adapt to
- * measured delays. This takes some dozens of rumors, each of which costs two or three payloads per delivery.
+ * Settings for reliable gossip. The defaults are tuned for a single machine or a local network, where a message takes
+ * a few milliseconds. On slower networks, the timeouts for payloads, responses, and acks adapt to measured delays. That
+ * takes a few dozen rumors, and until then, each delivery costs two or three copies of the payload.
  */
 import { IDS_MAX } from './id-spans.ts';
 
 export interface ReliableSettings {
   /**
-   * Payloads above this many bytes are offered before they are sent. So each node receives one copy, at the cost
-   * of a round trip per hop.
+   * Payloads larger than this many bytes are offered before they're sent. Each node then receives only one copy, at the
+   * cost of an extra round trip per hop.
    */
   readonly eagerBytesMax: number;
   /**
-   * A peer is pruned after it has pushed this many duplicates (per root). With 1 the first rumor fixes the tree,
-   * however good or bad it is. Higher values give better trees, at the cost of as many additional copies.
+   * A peer is pruned after it has pushed this many duplicates from the same root. With 1, the first rumor locks in the
+   * tree, even if it's a bad one. Higher values produce better trees, but cost that many extra copies.
    */
   readonly pruneThreshold: number;
   /**
-   * The most children that a node accepts for one root. Further nodes get what they request, but nothing is
-   * pushed to them.
+   * The maximum number of children per root. Beyond this limit, a node still responds to requests from other peers,
+   * but doesn't push rumors to them.
    */
   readonly childrenMax: number;
-  /**
-   * The number of roots whose trees are remembered. Beyond that the least recently used tree is dropped, and
-   * built again when needed.
-   */
+  /** The maximum number of trees to keep. The least recently used tree is evicted, and rebuilt when needed. */
   readonly rootsMax: number;
   /**
-   * Ids received within this many ms are announced in one message. Higher values cost fewer messages, and repair
-   * later.
+   * IDs received within this many ms are batched into one announcement. Higher values send fewer messages, but delay
+   * repairs.
    */
   readonly lazyMs: number;
-  /** The number of random peers for each announcement; with 0 nothing is announced. */
+  /** The number of random peers that receive each announcement. Set to 0 to disable announcements. */
   readonly lazyPeers: number;
   /**
-   * The shortest time in ms that a node waits for the payload of an announced rumor before it requests it. It
-   * should be longer than payloads lag behind announcements, or they arrive twice. The wait grows with the
-   * measured lag.
+   * The minimum time in ms to wait for an announced rumor's payload before requesting it. This should exceed the lag
+   * between announcements and payloads, or payloads will arrive twice. The actual timeout grows with the measured lag.
    */
   readonly graftMs: number;
   /**
-   * The shortest wait for a reply before the next announcer is asked. It is doubled after every second request,
-   * at most 4 times.
+   * The minimum time to wait for a response before trying the next announcer. The timeout doubles after every second
+   * request, up to 4 times.
    */
   readonly graftAgainMs: number;
-  /** The upper limit of both waits. */
+  /** The upper limit for both graft timeouts. */
   readonly graftMsMax: number;
   /**
-   * The most payloads requested and not received, and the most that are sent in reply to one request. It bounds
-   * a storm of requests.
+   * The maximum number of outstanding payload requests, and the maximum number of payloads sent in response to one
+   * request. This limits the size of a request storm.
    */
   readonly graftsMax: number;
-  /** The most bytes of payloads sent in reply to one request. A single larger payload is sent too. */
+  /** The maximum payload bytes to send in response to one request. A single larger payload is still sent. */
   readonly answerBytesMax: number;
   /** The number of announcers remembered for each missing rumor. */
   readonly announcersMax: number;
-  /** The most missing rumors that a node remembers. Further rumors will be announced again. */
+  /** The maximum number of missing rumors to track. Any others are ignored until they're announced again. */
   readonly missingMax: number;
   /** Whether nodes acknowledge rumors to their origins, and origins request acks from silent nodes. */
   readonly receipts: boolean;
   /**
-   * Control messages about direct rumors wait for this many ms, times the number of participants, times the
-   * rumors of the last second, and at most for `paceMsMax`. In that time most of them can travel with a rumor of
-   * this node. Higher values cost fewer messages, but acks and repairs come later by as much.
+   * Control messages about direct rumors are delayed by `paceMs` * participants * rumors in the last second, up to
+   * `paceMsMax` ms. This lets most of them piggyback on one of this node's own rumors. Higher values send fewer
+   * messages, but delay acks and repairs by the same amount.
    */
   readonly paceMs: number;
   readonly paceMsMax: number;
-  /**
-   * Acks for one origin within this many ms travel in one message, and so does other information about direct
-   * rumors.
-   */
+  /** Acks to the same origin are batched for this many ms, as are other control messages about direct rumors. */
   readonly ackMs: number;
   /**
-   * The origin requests missing acks after this many ms plus the control delay (`paceMs`), or after three times
-   * the usual delay of half of the acks if that is longer. A silent peer is asked again after `askMs`, then
-   * after twice that, up to `askMsMax`.
+   * The origin requests missing acks after this many ms plus the control delay (`paceMs`), or after three times the
+   * typical time for half of the acks to arrive, whichever is longer. Requests to a silent peer are retried with
+   * exponential backoff from `askMs` up to `askMsMax`.
    */
   readonly askMs: number;
   readonly askMsMax: number;
-  /** The most peers that are asked at a time. */
+  /** The maximum number of peers to request acks from at a time. */
   readonly asksMax: number;
-  /** The approximate time between two comparisons with a random peer, while the node stores rumors. Infinity: never. */
+  /** The approximate anti-entropy interval while the node has stored rumors. Infinity disables anti-entropy. */
   readonly syncMs: number;
-  /** The horizon: a rumor older than this many ms is forgotten and never repaired. */
+  /** Rumors older than this many ms (the horizon) are discarded and never repaired. */
   readonly horizonMs: number;
   /**
-   * The number of rumors stored for repair, at most `IDS_MAX`. Beyond that the oldest are dropped before the
-   * horizon.
+   * The maximum number of rumors to store for repairs, which can't exceed `IDS_MAX`. When the store is full, the oldest
+   * rumors are evicted even if they haven't reached the horizon.
    */
   readonly storeMax: number;
-  /** The limit of the store in bytes of payloads. The latest rumor is stored whatever its size. */
+  /** The maximum total size of the stored payloads, in bytes. The newest rumor is stored regardless of its size. */
   readonly storeBytesMax: number;
-  /** The number of origins whose ids are remembered. Rumors of a forgotten origin count as new if they arrive again. */
+  /** The maximum number of origins to track. If an evicted origin's rumors arrive again, they're treated as new. */
   readonly originsMax: number;
-  /** The number of runs of ids remembered for each origin. Beyond that the oldest gap is given up. */
+  /** The maximum number of ID runs to track per origin. Beyond this limit, the oldest gap is abandoned. */
   readonly runsMax: number;
 }
 

@@ -1,30 +1,30 @@
-/** Collects the effects of one step from the parts of reliable gossip, and tracks when their timers are due. */
+/** Collects the effects that the reliable gossip components produce during a step, and tracks timer deadlines. */
 import { millis, type NodeId } from '../../../core/ids.ts';
 import type { Effect } from '../../../core/process.ts';
 import type { ReliableMessage } from './message.ts';
 import type { GossipFact } from '../facts.ts';
 
-/** The timers of the protocol. At most one of each runs. */
+/** The protocol's timers. At most one instance of each runs at a time. */
 type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
 
-/** A timer that fires slightly too early is set again for this long, and not for 0 ms. */
+/** If a timer fires slightly early, it's reset for this long rather than for 0 ms. */
 const TIMER_MIN_MS = 1;
 
-/** The timers that request something that has not arrived. */
+/** The timers that trigger requests for missing data. */
 const REQUEST_TIMERS: readonly TimerName[] = ['graft', 'ask'];
 
-/** If a timer is later than this, the process was busy, and what the timer would request may have arrived. */
+/** If a timer fires more than this many ms late, the process was busy, and the missing data may have arrived. */
 const LATE_MS = 20;
 
 export class StepEffects {
   #effects: Effect<ReliableMessage>[] = [];
   /** When each running timer is due. */
   readonly #dueAt = new Map<TimerName, number>();
-  /** Timers that were late and wait once more. */
+  /** Timers that fired late and have been postponed once. */
   readonly #postponed = new Set<TimerName>();
   #now = 0;
 
-  /** Begins a step. */
+  /** Starts a step. */
   begin(now: number): void {
     this.#now = now;
   }
@@ -45,7 +45,7 @@ export class StepEffects {
     return this.#dueAt.has(timer);
   }
 
-  /** Sets a timer, unless it fires by then anyway. */
+  /** Sets a timer, unless it's already due to fire by then. */
   wakeAt(timer: TimerName, at: number): void {
     if ((this.#dueAt.get(timer) ?? Infinity) <= at) return;
     this.#dueAt.set(timer, at);
@@ -53,7 +53,7 @@ export class StepEffects {
     this.#effects.push({ kind: 'setTimer', timer, afterMs });
   }
 
-  /** Like `wakeAt`, relative to now. */
+  /** Like `wakeAt`, but takes a delay instead of an absolute time. */
   wakeAfter(timer: TimerName, afterMs: number): void {
     this.wakeAt(timer, this.#now + afterMs);
   }
@@ -65,7 +65,7 @@ export class StepEffects {
   /**
    * Records that a timer has fired. A request timer that is late is postponed once, so that the messages queued
    * behind it are processed first.
-   * @returns the timer's name; undefined if it was postponed, or belongs to another protocol.
+   * @returns the timer's name, or undefined if it was postponed or belongs to another protocol.
    */
   onTimer(timer: string): TimerName | undefined {
     for (const [name, dueAt] of this.#dueAt) {
@@ -81,10 +81,7 @@ export class StepEffects {
     return undefined;
   }
 
-  /**
-   * Ends the step.
-   * @returns its effects.
-   */
+  /** Ends the step and returns its effects. */
   take(): readonly Effect<ReliableMessage>[] {
     const effects = this.#effects;
     this.#effects = [];

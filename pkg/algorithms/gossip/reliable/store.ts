@@ -1,6 +1,6 @@
 /**
- * The rumors that this node can send again: the latest ones, bounded by number, bytes and age. A rumor that no
- * live node stores any more cannot be repaired.
+ * Stores the most recent rumors so that this node can resend them. The store is bounded by count, size, and age. Once
+ * no live node stores a rumor, it can't be repaired.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
@@ -11,12 +11,11 @@ import type { ReliableSettings } from './settings.ts';
 
 type StoreSettings = Pick<ReliableSettings, 'storeMax' | 'storeBytesMax' | 'horizonMs'>;
 
-/** A rumor as this node stores it. */
 export interface StoredRumor {
   readonly id: RumorId;
   readonly name: RumorName;
   readonly root: NodeId;
-  /** Whether the root sends the rumor to all nodes itself, so that others forward it only on request. */
+  /** Whether the root sends the rumor directly to every node. If so, other nodes only forward it on request. */
   readonly direct: boolean;
   /** The number of links that the rumor crossed to reach this node. */
   readonly hops: number;
@@ -26,17 +25,16 @@ export interface StoredRumor {
   readonly bornAt: number;
 }
 
-/** Distinguishes stores with different rumors: equal stores have equal checksums, different ones rarely. */
+/** A summary of a store's contents. Identical stores have the same checksum, and different stores rarely do. */
 export interface Checksum {
   readonly count: number;
-  /** The sum of 32-bit hashes of the ids, modulo 2^32. */
+  /** The sum of the IDs' 32-bit hashes, modulo 2^32. */
   readonly sum: number;
 }
 
 export class RumorStore {
   readonly #settings: StoreSettings;
   readonly #rumors = new Map<RumorId, StoredRumor>();
-  /** The ids of all stored rumors. */
   readonly ids = new SpanSet();
   #bytes = 0;
   #sum = 0;
@@ -53,7 +51,7 @@ export class RumorStore {
     return this.#rumors.get(id);
   }
 
-  /** Stores a rumor. If there is no room, the oldest ones are dropped. */
+  /** Stores a rumor, evicting the oldest rumors if there isn't enough room. */
   add(rumor: StoredRumor): void {
     const { storeMax, storeBytesMax } = this.#settings;
     this.#rumors.set(rumor.id, rumor);
@@ -66,7 +64,7 @@ export class RumorStore {
     }
   }
 
-  /** Drops the rumors beyond the horizon. O(size). */
+  /** Drops the rumors that are older than the horizon. O(size). */
   expire(now: number): void {
     for (const rumor of this.#rumors.values()) {
       if (now - rumor.bornAt > this.#settings.horizonMs) this.#remove(rumor);

@@ -10,7 +10,7 @@ export function meanOf(distribution: Probabilities): number {
   return mean;
 }
 
-/** The smallest value that is not exceeded with probability `share`, which is within (0, 1). */
+/** Returns the smallest value whose cumulative probability is at least `share`, which must be in (0, 1). */
 export function quantileOf(distribution: Probabilities, share: number): number {
   let sum = 0;
   for (let i = 0; i < distribution.length; i++) {
@@ -21,19 +21,19 @@ export function quantileOf(distribution: Probabilities, share: number): number {
 }
 
 /**
- * An upper bound for the probability that the sum of `times` independent draws is at least as far from its mean
- * as `sum`, on the same side. This is Chernoff's bound: the least of M(t)^times e^(-t sum) over t, where M(t) is
- * the mean of e^(t value). It holds for every distribution, however skewed. H. Chernoff 1952, "A measure of
- * asymptotic efficiency for tests of a hypothesis based on the sum of observations".
+ * Returns an upper bound on the probability that the sum of `times` independent samples is at least as far from its
+ * mean as `sum`, in the same direction. This is the Chernoff bound: the minimum over t of M(t)^times e^(-t sum), where
+ * M(t) is the mean of e^(t value). It holds for any distribution, however skewed. Source: H. Chernoff 1952, "A measure
+ * of asymptotic efficiency for tests of a hypothesis based on the sum of observations".
  */
 export function tailBound(distribution: Probabilities, times: number, sum: number): number {
   const target = sum / times;
   const values = [...distribution.keys()].filter((value) => itemAt(distribution, value) > 0);
   const [least, most] = [itemAt(values, 0), itemAt(values, values.length - 1)];
-  // Rounding: the sum of the probabilities is not exactly 1, so the mean is not exact either.
+  // Allow for rounding error. The probabilities don't add up to exactly 1, so the mean isn't exact either.
   if (target < least - 1e-9 || target > most + 1e-9) return 0;
   const logAt = (t: number): number => times * logMoment(distribution, values, { t, target });
-  // The function is convex in t, and its minimum is on the side of the mean on which the sum lies.
+  // The function is convex in t. Its minimum is at a negative t if the sum is below the mean, and positive otherwise.
   let [low, high] = target < meanOf(distribution) ? [-TILT_MAX, 0] : [0, TILT_MAX];
   for (let step = 0; step < 100; step++) {
     const [left, right] = [low + (high - low) / 3, high - (high - low) / 3];
@@ -43,10 +43,10 @@ export function tailBound(distribution: Probabilities, times: number, sum: numbe
   return Math.min(1, Math.exp(logAt((low + high) / 2)));
 }
 
-/** Larger t make no difference for values that are at least 1 apart. */
+/** Increasing t beyond this makes no difference when the values are at least 1 apart. */
 const TILT_MAX = 100;
 
-/** The logarithm of the mean of e^(t (value - target)), without overflow. */
+/** Computes the logarithm of the mean of e^(t (value - target)), avoiding overflow. */
 function logMoment(
   distribution: Probabilities,
   values: readonly number[],
@@ -72,9 +72,8 @@ export function addProbability(
 }
 
 /**
- * The distribution of the number of successes in `trials` independent trials that each succeed with
- * `probability`. Computed from the most likely number outwards, so that nothing underflows before it is
- * negligible. O(trials).
+ * Returns the binomial distribution for `trials` independent trials with the given success probability. It's computed
+ * outward from the mode, so that only negligible terms underflow. O(trials).
  */
 export function binomial(trials: number, probability: number): Probabilities {
   const result = new Float64Array(trials + 1);

@@ -1,25 +1,25 @@
 /**
- * How many nodes hear a rumor in one round on any graph, given which nodes spread it and which lack it. Each
- * node draws its peers among its neighbours, independently of the others. So a node that lacks the rumor hears
- * it with probability
+ * Predicts how many nodes receive a rumor in one round on an arbitrary graph, given which nodes are spreading it and
+ * which are uninformed. Each node independently picks its peers from among its neighbors, so an uninformed node
+ * receives the rumor with probability
  *
- *     1 - (1 - (1 - q)^2 t / d) * prod over spreading neighbours u (1 - (1 - q) k / d(u))
+ *     1 - (1 - (1 - q)^2 t / d) * prod over spreading neighbors u (1 - (1 - q) k / d(u))
  *
- * where q is the share of lost messages, d the number of its neighbours, t how many of these spread the rumor,
- * and k the fan-out; the first factor is that of `pull`, the product that of `push`.
+ * where q is the message loss rate, d is the node's degree, t is the number of its neighbors that are spreading the
+ * rumor, and k is the fan-out. The first factor accounts for `pull`, and the product accounts for `push`.
  *
- * Drawing one peer makes the others less likely, so the events of hearing are negatively associated, and the
- * variances of single nodes add up to an upper bound. Each round has this mean whatever the past was: crashes,
- * other rumors, nodes that lose interest. So the deviations of all rounds together are a martingale, and
- * `roundsTailBound` bounds its tail.
+ * Picking one peer makes the others less likely to be picked, so deliveries are negatively associated, and the sum of
+ * the per-node variances is an upper bound on the total variance. The mean for each round holds regardless of the
+ * history, including crashes, other rumors, and nodes losing interest. The cumulative deviation across rounds is
+ * therefore a martingale, and `roundsTailBound` bounds its tail.
  */
 import { inNeighbours, type Graph } from '../../topology/graph.ts';
 import type { GossipModeName } from '../plan.ts';
 
-/** The number of nodes that hear the rumor in a round: its mean and its variance. */
+/** The mean and variance of the number of nodes that first receive the rumor in a round. */
 export interface Expectation {
   readonly expected: number;
-  /** An upper bound for the variance. */
+  /** An upper bound on the variance. */
   readonly variance: number;
 }
 
@@ -28,23 +28,23 @@ interface GraphGrowthOptions {
   readonly graph: Graph | undefined;
   readonly nodes: number;
   readonly mode: Exclude<GossipModeName, 'reliable'>;
-  /** How many peers a node contacts at a time, if it has that many. */
+  /** How many peers a node contacts at a time, if it has that many neighbors. */
   readonly fanOut: number;
   readonly loss: number;
 }
 
 /** The state before a round. */
 interface RoundState {
-  /** The nodes that spread the rumor, without duplicates. */
+  /** The nodes that are spreading the rumor, without duplicates. */
   readonly telling: readonly number[];
-  /** How many live nodes lack the rumor. */
+  /** The number of uninformed live nodes. */
   readonly lacking: number;
   readonly lacks: (node: number) => boolean;
   /** Whether messages on this edge are lost. */
   readonly isCut: (from: number, to: number) => boolean;
   /**
-   * By node, 1 if none of its neighbours lacks the rumor, so that it is skipped. `expectationOf` fills it in. Only for
-   * rounds in order, in which no node lacks the rumor again.
+   * A per-node cache that `expectationOf` fills in. An entry is 1 if the node has no uninformed neighbors and can be
+   * skipped. This is only valid if rounds are evaluated in order and no node ever becomes uninformed again.
    */
   readonly surrounded?: Uint8Array | undefined;
 }
@@ -55,7 +55,7 @@ export class GraphGrowth {
   readonly #pulls: boolean;
   /** For each node, the nodes that can pull from it. */
   readonly #pullers: Graph;
-  /** Scratch space by node: the probability that no push reaches it, and how many neighbours it could pull from. */
+  /** Per-node scratch space: the probability that no push reaches the node, and how many neighbors it can pull from. */
   readonly #missed: Float64Array;
   readonly #pullable: Int32Array;
 
@@ -120,7 +120,7 @@ export class GraphGrowth {
     return { expected, variance };
   }
 
-  /** The probability that a node with this many neighbours reaches a given neighbour. */
+  /** Returns the probability that a push from a node with this many neighbors reaches a particular neighbor. */
   #pushProbability(neighbours: number): number {
     const { fanOut, loss } = this.#options;
     return (1 - loss) * Math.min(1, fanOut / neighbours);
@@ -128,7 +128,7 @@ export class GraphGrowth {
 
   /**
    * @param missed The probability that no push reaches the node.
-   * @param pullable The share of its neighbours that could reply to a pull.
+   * @param pullable The fraction of the node's neighbors that could respond to a pull.
    */
   #hearingProbability(missed: number, pullable: number): number {
     const answered = this.#pulls ? (1 - this.#options.loss) ** 2 * pullable : 0;
@@ -136,20 +136,20 @@ export class GraphGrowth {
   }
 }
 
-/** What was expected of a round, and how many nodes heard the rumor in it. */
+/** A round's prediction, along with the number of nodes that actually received the rumor in that round. */
 export interface MeasuredRound extends Expectation {
   readonly heard: number;
 }
 
 /**
- * Freedman's inequality needs a variance that is fixed in advance. So it is applied to the variances 1, 1.1,
- * 1.1^2, ... in a union bound, which gives each a smaller share of the probability.
+ * Freedman's inequality requires a variance bound that is fixed in advance. We therefore take a union bound over the
+ * variances 1, 1.1, 1.1^2, and so on, giving each successive level a smaller share of the probability.
  */
 const VARIANCE_STEP = 1.1;
 
 /**
- * An upper bound for the probability that all rounds together deviate this far from their mean, by Bernstein's
- * inequality for martingales, known as Freedman's inequality.
+ * Returns an upper bound on the probability that the total across all rounds deviates this far from its mean. This uses
+ * Freedman's inequality, which is Bernstein's inequality for martingales.
  */
 export function roundsTailBound(rounds: Iterable<MeasuredRound>): number {
   let [distance, variance] = [0, 0];
@@ -158,7 +158,7 @@ export function roundsTailBound(rounds: Iterable<MeasuredRound>): number {
     variance += round.variance;
   }
   const x = Math.abs(distance);
-  // Rounding errors are no evidence.
+  // Don't treat rounding error as a deviation.
   if (x < 1e-6) return 1;
   const level = Math.max(0, Math.ceil(Math.log(variance) / Math.log(VARIANCE_STEP)));
   const shares = (level + 1) * (level + 2);

@@ -1,11 +1,11 @@
 /**
- * How many nodes hear a rumor in one step, given how many spread it: on complete graphs of any size, even if
- * messages are lost and nodes are dead. A step is a hop with `spec` (`mongering/spec.ts`), and a round with
- * push, pull and push-pull of fan-out 1 (`mongering/mongering.ts`).
+ * Predicts how many nodes receive a rumor in one step, given how many are spreading it. The model applies to complete
+ * graphs of any size, and allows for message loss and crashed nodes. A step is one hop for `spec`
+ * (`mongering/spec.ts`), or one round for push, pull, and push-pull with a fan-out of 1 (`mongering/mongering.ts`).
  *
- * The exact distributions of a whole run (`infect-and-die.ts`, `rounds.ts`) take too long for many nodes. Given
- * the state before a step, the mean of that step is exact here too, and the probability of the measured result
- * has a simple bound. So a run is compared with theory step by step.
+ * The exact distributions for a whole run (`infect-and-die.ts`, `rounds.ts`) are too slow to compute for large n. Given
+ * the state before a step, however, we can compute that step's exact mean and a simple bound on the probability of the
+ * observed result. Runs are therefore compared with the theory one step at a time.
  */
 import type { MongeringMode } from '../mongering/settings.ts';
 import { infectAndDieReach, REACH_NODES_MAX, type Reach } from './infect-and-die.ts';
@@ -14,9 +14,9 @@ import { meanOf } from './distribution.ts';
 
 export interface SpreadingModel {
   readonly mode: 'spec' | MongeringMode;
-  /** The number of nodes, dead ones included, as nodes do not know which are dead; at least 2. */
+  /** The number of nodes, at least 2. This includes crashed nodes, because senders don't know which have crashed. */
   readonly n: number;
-  /** How many different peers a node contacts in a step. */
+  /** How many distinct peers a node contacts per step. */
   readonly fanOut: number;
   /** The probability that a message is lost, in [0, 1). */
   readonly loss: number;
@@ -24,13 +24,13 @@ export interface SpreadingModel {
 
 /** The state before a step. */
 export interface GrowthStep {
-  /** The live nodes that spread the rumor in this step. */
+  /** The number of live nodes that are spreading the rumor in this step. */
   readonly telling: number;
-  /** The live nodes that do not know the rumor. */
+  /** The number of uninformed live nodes. */
   readonly lacking: number;
 }
 
-/** The probability that a node that lacks the rumor hears it in this step. */
+/** Returns the probability that an uninformed node receives the rumor in this step. */
 export function hearingProbability(
   { mode, n, fanOut, loss }: SpreadingModel,
   telling: GrowthStep['telling'],
@@ -38,17 +38,17 @@ export function hearingProbability(
   const arrives = 1 - loss;
   const pushHit = Math.min(1, (fanOut * arrives) / (n - 1));
   const pushMiss = mode === 'pull' ? 1 : (1 - pushHit) ** telling;
-  // A request and its answer have to arrive.
+  // Both the request and its response have to arrive.
   const pullHit = mode === 'pull' || mode === 'push-pull' ? (telling / (n - 1)) * arrives ** 2 : 0;
   return 1 - pushMiss * (1 - pullHit);
 }
 
 /**
- * An upper bound for the probability that a step deviates from its mean at least as far as `heard` does, on the
- * same side. One node hearing a rumor makes it less likely for others, so Chernoff's bound for independent nodes
- * holds (D. Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While few nodes spread
- * the rumor, the same bound applied to the messages is tighter: the probability that a message informs a new
- * node has known lower and upper limits.
+ * Returns an upper bound on the probability that a step deviates from its mean at least as far as `heard` does, in the
+ * same direction. When one node receives the rumor, the others become less likely to, so the Chernoff bound for
+ * independent nodes still holds (D. Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While
+ * only a few nodes are spreading the rumor, applying the same bound to the messages gives a tighter result, because we
+ * know lower and upper limits on the probability that a message informs a new node.
  */
 export function stepTailBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
   const { mode, n, fanOut, loss } = spreading;
@@ -63,7 +63,7 @@ export function stepTailBound(spreading: SpreadingModel, step: GrowthStep, heard
   return Math.min(byNodes, binomialBound(messages, share < least ? least : most, heard));
 }
 
-/** Chernoff's bound for a number of successes in independent trials. */
+/** Computes the Chernoff bound for the number of successes in independent trials. */
 function binomialBound(trials: number, probability: number, successes: number): number {
   if (trials === 0) return successes === 0 ? 1 : 0;
   const share = successes / trials;
@@ -76,15 +76,15 @@ function divergenceTerm(share: number, probability: number): number {
   return share <= 0 ? 0 : share * Math.log(share / probability);
 }
 
-/** A step, with the number of nodes that heard the rumor in it. */
+/** A step, along with the number of nodes that first received the rumor in it. */
 export interface MeasuredStep extends GrowthStep {
   readonly heard: number;
 }
 
 /**
- * An upper bound for the probability that a rumor deviates from theory as far as in these steps, either in a
- * single step or in their sum. For the sum this is Bernstein's bound for martingales (D. Freedman 1975, "On tail
- * probabilities for martingales").
+ * Returns an upper bound on the probability that a rumor deviates from the model as much as it did in these steps,
+ * either in a single step or in total. The total is bounded by Bernstein's inequality for martingales (D. Freedman
+ * 1975, "On tail probabilities for martingales").
  */
 export function growthTailBound(spreading: SpreadingModel, steps: readonly MeasuredStep[]): number {
   const single = steps.map((step) => stepTailBound(spreading, step, step.heard));
@@ -96,20 +96,20 @@ export function growthTailBound(spreading: SpreadingModel, steps: readonly Measu
   }
   const sum =
     distance === 0 ? 1 : Math.exp(-(distance ** 2) / 2 / (variance + Math.abs(distance) / 3));
-  // Both sides of the mean count, for each step and for the sum.
+  // Take a union bound over both tails of each step and of the total.
   return Math.min(1, 2 * (steps.length + 1) * Math.min(sum, ...single));
 }
 
-/** An expected number of nodes below this counts as none. */
+/** An expected node count below this value is treated as zero. */
 const NEGLIGIBLE_NODES = 1e-3;
 
-/** The most steps that are computed: a rumor may hardly grow. */
+/** Limits the number of steps to compute, because a rumor can grow extremely slowly. */
 const STEPS_MAX = 10_000;
 
 /**
- * How many live nodes know the rumor after each step, if every step goes as expected: entry 0 is the start. The
- * list ends when no further node is expected to hear the rumor. The model ignores that a rumor may die out in
- * its first steps.
+ * Returns the number of informed live nodes after each step, assuming that every step matches its mean. Entry 0 is the
+ * initial state, and the list ends when no more nodes are expected to receive the rumor. This model ignores the chance
+ * that the rumor dies out in its first few steps.
  */
 export function expectedGrowth(spreading: SpreadingModel, living: number): readonly number[] {
   const growth = [1];
@@ -125,14 +125,14 @@ export function expectedGrowth(spreading: SpreadingModel, living: number): reado
 }
 
 /**
- * The branching approximation needs (R - 1)^3 n to be large, where each node informs R others. Closer to R = 1, small and
- * large outbreaks can't be told apart (A. Martin-Löf 1998, "The final size of a nearly critical epidemic").
+ * The branching approximation requires (R - 1)^3 n to be large, where each node informs R others. Near R = 1, small and
+ * large outbreaks are indistinguishable (A. Martin-Löf 1998, "The final size of a nearly critical epidemic").
  */
 const SUPERCRITICAL_MIN = 50;
 
 /**
- * The expected reach of `spec` among the live nodes. A rumor either dies out in its first hops, like a branching process,
- * or grows as expected. Undefined if neither that nor the exact theory applies.
+ * Returns the expected reach of `spec` among the live nodes. We assume that a rumor either dies out in its first hops,
+ * like a branching process, or grows as expected. Returns undefined if neither this nor the exact model applies.
  */
 export function expectedReachOf(
   spreading: SpreadingModel,
@@ -146,20 +146,20 @@ export function expectedReachOf(
   for (let step = 0; step < STEPS_MAX; step++)
     extinction = (1 - arrives * (1 - extinction)) ** fanOut;
   const missed = living - (expectedGrowth(spreading, living).at(-1) ?? 0);
-  // Misses are independent, so their number is about Poisson distributed.
+  // Misses are independent, so their count is approximately Poisson distributed.
   return {
     coverage: (1 - extinction) * (1 - missed / living),
     all: (1 - extinction) * Math.exp(-missed),
   };
 }
 
-/** Enough nodes that the first rounds of a rumor are the same as in any larger network. */
+/** Large enough that a rumor's first rounds behave the same as in any larger network. */
 const CALIBRATION_NODES = 256;
 
 /**
- * The expected number of rounds until all live nodes know the rumor. The last nodes hear it independently of each
- * other, so after a round that leaves x uninformed nodes on average, all know it with probability e^-x. Bad luck in the
- * first rounds adds a delay that doesn't depend on n, so we take that from the exact theory of a small network.
+ * Returns the expected number of rounds until all live nodes are informed. The last nodes are informed independently,
+ * so if a round leaves x uninformed nodes on average, there are none left with probability e^-x. Bad luck in the first
+ * rounds adds a delay that doesn't depend on n, so we take that delay from the exact model of a small network.
  */
 export function expectedRounds(
   spreading: SpreadingModel & { readonly mode: MongeringMode },

@@ -1,13 +1,13 @@
 /**
- * The exact reach of infect-and-die (`mongering/spec.ts`): every node that receives a rumor sends it once to
- * `fanOut` different others, each with the same probability.
+ * Computes the exact reach of infect-and-die (`mongering/spec.ts`), in which each node that receives a rumor sends it
+ * once to `fanOut` distinct peers, chosen uniformly at random.
  *
- * The order in which informed nodes send does not change the final result, so let them send one by one. When c
- * nodes know the rumor, the next sender draws `fanOut` of the other n - 1 nodes, of which n - c do not know it.
- * That number is hypergeometric, and each of these receives the rumor with probability 1 - loss. The process
- * ends when all informed nodes have sent.
+ * The order in which informed nodes send doesn't affect the final result, so we let them send one at a time. When c
+ * nodes are informed, the next sender picks `fanOut` of the other n - 1 nodes, of which n - c are uninformed. The
+ * number of uninformed nodes that it picks is hypergeometric, and each of them receives the rumor with probability
+ * 1 - loss. The process ends once every informed node has sent the rumor.
  *
- * Source of the argument about the order: D. Ludwig 1975, "Final size distribution for epidemics". For large n:
+ * The ordering argument is from D. Ludwig 1975, "Final size distribution for epidemics". For large n, see
  * A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale systems".
  */
 import { addProbability, binomial, meanOf, type Probabilities } from './distribution.ts';
@@ -16,7 +16,7 @@ import { itemAt } from '../../../core/item-at.ts';
 interface InfectAndDieModel {
   /** The number of nodes including the origin, at least 1. */
   readonly n: number;
-  /** The number of peers that each node sends to, an integer. More than n - 1 means n - 1. */
+  /** The number of peers that each node sends to. Must be an integer, and is capped at n - 1. */
   readonly fanOut: number;
   /** The probability that a message is lost, in [0, 1). */
   readonly loss: number;
@@ -24,11 +24,11 @@ interface InfectAndDieModel {
 
 /** How far a rumor spreads. */
 export interface Reach {
-  /** The distribution of the number of nodes that know the rumor at the end, including the origin: entries 0 to n. */
+  /** The distribution of the final number of informed nodes, including the origin. Indexed from 0 to n. */
   readonly nodes: Probabilities;
-  /** The expected share of nodes that know it at the end. */
+  /** The expected fraction of nodes that end up informed. */
   readonly coverage: number;
-  /** The probability that all nodes know it. */
+  /** The probability that every node ends up informed. */
   readonly all: number;
 }
 
@@ -53,7 +53,7 @@ export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach
         addProbability(next, c + more, probability * (steps[more] ?? 0));
       }
     }
-    // All informed nodes have sent.
+    // The process ends here if every informed node has sent the rumor.
     nodes[senders + 1] = itemAt(next, senders + 1);
     next[senders + 1] = 0;
     byInformed = next;
@@ -61,17 +61,17 @@ export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach
   return reachOf(nodes);
 }
 
-/** @param nodes As in `Reach`. */
+/** @param nodes See `Reach.nodes`. */
 export function reachOf(nodes: Probabilities): Reach {
   const n = nodes.length - 1;
   return { nodes, coverage: meanOf(nodes) / n, all: itemAt(nodes, n) };
 }
 
-/** The distribution of the number of newly informed nodes after one sender, when `informed` nodes know the rumor. */
+/** Returns the distribution of how many new nodes one sender informs, when `informed` nodes already know the rumor. */
 function newlyInformed({ n, fanOut, loss }: InfectAndDieModel, informed: number): Probabilities {
   const targets = Math.min(fanOut, n - 1);
   const most = Math.min(targets, n - informed);
-  // How many of the drawn nodes do not know the rumor yet.
+  // The distribution of how many of the chosen targets are uninformed.
   let drawn = new Float64Array(most + 1);
   drawn[0] = 1;
   for (let draw = 0; draw < targets; draw++) {

@@ -1,17 +1,17 @@
 /**
- * The exact residue of rumor mongering, which is the share of nodes that it misses (`mongering`, push with
- * fan-out 1, counter or coin).
+ * Computes the exact residue of rumor mongering, which is the fraction of nodes that never receive the rumor. This
+ * covers push with a fan-out of 1 and a counter or coin stop rule (see `mongering`).
  *
- * Each message goes to one of the other n - 1 nodes. Whether it is news depends on the number of informed nodes,
- * not on the sender. So the state consists of the number c of informed nodes and the total interest that is
- * left: the number of strikes that all nodes together can still take (counter), or the number of nodes that
- * still send (coin). The order of sending does not matter, so rounds and delays do not either.
+ * Each message goes to one of the other n - 1 nodes. Whether it informs a new node depends on how many nodes are
+ * informed, but not on the sender. The state is therefore the number c of informed nodes and the total remaining
+ * interest. For a counter, that's the total number of strikes that the nodes have left. For a coin, it's the number of
+ * nodes that are still sending. The order of sends doesn't matter, so neither do rounds or delays.
  *
- * For large n each informed node takes k strikes on average. So (1 - s) n nodes send (k + 1)(1 - s) n messages,
- * and the share s = e^{-(k+1)(1-s)} is missed: 20 % for k = 1, 6 % for k = 2.
+ * For large n, each informed node takes k strikes on average. So (1 - s) n nodes send (k + 1)(1 - s) n messages, and
+ * the residue is s = e^{-(k+1)(1-s)}, which is 20% for k = 1 and 6% for k = 2.
  *
- * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", 1.4, where the
- * formula comes from a differential equation.
+ * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", 1.4, which derives the
+ * formula from a differential equation.
  */
 import type { StopRule } from '../mongering/settings.ts';
 import type { Probabilities } from './distribution.ts';
@@ -26,7 +26,7 @@ interface PushMongeringModel {
   readonly loss: number;
 }
 
-/** The possible changes of interest after a message, besides none. The three probabilities sum to 1. */
+/** The outcomes of a message, given that it changes the state. The three probabilities sum to 1. */
 interface Outcomes {
   /** The rumor is new to the receiver, and the sender keeps its interest. */
   readonly gain: number;
@@ -36,7 +36,7 @@ interface Outcomes {
   readonly strike: number;
 }
 
-/** How far a rumor spreads if `roundsMax` does not stop it. O(n^2 k) time. */
+/** Computes how far a rumor spreads, assuming that `roundsMax` doesn't stop it first. O(n^2 k) time. */
 export function pushMongeringReach({ n, stop, loss }: PushMongeringModel): Reach {
   const units = stop.kind === 'counter' ? stop.k : 1;
   const nodes = new Float64Array(n + 1);
@@ -74,8 +74,8 @@ function outcomesOf(
 }
 
 /**
- * For each amount of interest left, the probability that a message is sent in that state. Computed from the
- * highest amount down.
+ * For each level of remaining interest, computes the probability that a message is sent in that state. Works downward
+ * from the highest level.
  */
 function sendProbabilities(interest: Probabilities, strike: number): Probabilities {
   const sends = interest.slice();

@@ -1,22 +1,22 @@
 /**
- * The number of rounds until all nodes know a rumor, with push, pull and push-pull of fan-out 1 (`mongering`,
- * stop `never`). In every round each node contacts one random other. With push, informed nodes send the rumor;
- * with pull, the others ask for it. A round spreads only what was known at its start.
+ * Computes the number of rounds until every node is informed, for push, pull, and push-pull with a fan-out of 1 and the
+ * `never` stop rule (see `mongering`). In each round, every node contacts one random peer. With push, informed nodes
+ * send the rumor. With pull, uninformed nodes request it. A round only spreads what was known when it started.
  *
- * The exact distribution comes from a Markov chain over the number c of informed nodes. Each uninformed node
- * contacts an informed one with probability c / (n - 1). Then the contacts of informed nodes reach, one by one,
- * a node that is still uninformed with probability (uninformed so far) / (n - 1).
+ * The exact distribution comes from a Markov chain over the number c of informed nodes. Each uninformed node contacts
+ * an informed one with probability c / (n - 1). The informed nodes then push one at a time, and each push reaches an
+ * uninformed node with probability (remaining uninformed nodes) / (n - 1).
  *
- * For many nodes: push log2 n + ln n (B. Pittel 1987, "On spreading a rumor"), pull log2 n + log2 ln n,
- * push-pull log3 n + log2 ln n (R. Karp et al. 2000, "Randomized rumor spreading"; B. Doerr, A. Kostrygin 2017,
- * "Randomized rumor spreading revisited"). Each holds up to a constant: 1 to 2 more rounds for push and pull,
- * less than one for push-pull.
+ * For large n, push takes log2 n + ln n rounds (B. Pittel 1987, "On spreading a rumor"), pull takes log2 n + log2 ln n,
+ * and push-pull takes log3 n + log2 ln n (R. Karp et al. 2000, "Randomized rumor spreading"; B. Doerr, A. Kostrygin
+ * 2017, "Randomized rumor spreading revisited"). Each formula holds up to an additive constant, which is 1 to 2 rounds
+ * for push and pull, and less than 1 for push-pull.
  */
 import type { MongeringMode } from '../mongering/settings.ts';
 import { addProbability, binomial, type Probabilities } from './distribution.ts';
 import { itemAt } from '../../../core/item-at.ts';
 
-/** The most nodes for which the chain is computed: it takes some seconds at most. */
+/** The largest n for which we compute the Markov chain. At this size, it takes at most a few seconds. */
 export const EXACT_NODES_MAX = 1000;
 
 interface RoundsModel {
@@ -27,10 +27,10 @@ interface RoundsModel {
   readonly loss: number;
 }
 
-/** The distribution ends where the remaining probability is below this. */
+/** The distribution is truncated once the remaining probability drops below this value. */
 const TAIL = 1e-12;
 
-/** The distribution of the first round after which all nodes know the rumor. O(n^3). */
+/** Returns the distribution of the number of rounds needed to inform every node. O(n^3). */
 export function roundsToInformAll({ mode, n, loss }: RoundsModel): Probabilities {
   const rows = Array.from({ length: n }, (_, informed) =>
     informed === 0 ? new Float64Array(1) : afterRound({ mode, n, loss }, informed),
@@ -43,7 +43,7 @@ export function roundsToInformAll({ mode, n, loss }: RoundsModel): Probabilities
     for (let c = 1; c < n; c++) {
       const probability = itemAt(byInformed, c);
       const row = rows[c] ?? next;
-      // Even many such terms together do not change any digit that is kept.
+      // Skip terms so small that even their sum wouldn't affect the digits we keep.
       if (probability < TAIL / n / n) continue;
       for (let more = 0; more < row.length; more++) {
         addProbability(next, c + more, probability * (row[more] ?? 0));
@@ -59,8 +59,8 @@ export function roundsToInformAll({ mode, n, loss }: RoundsModel): Probabilities
 }
 
 /**
- * The distribution of the number of newly informed nodes in a round that begins with `informed` informed nodes:
- * entries 0 to n - informed.
+ * Returns the distribution of how many new nodes are informed in a round that starts with `informed` informed nodes.
+ * Indexed from 0 to n - informed.
  */
 function afterRound({ mode, n, loss }: RoundsModel, informed: number): Probabilities {
   const uninformed = n - informed;
