@@ -1,48 +1,46 @@
 /**
- * Claims about members, and what follows from receiving one: the complete state machine of incarnations, as pure
- * functions.
+ * The complete incarnation state machine, written as pure functions. A claim is a statement about a member's state in
+ * a given incarnation, and these functions determine what happens when a node receives one.
  *
- * Claims about one member are totally ordered, by incarnation and then alive < suspect < dead < left. The later
- * of two claims is their join: it makes no difference if claims arrive twice or in another order, and no view
- * goes back. Only the member itself raises its incarnation, above every claim that it has received about itself.
- * (A. Das, I. Gupta, A. Motivala 2002, "SWIM", section 4.2. There a confirmed death overrides every incarnation,
- * so a process can never return under its name. Here it can.)
+ * Claims about a member are totally ordered, first by incarnation and then by alive < suspect < dead < left. Merging
+ * two claims keeps the later one (their join), so duplicated or reordered claims are harmless and views never regress.
+ * Only the member itself can raise its incarnation, and it raises it above every claim it has received about itself.
+ * See A. Das, I. Gupta, A. Motivala 2002, "SWIM", section 4.2. In SWIM, a confirmed failure overrides every
+ * incarnation, so a process can never rejoin under the same name. Here, it can.
  *
- * One case is not simply the join: a member that this node believes alive is not declared dead on another node's
- * word. If another node reports a death, the member becomes a suspect, and has this node's suspicion time to
- * refute.
+ * There is one exception to the merge rule: a node never declares a live member dead based only on another node's
+ * report. Instead, it marks the member as a suspect and gives it until the local suspicion timeout to refute the claim.
  */
 
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
 
-/** A state of a member in one of its incarnations. Incarnation 0: the member has not sent a message yet. */
+/** A member's state in a given incarnation. Incarnation 0 means that the member hasn't sent a message yet. */
 export interface MemberClaim {
   readonly state: MemberState;
   readonly incarnation: number;
 }
 
 /**
- * The reaction to a claim: pass it on to others (it was news), correct its sender (which is behind in a way that
- * matters), or nothing.
+ * How to react to a claim: disseminate it because it's new, correct the sender because its view is stale in a way that
+ * matters, or do nothing.
  */
 export type ClaimReaction = 'pass on' | 'correct' | 'nothing';
 
 const RANKS: Readonly<Record<MemberState, number>> = { alive: 0, suspect: 1, dead: 2, left: 3 };
 
-/** Positive when `a` is the later claim about the same member, 0 when both are equal. */
+/** Compares two claims about the same member. Returns a positive number if `a` is later, or 0 if they're equal. */
 export function compareClaims(a: MemberClaim, b: MemberClaim): number {
   return a.incarnation - b.incarnation || RANKS[a.state] - RANKS[b.state];
 }
 
-/** Alive, or suspect and not declared dead yet. */
+/** Whether the member is alive or only suspected. */
 export function isLiving({ state }: MemberClaim): boolean {
   return state === 'alive' || state === 'suspect';
 }
 
 /**
- * The new claim about another member after `received`; `known` is the claim so far, undefined if there is none.
- * The death of an unknown member is recorded: if it were forgotten, older news could bring the member back to
- * life.
+ * Merges a received claim about another member with the `known` claim, if there is one. A `dead` claim is recorded even
+ * for an unknown member, because otherwise a stale update could resurrect it.
  */
 export function applyClaim(
   known: MemberClaim | undefined,
@@ -56,10 +54,9 @@ export function applyClaim(
 }
 
 /**
- * The node's new claim about itself after `received`. If that claim says that the node is not alive in its
- * current incarnation, or names a higher one, the node refutes it by taking a still higher incarnation. Any
- * evidence counts, so a restarted process with a lower incarnation rises above the earlier process. A node that
- * has left does not react.
+ * Handles a claim about this node. If the claim says that the node isn't alive in its current incarnation, or has a
+ * higher incarnation, the node refutes it by moving to an even higher one. This applies to claims in any state, so a
+ * process that restarts with a lower incarnation moves past its predecessor. A node that has left doesn't react.
  */
 export function applyClaimAboutSelf(
   own: MemberClaim,
@@ -74,17 +71,17 @@ export function applyClaimAboutSelf(
   return { known: { state: 'alive', incarnation: received.incarnation + 1 }, reaction: 'correct' };
 }
 
-/** The claim that accuses a member in its known incarnation. */
+/** Returns a claim that marks a member as a suspect in its known incarnation. */
 export function suspectClaim({ incarnation }: MemberClaim): MemberClaim {
   return { state: 'suspect', incarnation };
 }
 
-/** The claim that declares a suspect dead, once it has failed to refute. */
+/** Returns a claim that declares a suspect dead, after it has failed to refute the suspicion. */
 export function deadClaim({ incarnation }: MemberClaim): MemberClaim {
   return { state: 'dead', incarnation };
 }
 
-/** Whether the sender claims that a dead member is alive, or accuses one that has refuted that. */
+/** Whether the sender claims that a dead member is alive, or repeats an accusation that has been refuted. */
 function contradicts(known: MemberClaim, received: MemberClaim): boolean {
   if (compareClaims(received, known) >= 0) return false;
   return received.state === 'alive' ? !isLiving(known) : known.state === 'alive';

@@ -1,4 +1,4 @@
-/** The state that the parts of membership share. */
+/** State shared by the components of the membership protocol. */
 import type { LocalHealth } from './local-health.ts';
 import type { MemberTable } from './members.ts';
 import type { MembershipEffects } from './effects.ts';
@@ -17,6 +17,6 @@ export interface MembershipContext {
   readonly suspicions: Map<NodeId, Suspicion>;
   readonly probeOrder: ProbeOrder;
   readonly health: LocalHealth;
-  /** Each part has its own stream. */
+  /** Each component has its own random stream. */
   readonly random: Random;
 }

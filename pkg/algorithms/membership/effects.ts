@@ -1,4 +1,4 @@
-/** Collects the effects of one step from the parts of membership, and tracks when their timers are due. */
+/** Collects the effects that the membership components produce during a step, and tracks timer deadlines. */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Effect } from '../../core/process.ts';
 import type { MembershipMessage } from './message.ts';
@@ -10,18 +10,18 @@ export class MembershipEffects {
   /** When each running timer is due. */
   readonly #due = new Map<string, number>();
 
-  /** The time of the step, in ms. */
+  /** The time of the current step, in ms. */
   get now(): Millis {
     return this.#now;
   }
 
-  /** Begins a step. */
+  /** Starts a step. */
   begin(now: Millis): void {
     this.#now = now;
     this.#list = [];
   }
 
-  /** All effects of the step, in order. */
+  /** Returns the step's effects, in order. */
   take(): readonly Effect<MembershipMessage>[] {
     return this.#list;
   }
@@ -50,7 +50,7 @@ export class MembershipEffects {
 
   /**
    * Records that a timer has fired.
-   * @returns how many ms late it is; undefined when the timer is not running.
+   * @returns how many ms late it fired, or undefined if the timer wasn't running.
    */
   onTimer(timer: string): number | undefined {
     const due = this.#due.get(timer);

@@ -1,18 +1,18 @@
-/** The facts that membership writes into the trace. */
+/** Trace events for the membership protocol. */
 import { anyJson, declareFacts, type FactOf } from '../../wire/facts.ts';
 import { asNodeId, asNumber, oneOf, optional } from '../../wire/schema.ts';
 
 export const MEMBERSHIP_FACTS = declareFacts({
-  /** How the node sees the node `id` from now on. */
+  /** The node's view of member `id` changed. */
   member: {
     id: asNodeId,
     state: oneOf('alive', 'suspect', 'dead', 'left'),
     incarnation: asNumber,
     info: optional(anyJson),
   },
-  /** It has refuted a suspicion about itself. */
+  /** The node refuted a suspicion about itself. */
   refuted: { incarnation: asNumber },
-  /** Its local health score has changed. */
+  /** The node's local health score changed. */
   health: { score: asNumber },
 });
 

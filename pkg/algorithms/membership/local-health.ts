@@ -1,16 +1,15 @@
 /**
- * The health of this node: a score from 0 (healthy) up to a bound. Its periods and timeouts are (score + 1)
- * times as long, so an unhealthy node accuses others later.
+ * Tracks this node's local health as a score from 0 (healthy) up to a limit. Protocol periods and timeouts are
+ * multiplied by (score + 1), so an unhealthy node is slower to suspect others.
  *
  * Source: A. Dadgar, J. Phillips, J. Currey 2018, "Lifeguard: Local Health Awareness for More Accurate Failure
- * Detection", section IV.A, as in memberlist: if a probe fails and all helpers sent a nack, that is evidence
- * against the target and not against this node. Added here: late timers, which a process can measure on its own
- * event loop.
+ * Detection", section IV.A. As in memberlist, if a probe fails but every helper sent a nack, that counts against the
+ * target rather than this node. We also penalize late timers, which a process can detect on its own event loop.
  */
 import type { MembershipEffects } from './effects.ts';
 import type { MembershipSettings } from './settings.ts';
 
-/** The most points that one late event costs: a process that was stopped for long is healthy again soon after. */
+/** Caps the penalty for one late event, so that a process recovers quickly after a long pause. */
 const LATE_POINTS_MAX = 2;
 
 export class LocalHealth {
@@ -27,12 +26,12 @@ export class LocalHealth {
     return this.#score;
   }
 
-  /** Scales a time by this node's health. */
+  /** Scales a duration by this node's local health multiplier. */
   scale(ms: number): number {
     return ms * (this.#score + 1);
   }
 
-  /** Positive points make the score worse, negative ones better. */
+  /** Adjusts the score. Positive points make it worse, and negative points improve it. */
   add(points: number): void {
     const score = Math.min(this.#settings.healthMax, Math.max(0, this.#score + points));
     if (score === this.#score) return;
@@ -41,7 +40,7 @@ export class LocalHealth {
   }
 
   /**
-   * Worsens the score if an event came too long after it was due.
+   * Penalizes this node if an event was handled too long after it was due.
    * @returns whether a delay of `ms` counts as too late.
    */
   recordLateness(ms: number): boolean {

@@ -1,6 +1,6 @@
 /**
- * All members that this node knows of, including itself. Dead members and members that left are kept for a
- * limited time. Memory: at most `MEMBERS_MAX` records.
+ * The table of all known members, including this node. Members that are dead or have left are kept for a limited time.
+ * The table holds at most `MEMBERS_MAX` records.
  */
 import { invariant } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -8,11 +8,11 @@ import { murmur3, type Random } from '../../core/random.ts';
 import type { MemberStatus } from './message.ts';
 import { isLiving } from './claims.ts';
 
-/** At this size no new members are accepted. */
+/** Once the table reaches this size, new members are ignored. */
 export const MEMBERS_MAX = 16_384;
 
 export interface Member extends MemberStatus {
-  /** When the member entered this state, by this node's clock, corrected by the age that peers reported. */
+  /** When the member entered this state, by this node's clock, adjusted for the age that peers reported. */
   readonly since: number;
 }
 
@@ -32,7 +32,7 @@ export class MemberTable {
   /** This node's own record. */
   get own(): Member {
     const own = this.#records.get(this.self);
-    invariant(own, 'the member table lacks the node itself');
+    invariant(own, 'The member table has no entry for the local node');
     return own;
   }
 
@@ -50,7 +50,7 @@ export class MemberTable {
     return this.#gone;
   }
 
-  /** Live members that have sent a message to this node, so that a connection to them probably exists. */
+  /** The live members that have sent this node a message, and so are probably already connected to it. */
   get contacts(): ReadonlySet<NodeId> {
     return this.#contacts;
   }
@@ -60,9 +60,9 @@ export class MemberTable {
   }
 
   /**
-   * A 32-bit checksum over live members and their incarnations, equal for nodes with equal views. Suspects count
-   * as alive, so that a suspicion that still spreads makes no difference. Dead members do not count, as each
-   * node forgets them at its own time.
+   * A 32-bit checksum of the live members and their incarnations, so nodes with the same view get the same value.
+   * Suspects count as alive, so a suspicion that is still spreading doesn't affect it. Dead members are excluded,
+   * because each node forgets them at a different time.
    */
   get checksum(): number {
     return this.#checksum >>> 0;
@@ -91,14 +91,14 @@ export class MemberTable {
     if (this.#living.has(id)) this.#contacts.add(id);
   }
 
-  /** Whether this node knows the member as alive and not suspected. */
+  /** Whether this node considers the member alive and doesn't suspect it. */
   isAlive(id: NodeId): boolean {
     return this.#records.get(id)?.state === 'alive';
   }
 
   /**
-   * Chooses up to `count` other members at random, contacts first. Others would need a new connection, and when
-   * all nodes look for help at once, making connections would keep them busy. Suspects come last.
+   * Picks up to `count` other members at random, preferring contacts and using suspects last. Non-contacts need a new
+   * connection, and if every node looked for helpers at the same time, connection setup would overload them.
    */
   sample(count: number, random: Random, except?: NodeId): readonly NodeId[] {
     const contacts = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));
@@ -121,7 +121,7 @@ export class MemberTable {
 
 function hashOf(id: NodeId, incarnation: number): number {
   const text = `${id}:${incarnation}`;
-  // Ids are ASCII.
+  // IDs are ASCII, so each character is one byte.
   const bytes = Array.from(text, (character) => character.charCodeAt(0));
   return murmur3(bytes, 0);
 }

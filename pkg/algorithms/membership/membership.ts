@@ -1,36 +1,35 @@
 /**
- * Group membership: SWIM (A. Das, I. Gupta, A. Motivala 2002, "SWIM: Scalable Weakly-consistent Infection-style
- * Process Group Membership Protocol") with Lifeguard (A. Dadgar, J. Phillips, J. Currey 2018), as one process
- * made of small parts. Peers are trusted: it is not Byzantine fault tolerant. Views of different nodes are
- * eventually consistent.
+ * Group membership using SWIM (A. Das, I. Gupta, A. Motivala 2002, "SWIM: Scalable Weakly-consistent Infection-style
+ * Process Group Membership Protocol") with the Lifeguard extensions (A. Dadgar, J. Phillips, J. Currey 2018). Peers are
+ * trusted, so the protocol isn't Byzantine fault tolerant. The nodes' views are eventually consistent.
  *
- * Closed connections alone would not do: a process that hangs, or a machine that is cut off, keeps them open.
- * Heartbeats from all to all would cost n^2 messages for the same news.
+ * Watching for closed connections isn't enough, because a hung process or a partitioned machine leaves them open.
+ * All-to-all heartbeats would take n^2 messages to provide the same information.
  *
- * The parts: `Prober` detects failures, `MembershipView` applies claims and times out suspicions, `NewsQueue`
- * and `MessageComposer` piggyback the changes on messages, `SuspectProber` gives suspects a chance to refute,
- * `ViewSync` is anti-entropy, and `LocalHealth` stretches the timeouts of a slow node.
+ * The protocol is a single process built from small components. `Prober` detects failures, `MembershipView` applies
+ * claims and times out suspicions, `NewsQueue` and `MessageComposer` piggyback updates on messages, `SuspectProber`
+ * gives suspects a chance to refute, `ViewSync` runs anti-entropy, and `LocalHealth` extends a slow node's timeouts.
  *
  * Commands:
- * - `join {members: [{id, info, near}]}`: these members exist, and are connected if `near`. The node asks them
- *   for further members.
- * - `hint {id}`: the connection to this member was closed. The member is pinged, and accused at once if silent.
- * - `lag {ms}`: this process was late by that long.
- * - `leave {}`: this node leaves, and notifies the others. A later `join` brings it back.
- * - `forget {id}`: this id is only a second name of another member.
+ * - `join {members: [{id, info, near}]}`: add these members, and ask them about other members. `near` means that the
+ *   member is already connected.
+ * - `hint {id}`: the connection to this member closed. Ping it, and suspect it immediately if it doesn't respond.
+ * - `lag {ms}`: this process was delayed by the given time.
+ * - `leave {}`: leave the group and notify the other members. The node can rejoin with `join`.
+ * - `forget {id}`: remove this ID, because it's an alias for another member.
  *
- * | fact      | fields                               | meaning                                                       |
- * | --------- | ------------------------------------ | ------------------------------------------------------------- |
- * | `member`  | `id`, `state`, `incarnation`, `info` | this node's view of another member has changed                |
- * | `refuted` | `incarnation`                        | this node has refuted a claim about itself, with this number  |
- * | `health`  | `score`                              | the health score of this node has changed                     |
+ * | Event     | Fields                               | Meaning                                                      |
+ * | --------- | ------------------------------------ | ------------------------------------------------------------ |
+ * | `member`  | `id`, `state`, `incarnation`, `info` | This node's view of another member changed                   |
+ * | `refuted` | `incarnation`                        | This node refuted a claim about itself with this incarnation |
+ * | `health`  | `score`                              | This node's health score changed                             |
  *
- * `state` is `alive`, `suspect`, `dead` or `left`. Incarnation 0 stands for a member that has not sent a message
- * yet. A fact `member` also reports that a live member has a new incarnation, and perhaps new information with
- * it. There is no fact when a dead member is forgotten.
+ * `state` is `alive`, `suspect`, `dead`, or `left`. Incarnation 0 means that the member hasn't sent a message yet. A
+ * `member` event is also emitted when a live member gets a new incarnation, possibly with new `info`. No event is
+ * emitted when a dead member is forgotten.
  *
- * Timers: none while no other member is known. Messages in the steady state: a ping and a pong per node and
- * period, in each direction. Memory: proportional to the number of members, at most `MEMBERS_MAX`.
+ * No timers run until another member is known. In the steady state, each node sends and receives one ping and one pong
+ * per period. Memory use is proportional to the number of members, which is capped at `MEMBERS_MAX`.
  */
 import { LabError } from '../../core/errors.ts';
 import type { Millis, NodeId } from '../../core/ids.ts';
@@ -61,27 +60,25 @@ export const FORGET = 'forget';
 
 interface MembershipOptions {
   readonly self: NodeId;
-  /** What others need to reach this node. Opaque, and small (`asInfo`). */
+  /** A small, opaque object that tells other members how to reach this node (see `asInfo`). */
   readonly info: JsonObject;
   /**
-   * The incarnation of this process, from 1 to `INCARNATION_MAX`. The caller makes it higher than those of
-   * earlier processes of this name: wall time in ms over TCP, virtual time + 1 in the simulator. If it is not
-   * higher, the node learns that from the first member that remembers the earlier process, and raises its own.
+   * This process's incarnation, from 1 to `INCARNATION_MAX`. It should be higher than that of any earlier process with
+   * the same name, so callers use wall-clock time in ms over TCP, and virtual time + 1 in the simulator. If it's too
+   * low, the node finds out from the first member that remembers the earlier process, and raises it.
    */
   readonly incarnation: number;
-  /** The random stream of this node. */
   readonly random: Random;
-  /** Absent: `MEMBERSHIP_DEFAULTS`. */
+  /** Defaults to `MEMBERSHIP_DEFAULTS`. */
   readonly settings?: MembershipSettings;
 }
 
-/** Another member that is alive. */
 interface LivingMember {
   readonly id: NodeId;
   readonly info: JsonObject;
 }
 
-/** A leaving node notifies at most this many members directly. The others receive it as news. */
+/** A leaving node notifies at most this many members directly. The rest find out through gossip. */
 const LEAVE_NOTICES_MAX = 64;
 
 export class Membership implements Process<MembershipMessage> {
@@ -118,7 +115,7 @@ export class Membership implements Process<MembershipMessage> {
     this.#prober = prober;
   }
 
-  /** The other members that this node believes alive, including suspects, in no particular order. */
+  /** The other members that this node considers alive, including suspects, in no particular order. */
   get members(): readonly LivingMember[] {
     return [...this.#members.living].map((id) => ({ id, info: this.#members.get(id)?.info ?? {} }));
   }
@@ -146,7 +143,7 @@ export class Membership implements Process<MembershipMessage> {
     return this.#effects.take();
   }
 
-  /** A summary for people: counts, health, suspicions, refutations, and the checksum of live members. */
+  /** Returns a human-readable summary: counts, health, suspicions, refutations, and the checksum of live members. */
   view(): JsonObject {
     const { own, living, gone, checksum } = this.#members;
     return {
@@ -176,7 +173,7 @@ export class Membership implements Process<MembershipMessage> {
       if (this.#view.applyUpdate(update)) corrections.push(update.id);
     }
     if (this.#members.living.has(from)) this.#view.markContact(from, isNew);
-    // A restarted process with a lower incarnation has to rise above that of the earlier process.
+    // If the sender restarted with a lower incarnation, tell it so that it can move past its predecessor.
     const known = this.#members.get(from);
     if (known !== undefined && known.incarnation > body.me.incarnation) corrections.push(from);
     switch (body.kind) {
@@ -219,7 +216,7 @@ export class Membership implements Process<MembershipMessage> {
       this.#view.onSuspicionTimeout(asNodeId(argument, timer), lateMs);
   }
 
-  /** @throws {LabError} `ERR_BAD_SHAPE`, `ERR_NO_COMMAND`: commands come from the program itself. */
+  /** @throws {LabError} `ERR_BAD_SHAPE` or `ERR_NO_COMMAND`. Commands come from the host, never from peers. */
   #handleCommand(name: string, args: Json): void {
     const fields = asRecord(args, name);
     switch (name) {
@@ -239,7 +236,7 @@ export class Membership implements Process<MembershipMessage> {
         this.#view.forget(asNodeId(fields['id'], 'id'));
         break;
       default:
-        throw new LabError('ERR_NO_COMMAND', `membership has no command ${name}`);
+        throw new LabError('ERR_NO_COMMAND', `Unknown membership command "${name}"`);
     }
   }
 

@@ -1,4 +1,4 @@
-/** Composes and sends messages: a header, this node's claim about itself, and piggybacked updates about others. */
+/** Builds and sends messages. Each has a header, this node's own status, and piggybacked updates about others. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Member } from './members.ts';
 import {
@@ -18,9 +18,9 @@ export class MessageComposer {
   }
 
   /**
-   * Sends a message. A claim against the receiver comes first, so that the receiver can refute it at once
-   * (Lifeguard's buddy system). Then come corrections for the receiver, then news.
-   * @param corrections The members about which the receiver has outdated claims.
+   * Sends a message. If there is a claim against the receiver, it goes first so that the receiver can refute it right
+   * away (Lifeguard's buddy system). It's followed by corrections to the receiver's view, and then by queued updates.
+   * @param corrections The members for which the receiver has stale information.
    */
   send(to: NodeId, header: MessageHeader, corrections: readonly NodeId[] = []): void {
     const { members, news, settings } = this.#parts;
@@ -35,7 +35,7 @@ export class MessageComposer {
     ]);
   }
 
-  /** Sends a member the current claims about some other members, without further news. */
+  /** Sends a member the current claims about the given members, without piggybacking any queued updates. */
   sendUpdates(to: NodeId, about: readonly NodeId[]): void {
     const { updatesMax } = this.#parts.settings;
     const others = about.filter((id) => id !== to);
@@ -44,10 +44,7 @@ export class MessageComposer {
     }
   }
 
-  /**
-   * Sends this node's whole view. If it does not fit into one message, each message carries another random
-   * selection.
-   */
+  /** Sends this node's full view. If it doesn't fit in one message, each call sends a different random subset. */
   sendView(to: NodeId, kind: 'sync' | 'sync-reply'): void {
     const { members, random } = this.#parts;
     const { ids } = members;

@@ -1,22 +1,22 @@
 /**
- * The messages of the membership protocol.
+ * Message types for the membership protocol.
  *
- * | kind         | meaning                                            | answered by       |
- * | ------------ | -------------------------------------------------- | ----------------- |
- * | `ping`       | are you there? my view has this checksum           | `pong`            |
- * | `pong`       | yes; or, from a helper: the target has answered me |                   |
- * | `ping-req`   | ping `target` for me                               | `nack` and `pong` |
- * | `nack`       | I am here, but the target has not answered me      |                   |
- * | `news`       | only what every message carries                    |                   |
- * | `sync`       | all that I know (`updates`)                        | `sync-reply`      |
- * | `sync-reply` | all that I know (`updates`)                        |                   |
+ * | Message      | Meaning                                              | Response          |
+ * | ------------ | ---------------------------------------------------- | ----------------- |
+ * | `ping`       | Are you alive? Here is my view's checksum.           | `pong`            |
+ * | `pong`       | I'm alive, or (from a helper) the target responded   |                   |
+ * | `ping-req`   | Ping `target` on my behalf                           | `nack` and `pong` |
+ * | `nack`       | I'm alive, but the target hasn't responded           |                   |
+ * | `news`       | Carries nothing but the piggybacked updates          |                   |
+ * | `sync`       | Here is my full view (`updates`)                     | `sync-reply`      |
+ * | `sync-reply` | Here is my full view (`updates`)                     |                   |
  *
- * Every message carries the sender's claim about itself, and news of others. All messages are idempotent, and
- * may be lost.
+ * Every message carries the sender's own status and updates about other members. All messages are idempotent and can
+ * safely be lost.
  *
- * All sizes are bounded, so that no sender can fill the memory. Well-formed lies are believed, as in SWIM: a
- * member can accuse any other, and with the highest incarnation the accused cannot refute. Peers are trusted:
- * the links accept only nodes that know the secret.
+ * All sizes are bounded, so a sender can't exhaust the receiver's memory. As in SWIM, well-formed claims are accepted
+ * even if they're false. Any member can accuse any other, and an accusation at the maximum incarnation can't be
+ * refuted. Peers are trusted because the transport only accepts nodes that know the shared secret.
  */
 import { isRecord, type Json, type JsonObject } from '../../core/json.ts';
 import {
@@ -37,15 +37,15 @@ import {
   badShape,
 } from '../../wire/schema.ts';
 
-/** The highest incarnation, far above wall time in ms, so that a refuting member can still add 1 exactly. */
+/** Far above the wall-clock time in ms, but low enough that a refuting member can add 1 without losing precision. */
 export const INCARNATION_MAX = 2 ** 52;
-/** The most claims in a message that carries a whole view. Larger views send a random selection. */
+/** The maximum number of claims in a full-view message. For larger views, a random subset is sent. */
 export const SYNC_UPDATES_MAX = 4096;
-/** The most claims in any other message. */
+/** The maximum number of claims in any other message. */
 export const UPDATES_MAX = 256;
-/** The most accusers of one member in a message. */
+/** The maximum number of accusers per member in a message. */
 const ACCUSERS_MAX = 16;
-/** The most values, and characters of texts and keys, in the information about one member. */
+/** Limits on a member's `info`: the number of values, and the total length of its strings and keys. */
 const INFO_VALUES_MAX = 64;
 const INFO_TEXT_MAX = 2048;
 
@@ -57,26 +57,26 @@ const status = {
 };
 export type MemberStatus = ObjectOf<typeof status>;
 
-/** A claim about another member, as messages carry it. */
+/** The wire format of a claim about another member. */
 const update = object({
   id: asNodeId,
   ...status,
-  /** For how long the member has been dead or has left, in ms, as far as known; 0 for live members. */
+  /** The estimated time in ms since the member was declared dead or left the group. This is 0 for live members. */
   ageMs: that(
     (ms): ms is number => typeof ms === 'number' && ms >= 0 && ms <= Number.MAX_SAFE_INTEGER,
-    'an age',
+    'a non-negative age in milliseconds',
   ),
-  /** The accusers of a suspect. */
+  /** The nodes that suspect this member. */
   by: list(asNodeId, ACCUSERS_MAX),
 });
 export type MemberUpdate = TypeOf<typeof update>;
 
-/** The sender's claim about itself: alive, or left. */
+/** The sender's own status, which is either `alive` or `left`. */
 const me: Schema<MemberStatus> = object({ ...status, state: oneOf('alive', 'left') });
 const piggyback = { me, updates: list(update, UPDATES_MAX) };
 const fullView = { me, updates: list(update, SYNC_UPDATES_MAX) };
 
-/** `sequence` numbers the pings of the probing process. */
+/** `sequence` is the sequence number that the probing process assigned to the ping. */
 const membershipMessage = messages({
   ping: { sequence: asInteger, checksum: asInteger, ...piggyback },
   'ping-req': { sequence: asInteger, target: asNodeId, ...piggyback },
@@ -95,7 +95,7 @@ export type MessageHeader = HeaderOf<MembershipMessage>;
 export const parseMembershipMessage = tryParse(membershipMessage);
 
 /**
- * Information about a member, within the bounds of a message.
+ * Parses a member's `info` and enforces its size limits.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
 export function asInfo(value: unknown, path: string): JsonObject {
@@ -107,7 +107,7 @@ export function asInfo(value: unknown, path: string): JsonObject {
   return info;
 }
 
-/** What is left of the size limit for one member's information. */
+/** The remaining size budget for one member's `info`. */
 interface Budget {
   values: number;
   text: number;
@@ -116,7 +116,8 @@ interface Budget {
 function asJson(value: unknown, path: string, budget: Budget): Json {
   budget.values -= 1;
   if (typeof value === 'string') budget.text -= value.length;
-  if (budget.values < 0 || budget.text < 0) throw badShape(value, path, 'less information');
+  if (budget.values < 0 || budget.text < 0)
+    throw badShape(value, path, 'member info within the size limit');
   if (value === null || typeof value === 'boolean' || typeof value === 'string') return value;
   if (typeof value === 'number' && Number.isFinite(value)) return value;
   if (Array.isArray(value)) {

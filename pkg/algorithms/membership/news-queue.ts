@@ -1,10 +1,10 @@
 /**
- * SWIM's dissemination buffer: the members about which there is news, and how often that news was sent. Each
- * piece of news is piggybacked on lambda * ceil(log10(n + 1)) messages (SWIM, section 4.1). News that was sent
- * least often goes first, and the newest of those before the others.
+ * SWIM's dissemination buffer. It tracks the members that have pending updates, and how many times each update has been
+ * sent. Each update is piggybacked on lambda * ceil(log10(n + 1)) messages (SWIM, section 4.1). The updates that have
+ * been sent the fewest times go first, with ties broken in favor of the newest.
  *
- * The queue holds ids, and a message takes the current state of each. So newer news about a member replaces
- * older news, and the queue is never longer than the list of members.
+ * The queue only holds IDs, and each member's current state is looked up at send time. A newer update therefore
+ * replaces an older one about the same member, and the queue never grows longer than the member list.
  */
 import type { NodeId } from '../../core/ids.ts';
 
@@ -15,9 +15,9 @@ export class NewsQueue {
     return this.#transmissions.size;
   }
 
-  /** Adds news about a member. */
+  /** Queues an update about a member. */
   add(id: NodeId): void {
-    // Deletes first, so that the newest comes last.
+    // Delete any existing entry first, so that the ID moves to the end of the map.
     this.#transmissions.delete(id);
     this.#transmissions.set(id, 0);
   }
@@ -27,8 +27,8 @@ export class NewsQueue {
   }
 
   /**
-   * Takes the news for one message, and counts it as sent. O(size log size).
-   * @param limit How often news is sent before it is dropped.
+   * Selects the updates for one message and counts them as sent. O(size log size).
+   * @param limit How many times an update is sent before it's dropped.
    */
   take(count: number, limit: number): NodeId[] {
     const taken = [...this.#transmissions]
@@ -43,7 +43,7 @@ export class NewsQueue {
   }
 }
 
-/** How often news is sent among `n` members, including this node. */
+/** Returns how many times to send each update in a group of `n` members, including this node. */
 export function transmitLimit(retransmit: number, n: number): number {
   return retransmit * Math.ceil(Math.log10(n + 1));
 }

@@ -1,6 +1,6 @@
 /**
- * Chooses the next member to probe. Each lap visits every member that this node watches once, in a new random
- * order, so no member waits for longer than two laps (SWIM, section 4.3).
+ * Chooses the next member to probe. Each pass visits all of the members that this node monitors once, in a new random
+ * order, so no member goes more than two passes without a probe (SWIM, section 4.3).
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -10,12 +10,12 @@ export class ProbeOrder {
   readonly #self: NodeId;
   readonly #others: ReadonlySet<NodeId>;
   readonly #random: Random;
-  /** The members still to probe in this lap, in reverse order. Some may have gone meanwhile. */
+  /** The members left to probe in this pass, in reverse order. Some may have failed or left since the pass started. */
   #remaining: NodeId[] = [];
 
   /**
-   * @param others All members except this node; the owner changes the set. A new member is probed from the next
-   *   lap on.
+   * @param others All members except this node. The caller keeps this set up to date, and new members are probed
+   *   starting with the next pass.
    */
   constructor(self: NodeId, others: ReadonlySet<NodeId>, random: Random) {
     this.#self = self;
@@ -24,8 +24,8 @@ export class ProbeOrder {
   }
 
   /**
-   * Probes the member next, even if this node does not watch it: another node suspects it, and a second opinion
-   * is needed.
+   * Moves a member to the front of the queue, even if this node doesn't monitor it. This provides a second opinion when
+   * another node suspects the member.
    */
   probeNext(id: NodeId): void {
     this.#remaining = this.#remaining.filter((other) => other !== id);

@@ -1,7 +1,7 @@
 /**
- * The failure detector. In each period it pings one member. If no answer comes within `directMs`, helpers ping
- * it too. Without an answer by the end of the period the member is accused (SWIM, section 3.1). Members whose
- * connection was closed are checked at once, with one ping and no helpers.
+ * The failure detector. It pings one member per protocol period. If there is no response within `directMs`, it asks
+ * helpers to ping the member too. If there is still no response by the end of the period, it suspects the member (SWIM,
+ * section 3.1). When a member's connection closes, the member is checked immediately with one ping and no helpers.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { MembershipView } from './view.ts';
@@ -11,9 +11,9 @@ import type { MembershipContext } from './context.ts';
 
 /** Fires at the end of a protocol period. */
 export const PERIOD_TIMER = 'period';
-/** Fires when the target has not answered the direct ping in time. */
+/** Fires if the target doesn't respond to the direct ping in time. */
 export const DIRECT_TIMER = 'direct';
-/** The timer of a check is `check:` and the member's id. */
+/** The prefix for check timers, which is followed by the member's ID. */
 export const CHECK_TIMER = 'check:';
 
 interface ProberParts extends MembershipContext {
@@ -25,7 +25,7 @@ export class Prober {
   readonly #parts: ProberParts;
   readonly #relays: Relays;
   #probe: Probe | undefined;
-  /** Members that are checked outside the regular order. */
+  /** Checks in progress, which run outside the regular probe order. */
   readonly #checks = new Map<NodeId, Probe>();
   #sequence = 0;
 
@@ -35,8 +35,8 @@ export class Prober {
   }
 
   /**
-   * Begins to probe, unless it already does. The first probe comes after a period, as joining members are busy,
-   * and at a random time, so that nodes do not all probe at once.
+   * Starts probing if it hasn't already started. The first probe is delayed by one period because members are busy
+   * while joining, plus a random offset so that nodes don't all probe at the same time.
    */
   ensureTimer(): void {
     const { effects, settings, random } = this.#parts;
@@ -54,19 +54,19 @@ export class Prober {
     this.#checks.clear();
   }
 
-  /** Ends a period and begins the next one, unless there is no member to probe. */
+  /** Ends the current period and starts the next one, unless there is no member to probe. */
   onPeriodEnd(lateMs: number): void {
     const { effects, settings, members, probeOrder, health, view } = this.#parts;
     const [late, probe] = [health.recordLateness(lateMs), this.#probe];
     if (probe !== undefined && !probe.answered && members.living.has(probe.target)) {
       if (late && !probe.prolonged) {
-        // This node itself was late: the answer may be queued behind the timer.
+        // This node was running late, so the response could be queued behind the timer.
         probe.prolonged = true;
         effects.setTimer(PERIOD_TIMER, settings.directMs);
         return;
       }
       health.add(probe.healthPenalty);
-      // A helper that does not answer may be dead as well.
+      // A helper that didn't respond might have failed too.
       for (const id of probe.silentHelpers) if (members.isAlive(id)) probeOrder.probeNext(id);
       view.accuse(probe.target);
     }
@@ -80,13 +80,13 @@ export class Prober {
     effects.setTimer(PERIOD_TIMER, health.scale(timeoutFactor * settings.probeMs));
   }
 
-  /** Pings a target that has not answered in time again, directly and through helpers (`ping-req`). */
+  /** Retries a probe that timed out, both directly and through helpers (`ping-req`). */
   probeIndirectly(): void {
     const { settings, members, composer, random } = this.#parts;
     const probe = this.#probe;
     if (probe === undefined || probe.answered) return;
     const { target, sequence } = probe;
-    // Suspects are not asked to help; memberlist also asks only live members (`probeNode` in its state.go).
+    // Don't use suspects as helpers. HashiCorp's memberlist also uses only live members (`probeNode` in state.go).
     const helpers = members
       .sample(settings.helpers, random, target)
       .filter((id) => members.isAlive(id));
@@ -95,7 +95,7 @@ export class Prober {
     composer.send(target, { kind: 'ping', sequence, checksum: members.checksum });
   }
 
-  /** Checks a member at once, because there is a reason to doubt that it is alive. */
+  /** Pings a member immediately, because there is reason to think that it has failed. */
   check(id: NodeId): void {
     const { effects, settings, members, health } = this.#parts;
     if (!members.living.has(id) || this.#checks.has(id)) return;
@@ -103,7 +103,7 @@ export class Prober {
     effects.setTimer(CHECK_TIMER + id, health.scale(settings.directMs));
   }
 
-  /** Accuses a member that has not answered a check, unless this node itself was late. */
+  /** Suspects a member that didn't respond to a check, unless this node was running late. */
   onCheckTimeout(id: NodeId, lateMs: number): void {
     const { effects, settings, health, view } = this.#parts;
     const probe = this.#checks.get(id);
@@ -147,7 +147,7 @@ export class Prober {
     this.#relays.onTimeout(sequence);
   }
 
-  /** Sends a ping without setting a timeout. An answer shows that the member is alive. */
+  /** Sends a ping without setting a timeout. A response shows that the member is alive. */
   ping(target: NodeId): Probe {
     const { members, composer } = this.#parts;
     this.#sequence += 1;
@@ -157,13 +157,13 @@ export class Prober {
   }
 }
 
-/** One probe: a ping to a member, and the answers so far. */
+/** Tracks a single probe and the responses received so far. */
 class Probe {
   readonly target: NodeId;
-  /** The number in the ping, in the requests to helpers, and in their answers. */
+  /** The sequence number used in the ping, the `ping-req` messages, and their responses. */
   readonly sequence: number;
   answered = false;
-  /** Whether the probe was prolonged once because this node itself was late. */
+  /** Whether the probe has already been extended because this node was running late. */
   prolonged = false;
   /** The members that were asked to probe the target as well. */
   helpers: ReadonlySet<NodeId> = new Set();
@@ -188,16 +188,16 @@ class Probe {
     if (this.helpers.has(from)) this.#nacks.add(from);
   }
 
-  /** The helpers that have not answered. */
+  /** The helpers that haven't responded. */
   get silentHelpers(): readonly NodeId[] {
     return [...this.helpers].filter((id) => !this.#nacks.has(id));
   }
 
   /**
-   * How much a failed probe counts against this node instead of the target: one point when there were no
-   * helpers, and one per helper when none of them answered. A single answer shows that this node is healthy, and
-   * that the silent helpers may be dead too. (Lifeguard, section IV.A, always counts silent helpers. When half
-   * of all members hang at once, that slows the others down when they are needed most.)
+   * The local health penalty for a failed probe. It's one point if there were no helpers, or one point per helper if
+   * none of them responded. Even one response shows that this node is healthy, and suggests that the silent helpers
+   * have failed too. Lifeguard (section IV.A) always counts silent helpers, but if half of the members hang at the same
+   * time, that slows down the rest just when they're needed most.
    */
   get healthPenalty(): number {
     if (this.helpers.size === 0) return 1;

@@ -1,20 +1,20 @@
 /**
- * Probes on behalf of other nodes. This node pings the target and forwards the answer. If none comes in time it
- * sends a nack, so that the requester knows that it is not cut off itself (Lifeguard, section IV.A). Memory: the
- * latest `RELAYS_MAX` requests.
+ * Runs indirect probes on behalf of other nodes. This node pings the target and forwards its response. If the target
+ * doesn't respond in time, this node sends a nack, so that the requester knows that its own network is working
+ * (Lifeguard, section IV.A). Only the latest `RELAYS_MAX` requests are kept.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { MessageComposer } from './message-composer.ts';
 import type { MembershipContext } from './context.ts';
 
-/** The timer of a relayed probe is `nack:` and the sequence number of its ping. */
+/** The prefix for indirect probe timers, which is followed by the ping's sequence number. */
 export const NACK_TIMER = 'nack:';
 const RELAYS_MAX = 512;
 
 interface Relay {
   readonly requester: NodeId;
   readonly target: NodeId;
-  /** The sequence number of the probe at the requester. */
+  /** The requester's sequence number for the probe. */
   readonly sequence: number;
 }
 
@@ -30,7 +30,7 @@ export class Relays {
     this.#parts = parts;
   }
 
-  /** @param ping The number of this node's own ping. */
+  /** @param ping The sequence number for this node's ping to the target. */
   begin(relay: Relay, ping: number): void {
     const { effects, settings, members, composer } = this.#parts;
     if (!members.living.has(relay.target)) {
@@ -52,7 +52,7 @@ export class Relays {
     this.#parts.composer.send(relay.requester, { kind: 'pong', sequence: relay.sequence });
   }
 
-  /** Sends the requester a nack. A pong that comes later is still forwarded. */
+  /** Sends the requester a nack. If a pong arrives later, it's still forwarded. */
   onTimeout(ping: number): void {
     const relay = this.#relays.get(ping);
     if (relay === undefined) return;

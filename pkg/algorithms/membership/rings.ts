@@ -1,8 +1,8 @@
 /**
- * Which members a node watches. Each of ten rings orders all members differently, and each member watches its
- * successor in every ring. So at most ten nodes watch a member, whichever nodes have died, and a node needs ten
- * connections for it instead of one to each member (L. Suresh et al. 2018, "Stable and Consistent Membership at
- * Scale with Rapid", section 4.1).
+ * Chooses the members that a node monitors. Members are arranged in ten rings, each in a different order, and each
+ * member monitors its successor in every ring. No matter which nodes have failed, a member has at most ten monitors,
+ * and a node needs only ten connections for monitoring rather than one per member (L. Suresh et al. 2018, "Stable and
+ * Consistent Membership at Scale with Rapid", section 4.1).
  */
 import type { NodeId } from '../../core/ids.ts';
 import { hashedFloat, textHash } from '../../core/random.ts';
@@ -10,20 +10,20 @@ import { hashedFloat, textHash } from '../../core/random.ts';
 export const RINGS = 10;
 
 /**
- * The position of a member in a ring is its hash times the factor of that ring, modulo 2^32. The factors are
- * odd, so that different hashes get different positions, and random, so that the rings differ.
+ * A member's position in a ring is its hash times the ring's factor, modulo 2^32. The factors are odd so that distinct
+ * hashes map to distinct positions, and random so that each ring has a different order.
  */
 const FACTORS = Array.from({ length: RINGS }, (_, ring) => (hashedFloat(ring, 0, 0) * 2 ** 32) | 1);
 
 /**
  * @param others All members except `self`.
- * @returns the members that `self` watches: at most ten, in no particular order, and all of them when there are
- *   ten or fewer. O(others).
+ * @returns up to ten members for `self` to monitor, in no particular order. If there are ten or fewer, it monitors
+ *   all of them. O(others).
  */
 export function watchedBy(self: NodeId, others: ReadonlySet<NodeId>): readonly NodeId[] {
   if (others.size <= RINGS) return [...others];
   const own = textHash(self);
-  // Positions are random: nodes with neighbouring names may share a machine, and fail together.
+  // Hash the names, because nodes with similar names might share a machine and fail together.
   const members = Array.from(others, (id) => ({ id, offset: textHash(id) - own }));
   const watched = new Set<NodeId>();
   for (const factor of FACTORS) {

@@ -1,83 +1,82 @@
-/** The settings of membership, each with its trade-offs. Times are in milliseconds. */
+/** Settings for the membership protocol, and their trade-offs. All times are in milliseconds. */
 
-/** At most this many members are notified directly that a member has joined. The others receive it as news. */
+/** At most this many members are notified directly when a member joins. The rest find out through gossip. */
 export const INTRODUCTIONS_MAX = 256;
 
 export interface MembershipSettings {
   /**
-   * The time between two probes of a healthy node. A shorter period detects a crash sooner, by about 1.6 times
-   * the difference, and costs two messages per node and period. At least twice `directMs`.
+   * The protocol period for a healthy node. Each probe costs two messages, and shortening the period speeds up crash
+   * detection by about 1.6 times the reduction. Must be at least twice `directMs`.
    */
   readonly probeMs: number;
   /**
-   * After this time without an answer, helpers probe the target too; they have the rest of the period. It must
-   * be longer than a round trip between loaded processes, or every probe costs eight more messages.
+   * The timeout for a direct ping, after which helpers probe the target for the rest of the period. It must exceed the
+   * round-trip time between busy processes, or every probe will cost eight extra messages.
    */
   readonly directMs: number;
   /**
-   * `probeMs` and `directMs` are multiplied by this for a member that has not sent this node a message yet: a
-   * connection has to be made first, and when many nodes start at once, making connections keeps them busy. 1
-   * where all nodes are connected.
+   * The multiplier for `probeMs` and `directMs` when probing a member that hasn't sent this node a message yet. It
+   * allows for connection setup, which is slow when many nodes start together. Use 1 if all nodes are already
+   * connected.
    */
   readonly firstContactFactor: number;
   /**
-   * How many other members are asked to probe a silent target. Each one lowers the chance that message loss
-   * looks like a crash.
+   * The number of members that are asked to probe an unresponsive target. Each helper lowers the chance of mistaking
+   * message loss for a crash.
    */
   readonly helpers: number;
   /**
-   * A helper sends a nack after this share of `directMs` without an answer, to show that the helper itself is
-   * reachable.
+   * If the target doesn't respond within this fraction of `directMs`, a helper sends a nack to show that the helper
+   * itself is reachable.
    */
   readonly nackShare: number;
   /**
-   * The shortest time that a member is a suspect before it counts as dead. It is multiplied by log10 of the
-   * number of members when that is above 1. Within this time the member must learn of the suspicion, and its
-   * refutation must spread: several periods.
+   * The minimum time before a suspect is declared dead. It's multiplied by log10(members) if that exceeds 1. Allow
+   * several periods, because the member has to learn of the suspicion and its refutation has to spread.
    */
   readonly suspicionMinMs: number;
-  /** A suspicion without confirmations lasts this many times as long. It limits the harm of a single unhealthy node. */
+  /** An unconfirmed suspicion lasts this many times the minimum, which limits the harm from one unhealthy node. */
   readonly suspicionFactor: number;
-  /** This many further accusers reduce a suspicion to its shortest time. */
+  /** The number of additional accusers needed to reduce the suspicion timeout to its minimum. */
   readonly confirmations: number;
-  /** The worst health score of a node; its times are (score + 1) times as long. 0 gives plain SWIM. */
+  /** The worst possible health score. Timeouts are multiplied by (score + 1), so 0 gives plain SWIM. */
   readonly healthMax: number;
   /**
-   * Events that are later than this count against the node's own health. Below `directMs`, and above the usual
-   * delay of timers.
+   * Events that are handled more than this late count against the node's local health. This should be less than
+   * `directMs` and greater than the typical timer delay.
    */
   readonly lagMs: number;
   /**
-   * News is sent this many times ceil(log10(members + 1)). Higher values reach all members more reliably, with
-   * larger messages.
+   * Each update is sent `retransmit` * ceil(log10(members + 1)) times. Higher values make dissemination more reliable,
+   * but increase message size.
    */
   readonly retransmit: number;
   /**
-   * When the state of a member changes, the news does not wait for the next probe: it is pushed at once to this
-   * many others, which push it on if it is new to them. When a member joins, the node that it contacted notifies
-   * all its contacts, and the news is passed on to twice as many. 0: news travels with probes only, up to half a
-   * second later.
+   * When a member's state changes, the update is pushed to this many peers without waiting for the next probe, and they
+   * forward it if it's new to them. When a member joins, the node that it contacted notifies all of its own contacts,
+   * and the update is forwarded to twice this many peers. With 0, updates are only piggybacked on probes, which can
+   * delay them by up to half a second.
    */
   readonly pushPeers: number;
   /**
-   * One push collects the news of this time, or of 2 ms for each member that it is about if that is longer. An
-   * unhealthy node waits longer: when all nodes are busy, waves of news would keep them busy.
+   * Updates are batched for this long before a push, or for 2 ms per queued update if that's longer. An unhealthy node
+   * waits longer, because bursts of updates would only add load when every node is already busy.
    */
   readonly pushMs: number;
   /**
-   * The most updates in one message, at most 120, of about a hundred bytes each. When many members come or go at
-   * once, a lower value takes longer: for 100 joining members 0.5 s with 64, and 3.6 s with 16.
+   * The maximum number of updates per message, up to 120. Each update is about 100 bytes. Lower values are slower when
+   * many members join or leave together. For example, 100 joins take 0.5 s with a value of 64, and 3.6 s with 16.
    */
   readonly updatesMax: number;
-  /** The shortest time between two exchanges of whole views while views differ for no known reason. */
+  /** The minimum time between full view exchanges that are triggered by an unexplained checksum mismatch. */
   readonly syncMs: number;
   /** The number of members with which a joining node exchanges views. */
   readonly joinSyncs: number;
-  /** The time between two pings to dead members: a healed partition is noticed after about this time. */
+  /** The interval between pings to dead members, which is roughly how long it takes to notice a healed partition. */
   readonly announceMs: number;
   /**
-   * How long dead members and those that left are remembered. If a partition lasts longer, its sides do not find
-   * each other by themselves. If news can be older than this, it can bring dead members back to life.
+   * How long to remember members that are dead or have left. If a partition lasts longer than this, the two sides won't
+   * reconnect automatically. An update that is delayed for longer than this can resurrect a dead member.
    */
   readonly tombstoneMs: number;
 }

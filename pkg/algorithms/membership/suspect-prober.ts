@@ -1,10 +1,10 @@
 /**
- * Pings suspects until their suspicion times out, so that no member is declared dead that could answer by now.
- * Regular probes are not enough: an unhealthy node probes less often, while the suspicion time stays the same,
- * and the news that a suspect has refuted may have been lost.
+ * Keeps pinging suspects until their suspicion times out, so that a member that has recovered isn't declared dead.
+ * Regular probes aren't enough, because an unhealthy node probes less often while the suspicion timeout stays the same,
+ * and because a suspect's refutation might have been lost.
  *
- * Lifeguard's buddy system (section IV.C) notifies a suspect of the accusation with its next regular ping. Here
- * an additional ping does so.
+ * Lifeguard's buddy system (section IV.C) tells a suspect about the suspicion in the next regular ping. We send an
+ * extra ping instead.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Prober } from './prober.ts';
@@ -26,7 +26,7 @@ export class SuspectProber {
     this.#parts = parts;
   }
 
-  /** While there are suspects, pings them once per period of a healthy node. */
+  /** Schedules the next pings while there are suspects. The interval is `probeMs`, regardless of local health. */
   ensureTimer(): void {
     const { effects, settings, suspicions } = this.#parts;
     if (suspicions.size > 0 && !effects.isSet(INQUIRY_TIMER)) {
@@ -35,9 +35,9 @@ export class SuspectProber {
   }
 
   /**
-   * Pings the suspects that are contacts of this node. Any other suspect would need a new connection to each
-   * node that probes it. So those suspicions are sent to one member instead, which corrects this node if it
-   * knows better.
+   * Pings the suspects that are among this node's contacts. Any other suspect would have to accept a new connection
+   * from every node that probes it, so those suspicions are sent to a single member instead. That member corrects this
+   * node if it has newer information.
    */
   probeSuspects(): void {
     const { members, suspicions, composer, prober, random } = this.#parts;

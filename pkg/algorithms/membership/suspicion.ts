@@ -1,22 +1,22 @@
 /**
- * A member under suspicion: its accusers, and the time until which it may refute. The more nodes accuse it
- * independently, the sooner it counts as dead:
+ * Tracks a suspected member's accusers and its deadline to refute. The more nodes that suspect it independently, the
+ * sooner it's declared dead:
  *
  *     max(min, max - (max - min) * log(C + 1) / log(K + 1))
  *
- * with C confirmations besides the first accusation, of K expected ones. Source: Lifeguard (Dadgar, Phillips,
- * Currey 2018), section IV.B.
+ * where C is the number of confirmations after the first accusation, and K is the expected number of confirmations.
+ * Source: Lifeguard (Dadgar, Phillips, Currey 2018), section IV.B.
  */
 import type { NodeId } from '../../core/ids.ts';
 
 export interface SuspicionTimes {
   readonly minMs: number;
   readonly maxMs: number;
-  /** The number of confirmations that reduces the time to `minMs`; 0 when no other node could confirm. */
+  /** The number of confirmations needed to reduce the timeout to `minMs`, or 0 if no other node could confirm. */
   readonly expectedConfirmations: number;
 }
 
-/** How long a suspicion with this many confirmations lasts, in ms. */
+/** Returns the suspicion timeout in ms for the given number of confirmations. */
 export function suspicionMs(
   { minMs, maxMs, expectedConfirmations }: SuspicionTimes,
   confirmations: number,
@@ -31,7 +31,7 @@ export class Suspicion {
   readonly #startedAt: number;
   readonly #accusers = new Set<NodeId>();
   #isReportedDead = false;
-  /** Whether the suspicion was prolonged once because this node itself was late. */
+  /** Whether the suspicion has already been extended because this node was running late. */
   prolonged = false;
 
   constructor(times: SuspicionTimes, startedAt: number) {
@@ -43,12 +43,12 @@ export class Suspicion {
     return [...this.#accusers];
   }
 
-  /** Whether further accusers would make no difference. */
+  /** Whether the suspicion is fully confirmed, so that more accusers would make no difference. */
   get isConfirmed(): boolean {
     return this.#isReportedDead || this.#accusers.size > this.#times.expectedConfirmations;
   }
 
-  /** When the suspect counts as dead. */
+  /** When the suspect will be declared dead. */
   get endsAt(): number {
     const confirmations = this.isConfirmed
       ? this.#times.expectedConfirmations
@@ -58,7 +58,7 @@ export class Suspicion {
 
   /**
    * Adds an accuser. At most K + 1 accusers are kept.
-   * @returns whether that was new.
+   * @returns whether the accuser was added.
    */
   confirm(by: NodeId): boolean {
     if (this.isConfirmed || this.#accusers.has(by)) return false;
@@ -67,8 +67,8 @@ export class Suspicion {
   }
 
   /**
-   * Records that another node claims that the member is dead, which confirms the suspicion fully.
-   * @returns whether that was new.
+   * Records that another node has declared the member dead, which fully confirms the suspicion.
+   * @returns true unless the suspicion was already fully confirmed.
    */
   confirmDeath(): boolean {
     const fresh = !this.isConfirmed;

@@ -1,9 +1,8 @@
 /**
- * Anti-entropy: repairs the views that piggybacked news did not reach. Every ping compares views by checksum. If
- * they differ although no news is left to send, both nodes exchange their whole views (as in Uber's ringpop).
- * From time to time a dead member is contacted, so that the two sides of a healed partition find each other (as
- * in foca, which announces itself to members that are down). Members that have been dead for long enough are
- * forgotten.
+ * Anti-entropy for membership, which repairs views that missed a piggybacked update. Every ping carries a checksum of
+ * the sender's view. If the checksums differ and there are no pending updates, the two nodes exchange full views (as in
+ * Uber's ringpop). Nodes also periodically ping a dead member, so that the two sides of a healed partition reconnect
+ * (as in foca, which announces itself to members that are down). Members that have been dead long enough are forgotten.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Prober } from './prober.ts';
@@ -11,7 +10,7 @@ import { INTRODUCTIONS_MAX } from './settings.ts';
 import type { MessageComposer } from './message-composer.ts';
 import type { MembershipContext } from './context.ts';
 
-/** The timer of `sweep`. */
+/** The timer that triggers `sweep`. */
 export const SWEEP_TIMER = 'sweep';
 
 interface ViewSyncParts extends MembershipContext {
@@ -21,9 +20,9 @@ interface ViewSyncParts extends MembershipContext {
 
 export class ViewSync {
   readonly #parts: ViewSyncParts;
-  /** When this node last began an exchange because of a checksum. */
+  /** When this node last started an exchange because of a checksum mismatch. */
   #syncedAt = -Infinity;
-  /** How many exchanges this node has begun. */
+  /** The number of exchanges that this node has started. */
   syncs = 0;
 
   constructor(parts: ViewSyncParts) {
@@ -31,8 +30,8 @@ export class ViewSync {
   }
 
   /**
-   * Exchanges views with the connected members, and with a sample of the others. In this way, many members that
-   * know only one node, for example the one that started them, learn of each other at once.
+   * Exchanges views with the connected members and a sample of the rest. This lets many members discover each other
+   * quickly when they all know only one node, such as the node that launched them.
    */
   join(connected: readonly NodeId[], unconnected: readonly NodeId[]): void {
     const { settings, random } = this.#parts;
@@ -40,18 +39,18 @@ export class ViewSync {
     for (const id of [...connected.slice(0, INTRODUCTIONS_MAX), ...sample]) this.#sync(id);
   }
 
-  /** Begins an exchange if the checksum in a ping differs from this node's for no known reason. */
+  /** Starts an exchange if the checksum in a ping differs from this node's, and nothing explains the difference. */
   compareChecksum(from: NodeId, checksum: number): void {
     const { effects, settings, members, news, suspicions } = this.#parts;
     if (checksum === members.checksum) return;
-    // News that explains the difference may still be in flight.
+    // An update that explains the difference might still be in flight.
     if (news.size > 0 || suspicions.size > 0) return;
     if (effects.now - this.#syncedAt < settings.syncMs) return;
     this.#syncedAt = effects.now;
     this.#sync(from);
   }
 
-  /** Starts the timer while there are dead members. */
+  /** Keeps the sweep timer running while there are tombstones. */
   ensureTimer(): void {
     const { effects, settings, members } = this.#parts;
     if (members.gone.size > 0 && !effects.isSet(SWEEP_TIMER)) {

@@ -1,6 +1,6 @@
 /**
- * This node's view of the members. It changes by claims of others, by this node's own accusations, and by
- * suspicions that are not refuted in time.
+ * Maintains this node's membership view. The view changes when the node receives a claim, when it suspects a member
+ * itself, and when a suspicion times out without being refuted.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { MemberStatus, MemberUpdate } from './message.ts';
@@ -19,18 +19,18 @@ import type { MembershipContext } from './context.ts';
 
 /** The timer that pushes changes without waiting for a probe. */
 export const PUSH_TIMER = 'push';
-/** The timer of a suspicion is `suspect:` and the member's id. */
+/** The prefix for suspicion timers, which is followed by the member's ID. */
 export const SUSPICION_TIMER = 'suspect:';
 
 /**
- * A push waits at least this long for each member in its news, in ms. News of a suspicion does not wait. When
- * many members join and every node has news for every other, this gives them time to process it.
+ * A push is delayed by at least this many ms per queued update. When many members join and every node has updates for
+ * every other node, this gives them time to keep up.
  */
 const PUSH_MS_EACH = 2;
 
 /**
- * News of a join goes to this many contacts per member of `pushPeers`, because each contact knows fewer members
- * than a member drawn from all.
+ * Join updates go to `PUSH_CONTACTS` * `pushPeers` contacts. They need a larger fan-out because a contact knows fewer
+ * members than a peer chosen from the whole group does.
  */
 const PUSH_CONTACTS = 2;
 
@@ -40,13 +40,13 @@ interface MembershipViewParts extends MembershipContext {
 
 export class MembershipView {
   readonly #parts: MembershipViewParts;
-  /** Members that have joined since the last push, whichever node reported them. */
+  /** Members that have joined since the last push, regardless of which node reported them. */
   #joined: NodeId[] = [];
-  /** The joined members that contacted this node themselves, and so may be unknown to all other nodes. */
+  /** New members that contacted this node directly, so other nodes might not know about them yet. */
   #newcomers: NodeId[] = [];
-  /** Whether there is news other than joins, which is worth new connections. */
+  /** Whether there are updates other than joins. Only those updates justify opening new connections. */
   #urgent = false;
-  /** How often this node has refuted a claim about itself. */
+  /** The number of times that this node has refuted a claim about itself. */
   refutations = 0;
 
   constructor(parts: MembershipViewParts) {
@@ -62,7 +62,7 @@ export class MembershipView {
     this.#parts.members.markContact(id);
   }
 
-  /** Notifies this node's other contacts of members that are connected to it and already know each other. */
+  /** Introduces newly connected members, which already know each other, to this node's other contacts. */
   introduce(ids: readonly NodeId[]): void {
     const { composer, members } = this.#parts;
     const introduced = new Set(ids);
@@ -72,14 +72,14 @@ export class MembershipView {
 
   /**
    * Processes a claim.
-   * @returns whether its sender has to be corrected.
+   * @returns whether the sender needs to be sent a correction.
    */
   applyUpdate(update: MemberUpdate): boolean {
     const { members, effects, settings } = this.#parts;
     if (update.id === members.self) return this.#applyUpdateAboutSelf(update) === 'correct';
     const known = members.get(update.id);
     if (known === undefined) {
-      // Do not store a claim that is too old to be remembered, or a member for which there is no room.
+      // Ignore the claim if its tombstone has already expired or the member table is full.
       if (update.ageMs >= settings.tombstoneMs || members.isFull) return false;
     }
     const { known: next, reaction } = applyClaim(known, update);
@@ -93,7 +93,7 @@ export class MembershipView {
     return reaction === 'correct';
   }
 
-  /** Suspects a member on this node's own evidence. */
+  /** Marks a member as a suspect based on this node's own observations. */
   accuse(id: NodeId): void {
     const { members } = this.#parts;
     const known = members.get(id);
@@ -103,7 +103,7 @@ export class MembershipView {
   }
 
   /**
-   * Declares a suspect dead, unless this node itself was late.
+   * Declares a suspect dead, unless this node was running late.
    * @param lateMs How late the timer fired.
    */
   onSuspicionTimeout(id: NodeId, lateMs: number): void {
@@ -111,7 +111,7 @@ export class MembershipView {
     const [known, suspicion] = [members.get(id), suspicions.get(id)];
     if (known === undefined || suspicion === undefined) return;
     if (health.recordLateness(lateMs) && !suspicion.prolonged) {
-      // This node itself was late: a refutation may be queued behind the timer.
+      // This node was running late, so a refutation could be queued behind the timer.
       suspicion.prolonged = true;
       effects.setTimer(SUSPICION_TIMER + id, settings.directMs);
       return;
@@ -119,7 +119,7 @@ export class MembershipView {
     this.#setStatus(id, { ...deadClaim(known), info: known.info }, effects.now);
   }
 
-  /** Removes a member without a tombstone, because its id turned out to be a second name of another member. */
+  /** Removes a member without leaving a tombstone, because its ID turned out to be an alias for another member. */
   forget(id: NodeId): void {
     const { members, suspicions, effects, news } = this.#parts;
     members.delete(id);
@@ -128,8 +128,8 @@ export class MembershipView {
   }
 
   /**
-   * Pushes the news to other members. When many members join at once through one node, that node notifies all of
-   * them, and no node makes a connection only to pass on the news: making connections is what takes the time.
+   * Pushes updates to other members. When many members join through the same node, that node notifies all of them.
+   * Nodes never open a connection just to forward a join, because connection setup is the bottleneck.
    */
   push(): void {
     const { members, composer, random, settings } = this.#parts;
@@ -146,7 +146,7 @@ export class MembershipView {
       composer.send(id, { kind: 'news' });
   }
 
-  /** Up to `INTRODUCTIONS_MAX` contacts, in random order. */
+  /** Returns up to `INTRODUCTIONS_MAX` contacts, in random order. */
   #sampleContacts(): readonly NodeId[] {
     const { members, random } = this.#parts;
     return random.shuffle([...members.contacts]).slice(0, INTRODUCTIONS_MAX);
@@ -168,7 +168,7 @@ export class MembershipView {
     return reaction;
   }
 
-  /** Counts the accusers of a suspect, and schedules a probe by this node as a second opinion. */
+  /** Records a suspect's accusers, and schedules a probe from this node to get a second opinion. */
   #countAccusers({ id, state, by }: MemberUpdate): void {
     const { members, suspicions, effects, news, probeOrder } = this.#parts;
     const suspicion = suspicions.get(id);
@@ -180,8 +180,8 @@ export class MembershipView {
     if (before > 0) news.add(id);
     effects.setTimer(SUSPICION_TIMER + id, suspicion.endsAt - effects.now);
     if (suspicion.isConfirmed || suspicion.accusers.includes(members.self)) return;
-    // A member that is not a contact would need a new connection to each node that probes it. That could
-    // overload a member that is merely busy.
+    // Only probe contacts. Any other member would have to accept a new connection from every node that probes it, which
+    // could overload a member that is merely busy.
     if (members.contacts.has(id)) probeOrder.probeNext(id);
   }
 
