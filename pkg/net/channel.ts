@@ -1,4 +1,4 @@
-/** The transport of one host: a numbered channel on the links that all hosts of a process share. */
+/** A host's transport. It's one numbered channel on the links that all hosts in a process share. */
 import { LabError, errorText, invariant } from '../core/errors.ts';
 import { millis } from '../core/ids.ts';
 import type { Millis, NodeId } from '../core/ids.ts';
@@ -7,7 +7,7 @@ import type { FrameBody } from './inbound.ts';
 import type { Link } from './link.ts';
 import { readBody } from './read-body.ts';
 
-/** The traffic of one channel so far. Bytes are those of whole frames, each counted once. */
+/** A channel's traffic so far. Byte counts cover whole frames and exclude retransmissions. */
 export interface ChannelCounts {
   sentMessages: number;
   sentBytes: number;
@@ -17,19 +17,19 @@ export interface ChannelCounts {
 
 /** What a channel needs from its mesh. */
 export interface ChannelOwner {
-  /** The link to a peer; undefined if the peer was removed. An unknown peer is a bug. */
+  /** Returns the link to a peer, or undefined if the peer was removed. Passing an unknown peer is a bug. */
   linkTo(id: NodeId): Link | undefined;
   congested(): boolean;
-  /** A channel was opened, so the links deliver the frames that they hold for it. */
+  /** Tells the links to deliver the frames they were holding for a channel that has just opened. */
   releaseHeld(): void;
 }
 
-/** The message format of a host. */
+/** How a host's messages are converted to and from frame bodies. */
 export interface MessageFormat<M> {
   /** Turns a message into the body to be encoded. */
   readonly write: (message: M) => unknown;
   readonly parse: (body: unknown) => M;
-  /** Whether a message may use the reserve of a full queue. See `Outbox.add`. */
+  /** Whether a message can use the reserve space when the queue is full. See `Outbox.add`. */
   readonly isEssential?: (message: M) => boolean;
 }
 
@@ -52,7 +52,7 @@ export class Channel<M> implements Transport<M> {
     this.#owner = owner;
   }
 
-  /** Whether messages may be delivered: handlers are bound, and the channel is not paused. */
+  /** Whether messages can be delivered, which requires that handlers are bound and the channel isn't paused. */
   get open(): boolean {
     return this.#handlers !== undefined && !this.#paused;
   }
@@ -76,7 +76,7 @@ export class Channel<M> implements Transport<M> {
   }
 
   bind(handlers: TransportHandlers<M>): void {
-    invariant(this.#handlers === undefined, `channel ${this.#number} is bound twice`);
+    invariant(this.#handlers === undefined, `Channel ${this.#number} is already bound`);
     this.#handlers = handlers;
     this.#owner.releaseHeld();
   }
@@ -86,9 +86,9 @@ export class Channel<M> implements Transport<M> {
   }
 
   /**
-   * Decodes, parses and delivers a message.
-   * @throws {LabError} `ERR_BAD_PAYLOAD`, `ERR_BAD_MESSAGE`: the peer has sent something invalid. Errors of
-   *   the receiver are bugs, and are wrapped in another type so that they are not mistaken for these.
+   * Decodes, parses, and delivers a message.
+   * @throws {LabError} `ERR_BAD_PAYLOAD` or `ERR_BAD_MESSAGE` if the peer sent invalid data. A `LabError` from the
+   *   handler is a local bug, so it's wrapped in a plain `Error` to avoid blaming the peer.
    */
   receive(from: NodeId, holdMs: number, { buffer, start, end, frameBytes }: FrameBody): void {
     const body = this.#parseMessage(readBody(buffer, start, end));
@@ -98,7 +98,7 @@ export class Channel<M> implements Transport<M> {
       this.#handlers?.message(from, body, millis(holdMs));
     } catch (error) {
       throw error instanceof LabError
-        ? new Error(`the receiver of a message threw: ${error.message}`, { cause: error })
+        ? new Error(`A message handler threw an error: ${error.message}`, { cause: error })
         : error;
     }
   }
@@ -109,7 +109,7 @@ export class Channel<M> implements Transport<M> {
     } catch (error) {
       throw new LabError(
         'ERR_BAD_MESSAGE',
-        `a message on channel ${this.#number} is not understood: ${errorText(error)}`,
+        `Received an invalid message on channel ${this.#number}: ${errorText(error)}`,
         { cause: error },
       );
     }

@@ -1,12 +1,12 @@
-/** Watches how many bytes are queued on a link. Reports when there are too many, and when the link then stalls. */
+/** Monitors the size of a link's queue, and reports when the link becomes congested or stalls. */
 import type { MeshLimits } from './limits.ts';
 
 interface CongestionEvents {
-  /** The link became congested, or no longer is: see `active`. */
+  /** Called when `active` changes. */
   readonly changed: () => void;
-  /** The link is congested, and made no progress for `stallMs`. */
+  /** Called when a congested link has made no progress for `stallMs`. */
   readonly stalled: (quietMs: number) => void;
-  /** A link that had stalled has made progress, or has ended. */
+  /** Called when a stalled link makes progress or is closed. */
   readonly resumed: () => void;
 }
 
@@ -29,7 +29,7 @@ export class CongestionMonitor {
     return this.#active;
   }
 
-  /** @param bytes The size of the queue now. */
+  /** @param bytes The current queue size. */
   queueGrew(bytes: number): void {
     if (this.#active || this.#isStallExpected || bytes <= this.#limits.congestedBytes) return;
     this.#active = true;
@@ -38,7 +38,7 @@ export class CongestionMonitor {
     this.#events.changed();
   }
 
-  /** @param bytes The size of the queue now. */
+  /** @param bytes The current queue size. */
   queueShrank(bytes: number): void {
     if (!this.#active) return;
     this.#progressAt = performance.now();
@@ -48,7 +48,7 @@ export class CongestionMonitor {
 
   /**
    * While a stall is expected, the link is never congested.
-   * @param bytes The size of the queue now.
+   * @param bytes The current queue size.
    */
   expectStall(isExpected: boolean, bytes: number): void {
     this.#isStallExpected = isExpected;

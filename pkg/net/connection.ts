@@ -1,7 +1,6 @@
 /**
- * One TCP connection: a socket split into frames. It starts unauthenticated, with the limits of the
- * handshake, until `establish` hands it to a link. Socket errors leave this file only as the argument of
- * `closed`.
+ * A single TCP connection, split into frames. It's unauthenticated and subject to the handshake limits until
+ * `establish` hands it to a link. Socket errors are reported only through the `closed` handler.
  */
 import type { Socket } from 'node:net';
 import { LabError } from '../core/errors.ts';
@@ -15,24 +14,24 @@ import type { Sockets } from './sockets.ts';
 
 const noop = (): void => {};
 
-/** Without a delay of its own, an accepted socket would take two hours to notice a peer that has lost power. */
+/** With the default keep-alive delay, an accepted socket takes two hours to notice that its peer lost power. */
 const KEEP_ALIVE_MS = 60_000;
 
 interface ConnectionHandlers {
   /** Throws a `LabError` when the frame violates the protocol. */
   readonly frame: FrameHandler;
-  /** Called with the error that `frame` threw, or for an invalid frame. The handler closes the connection. */
+  /** Called if a frame is invalid or `frame` throws. The handler must close the connection. */
   readonly broken: (error: LabError) => void;
-  /** The connection has ended; called once. */
+  /** Called once, when the connection has closed. */
   readonly closed: (error: Error | undefined) => void;
-  /** The socket accepts more data again. */
+  /** Called when the socket can accept more data. */
   readonly drain?: () => void;
 }
 
 interface ConnectionOptions {
-  /** The address of the peer, for the log. */
+  /** The peer's address, for logging. */
   readonly remote: string;
-  /** An unauthenticated connection is closed after this time, or after twice as long if the peer has sent a frame. */
+  /** How long the peer has to authenticate. The timeout is doubled if the peer has sent a frame. */
   readonly handshakeMs: number;
   readonly explainError: Sockets['explainError'];
   /** Wraps an incoming socket in TLS. */
@@ -40,7 +39,7 @@ interface ConnectionOptions {
 }
 
 export class Connection implements LinkSocket {
-  /** The address of the peer, for the log. */
+  /** The peer's address, for logging. */
   readonly remote: string;
   readonly #explainError: Sockets['explainError'];
   #socket: Socket;
@@ -71,12 +70,11 @@ export class Connection implements LinkSocket {
     else this.#upgradeToTls(socket, secure);
   }
 
-  /** The IP address of this end. */
   get localIp(): string | undefined {
     return this.#socket.localAddress;
   }
 
-  /** The peer is authenticated: from the next frame on, other handlers and limits apply. */
+  /** Marks the peer as authenticated. The new handlers and size limit apply from the next frame on. */
   establish(frameBytesMax: number, handlers: ConnectionHandlers): void {
     this.#isUnauthenticated = false;
     clearTimeout(this.#handshakeTimer);
@@ -86,7 +84,7 @@ export class Connection implements LinkSocket {
 
   write(bytes: Uint8Array): boolean {
     const socket = this.#socket;
-    // Node reports a full socket after any large write, even if the kernel has taken all of it.
+    // Node.js signals backpressure after any large write, even if the kernel accepted all of it.
     return socket.writable && (socket.write(bytes) || socket.writableLength === 0);
   }
 
@@ -98,8 +96,8 @@ export class Connection implements LinkSocket {
   }
 
   /**
-   * Sends the reason, and ends the connection. Further data is read and discarded; otherwise the kernel would
-   * reset the connection, and the reason could be lost. The handshake timer limits how long this takes.
+   * Sends a `refuse` frame and half-closes the connection. We keep reading and discarding data, because otherwise the
+   * kernel would reset the connection and the frame could be lost. The handshake timer bounds the wait.
    */
   refuse(error: LabError): void {
     this.#error ??= error;
@@ -108,7 +106,7 @@ export class Connection implements LinkSocket {
     this.#socket.end();
   }
 
-  /** Closes the connection at once. */
+  /** Closes the connection immediately. */
   close(error: Error | undefined): void {
     this.#error ??= error;
     this.#decoder.stop();
@@ -123,8 +121,8 @@ export class Connection implements LinkSocket {
   }
 
   /**
-   * If this process was busy, frames may be waiting behind the timer, so they are read first. A peer that has
-   * sent something gets one extension of the timeout, and no more.
+   * If this process was busy, the timer can fire while frames are still unread, so let the event loop read them first.
+   * The timeout is extended once for a peer that has sent a frame.
    */
   #onHandshakeTimeout(handshakeMs: number): void {
     setImmediate(() => {
@@ -134,11 +132,13 @@ export class Connection implements LinkSocket {
         this.#handshakeTimer.refresh();
         return;
       }
-      this.close(new LabError('ERR_HANDSHAKE_TIMEOUT', `no handshake within ${handshakeMs} ms`));
+      this.close(
+        new LabError('ERR_HANDSHAKE_TIMEOUT', `The handshake timed out after ${handshakeMs} ms`),
+      );
     });
   }
 
-  /** Waits for the first byte. Then continues inside TLS, or refuses a peer that does not use TLS. */
+  /** Peeks at the first byte, then either upgrades to TLS or rejects a peer that isn't using TLS. */
   #upgradeToTls(plain: Socket, secure: (socket: Socket) => Socket): void {
     const peek = (): void => {
       const first: unknown = plain.read(1);
@@ -151,7 +151,9 @@ export class Connection implements LinkSocket {
       }
       this.#startReading(this.#socket);
       if (this.#socket === plain)
-        this.#handlers.broken(wrongModeError('the caller does not speak TLS'));
+        this.#handlers.broken(
+          wrongModeError("This process uses TLS, but the connecting peer doesn't"),
+        );
     };
     plain.on('readable', peek);
   }
@@ -159,7 +161,7 @@ export class Connection implements LinkSocket {
   #startReading(socket: Socket): void {
     socket.once('data', (chunk: Buffer) => {
       if (!isTlsRecordStart(chunk[0])) return;
-      this.#handlers.broken(wrongModeError('the other side speaks TLS and this process does not'));
+      this.#handlers.broken(wrongModeError("The peer uses TLS, but this process doesn't"));
     });
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('drain', () => this.#handlers.drain?.());
@@ -184,13 +186,13 @@ export class Connection implements LinkSocket {
         this.#isUnauthenticated ? this.#onHandshakeFrame : this.#handlers.frame,
       );
     } catch (error) {
-      // Any other error is a bug in this program, not caused by the peer.
+      // Any other error is a local bug rather than the peer's fault.
       if (!(error instanceof LabError)) throw error;
       this.#handlers.broken(error);
     }
   }
 
-  /** Looks up the handler for each frame: one frame may establish the connection, and the next be in the same chunk. */
+  /** Looks up the handler for every frame, because the handshake can complete in the middle of a chunk. */
   readonly #onHandshakeFrame: FrameHandler = (type, buffer, start, end) => {
     this.#hasReceivedFrame = true;
     this.#handlers.frame(type, buffer, start, end);

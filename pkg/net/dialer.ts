@@ -1,4 +1,4 @@
-/** Connects to one peer, and reconnects until it is stopped or the peer refuses for good. */
+/** Connects to one peer, and keeps reconnecting until it's stopped or permanently rejected. */
 import { LabError, errorCode } from '../core/errors.ts';
 import { MASTER, compareNodeIds } from '../core/ids.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -10,15 +10,15 @@ import { hasAbandonedAttempt, type Address, type Sockets } from './sockets.ts';
 import type { MeshLimits } from './limits.ts';
 
 /**
- * Whether `a` is the one that should dial `b`. Nodes dial the master; of two nodes, the one with the smaller id
- * dials. If both dial, the connection of the preferred dialer is kept.
+ * Whether `a` should dial `b`. Nodes dial the master, and between two nodes, the one with the smaller ID dials. If both
+ * sides dial, the preferred dialer's connection is kept.
  */
 export function isPreferredDialer(a: NodeId, b: NodeId): boolean {
   if (a === MASTER || b === MASTER) return b === MASTER && a !== MASTER;
   return compareNodeIds(a, b) < 0;
 }
 
-/** Refusals by a live peer after which another attempt may succeed. */
+/** Rejection codes from a live peer that are worth retrying. */
 const TRANSIENT_REFUSALS: readonly string[] = [
   'ERR_BUSY',
   'ERR_STALE',
@@ -27,10 +27,10 @@ const TRANSIENT_REFUSALS: readonly string[] = [
   'ERR_WRONG_DIALER',
 ];
 
-/** Errors reported by TLS before the handshake. Another attempt would fail in the same way. */
+/** Errors that TLS reports before our handshake starts. Retrying wouldn't help. */
 const PERMANENT_ERRORS: readonly string[] = ['ERR_WRONG_SECRET', 'ERR_WRONG_MODE'];
 
-/** The time for each of a name's addresses starts at Node's default, and grows if an attempt is abandoned. */
+/** The connect timeout per resolved address. It starts at the Node.js default and grows after an abandoned attempt. */
 const ATTEMPT_MS = { first: 250, factor: 4, max: 16_000 };
 
 /** If the reply to our hello isn't a valid frame, it didn't come from Murmuration. */
@@ -38,29 +38,29 @@ function explainForeignReply(error: LabError, { ip, port }: Address): LabError {
   if (error.code !== 'ERR_FRAME_TOO_BIG' && error.code !== 'ERR_BAD_FRAME') return error;
   return new LabError(
     error.code,
-    `another program answers at this address (${ip}:${port}). Check the address, or choose another port.`,
+    `Another program is listening on ${ip}:${port}. Check the address or choose another port.`,
   );
 }
 
 interface PeerDialerOptions {
   readonly self: ProcessIdentity;
-  /** The session of this process towards the peer: see `LinkPosition`. */
+  /** This process's session with the peer. See `LinkPosition`. */
   readonly session: string;
   readonly to: NodeId;
   readonly address: Address;
   readonly sockets: Sockets;
   readonly limits: MeshLimits;
-  /** Additional refusals after which another attempt may succeed. */
+  /** Additional rejection codes that are worth retrying. */
   readonly transientRefusals: readonly string[];
-  /** How many data frames have been received from the peer in this session so far. */
+  /** Returns the number of data frames received from the peer in this session. */
   readonly receivedFrom: (id: NodeId, session: string) => number;
-  /** The peer is authenticated. The caller has to establish the connection. */
+  /** Called once the peer is authenticated. The handler must call `establish` on the connection. */
   readonly connected: (connection: Connection, peer: AuthenticatedPeer) => void;
-  /** An attempt did not reach the peer; another one follows. */
+  /** Called when an attempt fails to reach the peer. The dialer will retry. */
   readonly attemptFailed: (error: Error) => void;
-  /** An attempt failed, or a connection was lost; another attempt follows. */
+  /** Called when a retry is scheduled after a failed attempt or a lost connection. */
   readonly retrying: (error: Error | undefined, afterMs: number) => void;
-  /** The peer can never be reached; the dialer has stopped. */
+  /** Called when the dialer gives up after a permanent error. */
   readonly failed: (error: LabError) => void;
 }
 
@@ -81,8 +81,8 @@ export class PeerDialer {
   }
 
   /**
-   * Whether an attempt is in progress, or succeeded so recently that the peer may not know: both sides may
-   * have dialled at the same time. Later than that, a peer that dials has lost the connection.
+   * Whether an attempt is in progress, or succeeded so recently that the peer may not know yet. In that window, both
+   * sides may have dialed simultaneously. After that, a peer that dials us must have lost the connection.
    */
   get isDialing(): boolean {
     if (this.#attempt !== undefined) return true;
@@ -92,7 +92,7 @@ export class PeerDialer {
     );
   }
 
-  /** Connects for the first time. */
+  /** Starts a connection attempt. */
   dial(): void {
     const { self, session, to, address, sockets, limits } = this.#options;
     const handshake = new DialerHandshake(self, to, session);
@@ -121,15 +121,15 @@ export class PeerDialer {
     socket.once('connect', () => connection.writeFrame(FRAME.hello, handshake.hello()));
   }
 
-  /** The peer's own connection is used, so this dialer stays idle until it is lost. */
+  /** Gives way to the connection that the peer opened. The dialer stays idle until that connection is lost. */
   yieldToPeer(): void {
     this.#ownsConnection = false;
     this.#connectedAt = performance.now();
-    const superseded = new LabError('ERR_WRONG_DIALER', `${this.#options.to} has called meanwhile`);
+    const superseded = new LabError('ERR_WRONG_DIALER', `${this.#options.to} connected first`);
     this.#abortAttempt((attempt) => attempt.refuse(superseded));
   }
 
-  /** An established connection was lost: connects again, after a pause if it was short-lived. */
+  /** Schedules a reconnect. The backoff is reset unless the lost connection was short-lived. */
   connectionLost(error: Error | undefined): void {
     const { redialMs, redialMsMax } = this.#options.limits;
     if (performance.now() - this.#connectedAt > redialMsMax) this.#backoffMs = redialMs;
@@ -138,18 +138,18 @@ export class PeerDialer {
   }
 
   /**
-   * Handles a `refuse` frame, which comes instead of the welcome or after the proof. Closes the connection, and
-   * gives up unless the refusal is transient.
+   * Handles a `refuse` frame, which arrives either instead of the welcome or after the proof. Closes the connection,
+   * and gives up unless the rejection is transient.
    */
   handleRefusal(connection: Connection, payload: Uint8Array): void {
     const { code, why } = parseRefusal(payload);
-    const text = `${this.#options.to} refuses this process (${code})`;
+    const text = `${this.#options.to} rejected the connection (${code})`;
     const error = new LabError(code, why === undefined ? text : `${text}: ${why}`);
     if (!this.#isTransient(code)) this.#giveUp(error);
     connection.close(error);
   }
 
-  /** Stops dialling, and ends an attempt in progress. */
+  /** Stops dialing and aborts any attempt in progress. */
   stop(): void {
     this.#stopped = true;
     this.#abortAttempt((attempt) => attempt.close(undefined));
@@ -166,7 +166,7 @@ export class PeerDialer {
       return;
     }
     if (type !== FRAME.welcome) {
-      throw new LabError('ERR_BAD_FRAME', `a frame of type ${type} in place of the welcome`);
+      throw new LabError('ERR_BAD_FRAME', `Expected a welcome frame, but got frame type ${type}`);
     }
     const { proof, peer } = handshake.prove(payload, this.#options.receivedFrom);
     connection.writeFrame(FRAME.proof, proof);
@@ -198,7 +198,9 @@ export class PeerDialer {
     if (hasAbandonedAttempt(error) && this.#attemptMs < ATTEMPT_MS.max) {
       this.#attemptMs *= ATTEMPT_MS.factor;
     } else if (!this.#isTransient(errorCode(error))) {
-      this.#options.attemptFailed(error ?? new LabError('ERR_HUNG_UP', 'the other side hung up'));
+      this.#options.attemptFailed(
+        error ?? new LabError('ERR_HUNG_UP', 'The peer closed the connection'),
+      );
     }
     this.#scheduleRedial(error);
   }

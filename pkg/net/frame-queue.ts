@@ -1,9 +1,8 @@
 /**
- * Whole frames in order, packed into large chunks. A link stores here what is not acknowledged yet
- * (`Outbox`), and what it has received but may not deliver yet (`HeldFrames`).
+ * A FIFO queue of complete frames, packed into large chunks. A link uses one queue for unacknowledged frames (`Outbox`)
+ * and another for received frames that it can't deliver yet (`HeldFrames`).
  *
- * Frame k is the k-th frame ever added, starting at 1. So n is both a number of frames and the number of the
- * last of them.
+ * Frames are numbered from 1 in the order they're added, so a count of frames is also the number of the last frame.
  */
 import { Buffer } from 'node:buffer';
 import { LENGTH_BYTES } from '../wire/frame.ts';
@@ -11,23 +10,23 @@ import { LENGTH_BYTES } from '../wire/frame.ts';
 const CHUNK_BYTES_MIN = 4096;
 const CHUNK_BYTES_MAX = 65_536;
 
-/** The number of empty chunks kept for reuse: as many as are queued on one congested link. */
+/** How many empty chunks to keep for reuse. This matches the queue size of one congested link. */
 const SPARE_CHUNKS_MAX = 16;
 
-/** A run of whole frames: `bytes[start, end)`, numbered `first + 1` to `last`. */
+/** Consecutive frames stored in `bytes[start, end)` and numbered `first + 1` through `last`. */
 interface Chunk {
   readonly bytes: Buffer;
-  /** The same memory. */
+  /** A view of `bytes`. */
   readonly view: DataView;
   start: number;
   end: number;
   first: number;
   last: number;
-  /** A position that the owner of the queue may use, `start <= cursor <= end`. */
+  /** An offset for use by the queue's owner, where `start <= cursor <= end`. */
   cursor: number;
 }
 
-/** Empty chunks of all queues of this process: reusing memory is cheaper than allocating it. */
+/** A pool of empty chunks shared by all queues in this process, because reuse is cheaper than allocation. */
 const spareChunks: Chunk[] = [];
 
 export class FrameQueue {
@@ -42,7 +41,7 @@ export class FrameQueue {
 
   /**
    * Adds a frame of `size` bytes, including the header.
-   * @returns the chunk that holds it; the caller writes the frame at `end - size`.
+   * @returns the chunk that holds the frame. The caller must write the frame at `end - size`.
    */
   add(size: number): Chunk {
     const newest = this.chunks.at(-1);
@@ -57,7 +56,7 @@ export class FrameQueue {
     return chunk;
   }
 
-  /** Drops the frames up to number `upTo`, which must have been added. */
+  /** Drops all frames up to and including number `upTo`, which must already have been added. */
   drop(upTo: number): void {
     for (let oldest = this.chunks[0]; oldest !== undefined && upTo > this.dropped;) {
       const start = oldest.last <= upTo ? oldest.end : offsetAfter(oldest, upTo);
@@ -81,7 +80,7 @@ export class FrameQueue {
     this.dropped = this.added;
   }
 
-  /** Chunk sizes double from small to large, so that an idle link costs little. */
+  /** Chunks start small and double in size, so an idle link uses little memory. */
   #addChunk(size: number, previousBytes: number): Chunk {
     const chunkBytes = Math.min(Math.max(2 * previousBytes, CHUNK_BYTES_MIN), CHUNK_BYTES_MAX);
     const reused =
@@ -107,14 +106,14 @@ export class FrameQueue {
   }
 }
 
-/** The position of frame number `after + 1` in the chunk, found by walking from the start. */
+/** Returns the offset of frame number `after + 1` by scanning from the start of the chunk. */
 export function offsetAfter(chunk: Chunk, after: number): number {
   let at = chunk.start;
   for (let number = chunk.first; number < after; number++) at = frameEnd(chunk, at);
   return at;
 }
 
-/** The end of the frame that begins at `at`. */
+/** Returns the end offset of the frame that starts at `at`. */
 export function frameEnd(chunk: Chunk, at: number): number {
   return at + LENGTH_BYTES + chunk.view.getUint32(at);
 }
@@ -125,8 +124,8 @@ function recycle(chunk: Chunk): void {
 }
 
 /**
- * Empties a chunk in place. Its memory can be reused: all its frames were dropped, so the peer has them and
- * no socket still writes them.
+ * Empties a chunk in place. It's safe to reuse the memory because all of its frames have been dropped, which means that
+ * the peer has them and no socket is still writing them.
  */
 function resetChunk(chunk: Chunk): void {
   chunk.start = 0;

@@ -1,19 +1,19 @@
 /**
- * The handshake: two processes of one run prove to each other that they know its secret, before either
- * accepts anything else. Pure: no sockets, no clock.
+ * The handshake, in which two processes prove to each other that they know the run's secret. Neither accepts any other
+ * data until it completes. This module doesn't use sockets or clocks.
  *
- * | step | frame     | fields                                                              |
+ * | Step | Frame     | Fields                                                              |
  * | ---- | --------- | ------------------------------------------------------------------- |
  * | 1    | `hello`   | `magic`, `version`, `mode`, `run`, `from`, `to`, `session`, `nonce` |
  * | 2    | `welcome` | `from`, `session`, `nonce`, `received`, `mac`                       |
- * | 3    | `proof`   | `received`, `mac`; data may follow at once                          |
+ * | 3    | `proof`   | `received`, `mac` (data can follow immediately)                     |
  *
- * `mac` = HMAC-SHA256(secret, role, version, mode, run, both ids, both sessions, both nonces, received). Both
- * nonces are fresh, which prevents replay attacks. The role prevents reflection attacks, in which a side gets
- * its own proof back. `session` is drawn once per process and link: see `LinkPosition`. With the mode `off` the
- * secret is empty, and nothing is proved.
+ * `mac` = HMAC-SHA256(secret, role, version, mode, run, both IDs, both sessions, both nonces, received). Fresh nonces
+ * prevent replay attacks. The role prevents reflection attacks, in which a process is sent its own proof. `session` is
+ * a random token that identifies a process on a link (see `LinkPosition`). In `off` mode, the secret is empty and the
+ * handshake proves nothing.
  *
- * The payloads are JSON of at most 1 KiB. Unauthenticated peers reach no other parser.
+ * Payloads are JSON and at most 1 KiB. Data from unauthenticated peers never reaches any other parser.
  */
 import { Buffer } from 'node:buffer';
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
@@ -37,7 +37,7 @@ const VERSION = 2;
 const NONCE_BYTES = 16;
 const TEXT_MAX = 128;
 const ERROR_CODE = /^ERR_[A-Z_]{1,40}$/;
-/** A peer's text may appear in our output only if it is short and has no control characters. */
+/** We only print text from a peer if it's short and has no control characters. */
 const PRINTABLE_TEXT = /^[ -~]{1,300}$/;
 
 const text = string(TEXT_MAX);
@@ -49,23 +49,20 @@ const refuseFrame = object({ code: text, why: anything });
 /** The identity of a process in one run. */
 export interface ProcessIdentity {
   readonly id: NodeId;
-  /** The name of the run, by which processes of another run are recognized. At most 128 characters. */
+  /** The run's name, used to detect processes from other runs. At most 128 characters. */
   readonly run: string;
   readonly mode: SecurityMode;
-  /** Known only to the processes of the run; empty when the mode is `off`. */
+  /** Known only to the run's processes. Empty in `off` mode. */
   readonly secret: string;
 }
 
 /** The state of the link to a peer, as this process reports it in a handshake. */
 export interface LinkPosition {
-  /**
-   * A random token, drawn once per process and again after the peer was removed. A new session starts all counts at
-   * 0.
-   */
+  /** A random token, generated at startup and again after the peer is removed. A new session resets all counts. */
   readonly session: string;
   /** The number of data frames received from the peer. */
   readonly received: number;
-  /** The number of data frames that the peer has acknowledged. Not sent. */
+  /** The number of data frames that the peer has acknowledged. This isn't sent in the handshake. */
   readonly acked: number;
 }
 
@@ -76,25 +73,25 @@ export interface AuthenticatedPeer {
   readonly received: number;
 }
 
-/** Refuses an authenticated peer. Unlike other errors, its message is sent to the peer. */
+/** Rejects an authenticated peer. Unlike with other errors, the message is sent to the peer. */
 export class ExplainedRefusal extends LabError {}
 
-/** The process that answered belongs to the run, but is not the one that was dialled. */
+/** The process that responded belongs to the run, but isn't the one we dialed. */
 export class WrongPeerError extends LabError {
   readonly answered: NodeId;
 
   constructor(called: NodeId, answered: NodeId) {
-    super('ERR_WRONG_PEER', `${called} was called and ${answered} answered`);
+    super('ERR_WRONG_PEER', `Dialed ${called}, but reached ${answered} instead`);
     this.answered = answered;
   }
 }
 
-/** 128 random bits as text: a nonce or a session. */
+/** Returns 128 random bits as a string, for use as a nonce or session token. */
 export function randomToken(): string {
   return randomBytes(NONCE_BYTES).toString('base64url');
 }
 
-/** The connecting side. One object per connection. */
+/** The dialing side of the handshake. Create one per connection. */
 export class DialerHandshake {
   readonly #self: ProcessIdentity;
   readonly #to: NodeId;
@@ -123,7 +120,7 @@ export class DialerHandshake {
 
   /**
    * Checks the acceptor's welcome.
-   * @param receivedFrom How many data frames have been received from a peer in a session so far.
+   * @param receivedFrom Returns the number of data frames received from a peer in the given session.
    * @returns the proof to send, and the identity of the acceptor.
    * @throws {LabError} `ERR_BAD_HELLO`, `ERR_WRONG_SECRET`, `ERR_WRONG_PEER`.
    */
@@ -152,7 +149,7 @@ export class DialerHandshake {
   }
 }
 
-/** The accepting side. One object per connection; `welcome` comes before `admit`. */
+/** The accepting side of the handshake. Create one per connection, and call `welcome` before `admit`. */
 export class AcceptorHandshake {
   readonly #self: ProcessIdentity;
   readonly #isOwnSession: (session: string) => boolean;
@@ -160,23 +157,23 @@ export class AcceptorHandshake {
   #dialer: Party | undefined;
   #announced: LinkPosition = { session: '', received: 0, acked: 0 };
 
-  /** @param isOwnSession Whether a session belongs to this process, which may dial itself at another address. */
+  /** @param isOwnSession Whether a session belongs to this process, which can dial itself through another address. */
   constructor(self: ProcessIdentity, isOwnSession: (session: string) => boolean) {
     this.#self = self;
     this.#isOwnSession = isOwnSession;
   }
 
-  /** The state that was sent with the welcome. It must still be the same when the proof arrives. */
+  /** The link state that was reported in the welcome. It must still be current when the proof arrives. */
   get announced(): LinkPosition {
     return this.#announced;
   }
 
   /**
-   * Answers a hello. The dialer is not authenticated yet. If it expected another node, the answer shows which node
-   * it has reached.
-   * @param positionOf The state of the link to a peer in this session.
+   * Responds to a hello from a dialer that isn't authenticated yet. The response includes our ID, so the dialer can
+   * tell if it reached the wrong node.
+   * @param positionOf Returns the state of the link to a peer in the given session.
    * @throws {LabError} `ERR_BAD_HELLO`, `ERR_BAD_MAGIC`, `ERR_BAD_VERSION`, `ERR_WRONG_MODE`, `ERR_WRONG_RUN`, or
-   *   `ERR_DUPLICATE_ID` for a dialer with our own id, unless that is this process itself.
+   *   `ERR_DUPLICATE_ID` if another process dials in with our ID.
    */
   welcome(
     payload: Uint8Array,
@@ -196,12 +193,12 @@ export class AcceptorHandshake {
   }
 
   /**
-   * Checks the dialer's proof.
-   * @returns the identity of the dialer.
-   * @throws {LabError} `ERR_BAD_HELLO`, also for a proof before the hello; `ERR_WRONG_SECRET`.
+   * Verifies the dialer's proof and returns the dialer's identity.
+   * @throws {LabError} `ERR_BAD_HELLO` if the proof is malformed or precedes the hello, or `ERR_WRONG_SECRET`.
    */
   admit(payload: Uint8Array): AuthenticatedPeer {
-    if (this.#dialer === undefined) throw new LabError('ERR_BAD_HELLO', 'a proof before the hello');
+    if (this.#dialer === undefined)
+      throw new LabError('ERR_BAD_HELLO', 'Received a proof frame before the hello frame');
     const { received, mac } = fromJson(payload, proofFrame);
     const { id, session } = this.#dialer;
     verify(mac, sign(this.#self, 'dialer', this.#parties(this.#dialer), received), id);
@@ -213,39 +210,38 @@ export class AcceptorHandshake {
     return { dialer, acceptor: { id: this.#self.id, session, nonce: this.#nonce } };
   }
 
-  /** Checks field by field, so that a dialer of another version gets that error, whatever its other fields are. */
+  /** Validates one field at a time, so that a version mismatch is reported even if the other fields are invalid. */
   #parseHello(hello: unknown): Party {
     const fields = asRecord(hello, 'handshake');
     const { id, mode, run } = this.#self;
-    demand(fields['magic'] === MAGIC, 'ERR_BAD_MAGIC', 'the caller does not speak murmuration');
+    demand(fields['magic'] === MAGIC, 'ERR_BAD_MAGIC', "The peer isn't a Murmuration process");
     const version = asInteger(fields['version'], 'version');
-    demand(version === VERSION, 'ERR_BAD_VERSION', `the caller has version ${version}`);
+    demand(version === VERSION, 'ERR_BAD_VERSION', `The peer uses protocol version ${version}`);
     const peerMode = asString(fields['mode'], 'mode', TEXT_MAX);
     demand(
       peerMode === mode,
       'ERR_WRONG_MODE',
-      `security.mode: ${peerMode} calls, this is ${mode}`,
+      `The peer has security.mode set to ${peerMode}, but this process uses ${mode}`,
     );
     const from = asNodeId(fields['from'], 'from');
     const peerRun = asString(fields['run'], 'run', TEXT_MAX);
-    demand(peerRun === run, 'ERR_WRONG_RUN', `${from} belongs to the run "${peerRun}"`);
+    demand(peerRun === run, 'ERR_WRONG_RUN', `${from} belongs to a different run ("${peerRun}")`);
     const session = asString(fields['session'], 'session', TEXT_MAX);
     const isIdAllowed = from !== id || this.#isOwnSession(session);
-    demand(isIdAllowed, 'ERR_DUPLICATE_ID', `another process calls itself ${id}`);
+    demand(isIdAllowed, 'ERR_DUPLICATE_ID', `Another process is also using the ID ${id}`);
     return { id: from, session, nonce: asString(fields['nonce'], 'nonce', TEXT_MAX) };
   }
 }
 
 /**
- * The payload of a `refuse` frame. It contains only the code, unless the error is an `ExplainedRefusal`:
- * unauthenticated peers learn nothing more.
+ * Encodes the payload of a `refuse` frame. To avoid leaking details to unauthenticated peers, it contains only the
+ * error code, unless the error is an `ExplainedRefusal`.
  */
 export function encodeRefusal(error: LabError): Uint8Array {
   const { code, message } = error;
   return toJson(error instanceof ExplainedRefusal ? { code, why: message } : { code });
 }
 
-/** Parses a `refuse` frame. */
 export function parseRefusal(payload: Uint8Array): { code: string; why: string | undefined } {
   const { code, why } = fromJson(payload, refuseFrame);
   return {
@@ -282,7 +278,7 @@ function sign(
 function verify(mac: string, expected: string, id: NodeId): void {
   const [given, wanted] = [Buffer.from(mac), Buffer.from(expected)];
   const equal = given.length === wanted.length && timingSafeEqual(given, wanted);
-  demand(equal, 'ERR_WRONG_SECRET', `${id} does not know the secret of this run`);
+  demand(equal, 'ERR_WRONG_SECRET', `${id} doesn't have the correct secret for this run`);
 }
 
 function demand(condition: boolean, code: string, message: string): void {
@@ -299,7 +295,7 @@ function fromJson<T>(payload: Uint8Array, parse: Schema<T>): T {
     return parse(value, '');
   } catch (error) {
     if (error instanceof LabError && error.code !== 'ERR_BAD_SHAPE') throw error;
-    throw new LabError('ERR_BAD_HELLO', 'a frame of the handshake makes no sense', {
+    throw new LabError('ERR_BAD_HELLO', 'Received a malformed handshake frame', {
       cause: error,
     });
   }

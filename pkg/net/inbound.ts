@@ -1,6 +1,6 @@
 /**
- * The receiving half of a link. It counts data frames, delivers them or holds them while their channel is
- * paused, and decides when an acknowledgement is due.
+ * The receiving half of a link. It counts and delivers data frames, holds them while their channel is paused, and
+ * decides when to send an acknowledgment.
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -9,10 +9,10 @@ import { CHANNELS_MAX, FRAME, HOLD_BYTES } from './frames.ts';
 import { FrameQueue, frameEnd } from './frame-queue.ts';
 import type { MeshLimits } from './limits.ts';
 
-/** Acknowledging after this share of the queue limit keeps delivered frames from filling the sender's queue. */
+/** Acknowledge after this fraction of the queue limit, so that delivered frames don't fill the sender's queue. */
 const ACK_QUEUE_SHARE = 1 / 4;
 
-/** An encoded body: `buffer[start, end)`, valid during the call only. */
+/** An encoded body in `buffer[start, end)`. It's only valid during the call. */
 export interface FrameBody {
   buffer: Uint8Array;
   start: number;
@@ -23,18 +23,18 @@ export interface FrameBody {
 
 /** The receiver of a channel's messages. */
 export interface Receiver {
-  /** Whether messages may be delivered now. */
+  /** Whether messages can be delivered now. */
   readonly open: boolean;
-  /** Throws a `LabError` when the body is not a valid message of the channel. */
+  /** Throws a `LabError` if the body isn't a valid message for this channel. */
   receive(from: NodeId, holdMs: number, body: FrameBody): void;
 }
 
 export interface InboundOptions {
   readonly peer: NodeId;
   readonly limits: MeshLimits;
-  /** By channel. Receivers may be added later. */
+  /** Indexed by channel number. Receivers can be added later. */
   readonly receivers: readonly (Receiver | undefined)[];
-  /** An acknowledgement has to be written: see `takeAckCount`. */
+  /** Called when an acknowledgment needs to be written. See `takeAckCount`. */
   readonly ackDue: () => void;
 }
 
@@ -43,9 +43,9 @@ export class Inbound {
   readonly #held = new HeldFrames();
   readonly #body: FrameBody = { buffer: new Uint8Array(0), start: 0, end: 0, frameBytes: 0 };
   #received = 0;
-  /** The link has ended: further frames are ignored. */
+  /** Set when the link closes. Any later frames are ignored. */
   #stopped = false;
-  /** The count in the last acknowledgement, and the bytes received since. */
+  /** The count in the last acknowledgment, and the bytes received since then. */
   #ackedCount = 0;
   #unackedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -56,19 +56,19 @@ export class Inbound {
     this.#options = options;
   }
 
-  /** The number of data frames received on all connections, delivered or held. */
+  /** The number of data frames received across all connections, whether delivered or held. */
   get received(): number {
     return this.#received;
   }
 
   /**
    * Processes a data frame.
-   * @throws {LabError} when it violates the protocol, or what the receiver throws.
+   * @throws {LabError} if the frame violates the protocol. Errors from the receiver also propagate.
    */
   receiveData(type: number, buffer: Uint8Array, start: number, end: number): void {
     const channel = buffer[start] ?? CHANNELS_MAX;
     if (start === end || channel >= CHANNELS_MAX) {
-      throw new LabError('ERR_BAD_FRAME', `a message on channel ${channel}`);
+      throw new LabError('ERR_BAD_FRAME', `Received a message on invalid channel ${channel}`);
     }
     if (this.#stopped) return;
     this.#received += 1;
@@ -79,17 +79,14 @@ export class Inbound {
     this.#ackNowOrLater();
   }
 
-  /**
-   * A channel was opened: delivers the frames held for it.
-   * @throws what a receiver throws.
-   */
+  /** Delivers the held frames whose channels are now open. Errors from a receiver propagate. */
   release(): void {
     if (this.#held.count === 0) return;
     this.#held.release(this.#isOpen, this.#deliver);
     this.#ackNowOrLater();
   }
 
-  /** @returns how many frames were delivered, for the acknowledgement that is being written. */
+  /** Returns the number of frames delivered and marks them as acknowledged. The caller must write the ack. */
   takeAckCount(): number {
     clearTimeout(this.#timer);
     this.#timer = undefined;
@@ -98,12 +95,12 @@ export class Inbound {
     return this.#ackedCount;
   }
 
-  /** Whether some delivered frames are not acknowledged. */
+  /** Whether any delivered frames are still unacknowledged. */
   get hasUnacked(): boolean {
     return this.#deliveredCount > this.#ackedCount;
   }
 
-  /** Whether an acknowledgement has been pending long enough to be sent along with the next data. */
+  /** Whether an acknowledgment has been pending long enough to piggyback on the next outgoing data. */
   get shouldPiggyback(): boolean {
     if (this.#timer === undefined || !this.hasUnacked) return false;
     return performance.now() - this.#armedAt >= this.#options.limits.ackPiggybackMs;
@@ -116,7 +113,7 @@ export class Inbound {
     if (this.hasUnacked) this.#options.ackDue();
   }
 
-  /** Drops the held frames and cancels acknowledgements. */
+  /** Drops the held frames and cancels any pending acknowledgment. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);
@@ -131,7 +128,10 @@ export class Inbound {
     this.#held.add(type, payload, delivered);
     const { queueBytesMax } = this.#options.limits;
     if (this.#held.bytes <= queueBytesMax) return;
-    throw new LabError('ERR_PEER_FLOODS', `it sent over ${queueBytesMax} bytes while paused`);
+    throw new LabError(
+      'ERR_PEER_FLOODS',
+      `The peer sent more than ${queueBytesMax} bytes while delivery was paused`,
+    );
   }
 
   readonly #deliver = (type: number, buffer: Uint8Array, start: number, end: number): void => {
@@ -159,7 +159,7 @@ export class Inbound {
     else this.#scheduleAck();
   }
 
-  /** Makes sure that an acknowledgement is sent when the timer fires, or earlier. */
+  /** Ensures that an acknowledgment is sent within `ackDelayMs`. */
   #scheduleAck(): void {
     if (this.#timer !== undefined) return;
     this.#armedAt = performance.now();
@@ -168,10 +168,11 @@ export class Inbound {
 }
 
 function readHold(buffer: Uint8Array, start: number, end: number): number {
-  if (start + HOLD_BYTES > end) throw new LabError('ERR_BAD_FRAME', 'a message without its hold');
+  if (start + HOLD_BYTES > end)
+    throw new LabError('ERR_BAD_FRAME', 'A delayed message is missing its delay field');
   const view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
   const holdMs = view.getFloat64(start);
-  if (!(holdMs >= 0)) throw new LabError('ERR_BAD_FRAME', `a message held for ${holdMs} ms`);
+  if (!(holdMs >= 0)) throw new LabError('ERR_BAD_FRAME', `Invalid message delay: ${holdMs} ms`);
   return holdMs;
 }
 
@@ -179,18 +180,15 @@ function readHold(buffer: Uint8Array, start: number, end: number): number {
 const DELIVERED = 0;
 
 /**
- * Data frames that were received while their channel was paused, in order of arrival.
+ * Data frames that arrived while their channel was paused, in arrival order.
  *
- * Channels are released independently, but acknowledgements are cumulative: the acknowledged count stops before
+ * Channels are released independently, but acknowledgments are cumulative, so the acknowledged count can't advance past
  * the first frame that is still held.
  */
 export class HeldFrames {
   readonly #queue = new FrameQueue();
   #releasing = false;
-  /**
-   * Set when `release` is called during `release`: it has to start over, or an older frame would be delivered
-   * after a newer one.
-   */
+  /** Set by a reentrant call to `release`. The scan must restart, or frames could be delivered out of order. */
   #needsPass = false;
 
   /** The number of bytes in memory. */
@@ -198,14 +196,14 @@ export class HeldFrames {
     return this.#queue.bytes;
   }
 
-  /** The number of frames still stored: those held, and delivered ones behind a held one. */
+  /** The number of stored frames, including delivered frames that are queued behind a held one. */
   get count(): number {
     return this.#queue.added - this.#queue.dropped;
   }
 
   /**
    * Stores a copy of a frame.
-   * @param delivered The frame is already delivered, and is stored only to keep the count.
+   * @param delivered Whether the frame was already delivered, in which case it's stored only to keep the count right.
    */
   add(type: number, payload: Uint8Array, delivered: boolean): void {
     const kept = delivered ? payload.subarray(0, 1) : payload;
@@ -217,8 +215,8 @@ export class HeldFrames {
   }
 
   /**
-   * Delivers, in order, every frame whose channel is open at that moment.
-   * @param receive May pause and resume channels, and may call `release`.
+   * Delivers, in order, every frame whose channel is currently open.
+   * @param receive Is allowed to pause and resume channels, and to call `release`.
    */
   release(isOpen: (channel: number) => boolean, receive: FrameHandler): void {
     this.#needsPass = true;

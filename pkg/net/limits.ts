@@ -1,48 +1,47 @@
 /** The limits and timeouts of a mesh. `Mesh.listen` can override the defaults. */
 
 export interface MeshLimits {
-  /** The longest frame between peers, in bytes: type and payload. */
+  /** The maximum size of a frame in bytes, including its type and payload. */
   readonly frameBytesMax: number;
   /** A link becomes congested when more bytes than this are queued, and recovers at half of that. */
   readonly congestedBytes: number;
   /** A link fails when more bytes than this are queued, on either side. */
   readonly queueBytesMax: number;
   /**
-   * A slow peer costs only the messages to that peer: its link never fails for it, and never makes the transport
-   * congested. Instead `send` refuses a message that does not fit into the queue, and stalls are reported.
+   * Whether a slow peer affects only the messages sent to it. If true, a slow peer never fails its link or congests the
+   * transport. Instead, `send` rejects any message that doesn't fit in the queue, and stalls are reported as events.
    */
   readonly isolatesPeers: boolean;
-  /** A congested link has stalled when its peer accepts nothing for this long. Unless peers are isolated, it fails. */
+  /** A congested link stalls after this long without progress. Unless `isolatesPeers` is set, it then fails. */
   readonly stallMs: number;
-  /** An acknowledgement is due after this many bytes, or a quarter of `queueBytesMax` if that is less. */
+  /** An acknowledgment is due after this many bytes, or a quarter of `queueBytesMax` if that's less. */
   readonly ackBytes: number;
-  /** An acknowledgement is also due after this many frames. Each one costs both sides a system call. */
+  /** An acknowledgment is also due after this many frames. Each acknowledgment costs both sides a system call. */
   readonly ackFrames: number;
   /**
-   * After this time, an acknowledgement is piggybacked on the next data in the other direction. This is rare on
-   * purpose: each acknowledgement makes both sides run code and touch memory that nothing else needs, which is
-   * expensive for a mostly idle process.
+   * How long to wait before piggybacking an acknowledgment on outgoing data. The delay is deliberately long. Each
+   * acknowledgment makes both sides run code and touch memory that they otherwise wouldn't, which is expensive for a
+   * mostly idle process.
    */
   readonly ackPiggybackMs: number;
   /**
-   * After this time, an acknowledgement is sent by itself. The time is long enough to cover many rounds at once.
-   * With little traffic, only a process that is closing waits for acknowledgements, and it requests them.
+   * How long to wait before sending a standalone acknowledgment, which can then cover many rounds. Under light traffic,
+   * only a closing process waits for acknowledgments, and it requests them explicitly.
    */
   readonly ackDelayMs: number;
-  /** An unauthenticated dialer is disconnected after this time, or after twice as long if it has sent a frame. */
+  /** How long an incoming connection has to authenticate. The timeout is doubled if the peer has sent a frame. */
   readonly handshakeMs: number;
   /**
-   * How long a peer that has accepted a connection may take to answer. Longer than `handshakeMs`: if the dialer
-   * gave up on a busy peer, the peer would have even more work, as it would still process the old connection and
-   * then the new one.
+   * How long a dialer waits for a peer to respond. It's longer than `handshakeMs` because giving up on a busy peer only
+   * adds to its load: the peer would have to process both the old connection and the new one.
    */
   readonly dialMs: number;
-  /** The most unauthenticated connections at a time. Beyond that, the oldest one is closed. */
+  /** The maximum number of unauthenticated connections. If it's exceeded, the oldest one is closed. */
   readonly unauthenticatedMax: number;
-  /** The first and the longest backoff between two attempts to connect. The backoff doubles each time. */
+  /** The initial and maximum backoff between connection attempts. The backoff doubles after each attempt. */
   readonly redialMs: number;
   readonly redialMsMax: number;
-  /** How long `close` waits for connections to end by themselves. */
+  /** How long `close` waits for connections to shut down gracefully. */
   readonly closeMs: number;
 }
 

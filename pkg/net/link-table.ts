@@ -1,7 +1,4 @@
-/**
- * Connects links and channels: delivers messages from links to channels, schedules writes, and knows whether
- * any link is congested.
- */
+/** Routes messages between links and channels, schedules writes, and tracks whether any link is congested. */
 import { invariant } from '../core/errors.ts';
 import type { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -11,7 +8,7 @@ import type { Receiver } from './inbound.ts';
 import type { Link, LinkOwner } from './link.ts';
 import type { MeshLimits } from './limits.ts';
 
-/** A channel with any type of messages. */
+/** A channel with any message type. */
 interface AnyChannel extends Receiver {
   readonly counts: ChannelCounts;
   drained(): void;
@@ -23,11 +20,11 @@ type LinkEvents = Pick<LinkOwner, 'failed' | 'stallChanged'>;
 export class LinkTable implements LinkOwner, ChannelOwner {
   readonly limits: MeshLimits;
   readonly links = new Map<NodeId, Link>();
-  /** Removed peers. They are refused until they are added again. */
+  /** Removed peers, whose connections are rejected until they're added again. */
   readonly removed = new Set<NodeId>();
-  /** This peer's data is written before that of all others. */
+  /** Data for this peer is written before data for any other peer. */
   priorityPeer: NodeId | undefined;
-  /** By number. */
+  /** Indexed by channel number. */
   readonly channels: (AnyChannel | undefined)[] = [];
   readonly #events: LinkEvents;
   readonly #flushWaiters = new Set<() => void>();
@@ -45,18 +42,18 @@ export class LinkTable implements LinkOwner, ChannelOwner {
     const isValid = Number.isInteger(number) && number >= 0 && number < CHANNELS_MAX;
     invariant(
       isValid && this.channels[number] === undefined,
-      `channel ${number} is out of range or in use`,
+      `Channel ${number} is out of range or already in use`,
     );
     this.channels[number] = channel;
   }
 
-  /** Runs `call` on a later turn of the event loop, in order. */
+  /** Runs `call` on a later turn of the event loop. Deferred calls run in order. */
   defer(call: () => void): void {
     this.#deferred.push(call);
     this.#schedule();
   }
 
-  /** Writes the waiting data of all links. */
+  /** Writes the pending data on every link. */
   flush(): void {
     if (this.priorityPeer !== undefined) this.links.get(this.priorityPeer)?.flush();
     const dirty = this.#dirtyLinks;
@@ -68,8 +65,8 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   }
 
   /**
-   * Whether everything sent to live peers that were ever connected has been delivered.
-   * @param connectedOnly Counts only peers that are connected now.
+   * Whether all messages have been delivered. Ignores peers that have failed, were removed, or never connected.
+   * @param connectedOnly Whether to also ignore peers that are currently disconnected.
    */
   isIdle(connectedOnly: boolean): boolean {
     for (const link of this.links.values()) {
@@ -79,10 +76,7 @@ export class LinkTable implements LinkOwner, ChannelOwner {
     return true;
   }
 
-  /**
-   * Waits until `isIdle` holds.
-   * @returns false on timeout.
-   */
+  /** Waits until `isIdle` returns true. Resolves to false on timeout. */
   flushed(timeoutMs: number, connectedOnly: boolean): Promise<boolean> {
     if (this.isIdle(connectedOnly)) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -120,7 +114,7 @@ export class LinkTable implements LinkOwner, ChannelOwner {
     this.#schedule();
   }
 
-  /** If one peer has priority, all writes wait for the end of the turn, including this one. */
+  /** Writes immediately, unless there's a priority peer. In that case, all writes wait for the end of the turn. */
   writeUrgently(link: Link): void {
     if (this.priorityPeer === undefined) link.write(false);
   }
@@ -148,8 +142,8 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   }
 
   /**
-   * One `setImmediate` for all links. It runs after the events of this turn, so that everything sent while
-   * many sockets are read is written together, link by link, and before the process waits for new events.
+   * Schedules a single `setImmediate` for all links. It runs after this turn's I/O events and before the process waits
+   * for new ones, so all messages sent while reading from many sockets are batched by link.
    */
   #schedule(): void {
     if (this.#scheduled) return;

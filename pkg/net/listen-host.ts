@@ -1,17 +1,17 @@
 /**
- * Chooses the address to listen on for a host name. Many systems resolve their own host name to a loopback address:
- * 127.0.1.1 on Debian, 127.0.0.1 on Red Hat, 127.0.0.2 or ::1 with nss-myhostname. Other machines cannot connect to
- * that address, yet a process that listens under the host name should be reachable.
+ * Chooses the listen address for a hostname. Many systems resolve their own hostname to a loopback address: 127.0.1.1
+ * on Debian, 127.0.0.1 on Red Hat, and 127.0.0.2 or ::1 with nss-myhostname. Other machines can't connect to those
+ * addresses, so in that case we listen on all addresses instead.
  */
 import { isIp, isLoopback } from '../core/ip.ts';
 
-/** All addresses of this machine, in whichever IP versions it supports. */
+/** The wildcard address, which covers every IP version that this machine supports. */
 export const ANY_ADDRESS = '::';
 
-/** Debian resolves the machine's own name to this address, and no other name. */
+/** Debian uses this address only for the machine's own hostname. */
 const DEBIAN_HOSTNAME_IP = '127.0.1.1';
 
-/** Names for loopback: `localhost`, `localhost.localdomain`, `localhost4`, `ip6-localhost`, `app.localhost`. */
+/** Matches loopback names, such as `localhost.localdomain`, `localhost4`, `ip6-localhost`, and `app.localhost`. */
 const LOCAL_NAME = /^(?:(?:ip6-)?localhost\d?|ip6-loopback)(?:\.|$)|\.localhost\.?$/i;
 
 /**
@@ -24,7 +24,7 @@ export function listenHost(name: string, addresses: readonly string[], hostname:
   return isOwnName && addresses.some(isLoopback) ? ANY_ADDRESS : name;
 }
 
-/** Whether two names are the same, or one of them the other without its domain. */
+/** Whether two hostnames are equal, allowing either one to omit the domain. */
 function isSameHost(name: string, hostname: string): boolean {
   const [short = '', long = ''] = [name, hostname]
     .map((text) => text.toLowerCase().replace(/\.$/, ''))

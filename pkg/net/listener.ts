@@ -12,15 +12,12 @@ import { ANY_ADDRESS, listenHost } from './listen-host.ts';
 import type { Address, Sockets } from './sockets.ts';
 import type { MeshLimits } from './limits.ts';
 
-/**
- * How many connections the kernel queues until they are accepted: all nodes of a large run may connect at
- * once.
- */
+/** The size of the kernel's accept queue. In a large run, all nodes can connect at the same time. */
 const BACKLOG = 1024;
 
 /**
- * Begins to listen; port 0 chooses a free one. Connections are accepted only once a `Listener` is created for
- * the server, which must happen in the same turn of the event loop.
+ * Starts listening. Port 0 picks any free port. Connections aren't handled until a `Listener` is created for the
+ * server, so create one in the same turn of the event loop.
  * @throws {LabError} `ERR_PORT_TAKEN`, `ERR_LISTEN`.
  */
 export async function openServer({
@@ -31,7 +28,7 @@ export async function openServer({
   const host = await resolveListenHost(ip);
   return new Promise((resolve, reject) => {
     server.once('error', (error) => reject(listenError(error, ip, port)));
-    // Without a host, Node listens on all addresses, and falls back to IPv4 if the machine has no IPv6.
+    // Without a host, Node.js listens on all addresses, and falls back to IPv4 if the machine has no IPv6.
     const where = host === ANY_ADDRESS ? {} : { host };
     server.listen({ ...where, port, backlog: BACKLOG }, () => {
       server.removeAllListeners('error');
@@ -47,13 +44,13 @@ export async function openServer({
   });
 }
 
-/** The host to listen on. The modules are loaded only for names: most nodes have an IP address, and must start fast. */
+/** Returns the host to listen on. Loads modules lazily, because most nodes have an IP address and must start fast. */
 async function resolveListenHost(ip: string): Promise<string> {
   if (isIp(ip) || ip === 'localhost') return resolveLocalhost(ip);
-  // Not `import()`, which fails in a script that Node 20 has loaded from its code cache.
+  // Avoid `import()`, which fails on Node.js 20 in a script that was loaded from the code cache.
   const { lookup } = process.getBuiltinModule('node:dns/promises');
   const { hostname } = process.getBuiltinModule('node:os');
-  // An unknown name is reported when the server begins to listen.
+  // Ignore lookup failures here. `server.listen` reports an unknown name.
   const found = await lookup(ip, { all: true }).catch(() => []);
   return listenHost(
     ip,
@@ -66,20 +63,20 @@ interface ListenerOptions {
   readonly self: ProcessIdentity;
   readonly limits: MeshLimits;
   readonly sockets: Sockets;
-  /** The state of the link to a peer in this session. */
+  /** Returns the state of the link to a peer in the given session. */
   readonly positionOf: (id: NodeId, session: string) => LinkPosition;
-  /** Whether the session is one of this process. */
+  /** Whether the session belongs to this process. */
   readonly isOwnSession: (session: string) => boolean;
   /**
-   * A peer is authenticated. Takes the connection over, or throws a `LabError` to refuse it.
-   * @param announced What `positionOf` returned when the handshake began.
+   * Called once a peer is authenticated. Either takes ownership of the connection or throws a `LabError` to reject it.
+   * @param announced The value that `positionOf` returned at the start of the handshake.
    */
   readonly admit: (
     connection: Connection,
     peer: AuthenticatedPeer,
     announced: LinkPosition,
   ) => void;
-  /** An unauthenticated connection was refused or broke. */
+  /** Called when a connection is rejected or lost before it authenticates. */
   readonly rejected: (remote: string, error: Error) => void;
 }
 
@@ -90,18 +87,18 @@ export class Listener {
   readonly #unauthenticated = new Set<Connection>();
   #closed: Promise<void> | undefined;
 
-  /** @param server A listening server: see `openServer`. */
+  /** @param server A listening server from `openServer`. */
   constructor(server: Server, options: ListenerOptions) {
     this.#options = options;
     this.#server = server;
     server.on('connection', (socket) => this.#accept(socket));
-    // Such an error concerns one connection that could not be accepted.
+    // These errors affect only the one connection that couldn't be accepted.
     server.on('error', (error) => options.rejected('unknown', error));
   }
 
   /**
-   * Stops listening, which frees the port at once, and ends the unauthenticated connections. The others belong to
-   * their links. Resolves when all accepted connections have ended.
+   * Stops listening, which frees the port immediately, and closes all unauthenticated connections. Authenticated
+   * connections are owned by their links. Resolves once every accepted connection has closed.
    */
   close(): Promise<void> {
     for (const connection of this.#unauthenticated) connection.close(undefined);
@@ -132,7 +129,11 @@ export class Listener {
           this.#unauthenticated.delete(connection);
           rejected(
             remote,
-            error ?? new LabError('ERR_NO_HANDSHAKE', 'it disconnected before the handshake'),
+            error ??
+              new LabError(
+                'ERR_NO_HANDSHAKE',
+                'The peer disconnected before completing the handshake',
+              ),
           );
         },
       },
@@ -149,7 +150,7 @@ export class Listener {
     const [oldest] = this.#unauthenticated;
     if (oldest === undefined) return;
     this.#unauthenticated.delete(oldest);
-    // Not `refuse`: that would keep the connection open for a while, and there are too many already.
+    // Don't call `refuse`, which keeps the connection open for a while. We already have too many.
     const { unauthenticatedMax } = this.#options.limits;
     const reason = `${unauthenticatedMax} newer connections are waiting to authenticate`;
     const busy = new LabError('ERR_BUSY', reason);
@@ -176,11 +177,11 @@ export class Listener {
         return;
       case FRAME.refuse:
         connection.close(
-          new LabError(parseRefusal(payload).code, 'the caller refuses this process'),
+          new LabError(parseRefusal(payload).code, 'The connecting peer aborted the handshake'),
         );
         return;
       default:
-        throw new LabError('ERR_BAD_FRAME', `a frame of type ${type} before the handshake`);
+        throw new LabError('ERR_BAD_FRAME', `Unexpected frame type ${type} during the handshake`);
     }
   }
 }
@@ -189,11 +190,11 @@ function listenError(cause: Error, ip: string, port: number): LabError {
   if (errorCode(cause) === 'EADDRINUSE') {
     return new LabError(
       'ERR_PORT_TAKEN',
-      `${ip}:${port} is taken by another program; choose another port, or 0 for any free one`,
+      `${ip}:${port} is already in use. Choose another port, or use 0 to pick any free port.`,
       { cause },
     );
   }
-  return new LabError('ERR_LISTEN', `cannot listen on ${ip}:${port}: ${errorText(cause)}`, {
+  return new LabError('ERR_LISTEN', `Can't listen on ${ip}:${port}: ${errorText(cause)}`, {
     cause,
   });
 }

@@ -12,30 +12,27 @@ export type MeshLog = (
   fields: Readonly<Record<string, unknown>>,
 ) => void;
 
-/**
- * Called on a later turn of the event loop, never during a call of the mesh. Only `peerReplacing` is called
- * at once.
- */
+/** Except for `peerReplacing`, handlers run on a later turn of the event loop, never during a call into the mesh. */
 export interface MeshEvents {
-  /** From now on, messages to the peer go to the process that replaces it; `peerReplaced` follows. */
+  /** From now on, messages to the peer go to its replacement process. `peerReplaced` follows this event. */
   readonly peerReplacing?: (id: NodeId) => void;
-  /** The peer is connected, for the first time or again. */
+  /** The peer has connected or reconnected. */
   readonly peerUp?: (id: NodeId) => void;
-  /** The connection was lost. If the peer is alive, no message is lost. */
+  /** The connection was lost. No messages are lost as long as the peer is still alive. */
   readonly peerDown?: (id: NodeId, error: Error | undefined) => void;
   /**
-   * An attempt to reach the peer failed: connection refused, no route, or no answer in time. It is dialled
-   * again until it is removed. Not called when a live peer's refusal is transient.
+   * A connection attempt was refused, found no route, or timed out. The mesh keeps redialing until the peer is removed.
+   * This isn't called for a transient rejection from a live peer.
    */
   readonly dialFailed?: (id: NodeId, error: Error) => void;
   /**
-   * Another process has replaced the peer (see `successors`), or the peer had removed this process and starts
-   * a new link. Messages queued for it are dropped. Comes before the `peerUp` of the new one.
+   * Another process has replaced the peer (see `successors`), or the peer removed this process and is starting a new
+   * link. Messages queued for the old link are dropped. This event precedes `peerUp` for the new link.
    */
   readonly peerReplaced?: (id: NodeId) => void;
   /**
-   * A different process of the run has answered at the peer's address. The peer was removed, and never received
-   * anything from this process. Without this handler, the peer fails instead.
+   * A different process from the same run responded at the peer's address. The peer has been removed and never received
+   * anything from this process. If this handler isn't set, the peer's link fails instead.
    */
   readonly otherAnswered?: (
     called: NodeId,
@@ -43,38 +40,35 @@ export interface MeshEvents {
     unsentBodies: readonly unknown[],
   ) => void;
   /**
-   * With `isolatesPeers`: much waits for the peer, and it has accepted nothing for `stallMs`.
-   * @param roomBytes How much more may wait.
+   * The peer's queue is congested and has made no progress for `stallMs`. Only called if `isolatesPeers` is set.
+   * @param roomBytes The space left in the queue.
    */
   readonly peerStalled?: (id: NodeId, roomBytes: number) => void;
-  /** A stalled peer accepts data again, or its link has ended. */
+  /** A stalled peer is accepting data again, or its link has closed. */
   readonly peerResumed?: (id: NodeId) => void;
-  /** The peer has failed for good: messages to it are lost from now on. */
+  /** The link has failed permanently, so any further messages to the peer are lost. */
   readonly peerFailed?: (id: NodeId, error: LabError) => void;
 }
 
 export interface MeshOptions {
-  /**
-   * The id, or a function that derives it from the address, which is known only after listening if the port
-   * is 0.
-   */
+  /** This process's ID, or a function that derives it from the listen address (useful with port 0). */
   readonly id: NodeId | ((address: Address) => NodeId);
   readonly ip: string;
-  /** 0 chooses a free port. */
+  /** Use 0 to pick any free port. */
   readonly port: number;
-  /** The name of the run; at most 128 characters. */
+  /** The run's name, at most 128 characters. */
   readonly run: string;
-  /** Known only to the processes of this run. */
+  /** Known only to the run's processes. */
   readonly secret: string;
-  /** See `sockets.ts`; `off` is for loopback addresses only. Default: `auth`. */
+  /** See `sockets.ts`. `off` is only allowed on loopback addresses. Default: `auth`. */
   readonly security?: { readonly mode: SecurityMode };
   /**
-   * What happens when a process has the id of a known peer but another session: it is refused, or accepted
-   * once the known peer is not connected. Default: `refuse`.
+   * How to treat a process that has a known peer's ID but a different session. `refuse` always rejects it, and `accept`
+   * admits it once the known peer has disconnected. Default: `refuse`.
    */
   readonly successors?: 'refuse' | 'accept';
   readonly limits?: Partial<MeshLimits>;
-  /** Other limits for the link to a peer. Both ends must use the same. */
+  /** Overrides the limits for the link to a specific peer. Both ends must use the same limits. */
   readonly limitsOf?: (peer: NodeId) => Partial<MeshLimits> | undefined;
   readonly log?: MeshLog;
   readonly events?: MeshEvents;
@@ -89,8 +83,8 @@ export type PeerOptions =
       readonly ip: string;
       readonly port: number;
       /**
-       * This process replaces a dead one, and the peer may not know that yet. If the peer refuses it as a
-       * duplicate, it is dialled again.
+       * Set if this process replaces a crashed one, which the peer may not know yet. If the peer rejects our ID as a
+       * duplicate, we dial again.
        */
       readonly succeeding?: boolean;
     };

@@ -1,9 +1,9 @@
 /**
- * All connections of one process: a listener, and a link to every peer.
+ * Manages all of a process's connections, using one listener and one link per peer.
  *
- * There is one link per peer, whichever side dials, identified by the authenticated id. A broken connection
- * is dialled again, and its link continues. A link fails for good if the peer violates the protocol, stalls
- * or refuses. Neither ever ends the process.
+ * A link is identified by the peer's authenticated ID, regardless of which side dialed. If a connection breaks, it's
+ * redialed and the link resumes. A link fails permanently if the peer violates the protocol, stalls, or rejects this
+ * process. Neither kind of failure terminates the process.
  */
 import type { Server } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
@@ -28,7 +28,7 @@ import { demandSecurity, socketsOf, type Address, type Sockets } from './sockets
 import { LinkTable } from './link-table.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 
-/** The parts of a mesh that exist once it listens. */
+/** The parts of a mesh that exist only after it starts listening. */
 interface MeshParts {
   readonly self: ProcessIdentity;
   readonly sockets: Sockets;
@@ -37,9 +37,9 @@ interface MeshParts {
 }
 
 /**
- * Expected errors, logged only at the level `debug`. If both sides dial, one connection is given up, and a process
- * that ends or is no longer needed aborts its attempts. An unauthenticated peer that leaves without sending
- * anything has done no harm either. A dialer that wanted another process reports that itself.
+ * Errors that are expected in normal operation, and so are logged at `debug` level. When both sides dial, one
+ * connection is dropped. A process aborts its attempts when it exits or no longer needs them. A peer that disconnects
+ * without sending anything is harmless, and a dialer that reached the wrong process reports the error itself.
  */
 const HARMLESS_ERRORS: readonly string[] = [
   'ERR_WRONG_PEER',
@@ -49,11 +49,10 @@ const HARMLESS_ERRORS: readonly string[] = [
   'ECONNRESET',
 ];
 
-/** Transient for a successor: the peer may still have a link to the process that this one replaces. */
+/** A replacement process retries on these codes, because the peer may still be connected to its predecessor. */
 const SUCCESSOR_REFUSALS: readonly string[] = ['ERR_DUPLICATE_ID'];
 
 export class Mesh {
-  /** Where the mesh listens. */
   readonly address: Address;
   readonly #self: ProcessIdentity;
   readonly #sockets: Sockets;
@@ -107,7 +106,7 @@ export class Mesh {
   }
 
   /**
-   * Begins to listen.
+   * Creates a mesh and starts listening.
    * @throws {LabError} `ERR_PORT_TAKEN`, `ERR_LISTEN`, `ERR_INSECURE`.
    */
   static async listen(options: MeshOptions): Promise<Mesh> {
@@ -130,7 +129,7 @@ export class Mesh {
     return this.#self.id;
   }
 
-  /** The IP address that this process uses towards a peer; undefined before they are connected. */
+  /** Returns the local IP address of the connection to a peer, or undefined if the peer has never connected. */
   localIpTo(id: NodeId): string | undefined {
     return this.#table.links.get(id)?.localIp;
   }
@@ -139,10 +138,7 @@ export class Mesh {
     return this.#table.links.get(id)?.connected ?? false;
   }
 
-  /**
-   * Adds a peer: from now on messages to it are stored until they can be sent. Dials it if the options say
-   * so.
-   */
+  /** Adds a peer, and dials it if `dial` is set. Messages to the peer are queued until they can be sent. */
   addPeer(peer: PeerOptions): void {
     this.#sessions.readmit(peer.id);
     const link = this.#sessions.ensureLink(peer.id);
@@ -171,11 +167,10 @@ export class Mesh {
   }
 
   /**
-   * Removes a dead peer. Its queued messages are dropped, and later ones are lost. It is neither dialled nor
-   * accepted again, unless it is added again: then a new link begins, on which the peer sees this process as a new
-   * one.
-   * @param expectSuccessor Another process will replace the peer. If that one connects too early, it gets a
-   *   transient refusal.
+   * Removes a crashed peer, dropping both queued and future messages to it. The peer isn't dialed or accepted unless
+   * it's added again. That starts a new link, on which the peer sees this process as a new one.
+   * @param expectSuccessor Whether another process will replace the peer. If the replacement connects too early, it
+   *   gets a transient rejection.
    */
   removePeer(id: NodeId, expectSuccessor = false): void {
     this.#dialers.get(id)?.stop();
@@ -184,8 +179,8 @@ export class Mesh {
   }
 
   /**
-   * The transport of one host. Both ends of a channel use the same number, from 0 to 7.
-   * @param parse Turns a decoded body into a message, or throws: then the link to its sender fails for good.
+   * Creates the transport for one host. Both ends of a channel must use the same number, from 0 to 7.
+   * @param parse Converts a decoded body to a message. If it throws, the link to the sender fails permanently.
    */
   transport<M>(
     channel: number,
@@ -197,17 +192,17 @@ export class Mesh {
     return transport;
   }
 
-  /** The traffic of a channel so far; undefined for a channel without a transport. */
+  /** Returns a channel's traffic so far, or undefined if the channel has no transport. */
   counts(channel: number): Readonly<ChannelCounts> | undefined {
     return this.#table.channels[channel]?.counts;
   }
 
-  /** Changes the option `successors` for peers that dial this process. */
+  /** Changes the `successors` option for peers that dial this process. */
   acceptSuccessors(on: boolean): void {
     this.#sessions.successors = on ? 'accept' : 'refuse';
   }
 
-  /** While a stall is expected, messages wait for the peer up to `queueBytesMax`, and the link is not congested. */
+  /** While a stall is expected, up to `queueBytesMax` can queue up for the peer without congesting the link. */
   expectStall(id: NodeId, isExpected: boolean): void {
     this.#table.links.get(id)?.expectStall(isExpected);
   }
@@ -218,23 +213,22 @@ export class Mesh {
   }
 
   /**
-   * Waits until everything sent to peers was delivered. Peers that were never connected, were removed or have
-   * failed do not count.
-   * @param connectedOnly Also ignores peers that are not connected, or lose their connection.
+   * Waits until all sent messages are delivered. Ignores peers that have failed, were removed, or never connected.
+   * @param connectedOnly Whether to also ignore peers that are disconnected or that disconnect during the wait.
    * @returns false on timeout.
    */
   flushed(timeoutMs: number, connectedOnly = false): Promise<boolean> {
     return this.#table.flushed(timeoutMs, connectedOnly);
   }
 
-  /** Frees the port at once. Connections stay open. */
+  /** Frees the port immediately. Existing connections stay open. */
   stopListening(): void {
     void this.#listener.close();
   }
 
   /**
-   * Closes the mesh: writes what the sockets accept, then ends all connections. Leaves no open handle.
-   * Limited by `closeMs`. Call `flushed` first to be sure of deliveries.
+   * Writes as much pending data as the sockets accept, then closes every connection and releases all handles. Waits for
+   * at most `closeMs`. To make sure that messages are delivered, call `flushed` first.
    */
   async close(): Promise<void> {
     this.#closing = true;
@@ -247,26 +241,25 @@ export class Mesh {
 
   #demandAdmissible(id: NodeId): void {
     if (this.#closing)
-      throw new LabError('ERR_CLOSING', `${id} connected while this process is closing`);
+      throw new LabError('ERR_CLOSING', `${id} connected while this process was shutting down`);
     this.#sessions.demandAdmissible(id);
   }
 
-  /** An authenticated peer has connected. */
+  /** Handles an incoming connection from an authenticated peer. */
   #admit(connection: Connection, peer: AuthenticatedPeer, announced: LinkPosition): void {
     const { id, session } = peer;
     this.#demandAdmissible(id);
     const link = this.#sessions.linkToResume(peer);
     const dialer = this.#dialers.get(id);
     if (dialer?.isDialing === true && isPreferredDialer(this.#self.id, id)) {
-      throw new LabError('ERR_WRONG_DIALER', `${id} dialled while this process is dialling it`);
+      throw new LabError('ERR_WRONG_DIALER', `${id} connected while this process was dialing it`);
     }
     const position = this.#sessions.positionOf(id, session);
     if (!isDeepStrictEqual(announced, position)) {
-      // More frames have arrived on the old connection since. It must be dead, or the peer would not connect
-      // again.
+      // Frames arrived on the old connection during the handshake. The peer is redialing, so that connection is dead.
       link.disconnect();
       const counts = `${announced.received} frames received and ${announced.acked} acknowledged`;
-      throw new LabError('ERR_STALE', `the counts sent to ${id} (${counts}) are out of date`);
+      throw new LabError('ERR_STALE', `The counts sent to ${id} (${counts}) are out of date`);
     }
     dialer?.yieldToPeer();
     this.#attach(connection, link, peer);
@@ -303,7 +296,7 @@ export class Mesh {
     this.#table.defer(() => this.#events.peerDown?.(peer, error));
   }
 
-  /** A peer can never be reached under this id. */
+  /** Handles a permanent failure to reach a peer under this ID. */
   #dialerGaveUp(to: NodeId, error: LabError): void {
     const link = this.#sessions.ensureLink(to);
     const { otherAnswered } = this.#events;
@@ -321,7 +314,7 @@ export class Mesh {
 
   #linkFailed(link: Link, error: LabError): void {
     const { peer } = link;
-    // The peer may have been removed since, and even added again.
+    // The peer may have been removed, or even re-added, since the link failed.
     if (this.#table.links.get(peer) !== link) return;
     this.#dialers.get(peer)?.stop();
     this.#dialers.delete(peer);
@@ -334,7 +327,7 @@ function errorFields(error: Error | undefined): Readonly<Record<string, unknown>
   return error === undefined ? {} : { code: errorCode(error), message: errorText(error) };
 }
 
-/** The open connections of a process. Ends them, and waits until none is left. */
+/** Tracks a process's open connections so that it can close them all and wait for them. */
 class OpenConnections {
   readonly #open = new Set<Connection>();
   #onEmpty = (): void => {};
@@ -348,10 +341,7 @@ class OpenConnections {
     if (this.#open.size === 0) this.#onEmpty();
   }
 
-  /**
-   * Ends all connections, and resolves when the last one is closed. After `timeoutMs`, the remaining ones are
-   * cut off.
-   */
+  /** Closes all connections gracefully and waits for them. Any that remain after `timeoutMs` are destroyed. */
   async end(timeoutMs: number): Promise<void> {
     for (const connection of this.#open) connection.end();
     const timer = setTimeout(() => {

@@ -1,4 +1,4 @@
-/** The names of the security modes; see `sockets.ts`. A separate file for code that only needs the names. */
+/** The security mode names (see `sockets.ts`), in their own file so that they can be imported without the sockets. */
 import { isLoopback } from '../core/ip.ts';
 
 export const SECURITY_MODES = ['auth', 'tls', 'off'] as const;

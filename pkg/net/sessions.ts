@@ -1,6 +1,6 @@
 /**
- * Decides which peers are accepted, and which link an authenticated process continues: its existing one,
- * none, or a new one if it replaces an earlier process.
+ * Decides whether to accept a peer and which link it gets. A returning process resumes its existing link, and a process
+ * that replaces an earlier one gets a new link.
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -21,7 +21,7 @@ export class Sessions {
   readonly #limitsOf: MeshOptions['limitsOf'];
   readonly #onReplaced: (id: NodeId) => void;
   readonly #defaultSession = randomToken();
-  /** Replaces `#defaultSession` towards peers that were removed: links to them start over. */
+  /** Overrides `#defaultSession` for peers that were removed and re-added, so that their links start over. */
   readonly #renewedSessions = new Map<NodeId, string>();
   /** Removed peers that another process will replace. */
   readonly #awaitingSuccessor = new Set<NodeId>();
@@ -38,7 +38,7 @@ export class Sessions {
     this.#onReplaced = onReplaced;
   }
 
-  /** The link to a peer, which is created if it does not exist. */
+  /** Returns the link to a peer, creating it if necessary. */
   ensureLink(id: NodeId): Link {
     return getOrInsert(this.#table.links, id, () => {
       const own = this.#limitsOf?.(id);
@@ -46,16 +46,16 @@ export class Sessions {
     });
   }
 
-  /** Allows a removed peer to come back. It then sees this process as a new one. */
+  /** Allows a removed peer to reconnect. The peer will see this process as a new one. */
   readmit(id: NodeId): void {
     this.#awaitingSuccessor.delete(id);
     if (this.#table.removed.delete(id)) this.#renewedSessions.set(id, randomToken());
   }
 
   /**
-   * The peer is not accepted again, unless `readmit` is called.
-   * @param expectSuccessor Another process will replace the peer. If that one connects too early, it gets a
-   *   transient refusal.
+   * Removes a peer and rejects its connections until `readmit` is called.
+   * @param expectSuccessor Whether another process will replace the peer. If the replacement connects too early, it
+   *   gets a transient rejection.
    */
   remove(id: NodeId, expectSuccessor: boolean): void {
     this.#table.removed.add(id);
@@ -65,7 +65,7 @@ export class Sessions {
     this.#table.progressed();
   }
 
-  /** @throws {LabError} `ERR_NOT_YET`, `ERR_PEER_REMOVED` for a peer that was removed. */
+  /** @throws {LabError} `ERR_NOT_YET` or `ERR_PEER_REMOVED` if the peer was removed. */
   demandAdmissible(id: NodeId): void {
     if (this.#awaitingSuccessor.has(id)) {
       throw new LabError('ERR_NOT_YET', `${id} connected before its restart was announced`);
@@ -74,7 +74,7 @@ export class Sessions {
     throw new LabError('ERR_PEER_REMOVED', `${id} connected after it was removed`);
   }
 
-  /** The session of this process towards a peer. */
+  /** Returns the session token that this process uses with a peer. */
   sessionWith(id: NodeId): string {
     return this.#renewedSessions.get(id) ?? this.#defaultSession;
   }
@@ -85,7 +85,7 @@ export class Sessions {
     );
   }
 
-  /** The state of the link to a peer. A peer with a new session starts over. */
+  /** Returns the state of the link to a peer. The counts start at 0 if the peer has a new session. */
   positionOf(id: NodeId, session: string): LinkPosition {
     const link = this.#table.links.get(id);
     const { received, acked } =
@@ -94,8 +94,8 @@ export class Sessions {
   }
 
   /**
-   * The link that an authenticated process continues. A process that replaces another one gets a new link.
-   * @throws {LabError} `ERR_DUPLICATE_ID`, or why the link has failed.
+   * Returns the link for an authenticated process to resume. A replacement process gets a new link.
+   * @throws {LabError} `ERR_DUPLICATE_ID`, or the link's error if it has failed.
    */
   linkToResume({ id, session }: AuthenticatedPeer): Link {
     const link = this.ensureLink(id);
@@ -108,7 +108,7 @@ export class Sessions {
     }
     if (link.error !== undefined) throw new LabError(link.error.code, link.error.message);
     if (link.acceptsSession(session)) return link;
-    // The first process may have lost power. If so, the probe ends its connection before the next attempt.
+    // The first process may have lost power. If so, the probe closes its connection before the next attempt.
     link.probe();
     const state = link.connected ? 'is connected' : 'was last connected';
     throw new ExplainedRefusal(

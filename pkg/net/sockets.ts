@@ -1,12 +1,12 @@
 /**
- * The sockets of each security mode. Every mode uses the handshake of `handshake.ts`. The modes differ in
- * what it proves, and in whether others can read the traffic.
+ * Creates the sockets for each security mode. All modes use the handshake in `handshake.ts`, but they differ in what it
+ * proves and in whether traffic is encrypted.
  *
- * | mode   | connections | the handshake proves    | allowed               |
- * | ------ | ----------- | ----------------------- | --------------------- |
- * | `auth` | TCP         | knowledge of the secret | anywhere              |
- * | `tls`  | TLS         | the same, once more     | anywhere              |
- * | `off`  | TCP         | nothing                 | on loopback addresses |
+ * | Mode   | Transport | The handshake proves                    | Allowed on         |
+ * | ------ | --------- | --------------------------------------- | ------------------ |
+ * | `auth` | TCP       | knowledge of the secret                 | any address        |
+ * | `tls`  | TLS       | knowledge of the secret (as TLS does)   | any address        |
+ * | `off`  | TCP       | nothing                                 | loopback addresses |
  */
 import { Buffer } from 'node:buffer';
 import { connect } from 'node:net';
@@ -21,33 +21,29 @@ export interface Address {
   readonly port: number;
 }
 
-/** Where to connect to. */
 export interface Destination extends Address {
-  /** If the name has several addresses, how long to try each before moving on. Default: Node's. */
+  /** If the hostname has several addresses, how long to try each one. Defaults to the Node.js setting. */
   readonly attemptMs?: number;
 }
 
-/** Creates sockets. */
 export interface Sockets {
-  /** The caller must listen to `data` at once. The data is valid during the event only. */
+  /** The caller must add a `data` listener immediately. Each chunk is only valid during its event. */
   readonly connect: (to: Destination) => Socket;
-  /** Wraps an incoming connection in TLS; absent in modes without TLS. */
+  /** Wraps an incoming connection in TLS. Undefined in modes without TLS. */
   readonly secure?: (socket: Socket) => Socket;
-  /** Gives a socket error a code that explains the cause. */
+  /** Translates a socket error into one whose code identifies the cause. */
   readonly explainError: (error: Error) => Error;
 }
 
-/**
- * Node reads this much at a time. Data is processed before the next read, so all sockets share one buffer.
- */
+/** The size of each read in Node.js. Data is processed before the next read, so all sockets can share one buffer. */
 const READ_BYTES = 65_536;
 const readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
 
 export const PLAIN_SOCKETS: Sockets = { connect: connectPlain, explainError: (error) => error };
 
 /**
- * The socket's `data` events share one buffer: in a mostly idle process, allocating memory for each read would cost
- * more than the read. Node has no such option for accepted sockets.
+ * Connects a socket that reads into the shared buffer. In a mostly idle process, allocating a buffer for each read
+ * would cost more than the read itself. Node.js has no equivalent option for accepted sockets.
  */
 function connectPlain(to: Destination): Socket {
   const callback = (bytes: number): boolean => socket.emit('data', readBuffer.subarray(0, bytes));
@@ -55,7 +51,7 @@ function connectPlain(to: Destination): Socket {
   return socket;
 }
 
-/** A node named `localhost` listens on 127.0.0.1, even if the system knows the name only as ::1. */
+/** A node configured with `localhost` listens on 127.0.0.1, even if the system resolves that name only to ::1. */
 export function connectOptions({ ip, port, attemptMs }: Destination): TcpNetConnectOpts {
   const options = { host: ip, port, autoSelectFamilyAttemptTimeout: attemptMs };
   return ip === 'localhost'
@@ -64,8 +60,8 @@ export function connectOptions({ ip, port, attemptMs }: Destination): TcpNetConn
 }
 
 /**
- * Whether Node gave up on one of a name's addresses. In a busy process, its timer can fire before it sees that the
- * attempt has succeeded (nodejs/node#54359).
+ * Whether Node.js timed out on one of a hostname's addresses and moved on to the next. In a busy process, the timer can
+ * fire before Node.js notices that the attempt succeeded (nodejs/node#54359).
  */
 export function hasAbandonedAttempt(error: Error | undefined): boolean {
   const errors: unknown = Reflect.get(Object(error), 'errors');
@@ -74,7 +70,7 @@ export function hasAbandonedAttempt(error: Error | undefined): boolean {
   );
 }
 
-/** 127.0.0.1 first. The system's addresses follow, as the name may also lead to a node that listens on ::1. */
+/** Returns 127.0.0.1 first, then the system's addresses for the name, in case the node is listening on ::1. */
 const lookupLocalhost: LookupFunction = (name, options, done) => {
   const first = { address: resolveLocalhost(name), family: 4 };
   process.getBuiltinModule('node:dns').lookup(name, { ...options, all: true }, (error, found) => {
@@ -83,7 +79,7 @@ const lookupLocalhost: LookupFunction = (name, options, done) => {
   });
 };
 
-/** The sockets of a mode. TLS is loaded only when it is used, as that takes milliseconds at the start. */
+/** Returns the sockets for a mode. TLS is loaded lazily because it adds milliseconds to startup. */
 export async function socketsOf(mode: SecurityMode, secret: string): Promise<Sockets> {
   if (mode !== 'tls') return PLAIN_SOCKETS;
   const { tlsSockets } = await import('./tls-sockets.ts');
@@ -98,28 +94,27 @@ export function demandSecurity(mode: SecurityMode, ip: string, secret: string): 
   if (mode === 'off' && !isLoopback(ip)) {
     throw new LabError(
       'ERR_INSECURE',
-      `security.mode is off and ${ip} can be reached from other machines; ` +
-        'listen on 127.0.0.1, or choose security.mode auth or tls',
+      `security.mode is off, but ${ip} is reachable from other machines. ` +
+        'Listen on 127.0.0.1, or set security.mode to auth or tls.',
     );
   }
   if (mode !== 'off' && secret === '') {
     throw new LabError(
       'ERR_INSECURE',
-      `security.mode is ${mode} and the secret on ${ip} is empty; ` +
-        'give a secret, or choose security.mode off on a loopback address',
+      `security.mode is ${mode}, but the node on ${ip} has an empty secret. ` +
+        'Provide a secret, or listen on a loopback address and set security.mode to off.',
     );
   }
 }
 
-/** The peer uses another mode: only one of the two sides uses TLS. */
+/** Creates the error for a connection on which only one side uses TLS. */
 export function wrongModeError(message: string, cause?: unknown): LabError {
-  return new LabError('ERR_WRONG_MODE', `${message}; security.mode must be the same`, { cause });
+  return new LabError('ERR_WRONG_MODE', `${message}. Use the same security.mode on both sides.`, {
+    cause,
+  });
 }
 
-/**
- * Whether this is the first byte of a TLS record that begins or refuses a connection. No frame of this
- * protocol begins with it.
- */
+/** Whether this is the first byte of a TLS handshake or alert record. None of our frames start with these bytes. */
 export function isTlsRecordStart(first: number | undefined): boolean {
   return first === TLS_HANDSHAKE || first === TLS_ALERT;
 }

@@ -1,7 +1,7 @@
 /**
- * TLS with a key that both sides derive from the secret, without certificates. It uses TLS 1.2, because there
- * Node supports pre-shared keys with ephemeral ones (ECDHE): a secret that leaks later does not reveal
- * recorded traffic. Session tickets are disabled, as they would undo that; so is renegotiation.
+ * TLS without certificates, using a pre-shared key that both sides derive from the secret. We use TLS 1.2 because
+ * Node.js supports ECDHE with pre-shared keys in that version. ECDHE provides forward secrecy, so a leaked secret can't
+ * decrypt recorded traffic. Session tickets would defeat that, so they're disabled. Renegotiation is disabled too.
  */
 import { constants, hkdfSync } from 'node:crypto';
 import { TLSSocket, connect, createSecureContext } from 'node:tls';
@@ -10,12 +10,12 @@ import { connectOptions, wrongModeError } from './sockets.ts';
 import type { Sockets } from './sockets.ts';
 
 const CIPHER = 'ECDHE-PSK-CHACHA20-POLY1305';
-/** Node's default curve costs four times as much, and a large run opens thousands of connections at its start. */
+/** The default curve in Node.js is four times slower, and a large run opens thousands of connections at startup. */
 const CURVES = 'X25519:P-256';
 const IDENTITY = 'murmuration';
 const KEY_BYTES = 32;
 
-/** Parts of OpenSSL's error messages: if the error occurs during a write, its code is only `EPROTO`. */
+/** We match OpenSSL's error messages because an error during a write only has the generic code `EPROTO`. */
 const WRONG_KEY = /bad record mac|decrypt error|psk identity/i;
 const NO_TLS = /wrong version number/i;
 
@@ -31,7 +31,7 @@ export function tlsSockets(secret: string): Sockets {
   const client = {
     secureContext,
     pskCallback: () => ({ psk, identity: IDENTITY }),
-    // There is no certificate to check: the key authenticates the peer.
+    // There's no certificate to check, because the pre-shared key authenticates the peer.
     checkServerIdentity: () => undefined,
   };
   const server = {
@@ -51,10 +51,10 @@ function explainTlsError(error: Error): Error {
   const code = errorCode(error);
   if (code !== 'EPROTO' && !code.startsWith('ERR_SSL_')) return error;
   if (NO_TLS.test(message)) {
-    return wrongModeError('this process speaks TLS and the other side does not', error);
+    return wrongModeError("This process uses TLS, but the peer doesn't", error);
   }
   if (WRONG_KEY.test(message)) {
-    const text = 'TLS: the other side does not know the secret';
+    const text = 'The TLS handshake failed because the peer has a different secret';
     return new LabError('ERR_WRONG_SECRET', text, { cause: error });
   }
   return new LabError('ERR_TLS', `TLS failed: ${message.trim()}`, { cause: error });

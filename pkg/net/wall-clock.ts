@@ -1,11 +1,11 @@
-/** Real time for the host: milliseconds since an epoch, and Node's timers. */
+/** A real-time clock for hosts. It measures milliseconds since an epoch and uses Node.js timers. */
 import { millis, type Millis } from '../core/ids.ts';
 import type { Clock } from '../host/transport.ts';
 
-/** The longest delay of a timer. Node fires timers with a longer one at once. */
+/** The maximum timer delay. Node.js fires a timer immediately if its delay is any longer. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** Read once: the getter is slow, and every message needs the time. */
+/** Cached because the getter is slow and every message needs the time. */
 const ORIGIN_MS = performance.timeOrigin;
 
 export class WallClock implements Clock {
@@ -30,7 +30,7 @@ export class WallClock implements Clock {
       const timer = setTimeout(callback, delay);
       return () => clearTimeout(timer);
     }
-    // A long wait has several steps; this cancels the current one.
+    // A longer delay is split across a chain of timers. `cancel` always clears the current one.
     let cancel = (): void => clearTimeout(first);
     const first = setTimeout(() => {
       cancel = this.after(millis(delay - TIMER_MS_MAX), callback);
