@@ -1,4 +1,4 @@
-/** Boots a node from its invitation, and reports to its parent that it is up. */
+/** Boots a node from its startup configuration (`Invitation`), and tells its parent when it's ready. */
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { addressText, type NodeInfo } from '../services/node-info.ts';
 import { isCallable } from '../wire/values/callable.ts';
@@ -11,10 +11,10 @@ import { TcpNode, serverOf } from './tcp-node.ts';
 /** How often a node checks whether the process that started it is alive. */
 const ORPHAN_CHECK_MS = 1000;
 
-/** An additional role of a node. It is created before the node listens, and begun afterwards. */
+/** An additional role for a node. It's created before the node starts listening, and started afterward. */
 export interface NodeExtension {
   begin(): void;
-  /** Ends the node because the process that started it is gone. */
+  /** Shuts down the node because its parent process has exited. */
   leave(reason: string): void;
   /** Handles SIGTERM and SIGHUP. Default: SIGTERM closes the node. */
   terminate?(): void;
@@ -27,18 +27,18 @@ interface BootOptions {
   readonly log: Log;
   /** A node with an extension is supervised. */
   readonly createExtension: ((node: TcpNode) => NodeExtension) | undefined;
-  /** Called with the node's address once it listens. */
+  /** Called with the node's address once it's listening. */
   readonly listening: (self: NodeInfo) => void;
 }
 
 /**
- * Starts the node of an invitation: it listens, its extension begins, `onStart` runs, and its parent is notified.
- * @throws {LabError} when it cannot listen, or its parent does not accept it.
+ * Boots a node: starts listening, starts the extension, runs `onStart`, and notifies the parent.
+ * @throws {LabError} if the node can't listen or its parent rejects it.
  */
 export async function boot(options: BootOptions): Promise<NodeExtension> {
   const { invitation, log, createExtension, listening } = options;
   const node = new TcpNode({ ...invitation, log, supervised: createExtension !== undefined });
-  // This process runs only this node, so modules that its code loads can find the node in a global.
+  // This is the only node in the process, so expose it as a global for any modules that user code loads.
   Reflect.set(
     globalThis,
     'distribution',
@@ -66,7 +66,7 @@ async function rejectWhenEnded(node: TcpNode): Promise<never> {
 }
 
 function stoppedEarlyError(): LabError {
-  return new LabError('ERR_ENDED', 'the node was stopped before its parent knew of it');
+  return new LabError('ERR_ENDED', 'The node was stopped before it could register with its parent');
 }
 
 function defaultExtension(node: TcpNode, log: Log): NodeExtension {
@@ -80,7 +80,7 @@ function defaultExtension(node: TcpNode, log: Log): NodeExtension {
   };
 }
 
-/** Runs `onStart`, and makes the call by which the parent knows that the node is there. */
+/** Runs `onStart`, then tells the parent that this node is ready. */
 async function runOnStartAndReport(
   node: TcpNode,
   { parent, ready, bootMs, onStart }: Invitation,
@@ -94,7 +94,7 @@ async function runOnStartAndReport(
   await new Promise<void>((resolve, reject) => {
     services.reportReady(parent, { ready, timeoutMs: bootMs }, (error) => {
       if (error === null) resolve();
-      // The parent is not at fault: `onStart` has stopped this node.
+      // Don't blame the parent if `onStart` stopped this node.
       else if (errorCode(error) === 'ERR_STOPPED' && node.closing) reject(stoppedEarlyError());
       else reject(new LabError('ERR_PARENT', `${addressText(parent)}: ${errorText(error)}`));
     });
@@ -102,14 +102,14 @@ async function runOnStartAndReport(
 }
 
 /**
- * Ends the node once the process that started it is dead. A connected node would also notice the
- * closed connection, but any other would keep trying to connect until it times out.
+ * Shuts down the node when its parent process exits. A connected node would notice the closed connection anyway, but a
+ * node that isn't connected would keep dialing until it timed out.
  */
 function leaveWhenOrphaned(launcherPid: number, extension: NodeExtension): void {
   const timer = setInterval(() => {
     if (process.ppid === launcherPid) return;
     clearInterval(timer);
-    extension.leave('the process that started this node is gone');
+    extension.leave('the process that started this node has exited');
   }, ORPHAN_CHECK_MS);
   timer.unref();
 }

@@ -1,4 +1,4 @@
-/** The nodes that a node has spawned, on this machine or on others: launches, signals and ends their processes. */
+/** Launches, signals, and stops the processes of a node's children, whether they're local or remote. */
 import { availableParallelism } from 'node:os';
 import { errorText } from '../core/errors.ts';
 import { isNodeId, type NodeId } from '../core/ids.ts';
@@ -15,7 +15,7 @@ import {
 import { pickClusterSettings, type ClusterSettings } from './cluster.ts';
 import type { Log } from './log.ts';
 
-/** Machines other than this one on which nodes can be started. */
+/** The remote machines on which nodes can be started. */
 interface OtherHosts {
   /** @throws {LabError} when the name is invalid. */
   readonly on: (host: string) => Launcher;
@@ -26,9 +26,9 @@ export interface ChildNodesOptions {
   /** The machines for children that have a `host`. Default: all children run on this machine. */
   readonly hosts?: OtherHosts | undefined;
   readonly log: Log;
-  /** The files of a child that is about to start. Default: none, and the child shares the output of this process. */
+  /** Returns the files for a new child. By default, a child has no files and shares this process's output. */
   readonly filesOf?: ((child: NodeInfo) => ChildFiles) | undefined;
-  /** A child has ended, whether or not it had booted. */
+  /** Called when a child exits, whether or not it finished booting. */
   readonly childEnded?: ((child: NodeInfo, end: ProcessEnd) => void) | undefined;
 }
 
@@ -38,22 +38,22 @@ export interface ChildFiles {
 }
 
 const HOST_IGNORED_WARNING =
-  "the node starts on this machine; to start it on its host, set the option launch, such as 'ssh {host}'";
+  "Starting the node on this machine. To start it on its own host, set the launch option (for example, 'ssh {host}').";
 
-/** A booting node often waits for its parent, which frees its processor for another one. */
+/** A booting node often waits for its parent, so several nodes can share a CPU. */
 const BOOTING_PER_PROCESSOR = 4;
 
 export class ChildNodes implements SpawnPort {
   readonly #options: ClusterSettings & ChildNodesOptions;
   readonly #children = new LocalLauncher();
-  /** The children that were given an id. */
+  /** The children that have an ID. */
   readonly #byId = new Map<NodeId, Child>();
 
   constructor(options: ClusterSettings & ChildNodesOptions) {
     this.#options = options;
   }
 
-  /** Assumes that each other host has as many processors as this one. */
+  /** Assumes that each remote host has as many CPUs as this one. */
   get concurrency(): number {
     const hosts = Math.max(1, this.#options.hosts?.all.length ?? 0);
     return BOOTING_PER_PROCESSOR * availableParallelism() * hosts;
@@ -73,7 +73,7 @@ export class ChildNodes implements SpawnPort {
     let launcher: Launcher = this.#children;
     try {
       if (typeof host === 'string') {
-        // Programs may have a field of their own with that name, so this is not an error.
+        // This isn't an error, because a program might use `host` for its own data.
         if (hosts === undefined)
           write('warn', 'host-ignored', { host, message: HOST_IGNORED_WARNING });
         else launcher = hosts.on(host);
@@ -90,25 +90,22 @@ export class ChildNodes implements SpawnPort {
     return { kill: () => void child.signal('SIGKILL') };
   }
 
-  /**
-   * Sends a signal to a node that was given an id.
-   * @returns false if no such node is running.
-   */
+  /** Sends a signal to the node with this ID. Returns false if no such node is running. */
   signal(id: NodeId, name: Signal): boolean {
     return this.#byId.get(id)?.signal(name) ?? false;
   }
 
-  /** The process of a node that was given an id; undefined when there is none on this machine. */
+  /** Returns the PID of the node with this ID, or undefined if it wasn't started on this machine. */
   pidOf(id: NodeId): number | undefined {
     return this.#byId.get(id)?.pid;
   }
 
-  /** Waits for all children to end, and kills those that are left after `graceMs`. */
+  /** Waits for all children to exit, and kills any that remain after `graceMs`. */
   async reap(graceMs: number): Promise<void> {
     await Promise.all(this.#launchers.map((each) => each.reap(graceMs)));
   }
 
-  /** Sends SIGTERM to all children, and kills those that are left after `graceMs`. */
+  /** Sends SIGTERM to all children, and kills any that remain after `graceMs`. */
   async end(graceMs: number): Promise<void> {
     await Promise.all(this.#launchers.map((each) => each.end(graceMs)));
   }

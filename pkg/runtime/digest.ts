@@ -1,8 +1,8 @@
-/** Hashes values, for the ids of nodes and for `util.id.getID`. */
+/** Hashes values for node IDs and `util.id.getID`. */
 import { hash } from 'node:crypto';
 import { canonicalText } from '../wire/values/canonical.ts';
 
-/** SHA-256 of the canonical form of a value, as 64 hexadecimal digits. */
+/** Returns the SHA-256 hash of a value's canonical form, as 64 hex digits. */
 export function digest(value: unknown): string {
   return hash('sha256', canonicalText(value));
 }

@@ -1,34 +1,31 @@
-/** The configuration that a program gives to the node that it starts. */
+/** The configuration that a program passes to `createDistribution`. */
 import type { SecurityMode } from '../net/security-mode.ts';
 import type { MemberChange, Server } from '../services/api.ts';
 import type { NodeInfo } from '../services/node-info.ts';
 import type { LinkLimits } from './cluster.ts';
 import type { Log } from './log.ts';
 
-/** The configuration of a node. Any other fields are kept with the node as data. */
+/** A node's configuration. Any additional fields are stored with the node as data. */
 export interface DistributionConfig extends NodeInfo {
-  /** Runs when the node listens, before the callback of `start`. */
+  /** Runs once the node is listening, before the `start` callback. */
   readonly onStart?: (server: Server) => unknown;
   /**
-   * Known only to the nodes that may talk to each other. Default: random, so that only nodes which
-   * this one spawns know it.
+   * The secret shared by the nodes that are allowed to talk to each other. Default: a random secret, known only to this
+   * node and the nodes that it spawns.
    */
   readonly secret?: string;
   readonly security?: {
-    /**
-     * Default: `tls` for a node that listens beyond this machine, and `auth` on loopback addresses.
-     * `off` is allowed only on loopback.
-     */
+    /** Default: `auth` on loopback addresses, and `tls` otherwise. `off` is only allowed on loopback addresses. */
     readonly mode?: SecurityMode;
-    /** Whether functions may be sent as source. Default: true, but never with `off`. */
+    /** Whether functions can be sent as source code. Default: true, except in `off` mode, which forbids it. */
     readonly shippedCode?: boolean;
   };
-  /** The default timeout of calls. Default: 5,000. */
+  /** The default call timeout, in milliseconds. Default: 5,000. */
   readonly timeoutMs?: number;
   readonly limits?: Partial<LinkLimits>;
   /**
-   * Whether the nodes find out which of them are alive, and update their groups. Must be the same
-   * for all nodes that know each other. Default: true.
+   * Whether nodes track which of their peers are alive and update their groups to match. All nodes that know each other
+   * must use the same value. Default: true.
    */
   readonly membership?: boolean;
   /** Called when this node's view of another node changes. */

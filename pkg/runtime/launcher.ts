@@ -1,4 +1,4 @@
-/** Starts and signals node processes on this machine, reports their last errors, and leaves none behind. */
+/** Starts and signals local node processes, reports the errors they exit with, and makes sure none are orphaned. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
 import { errorCode, errorText, LabError, remedyFor } from '../core/errors.ts';
@@ -9,56 +9,52 @@ import { isRecord, tryParseJson, type UnknownRecord } from '../core/json.ts';
 
 /** How a process ended. */
 export interface ProcessEnd {
-  /** The exit code, when it ended by itself. */
+  /** The exit code, or null if the process didn't exit on its own. */
   readonly code: number | null;
   /** The signal that killed it. */
   readonly signal: string | null;
-  /** The error at the end of its log; '' when there is none. */
+  /** The error at the end of the process's log, or '' if there isn't one. */
   readonly lastWords: string;
 }
 
 export type Signal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' | 'SIGTERM';
 
-/** A process that was started. */
 export interface Child {
-  /** Its process id; undefined when it could not be started. */
+  /** The process ID, or undefined if the process couldn't be started. */
   readonly pid: number | undefined;
-  /** @returns false when it has ended. */
+  /** @returns false if the process has already exited. */
   signal(name: Signal): boolean;
 }
 
 /**
- * Variables that nodes do not inherit. Reading the certificates of NODE_EXTRA_CA_CERTS takes
- * longer than all the rest of a Node process's start, and nodes use none.
+ * Environment variables that nodes don't inherit. Nodes don't use certificates, and loading the ones in
+ * NODE_EXTRA_CA_CERTS takes longer than the rest of Node.js startup combined.
  */
 const UNSET_VARIABLES = { NODE_EXTRA_CA_CERTS: undefined };
 
-/** How much of a dead process's error is quoted in messages. */
+/** How much of a failed process's error to quote in messages. */
 const ERROR_CHARACTERS_MAX = 600;
 
-/** If this process is killed, kills the nodes that are stuck in a loop and cannot exit. */
+/** If this process is killed, the watchdog kills any nodes that are stuck in a loop and can't exit on their own. */
 const watchdog = new Watchdog({ signal: 'KILL', graceS: 3 });
 
-/** All living children of this process, across all launchers. */
+/** All running children of this process, across all launchers. */
 const living = new Set<ChildProcess>();
 
-/**
- * Sends a signal to a child. A child that failed to start has no pid, and Node would signal this
- * process's group instead.
- */
+/** Signals a child. Skips one that failed to start and has no PID, or Node.js would signal our own process group. */
 function signalChild(child: ChildProcess, name: Signal): boolean {
   return child.pid !== undefined && child.kill(name);
 }
 
-/** The last resort if this process dies of an exception: no child outlives it. */
+/** A last resort that kills all children if this process exits with an uncaught exception. */
 function killLiving(): void {
   for (const child of living) signalChild(child, 'SIGKILL');
 }
 
-/** Starts nodes on one machine, signals them, and leaves none behind. */
+/** Starts and signals nodes on one machine, and makes sure that none are orphaned. */
 export interface Launcher {
   /**
-   * Starts a node. Never throws: a failure, or a call after shutdown, is reported later as the child's end.
+   * Starts a node. Never throws. If the start fails or the launcher has shut down, `ended` is called asynchronously.
    * @param logFile Receives the child's output. If undefined, the child shares the output of this process.
    */
   start(
@@ -66,10 +62,7 @@ export interface Launcher {
     logFile: string | undefined,
     ended: (end: ProcessEnd) => void,
   ): Child;
-  /**
-   * Waits until all children have ended, and kills those that are left after `graceMs`. No more children can be
-   * started afterwards.
-   */
+  /** Waits for all children to exit, and kills any that remain after `graceMs`. No children can be started later. */
   reap(graceMs: number): Promise<void>;
   /** Sends SIGTERM to all children, and then acts like `reap`. */
   end(graceMs: number): Promise<void>;
@@ -84,7 +77,7 @@ export class LocalLauncher implements Launcher {
   #onAllEnded: () => void = () => undefined;
   #ending = false;
 
-  /** @param stdout The descriptor for the stdout of children without a log. */
+  /** @param stdout The file descriptor to use as stdout for children that have no log file. */
   constructor(stdout = 1) {
     this.#stdout = stdout;
   }
@@ -96,10 +89,10 @@ export class LocalLauncher implements Launcher {
   ): Child {
     let child: ChildProcess;
     try {
-      if (this.#ending) throw new LabError('ERR_SPAWN', 'the node that was to start it is ending');
+      if (this.#ending) throw new LabError('ERR_SPAWN', 'The parent node is shutting down');
       child = spawnNode(invitation, logFile, this.#stdout);
     } catch (error) {
-      // No file descriptor is left, the folder of the logs is gone, or the launcher is shutting down.
+      // We're out of file descriptors, the log folder is gone, or the launcher is shutting down.
       setImmediate(() => ended({ code: null, signal: null, lastWords: withRemedy(error) }));
       return { pid: undefined, signal: () => false };
     }
@@ -166,10 +159,7 @@ function spawnNode(
   }
 }
 
-/**
- * Copies a child's stderr to that of this process.
- * @returns a function that gives the last error in it.
- */
+/** Forwards a child's stderr to ours. Returns a function that extracts the last error from that output. */
 function forwardStderr(child: ChildProcess): () => string {
   let tail = '';
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
@@ -180,8 +170,8 @@ function forwardStderr(child: ChildProcess): () => string {
 }
 
 /**
- * The last error in a process's log. If it failed without logging one, its exit is logged here,
- * which also shows whether the log is writable.
+ * Returns the last error in a process's log. If the process failed without logging an error, we log its exit code,
+ * which also reveals whether the log is writable.
  */
 export function readLastError(logFile: string, code: number | null): string {
   try {
@@ -192,11 +182,11 @@ export function readLastError(logFile: string, code: number | null): string {
     }
     return readError;
   } catch (error) {
-    return `its log cannot be written: ${withRemedy(error)}`;
+    return `Can't write to the node's log: ${withRemedy(error)}`;
   }
 }
 
-/** The error at the end of a log: from its last line if that is a log entry, or else from what Node itself wrote. */
+/** Extracts the final error from the last log entry, or from Node.js's own output if the last line isn't an entry. */
 function lastError(log: string): string {
   const line = log.trimEnd().split('\n').at(-1) ?? '';
   // The node's program may write lines that aren't log entries.
@@ -207,7 +197,7 @@ function lastError(log: string): string {
   return [event, why].filter((text) => typeof text === 'string').join(': ');
 }
 
-/** The text from the start of the uncaught error that Node printed; all of the text if there is none. */
+/** Returns the text starting at the uncaught error that Node.js printed, or the whole text if there isn't one. */
 function extractThrownError(text: string): string {
   const at = text.search(
     /^\w*Error\b[^\n]*(?:\n {4}at [^\n]*)*\s*(?:\{[^{}]*\}\s*)?(?:Node\.js \S+)?$/m,

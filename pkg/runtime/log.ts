@@ -1,13 +1,13 @@
 /**
- * The log of one process: one JSON object per line on stderr. For the master's local nodes, stderr goes to
+ * A process's log, written to stderr as one JSON object per line. For the master's local nodes, stderr is redirected to
  * `logs/<node>.log` in the run folder.
  *
- * A logging library would delay the start of every node, which writes only a dozen lines. Nothing is redacted, so
- * secrets must not be logged.
+ * We don't use a logging library, because it would slow down every node's startup for only a dozen lines of output.
+ * Nothing is redacted, so never log secrets.
  */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-/** Writes one line. `event` is a short constant text; what varies goes into `fields`. */
+/** Writes one line. `event` should be a short, constant string. Put variable data in `fields`. */
 export type Log = (
   level: LogLevel,
   event: string,
@@ -15,8 +15,8 @@ export type Log = (
 ) => void;
 
 /**
- * A log that writes to a stream. `debug` lines are left out.
- * @param source The name of the process, or a function if the name is known only later, as with port 0.
+ * Creates a log that writes to a stream and skips `debug` lines.
+ * @param source The process name, or a function that returns it if it isn't known yet (as with port 0).
  */
 export function streamLog(
   source: string | (() => string),
@@ -30,7 +30,7 @@ export function streamLog(
   };
 }
 
-/** Passes on only warnings and errors, to keep the output of a user's program clean. */
+/** Drops everything but warnings and errors, to keep the output of a user's program clean. */
 export function warningsOnly(log: Log): Log {
   return (level, event, fields) => {
     if (level === 'warn' || level === 'error') log(level, event, fields);

@@ -1,6 +1,6 @@
 /**
- * The main file of a node that another node has started. It loads nothing that a node does not
- * need, since many are started at once; `cmd/node.js` is the entry point for users.
+ * The entry point for a node that another node spawns. Many nodes start at the same time, so this loads only what a
+ * node needs. Users run `cmd/node.js` instead.
  */
 import { LabError, errorText } from '../core/errors.ts';
 import { addressText } from '../services/node-info.ts';
@@ -10,10 +10,10 @@ import { takeInvitation, type Invitation } from './invitation.ts';
 import { streamLog, warningsOnly, type Log } from './log.ts';
 import type { TcpNode } from './tcp-node.ts';
 
-/** A stopped node exits by itself. If its `onStart` has left something running, it is forced to after this time. */
+/** A stopped node normally exits on its own. If `onStart` left something running, we force an exit after this long. */
 const EXIT_GRACE_MS = 2000;
 
-/** @param extensionFor Provides the factory of the node's extension, if the node has one. */
+/** @param extensionFor Returns the factory for the node's extension, or undefined if it has no extension. */
 export async function runSpawnedNode(
   extensionFor: (
     invitation: Invitation,
@@ -22,13 +22,13 @@ export async function runSpawnedNode(
 ): Promise<void> {
   const invitation = takeInvitation();
   if (invitation === undefined) {
-    process.stderr.write('another node starts this file; to start one by hand use cmd/node.js\n');
+    process.stderr.write("This file can't be run directly. To start a node, use cmd/node.js.\n");
     process.exitCode = 64;
     return;
   }
-  // The parent decides when the node ends, and gets the terminal's Ctrl-C too.
+  // Ignore Ctrl-C. The parent receives it too, and decides when this node stops.
   process.on('SIGINT', () => undefined);
-  // A node goes on without its log: the disk may be full, or the reader gone.
+  // Keep running if logging fails, for example because the disk is full or the reader has exited.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   let self = invitation.node;
   const source = (): string => (isNodeId(self['id']) ? self['id'] : addressText(self));

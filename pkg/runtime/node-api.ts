@@ -1,6 +1,6 @@
 /**
- * The API of a node, built from its services alone. Code that was shipped from another node sees it as
- * `distribution`, with a property for each group of the node on which it runs.
+ * A node's API, built entirely on its services. Code shipped from another node accesses it as `distribution`, which
+ * has a property for each of this node's groups.
  */
 import { type NodeInfo, nidOf, sidOf } from '../services/node-info.ts';
 import type { NodeServices } from '../services/node-services.ts';
@@ -13,23 +13,23 @@ import { asRpcFunction } from './public-types.ts';
 
 export interface Util {
   readonly id: {
-    /** SHA-256 of the canonical form of anything, as hexadecimal digits. */
+    /** Returns the SHA-256 hash of any value's canonical form, in hexadecimal. */
     getID(value: unknown): string;
-    /** The id of exactly `{ip, port}`. */
+    /** Returns the node's ID, which depends only on `{ip, port}`. */
     getNID(node: NodeInfo): string;
-    /** The short id: the first five digits of the id. */
+    /** Returns the node's short ID, which is the first five digits of its ID. */
     getSID(node: NodeInfo): string;
   };
   serialize(value: unknown): string;
-  /** Compiles any code in the text, so pass only trusted text. */
+  /** Compiles any code in the input, so only pass trusted strings. */
   deserialize(text: string): unknown;
   readonly wire: {
-    /** A function that can be sent anywhere, and runs `fn` on this node wherever it is called. */
+    /** Returns a stub that can be sent to any node. Calling the stub runs `fn` on this node. */
     createRPC(fn: (...args: never[]) => unknown): Callable;
   };
 }
 
-/** @param services Called lazily, as the node's identity may not be known yet. */
+/** @param services Called lazily, because the node's identity may not be known yet. */
 export function createDistributionApi(services: () => NodeServices): object {
   const own = {
     get local() {

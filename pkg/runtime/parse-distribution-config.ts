@@ -1,6 +1,6 @@
 /**
- * Parses the configuration of `createDistribution`. A separate file keeps Node's types out of the package's
- * declarations.
+ * Parses the configuration for `createDistribution`. This is a separate file to keep Node.js types out of the package's
+ * type declarations.
  */
 import { distance } from 'fastest-levenshtein';
 import { asNodeInfo } from '../services/node-info.ts';
@@ -19,7 +19,7 @@ import type { TcpNodeOptions } from './tcp-node-options.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
-/** The options whose names are long enough to be recognized when they are mistyped. */
+/** The options whose names are long enough for us to detect typos. */
 const OPTION_NAMES = [
   'onStart',
   'secret',
@@ -32,7 +32,7 @@ const OPTION_NAMES = [
   'listen',
 ];
 
-/** A warning about the first field that is not among `names`; undefined if there is none. */
+/** Returns a warning about the first field that isn't in `names`, or undefined if all fields are known. */
 function describeUnknownField(
   value: unknown,
   path: string,
@@ -40,24 +40,24 @@ function describeUnknownField(
 ): string | undefined {
   const unknown = Object.keys(asRecord(value ?? {}, path)).find((name) => !names.includes(name));
   return (
-    unknown && `${path}.${unknown} is unknown and has no effect; ${path} has ${names.join(', ')}`
+    unknown && `Unknown option ${path}.${unknown}. The valid options are: ${names.join(', ')}.`
   );
 }
 
-/** Unknown fields are allowed as data of the program, so a mistyped option can only be guessed from its spelling. */
+/** Programs can store their own data in unknown fields, so we can only guess at typos from similar spellings. */
 function describeTypo(fields: object): string | undefined {
   for (const name of Object.keys(fields)) {
     const [typed, isKnown] = [name.toLowerCase(), OPTION_NAMES.includes(name)];
     const meant = OPTION_NAMES.find((option) => distance(typed, option.toLowerCase()) <= 1);
     if (meant !== undefined && !isKnown) {
-      return `config.${name} is not an option and has no effect; did you mean ${meant}?`;
+      return `config.${name} isn't an option and has no effect. Did you mean ${meant}?`;
     }
   }
   return undefined;
 }
 
 /**
- * Reads the configuration of a node that a program starts.
+ * Parses the configuration of a node that a program starts.
  * @throws {LabError} `ERR_BAD_SHAPE`, `ERR_INSECURE`.
  */
 export function parseDistributionConfig(
@@ -77,10 +77,10 @@ export function parseDistributionConfig(
     ...others
   } = config;
   const { launch, ...plain } = others;
-  // Any other value is data of the program, and stays with the node like all unknown fields.
+  // Treat any other `launch` value as program data, and store it with the node like other unknown fields.
   const launcher = typeof launch === 'string' && launch.includes('{host}') ? launch : undefined;
   const node = asNodeInfo(launcher === undefined ? others : plain, 'config');
-  // A node that is less secure than it was meant to be must not start. Other mistakes do no harm.
+  // A typo in `security` is fatal, because the node could be less secure than intended. Other typos only warn.
   const securityMistake = describeUnknownField(security, 'config.security', [
     'mode',
     'shippedCode',
@@ -96,7 +96,10 @@ export function parseDistributionConfig(
     'config.security.shippedCode',
   );
   if (mode === 'off' && shippedCode) {
-    throw new LabError('ERR_INSECURE', 'security.shippedCode needs the mode "auth" or "tls"');
+    throw new LabError(
+      'ERR_INSECURE',
+      'security.shippedCode requires security.mode to be "auth" or "tls"',
+    );
   }
   const effectiveLog = log ?? warningsOnly(streamLog(source, process.stderr));
   const unknown = describeUnknownField(limits, 'config.limits', Object.keys(DEFAULT_LINK_LIMITS));
@@ -105,7 +108,7 @@ export function parseDistributionConfig(
   }
   const secretText = asString(secret, 'config.secret');
   if (mode !== 'off' && secretText.length > 0 && secretText.length < SECRET_CHARACTERS_MIN) {
-    const text = `config.secret has ${secretText.length} characters and can be guessed; use ${SECRET_CHARACTERS_MIN} or more`;
+    const text = `config.secret has only ${secretText.length} characters, so it could be guessed. Use at least ${SECRET_CHARACTERS_MIN}.`;
     effectiveLog('warn', 'short-secret', { text });
   }
   return {

@@ -1,4 +1,4 @@
-/** The peers of a node over TCP: dials them on demand, and notifies the services when one is lost or replaced. */
+/** Tracks a TCP node's peers. Dials them on demand, and notifies the services when a peer is lost or replaced. */
 import { LabError, errorText } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Host } from '../host/host.ts';
@@ -18,20 +18,20 @@ import {
 import { ServiceTransport } from './service-transport.ts';
 import { Outages } from './outages.ts';
 
-/** What the peers need from their node. */
+/** What the peer table needs from its node. */
 interface PeerTableOptions {
   readonly ids: PeerIds;
   /** See `TcpNodeOptions.supervised`. */
   readonly supervised: boolean;
   readonly queueBytesMax: number;
-  /** Undefined until the node listens. */
+  /** Returns undefined until the node is listening. */
   readonly mesh: () => Mesh | undefined;
   readonly isClosing: () => boolean;
   /** Whether any call to the peer is waiting for a response. */
   readonly isAwaited: (peer: NodeId) => boolean;
-  /** Gives a command to the services. */
+  /** Sends a command to the services. */
   readonly command: Host<ServiceMessage>['command'];
-  /** Notifies the services that two ids are the same node. */
+  /** Notifies the services that two IDs refer to the same node. */
   readonly merge: NodeServices['mergePeers'];
 }
 
@@ -43,7 +43,7 @@ export class PeerTable {
     resumed: (peer) => this.#options.command(PEER_RESUMED, { peer }),
   });
   readonly #options: PeerTableOptions;
-  /** The nodes that the mesh knows, with the address at which it dials them. */
+  /** The address that the mesh dials for each known node. */
   readonly #dialled = new Map<NodeId, NodeInfo>();
   readonly #observers: MeshEvents[] = [];
   readonly #outages = new Outages((peer) => this.#options.isAwaited(peer));
@@ -56,16 +56,16 @@ export class PeerTable {
   get mesh(): Mesh {
     const mesh = this.#options.mesh();
     if (mesh !== undefined) return mesh;
-    throw new LabError('ERR_NOT_STARTED', 'this node has not started');
+    throw new LabError('ERR_NOT_STARTED', "This node hasn't started yet");
   }
 
   observe(events: MeshEvents): void {
     this.#observers.push(events);
   }
 
-  /** Makes a node known to the mesh, which connects to it. */
+  /** Adds a node to the mesh and dials it, unless it's already known. */
   connect(node: NodeInfo): NodeId {
-    if (this.#options.isClosing()) throw new LabError('ERR_STOPPED', 'this node has stopped');
+    if (this.#options.isClosing()) throw new LabError('ERR_STOPPED', 'This node has stopped');
     const id = this.#options.ids.of(node);
     if (this.#dialled.has(id) || this.mesh.isConnected(id)) return id;
     this.#dialled.set(id, node);
@@ -73,7 +73,7 @@ export class PeerTable {
     return id;
   }
 
-  /** A peer is dead: calls to it fail. */
+  /** Forgets a crashed peer and fails the pending calls to it. */
   forget(id: NodeId, reason: string): void {
     this.#dialled.delete(id);
     this.#outages.end(id);
@@ -81,7 +81,7 @@ export class PeerTable {
     this.#options.command(PEER_LOST, { peer: id, why: reason });
   }
 
-  /** The handlers to give to the mesh. */
+  /** Returns the event handlers to pass to the mesh. */
   events(): MeshEvents {
     const observers = this.#observers;
     return {
@@ -114,22 +114,22 @@ export class PeerTable {
     };
   }
 
-  /** A supervised node only ever reconnects to the same process. */
+  /** Queues calls in case the peer is replaced. Supervised nodes don't, because they reconnect to the same process. */
   #queueCalls(id: NodeId): void {
     if (!this.#options.supervised) this.transport.peerDown(id);
   }
 
-  /** A new process has replaced a peer. Calls to the old one fail; calls made since then do not. */
+  /** Fails the calls to a peer's old process, but keeps the calls that are queued for its replacement. */
   #peerReplaced(id: NodeId): void {
     this.#dialled.delete(id);
     const queued = this.transport.queuedFor(id);
     const spared = queued.flatMap((call) => (call.kind === 'call' ? [call.id] : []));
-    this.#options.command(PEER_LOST, { peer: id, why: 'it was started anew', spared });
+    this.#options.command(PEER_LOST, { peer: id, why: 'the node was restarted', spared });
   }
 
   /**
-   * The node that answered was started under a different address. It is dialled again by its own id,
-   * as there may be a connection already.
+   * Handles reaching a node that was started under a different address than the one we dialed. We reconnect using its
+   * real ID, because we may already have a connection to it.
    */
   #otherAnswered(called: NodeId, answered: NodeId, unsent: readonly unknown[]): void {
     const address = this.#dialled.get(called);
@@ -137,10 +137,10 @@ export class PeerTable {
     if (address !== undefined && answered !== this.mesh.id) this.connect(address);
     const messages = unsent.map(readServiceMessage);
     this.#options.merge(called, answered, messages);
-    this.#peerUnreachable(called, 'another node is at its address now');
+    this.#peerUnreachable(called, 'a different node is now using its address');
   }
 
-  /** Only calls and answers fail. Gossip and membership updates are repeated, or arrive from other nodes. */
+  /** Reports a failure only for calls and responses. Gossip and membership updates get resent or relayed anyway. */
   #messageTooBig(peer: NodeId, message: ServiceMessage, { code, message: why }: LabError): void {
     if (message.kind !== 'call' && message.kind !== 'answer') return;
     const { kind, id } = message;
@@ -148,13 +148,13 @@ export class PeerTable {
     queueMicrotask(() => this.#options.command(MESSAGE_TOO_BIG, { peer, kind, id, code, why }));
   }
 
-  /** A peer is unreachable: calls to it fail, and the next one tries to reconnect. */
+  /** Fails the pending calls to an unreachable peer. The next call tries to reconnect. */
   #peerUnreachable(id: NodeId, reason: string): void {
     if (this.#options.supervised) return;
     this.#options.mesh()?.removePeer(id);
     // The peer may come back and dial this node.
     this.#options.mesh()?.addPeer({ id, dial: false });
-    // This comes last, because a failed call may be retried at once.
+    // Do this last, because a failed call can be retried immediately.
     this.forget(id, reason);
   }
 }

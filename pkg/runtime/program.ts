@@ -1,6 +1,4 @@
-/**
- * The program file of a node process. Modules that are bundled into it must not import this one.
- */
+/** The script that each node process runs. Modules that are bundled into that script must not import this file. */
 import { packageFile } from './files.ts';
 
 /** The script that the build generates from `lab/node/start.ts`. It runs the bundle of `lab/node/main.ts`. */

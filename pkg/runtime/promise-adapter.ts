@@ -1,6 +1,6 @@
 /**
- * The interface of services for programs: methods that take a callback, or return a promise when
- * there is none. Promises exist only here, so that everything below runs in the simulator.
+ * Adapts service methods for user programs, so that each method takes a callback or returns a promise if none is given.
+ * Promises are confined to this layer so that the layers below it can run in the simulator.
  */
 import { errorCode, errorText } from '../core/errors.ts';
 import {
@@ -12,7 +12,7 @@ import {
 import type { NodeServices } from '../services/node-services.ts';
 import type { Log } from './log.ts';
 
-/** A promise that knows whether it is awaited. */
+/** A promise that tracks whether it has been awaited. */
 class Answer extends Promise<unknown> {
   /** `then` returns an ordinary promise. */
   static override get [Symbol.species](): PromiseConstructor {
@@ -21,13 +21,13 @@ class Answer extends Promise<unknown> {
 
   awaited = false;
 
-  // oxlint-disable-next-line unicorn/no-thenable -- a promise has it anyway
+  // oxlint-disable-next-line unicorn/no-thenable -- this overrides Promise.prototype.then
   override then<A = unknown, B = never>(
     done?: ((value: unknown) => A | PromiseLike<A>) | null,
     failed?: ((error: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B> {
     this.awaited = true;
-    // oxlint-disable-next-line promise/no-callback-in-promise -- these are the promise's own
+    // oxlint-disable-next-line promise/no-callback-in-promise -- these are the promise's own handlers
     return super.then(done, failed);
   }
 }
@@ -53,7 +53,7 @@ export function promiseAdapter(node: NodeServices, log: Log): ApiAdapter {
         first.reply(...answer);
         const [error] = answer;
         if (!(error instanceof Error)) return;
-        // A caller that awaits the result directly has done so by then.
+        // If the caller awaits the result directly, it will have done so by the time this runs.
         setImmediate(() => {
           if (!promise.awaited)
             log('warn', 'unheard-error', { code: errorCode(error), message: errorText(error) });
@@ -65,19 +65,19 @@ export function promiseAdapter(node: NodeServices, log: Log): ApiAdapter {
     };
 }
 
-/** A promise, and the reply that settles it. */
+/** Returns a promise and the reply callback that settles it. */
 function createDeferred(): { readonly promise: Answer; readonly reply: Reply } {
   let reply: Reply | undefined;
   const promise = new Answer((resolve, reject) => {
     reply = (...answer) => settle(answer, resolve, reject);
   });
-  // Callers may ignore the result, so an unhandled rejection must not end the program.
+  // Callers are allowed to ignore the result, so don't let an unhandled rejection crash the program.
   promise.catch(() => undefined);
   promise.awaited = false;
   return { promise, reply: (...answer) => reply?.(...answer) };
 }
 
-/** A group's errors by node are part of the value: one node's failure does not hide the others. */
+/** A group call resolves with its per-node errors, so that one node's failure doesn't hide the other results. */
 function settle(
   [error, value, more]: Parameters<Reply>,
   resolve: (value: unknown) => void,

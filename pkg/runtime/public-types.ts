@@ -1,6 +1,6 @@
 /**
- * The casts that give services their public types. Services are built from tables of methods, so the compiler
- * cannot check them against `api.ts`; a test compares the two.
+ * The casts that give services their public types. Services are built from method tables, so the compiler can't check
+ * them against `api.ts`. A test compares the two instead.
  */
 import type { GroupServices, LocalServices } from '../services/api.ts';
 import type { Callable } from '../wire/values/callable.ts';
@@ -14,14 +14,14 @@ export function asGroupServices(services: Services | undefined): GroupServices {
   return services as unknown as GroupServices;
 }
 
-/** Adds the groups, which come and go at run time, to the type of an object. */
+/** Adds group properties to an object's type. The groups themselves are added and removed at runtime. */
 export function withGroups<Base extends object, Gid extends string>(
   base: Base,
 ): Base & Record<Gid, GroupServices> {
   return base as Base & Record<Gid, GroupServices>;
 }
 
-/** A user's function with any parameters: the caller decides what it gets. */
+/** Accepts a user function with any signature. The remote caller decides which arguments to pass. */
 export function asRpcFunction(fn: (...args: never[]) => unknown): Callable {
   return fn as Callable;
 }

@@ -1,4 +1,4 @@
-/** The secret of a cluster, and the run name derived from it. */
+/** Generates a cluster's secret and derives the run name from it. */
 import { createHash, randomBytes } from 'node:crypto';
 
 const SECRET_BYTES = 32;

@@ -1,9 +1,9 @@
 /**
- * The transport of a node's services. It exists before the node listens, and is attached to the mesh later; until
- * then, sending fails.
+ * The transport for a node's services. It's created before the node starts listening, and sends fail until it's
+ * attached to the mesh.
  *
- * A disconnected peer may be replaced by another process. Answers are meant for the old process. Calls are meant
- * for whichever process connects next, so they are queued here until then.
+ * A disconnected peer can be replaced by another process. Responses are meant for the old process, but calls are meant
+ * for whichever process connects next, so calls are queued here until the peer reconnects.
  */
 import { LabError } from '../core/errors.ts';
 import type { Millis, NodeId } from '../core/ids.ts';
@@ -11,19 +11,18 @@ import type { Transport, TransportHandlers } from '../host/transport.ts';
 import { DEFAULT_LIMITS } from '../net/limits.ts';
 import type { ServiceMessage } from '../services/message.ts';
 
-/** Errors that concern a single message, and leave the link intact. */
+/** Errors that affect only a single message and leave the link intact. */
 const MESSAGE_ERRORS: readonly string[] = ['ERR_FRAME_TOO_BIG', 'ERR_QUEUE_FULL'];
 
-/** A peer that has lost its connection. */
 interface DisconnectedPeer {
   readonly calls: { readonly body: ServiceMessage; readonly holdMs: Millis }[];
   readonly stallTimer: NodeJS.Timeout;
 }
 
 interface TransportEvents {
-  /** A message is dropped, because it is too large for a frame or for the queue. */
+  /** Called when a message is dropped because it doesn't fit in a frame or in the queue. */
   readonly refused: (to: NodeId, body: ServiceMessage, error: LabError) => void;
-  /** A peer has been without a connection for as long as a link may stall. */
+  /** Called when a peer has been disconnected for `stallMs`. */
   readonly stalled: (peer: NodeId) => void;
   readonly resumed: (peer: NodeId) => void;
 }
@@ -38,20 +37,20 @@ export class ServiceTransport implements Transport<ServiceMessage> {
     this.#events = events;
   }
 
-  /** From now on everything goes through `inner`. */
+  /** Routes all further traffic through `inner`. */
   attach(inner: Transport<ServiceMessage>): void {
     this.#inner = inner;
     if (this.#handlers !== undefined) inner.bind(this.#handlers);
   }
 
-  /** The peer is not connected any more. */
+  /** Starts queuing calls to a peer that has disconnected. */
   peerDown(peer: NodeId): void {
     if (this.#disconnected.has(peer)) return;
     const timer = setTimeout(() => this.#events.stalled(peer), DEFAULT_LIMITS.stallMs);
     this.#disconnected.set(peer, { calls: [], stallTimer: timer.unref() });
   }
 
-  /** The peer is connected again, or another process in its place. */
+  /** Sends the queued calls once the peer or its replacement has connected. */
   peerUp(peer: NodeId): void {
     const queued = this.#disconnected.get(peer)?.calls;
     if (queued === undefined) return;
@@ -60,7 +59,7 @@ export class ServiceTransport implements Transport<ServiceMessage> {
     this.#events.resumed(peer);
   }
 
-  /** The peer is gone: its queued messages are dropped. */
+  /** Drops the queued messages for a peer that is gone. */
   forget(peer: NodeId): void {
     clearTimeout(this.#disconnected.get(peer)?.stallTimer);
     this.#disconnected.delete(peer);
@@ -78,7 +77,7 @@ export class ServiceTransport implements Transport<ServiceMessage> {
       return 0;
     }
     if (this.#inner === undefined) {
-      throw new LabError('ERR_NOT_STARTED', `${to} cannot be reached: this node has not started`);
+      throw new LabError('ERR_NOT_STARTED', `Can't send to ${to} because this node hasn't started`);
     }
     try {
       return this.#inner.send(to, body, holdMs);

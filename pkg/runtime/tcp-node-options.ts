@@ -1,4 +1,4 @@
-/** The options of a node over TCP. */
+/** The options for `TcpNode`. */
 import type { NodeId } from '../core/ids.ts';
 import type { LinkRule } from '../faults/link-rules.ts';
 import type { MemberChange } from '../services/api.ts';
@@ -8,16 +8,17 @@ import type { ClusterSettings } from './cluster.ts';
 import type { ChildNodesOptions } from './child-nodes.ts';
 
 export interface TcpNodeOptions extends ClusterSettings, ChildNodesOptions {
-  /** The node's address (port 0 takes a free one), and any data that is kept with it. */
+  /** The node's address, plus any data stored with it. Port 0 picks any free port. */
   readonly node: NodeInfo;
   /**
-   * A master decides which nodes are dead, as in experiments. So the node keeps dialling unreachable peers, and
-   * accepts a replacement process only on request. Default: calls to an unreachable peer fail at once.
+   * Whether a master decides which nodes have crashed, as in experiments. If so, the node keeps dialing unreachable
+   * peers, and accepts a replacement process only when told to. By default, calls to unreachable peers fail
+   * immediately.
    */
   readonly supervised?: boolean;
-  /** The fault rules of the link to a peer, requested when the first message is sent to it. */
+  /** Returns the fault rules for the link to a peer. Called when the first message is sent to that peer. */
   readonly rulesTo?: ((to: NodeId) => readonly LinkRule[]) | undefined;
-  /** Called when membership, if enabled, learns something about another node. */
+  /** Called when this node's view of another node changes. Requires `membership`. */
   readonly onMember?: ((change: MemberChange) => void) | undefined;
   /** Called when a group's services are created, and with undefined when they are removed. */
   readonly onGroupServices?: ((gid: string, services: Services | undefined) => void) | undefined;

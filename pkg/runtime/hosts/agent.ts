@@ -1,7 +1,7 @@
 /**
- * The agent: a program on another host that starts nodes there, signals them, and reports how they ended. It leaves
- * nothing behind: when its input closes, it kills its nodes and removes its folder. If the agent itself is killed,
- * a watchdog does the same.
+ * The agent runs on a remote host, where it starts nodes, signals them, and reports how they exited. When its stdin
+ * closes, it kills its nodes and removes its temporary folder. If the agent itself is killed, a watchdog does this
+ * cleanup instead.
  */
 import {
   accessSync,
@@ -27,19 +27,19 @@ import { parseInvitation } from '../invitation.ts';
 import { Watchdog } from '../watchdog.ts';
 import { AGENT_IDLE_MS, encodeAgentLine, type FromAgent, type ToAgent } from './messages.ts';
 
-/** The size at which a log is cut off. */
+/** Logs are truncated at this size. */
 const LOG_BYTES_MAX = 4_000_000;
 
-/** How often new log lines are sent. Lines that were sent survive a loss of the connection. */
+/** How often to send new log lines, so that they aren't all lost if the connection drops. */
 const LOG_INTERVAL_MS = 1000;
 
-/** How long an attempt to reach the master may take. */
+/** The timeout for the test connection to the master. */
 const PROBE_TIMEOUT_MS = 5000;
 
 class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'murmuration-host-'));
   readonly #watchdog = new Watchdog({ signal: 'KILL', folder: this.#folder });
-  /** The children's stdout goes to stderr, because the stdout of this process carries the messages to the master. */
+  /** Children write their stdout to our stderr, because our stdout carries messages to the master. */
   readonly #launcher = new LocalLauncher(process.stderr.fd);
   readonly #children = new Map<number, Child>();
   readonly #logBytesSent = new Map<number, number>();
@@ -70,7 +70,7 @@ class Agent {
     }
   }
 
-  /** Kills all nodes, and removes the folder. */
+  /** Kills all nodes and removes the temporary folder. */
   async end(): Promise<void> {
     await this.#launcher.reap(0);
     rmSync(this.#folder, { recursive: true, force: true });
@@ -116,7 +116,7 @@ class Agent {
   }
 
   #sendLogs(): void {
-    // On a slow connection, logs must not delay the report that a node has ended.
+    // On a slow connection, don't let logs delay the report that a node has exited.
     if (process.stdout.writableNeedDrain) return;
     for (const child of this.#children.keys()) {
       const log = this.#readNewLog(child);
@@ -124,7 +124,7 @@ class Agent {
     }
   }
 
-  /** What a node has logged since the previous call. */
+  /** Returns a node's log output since the previous call. */
   #readNewLog(child: number): string {
     const sent = this.#logBytesSent.get(child) ?? 0;
     const log = readLogFrom(this.#logFileOf(child), sent);
@@ -144,16 +144,16 @@ class Agent {
 export async function serveAgent(lines: AsyncIterableIterator<string>): Promise<void> {
   const agent = new Agent();
   const leave = (): void => void lines.return?.();
-  // The master, which reads this output, is gone.
+  // Writes fail once the master is gone, so ignore errors.
   process.stdout.on('error', () => undefined);
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, leave);
-  // A login script may have printed something without a line end.
+  // A login script may have printed something without a trailing newline.
   process.stdout.write('\n');
   const idleTimer = setTimeout(leave, AGENT_IDLE_MS);
   try {
     for await (const line of lines) {
       idleTimer.refresh();
-      // The input is trusted: the process that started this one may do anything here anyway.
+      // We trust this input because the process that started the agent can already run anything on this host.
       const message: ToAgent = JSON.parse(line);
       agent.receive(message);
     }
@@ -176,7 +176,7 @@ function readTextOrEmpty(file: string): string {
   }
 }
 
-/** The log from byte `start` on, one character per byte; '' if there is no log. */
+/** Reads the log from byte offset `start`, one character per byte. Returns '' if there's no log. */
 function readLogFrom(path: string, start: number): string {
   try {
     const file = openSync(path, 'r');
@@ -216,7 +216,7 @@ function probeMaster({ ip, port }: { readonly ip: string; readonly port: number 
       socket.destroy();
     });
     socket.once('timeout', () => {
-      resolve({ unreached: `no answer within ${PROBE_TIMEOUT_MS} ms` });
+      resolve({ unreached: `no response within ${PROBE_TIMEOUT_MS} ms` });
       socket.destroy();
     });
     socket.once('error', (error) => resolve({ unreached: errorCode(error) }));

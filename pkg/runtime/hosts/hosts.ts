@@ -1,4 +1,4 @@
-/** The other hosts on which a process starts nodes: an agent on each, started when it is needed. */
+/** The remote hosts on which a process starts nodes. Each host has one agent, which is started on demand. */
 import { HostAgent } from './host-agent.ts';
 import type { LaunchPrefix } from './launch.ts';
 
@@ -7,7 +7,7 @@ export class Hosts {
   readonly #program: string;
   readonly #agents = new Map<string, HostAgent>();
 
-  /** @param program The program file of a node process. */
+  /** @param program The script that each node process runs. */
   constructor(prefix: LaunchPrefix, program: string) {
     this.#prefix = prefix;
     this.#program = program;
@@ -16,7 +16,7 @@ export class Hosts {
   /** @throws {LabError} `ERR_LAUNCH` when the name is invalid. */
   on(host: string): HostAgent {
     const known = this.#agents.get(host);
-    // A machine that was lost may be back.
+    // Start a new agent if the old one was lost, because the machine may have come back.
     const agent =
       known?.isLost === false ? known : new HostAgent(host, this.#prefix, this.#program);
     this.#agents.set(host, agent);

@@ -1,17 +1,17 @@
 /**
- * How a program is started on another host: by a command prefix, such as `ssh {host}` or
- * `srun -w {host}`. This reuses the access that the user already has.
+ * Starts programs on remote hosts using a command prefix, such as `ssh {host}` or `srun -w {host}`. This reuses
+ * whatever access the user already has.
  */
 import { LabError } from '../../core/errors.ts';
 import { HOST_NAME, HOST_NAME_RULE } from '../../core/host-name.ts';
 
-/** The words of such a command; `{host}` stands for the name of the host. */
+/** A launch command, split into words. `{host}` is a placeholder for the hostname. */
 export type LaunchPrefix = readonly string[];
 
 const HOST_PLACEHOLDER = '{host}';
 
 /**
- * Splits a command into words as a shell does: at spaces that are not quoted. Nothing else is special.
+ * Splits a command into words at unquoted whitespace. Only quotes and backslash escapes are interpreted.
  * @throws {LabError} `ERR_LAUNCH`.
  */
 export function parseLaunch(text: string): LaunchPrefix {
@@ -33,18 +33,18 @@ export function parseLaunch(text: string): LaunchPrefix {
       word = undefined;
     } else word = (word ?? '') + char;
   }
-  if (quote !== '') throw new LabError('ERR_LAUNCH', `--launch ${text}: a ${quote} is not closed`);
+  if (quote !== '') throw new LabError('ERR_LAUNCH', `--launch has an unmatched ${quote}: ${text}`);
   if (word !== undefined) words.push(word);
   if ((words[0] ?? '') === '') {
-    throw new LabError('ERR_LAUNCH', "--launch is empty; it takes a command such as 'ssh {host}'");
+    throw new LabError('ERR_LAUNCH', "--launch is empty. Pass a command such as 'ssh {host}'.");
   }
   return words;
 }
 
-/** The words of the command for one host. @throws {LabError} `ERR_LAUNCH` for an invalid name. */
+/** Returns the launch command for one host. @throws {LabError} `ERR_LAUNCH` if the hostname is invalid. */
 export function launchCommandFor(host: string, prefix: LaunchPrefix): readonly string[] {
   if (!HOST_NAME.test(host)) {
-    throw new LabError('ERR_LAUNCH', `${host} is no name of a host; expected ${HOST_NAME_RULE}`);
+    throw new LabError('ERR_LAUNCH', `${host} isn't a valid hostname. Use ${HOST_NAME_RULE}`);
   }
   return prefix.map((word) => word.replaceAll(HOST_PLACEHOLDER, () => host));
 }

@@ -1,21 +1,21 @@
 /**
- * The messages between a master and its agent on another host: lines of JSON on the stdin and stdout of the command
- * that started the agent. The first line is the agent's source. Nothing of this appears in arguments or in files
- * that others can read, because invitations contain the secret of the run.
+ * The messages between the master and a remote agent, sent as JSON lines over the launch command's stdin and stdout.
+ * The first line is the agent's source. Invitations contain the run's secret, so messages must never appear in
+ * command-line arguments or in files that other users can read.
  */
 import type { Invitation } from '../invitation.ts';
 import type { Signal } from '../launcher.ts';
 
-/** The files that a node needs, its program first. Their content is compressed (gzip, base64). */
+/** The files that a node needs, starting with its program. The contents are gzipped and base64-encoded. */
 export type ProgramFiles = readonly (readonly [name: string, packed: string])[];
 
 export type ToAgent =
   | { readonly kind: 'program'; readonly files: ProgramFiles }
   | {
       readonly kind: 'check';
-      /** A command whose program must exist on the host; empty if there is none. */
+      /** A command whose executable must exist on the host. Empty if there's nothing to check. */
       readonly command: readonly string[];
-      /** The arguments that are paths of files. */
+      /** The command's arguments that are file paths. */
       readonly files: readonly string[];
       /** The address at which the nodes must reach their parent. */
       readonly master: { readonly ip: string; readonly port: number };
@@ -24,7 +24,7 @@ export type ToAgent =
       readonly kind: 'start';
       /** The number that identifies the process in later messages. */
       readonly child: number;
-      /** Whether the output is logged and sent periodically. Otherwise it goes to stderr at once. */
+      /** Whether output is written to a log and sent periodically. If not, it goes straight to stderr. */
       readonly logged: boolean;
       readonly invitation: Invitation;
     }
@@ -35,7 +35,7 @@ export type ToAgent =
 export type FromAgent =
   | {
       readonly kind: 'checked';
-      /** The program and the files that the host lacks. */
+      /** The required executable and files that are missing on the host. */
       readonly missing: readonly string[];
       /** The local address from which the host reached the master. */
       readonly ip?: string | undefined;
@@ -45,10 +45,7 @@ export type FromAgent =
   | {
       readonly kind: 'log';
       readonly child: number;
-      /**
-       * The output since the previous message, one character per byte: the last multi-byte character may be
-       * incomplete.
-       */
+      /** The output since the previous message, one character per byte. It can end partway through a UTF-8 sequence. */
       readonly log: string;
     }
   | {
@@ -63,13 +60,13 @@ export type FromAgent =
       readonly memory?: string | undefined;
     };
 
-/** The reader treats U+2028 and U+2029 as line ends, although JSON allows them unescaped. */
+/** Escapes U+2028 and U+2029, which JSON allows unescaped but the reader treats as line breaks. */
 export function encodeAgentLine(message: ToAgent | FromAgent): string {
   return `${JSON.stringify(message)
     .replaceAll('\u2028', String.raw`\u2028`)
     .replaceAll('\u2029', String.raw`\u2029`)}\n`;
 }
 
-/** The interval of the master's keep-alives, and the silence after which an agent ends, in ms. */
+/** How often the master sends a keep-alive, and how long an agent waits without any message before it exits. */
 export const KEEP_ALIVE_MS = 10_000;
 export const AGENT_IDLE_MS = 120_000;
