@@ -1,25 +1,25 @@
 /**
- * Frames on a byte stream: a 4-byte big-endian length, a type byte, and the payload. The length counts type and
- * payload, so it is at least 1.
+ * Splits a byte stream into frames. Each frame has a 4-byte big-endian length, a type byte, and a payload. The length
+ * covers the type and the payload, so it's at least 1.
  *
- * Independent of sockets and of what payloads mean: `net` passes in the bytes that a socket delivers.
+ * This module doesn't use sockets or interpret payloads. `net` passes in the bytes that it reads from a socket.
  */
 import { LabError } from '../core/errors.ts';
 
-/** Bytes of the length in front of every frame. */
+/** The size of the length prefix. */
 export const LENGTH_BYTES = 4;
 
-/** Bytes in front of the payload: length and type. */
+/** The size of the length prefix plus the type byte. */
 export const HEADER_BYTES = LENGTH_BYTES + 1;
 
-/** A larger tail buffer is released once its frame is delivered. */
+/** A tail buffer that grows beyond this size is released once its frame is delivered. */
 const TAIL_RETAINED_BYTES_MAX = 65_536;
 const TAIL_INITIAL_BYTES = 256;
 
-/** Receives one frame. The payload is `buffer[start, end)`, valid only during the call: the memory is reused. */
+/** Handles one frame. The payload, `buffer[start, end)`, is only valid during the call because the memory is reused. */
 export type FrameHandler = (type: number, buffer: Uint8Array, start: number, end: number) => void;
 
-/** Writes the header of a frame with a payload of `payloadBytes` at `at`. */
+/** Writes a frame header at offset `at`. */
 export function writeHeader(
   bytes: Uint8Array,
   at: number,
@@ -34,19 +34,19 @@ export function writeHeader(
 }
 
 /**
- * Splits the byte stream of one connection into frames, wherever its chunks begin and end.
+ * Splits one connection's byte stream into frames, regardless of chunk boundaries.
  *
- * A frame that lies entirely within a chunk is delivered in place. Only an incomplete frame at the end of a chunk
- * is copied, into a buffer that grows with the bytes received, never with the length that the peer announces.
+ * A frame that fits entirely within a chunk is delivered in place. Only a partial frame at the end of a chunk is
+ * copied. Its buffer grows as bytes arrive, and is never sized from the length that the peer claims.
  */
 export class FrameDecoder {
   #limit: number;
   #stopped = false;
-  /** The beginning of an incomplete frame: `#tail[0, #tailBytes)`. */
+  /** Holds the start of a partial frame in `#tail[0, #tailBytes)`. */
   #tail = new DataView(new ArrayBuffer(0));
   #tailBytes = 0;
 
-  /** @param frameBytesMax Longest accepted frame, type and payload together, in bytes. */
+  /** @param frameBytesMax The maximum frame size in bytes, including the type and payload. */
   constructor(frameBytesMax: number) {
     this.#limit = frameBytesMax;
   }
@@ -56,7 +56,7 @@ export class FrameDecoder {
     this.#limit = frameBytesMax;
   }
 
-  /** Stops delivering at once, even in the middle of a chunk, and discards all further bytes. */
+  /** Stops delivering frames immediately, even in the middle of a chunk, and discards all further input. */
   stop(): void {
     this.#stopped = true;
     this.#tail = new DataView(new ArrayBuffer(0));
@@ -64,10 +64,10 @@ export class FrameDecoder {
   }
 
   /**
-   * Takes the next bytes of the stream and delivers, in order, every frame that they complete.
-   * @param chunk Neither retained nor modified.
-   * @throws {LabError} `ERR_BAD_FRAME` for an empty frame, `ERR_FRAME_TOO_BIG` above the limit (before memory is
-   *   allocated for the frame), or whatever the handler throws. The decoder is then stopped.
+   * Consumes the next chunk of the stream, and delivers every frame that it completes, in order.
+   * @param chunk Is neither retained nor modified.
+   * @throws {LabError} `ERR_BAD_FRAME` for an empty frame, `ERR_FRAME_TOO_BIG` for an oversized frame (before
+   *   allocating memory for it), or whatever the handler throws. Any error stops the decoder.
    */
   push(chunk: Uint8Array, onFrame: FrameHandler): void {
     if (this.#stopped) return;
@@ -80,7 +80,7 @@ export class FrameDecoder {
     }
   }
 
-  /** Delivers the complete frames of the chunk from `at` on, and stores the rest as the tail. */
+  /** Delivers the chunk's complete frames starting at offset `at`, and saves the remainder as the tail. */
   #split(chunk: Uint8Array, at: number, onFrame: FrameHandler): void {
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     let next = at;
@@ -94,10 +94,7 @@ export class FrameDecoder {
     if (!this.#stopped && next < chunk.length) this.#appendToTail(chunk, next, chunk.length);
   }
 
-  /**
-   * Continues the incomplete frame.
-   * @returns how many bytes of the chunk belong to that frame.
-   */
+  /** Appends to the partial frame and delivers it if it's complete. Returns the number of bytes consumed. */
   #finishTail(chunk: Uint8Array, onFrame: FrameHandler): number {
     const lengthBytes = Math.min(Math.max(LENGTH_BYTES - this.#tailBytes, 0), chunk.length);
     this.#appendToTail(chunk, 0, lengthBytes);
@@ -127,11 +124,12 @@ export class FrameDecoder {
   }
 
   #checkLength(length: number): number {
-    if (length === 0) throw new LabError('ERR_BAD_FRAME', 'a frame of length 0; at least 1 is due');
+    if (length === 0)
+      throw new LabError('ERR_BAD_FRAME', 'Frame length must be at least 1, but got 0');
     if (length > this.#limit) {
       throw new LabError(
         'ERR_FRAME_TOO_BIG',
-        `a frame of ${length} bytes is announced; the limit is ${this.#limit}`,
+        `The incoming frame is too large (${length} bytes, limit: ${this.#limit})`,
       );
     }
     return length;

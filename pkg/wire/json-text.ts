@@ -4,11 +4,11 @@ import { badShape } from './schema.ts';
 
 /**
  * @param path The name of the value in error messages.
- * @throws {LabError} `ERR_BAD_SHAPE` for anything but the JSON text of an object.
+ * @throws {LabError} `ERR_BAD_SHAPE` unless `text` is a JSON-encoded object.
  */
 export function parseJsonObject(text: unknown, path: string): JsonObject {
   const value = typeof text === 'string' ? tryParseJson(text) : undefined;
-  if (value === undefined) throw badShape(text, path, 'a text of JSON');
+  if (value === undefined) throw badShape(text, path, 'a JSON string');
   if (isRecord(value)) return value;
   throw badShape(value, path, 'an object');
 }

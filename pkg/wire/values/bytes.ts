@@ -1,7 +1,7 @@
 /**
- * Packs and unpacks typed arrays, ArrayBuffer, DataView and Buffer as the class name and the bytes in base64. For a
- * view, only the bytes in its range are packed, not the whole underlying buffer. The byte order is that of the
- * machine, which is little-endian on nearly all platforms that Node supports.
+ * Packs and unpacks typed arrays, ArrayBuffer, DataView, and Buffer as a class name plus base64 data. For a view, only
+ * the bytes in its range are packed, not the whole underlying buffer. The data uses the machine's byte order, which is
+ * little-endian on nearly every platform that Node.js supports.
  */
 import { type Json, isArray } from '../../core/json.ts';
 import { makeMarker } from './plain.ts';
@@ -31,7 +31,7 @@ const CONSTRUCTORS = new Map<unknown, (memory: ArrayBuffer) => Bytes>([
   ...VIEWS.map((View) => [View.name, (memory: ArrayBuffer) => new View(memory)] as const),
 ]);
 
-/** The marker for binary data; undefined for any other object. */
+/** Returns the marker for binary data, or undefined for any other object. */
 export function packBytes(value: object): Json | undefined {
   if (!(value instanceof ArrayBuffer) && !ArrayBuffer.isView(value)) return undefined;
   const name = classNameOf(value);
@@ -44,22 +44,27 @@ function classNameOf(value: Bytes): string | undefined {
   return [ArrayBuffer, ...VIEWS].find((Class) => value instanceof Class)?.name;
 }
 
-/** Allocates memory for the bytes received, never for a length that the sender claims. */
+/** Allocates memory only for the bytes actually received, never for a length that the sender claims. */
 export function unpackBytes(content: unknown, path: ValuePath): Bytes {
   const [name, text] = isArray(content) ? content : [];
   const create = CONSTRUCTORS.get(name);
-  if (create === undefined) throw badValueError(path, 'bytes of no known class');
-  if (typeof text !== 'string') throw badValueError(path, 'bytes without base64');
+  if (create === undefined) throw badValueError(path, 'The binary data has an unknown class');
+  if (typeof text !== 'string') throw badValueError(path, 'Expected a base64 string');
 
-  // `Buffer.from` skips or stops at invalid base64, so the result is then too short.
+  // `Buffer.from` skips or stops at invalid base64, which we detect because the result is too short.
   const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
   const decoded = Buffer.from(text, 'base64');
-  if (decoded.length !== (text.length / 4) * 3 - padding) throw badValueError(path, 'not base64');
+  if (decoded.length !== (text.length / 4) * 3 - padding)
+    throw badValueError(path, 'Invalid base64');
   const copy = new Uint8Array(decoded);
   try {
     return create(copy.buffer);
   } catch (error) {
-    throw badValueError(path, `${copy.length} bytes are not a whole number of items`, error);
+    throw badValueError(
+      path,
+      `Byte length ${copy.length} isn't a multiple of the element size`,
+      error,
+    );
   }
 }
 

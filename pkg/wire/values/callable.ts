@@ -1,4 +1,4 @@
-/** The type of a function whose signature is unknown, and its guard. */
+/** A type and a type guard for functions with an unknown signature. */
 
 /** Any function or class. */
 export type Callable = (...args: unknown[]) => unknown;

@@ -1,10 +1,10 @@
 /**
- * The canonical text of a value, for hashing: equal values have the same text. Equality is that of node:assert's
- * `deepStrictEqual`: the order of keys, Map entries and Set items does not matter, nor whether two equal parts are
- * the same object. So the id of a node does not depend on the order in which `ip` and `port` were set.
+ * Converts a value to a canonical string for hashing, so that equal values produce the same string. Equality follows
+ * `assert.deepStrictEqual`, which ignores object identity and the order of keys, Map entries, and Set items. For
+ * example, a node's ID doesn't depend on whether `ip` or `port` was set first.
  *
- * These have different texts: 0 and -0, `{a: undefined}` and `{}`, a Map and an object, and errors with different
- * stacks. A cycle is written as the number of levels up to its target.
+ * The encoding distinguishes 0 from -0, `{a: undefined}` from `{}`, a Map from an object, and errors with different
+ * stacks. A circular reference is encoded as the number of levels up to its target.
  */
 import type { Json } from '../../core/json.ts';
 import { assembleParts, keyAt, toPairs, partsOf, type NamedParts, type Parts } from './parts.ts';
@@ -12,12 +12,12 @@ import { ROOT_PATH, unencodableError, type ValuePath } from './value-path.ts';
 import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 
-/** A shared part is written once per reference, so without a limit the text could double at every level. */
+/** A shared object is written once per reference, so without a limit the output could double at every level. */
 const PARTS_MAX = 1_000_000;
 
 /**
- * @throws {LabError} `ERR_UNENCODABLE` for a value that cannot be written, is deeper than 250 levels or has
- *   more than a million parts; `ERR_CODE_REFUSED` for functions.
+ * @throws {LabError} `ERR_UNENCODABLE` if the value can't be serialized, is nested more than 250 levels deep, or has
+ *   more than a million parts. `ERR_CODE_REFUSED` if it contains a function.
  */
 export function canonicalText(value: unknown): string {
   return JSON.stringify(new CanonicalWriter().write(value, ROOT_PATH));
@@ -29,14 +29,14 @@ class CanonicalWriter {
 
   write(value: unknown, path: ValuePath): Json {
     if (++this.#parts > PARTS_MAX)
-      throw unencodableError(ROOT_PATH, `it has more than ${PARTS_MAX} parts`);
+      throw unencodableError(ROOT_PATH, `The value has more than ${PARTS_MAX} elements`);
     if (typeof value !== 'function' && (typeof value !== 'object' || value === null)) {
       return packPrimitive(value, path);
     }
     const up = this.#ancestors.length - this.#ancestors.lastIndexOf(value);
     if (up <= this.#ancestors.length) return makeMarker('up', up);
     if (this.#ancestors.length >= LEVELS_MAX) {
-      throw unencodableError(path, `it is deeper than ${LEVELS_MAX} levels`);
+      throw unencodableError(path, `The value is nested more than ${LEVELS_MAX} levels deep`);
     }
     this.#ancestors.push(value);
     const plain = this.#writeParts(partsOf(value, {}, path), path);

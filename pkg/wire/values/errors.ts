@@ -1,6 +1,6 @@
 /**
- * Packs and unpacks errors. The built-in classes are preserved; any other subclass becomes an Error with the same
- * name. The cause, the stack and own enumerable properties (`code`, `errno`) are kept.
+ * Packs and unpacks errors. Built-in error classes are preserved, and any other subclass becomes an Error with the same
+ * name. The cause, the stack, and own enumerable properties (such as `code` and `errno`) are also preserved.
  */
 import { badValueError, type ValuePath } from './value-path.ts';
 
@@ -18,7 +18,7 @@ const BUILT_IN_ERRORS: ReadonlyMap<unknown, () => Error> = new Map<unknown, () =
   ['AggregateError', () => new AggregateError([])],
 ]);
 
-/** The properties to pack. The name comes first, so that a reader can choose the class before it reads on. */
+/** Returns the properties to pack. The name comes first, so that a reader can choose the class up front. */
 export function entriesOfError(error: Error): PropertyEntry[] {
   const entries: PropertyEntry[] = [
     ['name', error.name],
@@ -33,15 +33,15 @@ export function entriesOfError(error: Error): PropertyEntry[] {
   ];
 }
 
-/** An error of the built-in class with this name, or else a plain Error, to be filled by `setErrorProperty`. */
+/** Creates an error of the named built-in class, or a plain Error otherwise. Fill it in with `setErrorProperty`. */
 export function createEmptyError(name: unknown): Error {
   return BUILT_IN_ERRORS.get(name)?.() ?? new Error();
 }
 
-/** @throws {LabError} `ERR_BAD_VALUE` if the name, message or stack is not a string. */
+/** @throws {LabError} `ERR_BAD_VALUE` if the name, message, or stack isn't a string. */
 export function setErrorProperty(error: Error, [key, value]: PropertyEntry, path: ValuePath): void {
   if (STRING_KEYS.includes(key) && typeof value !== 'string') {
-    throw badValueError(path, `the ${key} of an error is a text`);
+    throw badValueError(path, `An error's ${key} must be a string`);
   }
   if (key === 'name' && error.name === value) return;
   const enumerable = !NON_ENUMERABLE_KEYS.includes(key);

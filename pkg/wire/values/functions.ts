@@ -1,8 +1,9 @@
 /**
- * Packs and unpacks functions: as a reference that the caller resolves, by name if they are built into JavaScript
- * or Node, or as source. Names count as code, like source does: a name can be `child_process.execSync`.
+ * Packs and unpacks functions. A function is sent as a reference that the caller resolves, as the name of a JavaScript
+ * or Node.js built-in, or as source code. Names are as dangerous as source code (consider `child_process.execSync`), so
+ * both count as code.
  *
- * Source does not carry the closure, the properties, `super` or a bound `this`.
+ * Source code doesn't preserve a function's closure, properties, `super`, or bound `this`.
  */
 import type { Json } from '../../core/json.ts';
 import { LabError } from '../../core/errors.ts';
@@ -18,58 +19,58 @@ export interface CodePort {
   /** Turns source into a function. */
   readonly compile: (source: string) => Callable;
   /**
-   * Looks up Node's modules (`process.getBuiltinModule`), so that their functions are sent by name. If absent, only
-   * the functions of global objects are.
+   * Looks up Node.js built-in modules (`process.getBuiltinModule`), so that their functions can be sent by name.
+   * Without it, only functions on global objects are sent by name.
    */
   readonly modules?: ModulePort;
-  /** Treats functions whose mode cannot be detected as sloppy. Default: they are treated as strict. */
+  /** Whether to assume sloppy mode when a function's mode can't be detected. Default: assume strict mode. */
   readonly sloppy?: boolean;
 }
 
-/** How functions are packed and unpacked. Without `compile`, code is refused in both directions. */
+/** Controls how functions are packed and unpacked. Without `compile`, code can't be sent or received. */
 export interface FunctionPort extends Partial<CodePort> {
   /**
-   * The reference by which other nodes know the function (an RPC stub); undefined if it is sent as code. A
-   * reference must be plain data (`isPlain`), so it has no key `$`.
+   * Returns the reference that identifies an RPC function to other nodes, or undefined to send the function as code. A
+   * reference must be plain data (see `isPlain`), so it can't have a `$` key.
    */
   referenceOf(fn: Callable): Json | undefined;
-  /** The function for a reference. The reference is untrusted, and may be any plain data. */
+  /** Returns the function for a reference. The reference is untrusted and can be any plain data. */
   resolve(reference: Json): Callable;
 }
 
-/** Precedes the source of a function that is not in strict mode, as far as that can be detected. */
+/** Prepended to a function's source if it appears to be in sloppy mode. */
 export const SLOPPY_PREFIX = '/*sloppy*/';
 
 const NATIVE_CODE = /\{\s*\[native code\]\s*\}\s*$/;
 
 /**
- * @throws {LabError} `ERR_CODE_REFUSED` where the port does not allow it, `ERR_UNENCODABLE` for
- *   native functions without a known name.
+ * @throws {LabError} `ERR_CODE_REFUSED` if the port doesn't allow the function, or `ERR_UNENCODABLE` for a native
+ *   function without a known name.
  */
 export function packFunction(fn: Callable, port: FunctionPort | undefined, path: ValuePath): Json {
   if (port === undefined) {
-    throw codeRefusedError(
-      path,
-      'a function cannot travel here; the option "functions" would allow it',
-    );
+    throw codeRefusedError(path, 'Sending functions requires the "functions" option');
   }
   const reference = port.referenceOf(fn);
   if (reference !== undefined) {
     if (!isPlain(reference))
-      throw unencodableError(path, 'the reference of a function is not plain');
+      throw unencodableError(path, 'A function reference must be plain data');
     return makeMarker('stub', reference);
   }
   if (port.compile === undefined) {
     throw codeRefusedError(
       path,
-      'code cannot travel here, only functions with a reference (createRPC); "functions.compile" would allow it',
+      'Sending code is disabled. Wrap the function with createRPC, or set the "functions.compile" option.',
     );
   }
   const name = nameOfNative(fn, port.modules);
   if (name !== undefined) return makeMarker('native', name);
   const source = Function.prototype.toString.call(fn);
   if (NATIVE_CODE.test(source)) {
-    throw unencodableError(path, `the function "${fn.name}" is bound or native and has no source`);
+    throw unencodableError(
+      path,
+      `Function "${fn.name}" is bound or native, so it has no source code to send`,
+    );
   }
   return makeMarker('function', packText(isSloppy(fn, port) ? SLOPPY_PREFIX + source : source));
 }
@@ -98,10 +99,10 @@ export function unpackStub(
   path: ValuePath,
 ): Callable {
   if (port === undefined) {
-    throw codeRefusedError(path, 'a function came; the option "functions" would allow it');
+    throw codeRefusedError(path, 'Receiving functions requires the "functions" option');
   }
-  if (!isPlain(reference)) throw badValueError(path, 'the reference of a function is not plain');
-  return tryCreateFunction(path, 'the reference of a function leads nowhere', () =>
+  if (!isPlain(reference)) throw badValueError(path, 'A function reference must be plain data');
+  return tryCreateFunction(path, "The function reference can't be resolved", () =>
     port.resolve(reference),
   );
 }
@@ -114,7 +115,7 @@ export function unpackNative(
 ): Callable {
   requireCompiler(port, path);
   const fn = typeof name === 'string' ? findNative(name, port?.modules) : undefined;
-  if (fn === undefined) throw badValueError(path, `no native function of that name here`);
+  if (fn === undefined) throw badValueError(path, 'Unknown native function');
   return fn;
 }
 
@@ -125,7 +126,7 @@ export function unpackSource(
   path: ValuePath,
 ): Callable {
   const compile = requireCompiler(port, path);
-  return tryCreateFunction(path, 'the source of a function does not compile', () =>
+  return tryCreateFunction(path, "The function's source code doesn't compile", () =>
     compile(source),
   );
 }
@@ -135,12 +136,12 @@ function requireCompiler(
   path: ValuePath,
 ): (source: string) => Callable {
   if (port?.compile === undefined) {
-    throw codeRefusedError(path, 'code came; "functions.compile" would allow it');
+    throw codeRefusedError(path, 'Receiving code requires the "functions.compile" option');
   }
   return port.compile;
 }
 
-/** A port may throw on hostile input. That is reported as a bad value, not as a bug. */
+/** A port can throw on malicious input, so report its errors as bad values rather than bugs. */
 function tryCreateFunction(path: ValuePath, reason: string, create: () => Callable): Callable {
   try {
     return create();

@@ -1,13 +1,13 @@
 /**
- * The built-in functions of JavaScript and Node by name: `Math.max`, `console.log`, `node:fs.readFileSync`. They are
- * sent by name because their source, if they have any, would not work in another process.
+ * Maps JavaScript and Node.js built-in functions to names, such as `Math.max` and `node:fs.readFileSync`. They're sent
+ * by name because their source, if they have any, wouldn't work in another process.
  *
- * The tables are built when first needed, since start-up time matters. The globals take 2 ms. All modules take 17 ms,
- * spent when the first function is packed; unpacking a name loads only that name's module.
+ * The tables are built lazily to keep startup fast. Indexing the globals takes 2 ms. Indexing all modules takes 17 ms,
+ * and happens when the first function is packed. Unpacking a name loads only the module that it refers to.
  */
 import { isCallable, type Callable } from './callable.ts';
 
-/** Looks up one of Node's modules by name; undefined if there is none. */
+/** Looks up a Node.js built-in module by name. Returns undefined if there's no such module. */
 export type ModulePort = (name: string) => object | undefined;
 
 const GLOBALS = [
@@ -38,7 +38,7 @@ const MODULES = [
   ['events', 'fs', 'fs/promises', 'http', 'http2', 'https', 'net', 'os', 'path', 'perf_hooks'],
   ['querystring', 'readline', 'stream', 'stream/promises', 'string_decoder', 'timers'],
   ['timers/promises', 'tls', 'url', 'util', 'v8', 'vm', 'worker_threads', 'zlib'],
-  // Test runners replace the global of this name.
+  // Test runners replace the global `console`, so index the module too.
   ['console'],
 ].flat();
 
@@ -47,7 +47,7 @@ const MODULE_PREFIX = 'node:';
 /** `Array.prototype.map` is two levels below its global. */
 const DEPTH_MAX = 2;
 
-/** The functions of all globals or of one module, indexed in both directions. */
+/** A two-way index of the functions in the globals or in one module. */
 interface FunctionTable {
   readonly byName: Map<string, Callable>;
   readonly nameByFunction: Map<unknown, string>;
@@ -56,7 +56,7 @@ interface FunctionTable {
 let cachedGlobalTable: FunctionTable | undefined;
 const cachedModuleTables = new WeakMap<ModulePort, Map<string, FunctionTable>>();
 
-/** The name of a native function; undefined for any other. */
+/** Returns the name of a native function, or undefined for any other function. */
 export function nameOfNative(fn: Callable, modules: ModulePort | undefined): string | undefined {
   const name = globalTable().nameByFunction.get(fn);
   if (name !== undefined || modules === undefined) return name;
@@ -67,7 +67,7 @@ export function nameOfNative(fn: Callable, modules: ModulePort | undefined): str
   return undefined;
 }
 
-/** The native function with this name. The name is only looked up in the tables, never evaluated. */
+/** Returns the native function with this name. The name is only looked up in the tables, never evaluated. */
 export function findNative(name: string, modules: ModulePort | undefined): Callable | undefined {
   if (!name.startsWith(MODULE_PREFIX)) return globalTable().byName.get(name);
   const module = name.slice(MODULE_PREFIX.length).split('.', 1)[0] ?? '';
@@ -95,8 +95,8 @@ function moduleTable(name: string, modules: ModulePort): FunctionTable {
 }
 
 /**
- * Adds a function, and the functions among the properties of a function or object. Skips getters, and Node's
- * internal properties: `process._events` holds functions of the program.
+ * Adds `value` if it's a function, then recurses into its properties. Skips getters and Node.js internals, because
+ * properties such as `process._events` hold the program's own functions.
  */
 function addToTable(table: FunctionTable, name: string, value: unknown, depth: number): void {
   if (isCallable(value)) {

@@ -1,9 +1,9 @@
-/** The options of `packCopy` and `unpack`. */
+/** The options for `packCopy` and `unpack`. */
 import type { FunctionPort } from './functions.ts';
 
 export interface ValueOptions {
-  /** How functions are packed and unpacked. If absent, they are refused with `ERR_CODE_REFUSED`. */
+  /** How to pack and unpack functions. By default, they're rejected with `ERR_CODE_REFUSED`. */
   readonly functions?: FunctionPort;
-  /** Replaces a value that cannot be packed with a string such as `[object Promise]`. Default: it is refused. */
+  /** Whether to replace a value that can't be packed with a string such as `[object Promise]`. Default: throw. */
   readonly describe?: boolean;
 }

@@ -1,9 +1,9 @@
 /**
  * Converts rich values to plain data (`plain.ts`). `unpack` is the inverse.
  *
- * A value that is already plain is only copied (`plain-copier.ts`). Otherwise every object is split into its parts once,
- * breadth first. An object that is shared, circular or nested too deeply goes into a table and is replaced by its
- * index. So identity within one value is preserved, and no depth overflows the stack.
+ * A value that's already plain is simply copied (see `plain-copier.ts`). Otherwise, we traverse it breadth first and
+ * split each object into its parts once. An object that is shared, circular, or nested too deeply is moved to a table
+ * and replaced by its index. This preserves object identity within the value and avoids stack overflows.
  *
  * docs/services.md lists what is preserved and what is lost.
  */
@@ -23,9 +23,9 @@ import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 
 /**
- * Packs a value. The result shares no memory with the value, so the caller may change the value at once.
- * @throws {LabError} `ERR_UNENCODABLE` for a value that has no meaning in another process (a symbol, a promise),
- *   `ERR_CODE_REFUSED` for functions that the options do not allow. Both name the path.
+ * Packs a value. The result shares no memory with the original, so the caller can modify the original right away.
+ * @throws {LabError} `ERR_UNENCODABLE` for a value that only makes sense in this process, such as a symbol or promise.
+ *   `ERR_CODE_REFUSED` for a function that the options don't allow. Both errors include the path.
  */
 export function packCopy(value: unknown, options: ValueOptions = {}): Json {
   if (!isObject(value)) return packPrimitive(value, ROOT_PATH);
@@ -40,10 +40,10 @@ class ObjectNode implements ValuePath {
   readonly parent: ValuePath | undefined;
   readonly key: string | number;
   readonly parts: Parts;
-  /** The items of `parts`: packed primitives, and nodes for objects. */
+  /** The items in `parts`, with primitives packed and objects replaced by their nodes. */
   readonly items: (Json | ObjectNode)[] = [];
   shared = false;
-  /** Its index in the table, once it has one. */
+  /** This object's index in the table, once it has been added. */
   index: number | undefined;
 
   constructor(value: object, options: PartsOptions, path: ValuePath) {
@@ -123,7 +123,7 @@ class Packer {
   }
 }
 
-/** The parts of a value, or a string that describes it if it cannot be packed. */
+/** Returns a value's parts, or a description of the value if it can't be packed. */
 function partsOrDescription(value: object, options: PartsOptions, path: ValuePath): Parts {
   try {
     return partsOf(value, options, path);

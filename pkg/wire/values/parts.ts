@@ -1,13 +1,13 @@
 /**
- * One level of a rich value: its kind, and the values directly inside it. `packCopy` and `canonicalText` split
- * values with `partsOf`, and build plain data with `assembleParts`.
+ * Represents one level of a rich value as its kind and its direct children. `packCopy` and `canonicalText` split values
+ * with `partsOf`, and build plain data with `assembleParts`.
  *
- * | kind        | content of its marker                              |
+ * | Kind        | Marker content                                     |
  * | ----------- | -------------------------------------------------- |
  * | `undefined` | none                                               |
- * | `number`    | `"NaN"`, `"Infinity"`, `"-Infinity"` or `"-0"`     |
+ * | `number`    | `"NaN"`, `"Infinity"`, `"-Infinity"`, or `"-0"`    |
  * | `bigint`    | hexadecimal digits                                 |
- * | `text`      | JSON of a string with a lone surrogate             |
+ * | `text`      | JSON-encoded string with a lone surrogate          |
  * | `date`      | milliseconds, or null when invalid                 |
  * | `regexp`    | source, flags, lastIndex                           |
  * | `bytes`     | class, base64                                      |
@@ -15,12 +15,12 @@
  * | `native`    | name                                               |
  * | `stub`      | reference                                          |
  * | `set`       | items                                              |
- * | `map`       | pairs of key and value                             |
- * | `error`     | pairs of name and value                            |
- * | `object`    | the same: an object with a key that is not plain   |
- * | `bare`      | the same: an object without a prototype            |
- * | `graph`     | table; its item 0 is the value. Only at the top    |
- * | `same`      | index of the table                                 |
+ * | `map`       | key-value pairs                                    |
+ * | `error`     | name-value pairs                                   |
+ * | `object`    | name-value pairs (object with a non-plain key)     |
+ * | `bare`      | name-value pairs (object without a prototype)      |
+ * | `graph`     | table whose item 0 is the value (top level only)   |
+ * | `same`      | index into the table                               |
  */
 import { type Json, isArray } from '../../core/json.ts';
 import { packBytes } from './bytes.ts';
@@ -45,7 +45,7 @@ export interface NamedParts {
   readonly items: readonly unknown[];
 }
 
-/** Objects whose content cannot be read. As plain data they would silently become empty. */
+/** Objects whose contents can't be enumerated. Packing them as plain data would silently produce an empty object. */
 const OPAQUE_TAGS = new Set(
   [
     ['Promise', 'WeakMap', 'WeakSet', 'WeakRef', 'SharedArrayBuffer', 'Float16Array'],
@@ -78,7 +78,7 @@ export function partsOf(value: object, options: PartsOptions, path: ValuePath): 
   if (value instanceof Set) return { kind: 'set', items: [...value] };
   if (value instanceof Error) return namedParts('error', entriesOfError(value));
   const tag = Object.prototype.toString.call(value);
-  if (OPAQUE_TAGS.has(tag)) throw unencodableError(path, `${tag} cannot be written`);
+  if (OPAQUE_TAGS.has(tag)) throw unencodableError(path, `${tag} can't be serialized`);
   return partsOfObject(value, (options.entriesOf ?? Object.entries)(value));
 }
 
@@ -109,7 +109,7 @@ export function keyAt(parts: Parts, i: number): string | number {
   return ('keys' in parts ? parts.keys[i] : undefined) ?? i;
 }
 
-/** How many levels of plain data one level of the rich value takes. */
+/** Returns how many levels of nesting this kind adds to the plain form. */
 export function plainLevelsOf({ kind }: Parts): number {
   switch (kind) {
     case 'leaf':
@@ -126,7 +126,7 @@ export function plainLevelsOf({ kind }: Parts): number {
   }
 }
 
-/** An instance of a class becomes a plain object with its own enumerable properties. */
+/** A class instance becomes a plain object with the instance's own enumerable properties. */
 function partsOfObject(value: object, entries: readonly PropertyEntry[]): Parts {
   if (Object.getPrototypeOf(value) === null) return namedParts('bare', entries);
   return namedParts(entries.every(([key]) => isPlainKey(key)) ? 'record' : 'object', entries);

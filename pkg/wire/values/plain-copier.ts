@@ -1,7 +1,7 @@
 /**
- * Copies a value while checking whether it is already plain. Most values are, and need no further work. For the
- * others, the properties read so far are kept, so that each is read only once: a getter may have side effects, or
- * return something else the next time.
+ * Copies a value while checking whether it's already plain. Most values are, and need no further work. If a value
+ * isn't, we keep the properties read so far so that each one is read only once, because a getter can have side effects
+ * or return a different value each time.
  */
 import { type Json, isArray } from '../../core/json.ts';
 import { LEVELS_MAX, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';
@@ -9,7 +9,7 @@ import { LEVELS_MAX, isPlainKey, isPlainObject, isPlainPrimitive } from './plain
 /** Up to this many objects, searching an array is faster than building a set. */
 const LINEAR_SEARCH_MAX = 16;
 
-/** Whether a value is its own plain form: nothing in it is rich, shared or nested too deeply. */
+/** Whether a value is already plain, meaning that nothing in it is rich, shared, or nested too deeply. */
 export function isPlain(value: unknown): value is Json {
   return new PlainCopier().copy(value) !== undefined;
 }
@@ -25,14 +25,14 @@ export class PlainCopier {
 
   /**
    * Call only once per instance.
-   * @returns undefined if anything in the value is rich, shared or nested too deeply.
+   * @returns undefined if anything in the value is rich, shared, or nested too deeply.
    */
   copy(value: unknown): Json | undefined {
     const copy = this.#copyOf(value, 0);
     return this.#isPlain(copy) ? copy : undefined;
   }
 
-  /** The own properties of an object within the value, without reading again those that `copy` has read. */
+  /** Returns the own properties of an object within the value, reusing any that `copy` has already read. */
   entriesOf(value: object): [key: string, value: unknown][] {
     const { copyOf, originalOf } = (this.#lookup ??= this.#buildLookup());
     const read = copyOf.get(value);
@@ -90,10 +90,7 @@ export class PlainCopier {
     return value;
   }
 
-  /**
-   * Records an object.
-   * @returns false if it was visited before.
-   */
+  /** Marks an object as visited. Returns false if it had already been visited. */
   #visit(value: object): boolean {
     if (this.#originalSet === undefined) {
       if (this.#originals.includes(value)) return false;

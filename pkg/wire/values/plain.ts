@@ -1,8 +1,8 @@
 /**
- * The plain form of rich values: the data that both JSON and MessagePack (`wire/codec.ts`) carry unchanged. That is
- * null, booleans, finite numbers other than -0, well-formed strings, arrays without holes, and objects without the
- * keys `$`, `__proto__` and `toJSON`. Any other value is represented by a marker `{ $: kind, v: content }`.
- * `parts.ts` lists the kinds.
+ * Defines plain data, which both JSON and MessagePack (`wire/codec.ts`) carry unchanged: null, booleans, finite numbers
+ * other than -0, well-formed strings, arrays without holes, and objects without a `$`, `__proto__`, or `toJSON` key.
+ * Any other value is called rich, and is represented by a marker of the form `{ $: kind, v: content }`. `parts.ts`
+ * lists the kinds.
  */
 /// <reference lib="es2024.string" />
 import type { UnknownRecord, Json, JsonObject } from '../../core/json.ts';
@@ -11,34 +11,34 @@ import type { UnknownRecord, Json, JsonObject } from '../../core/json.ts';
 export const MARKER_KEY = '$';
 
 /**
- * The deepest nesting of plain data. Deeper values go into a table (see `pack.ts`), because they could overflow the
- * stack of `JSON.stringify` and of the codec.
+ * The maximum nesting depth of plain data. Deeper values are moved to a table (see `pack.ts`), because they could
+ * overflow the stack in `JSON.stringify` or the codec.
  */
 export const LEVELS_MAX = 250;
 
-/** The deepest nesting that `unpack` accepts: a kind of `parts.ts` adds at most three levels, and the table two. */
+/** The maximum depth that `unpack` accepts. A marker adds up to three levels, and the table adds two more. */
 export const LEVELS_READ_MAX = LEVELS_MAX + 5;
 
 const BYTE_ORDER_MARK = 0xfeff;
 
-/** A marker with content. Only the kind `undefined` has none. */
+/** Creates a marker. Every kind except `undefined` has content. */
 export function makeMarker(kind: string, content: Json): JsonObject {
   return { [MARKER_KEY]: kind, v: content };
 }
 
-/** Whether the object is not an instance of any class. */
+/** Whether the object's prototype is `Object.prototype`, as opposed to a class prototype or null. */
 export function isPlainObject(value: object): value is UnknownRecord {
   return Object.getPrototypeOf(value) === Object.prototype;
 }
 
-/** Whether a primitive is its own plain form. */
+/** Whether a primitive is already plain and needs no marker. */
 export function isPlainPrimitive(value: unknown): value is Json {
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value === 'number') return Number.isFinite(value) && (value !== 0 || 1 / value > 0);
   return typeof value === 'boolean' || value === null;
 }
 
-/** Codecs rename `__proto__`, call `toJSON`, and drop a byte order mark at the beginning of a long key. */
+/** Rejects keys that codecs mishandle. They rename `__proto__`, call `toJSON`, and strip a long key's leading BOM. */
 export function isPlainKey(key: string): boolean {
   if (key === MARKER_KEY || key === '__proto__' || key === 'toJSON') return false;
   return key.charCodeAt(0) !== BYTE_ORDER_MARK && key.isWellFormed();

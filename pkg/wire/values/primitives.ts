@@ -10,7 +10,7 @@ const SPECIAL_NUMBERS: ReadonlyMap<unknown, number> = new Map([
   ['-0', -0],
 ]);
 
-/** BigInts are hexadecimal: 10 MB of digits are parsed in 24 ms, while decimal digits would take 2 s. */
+/** BigInts are encoded in hexadecimal because parsing 10 MB of hex digits takes 24 ms, compared to 2 s for decimal. */
 const HEXADECIMAL = /^-?[0-9a-f]+$/;
 
 /** @throws {LabError} `ERR_UNENCODABLE` for a symbol. */
@@ -21,30 +21,30 @@ export function packPrimitive(value: unknown, path: ValuePath): Json {
     return makeMarker('number', Object.is(value, -0) ? '-0' : `${value}`);
   if (typeof value === 'bigint') return makeMarker('bigint', value.toString(16));
   if (typeof value === 'string') return packText(value);
-  throw unencodableError(path, `a ${typeof value} has no meaning elsewhere and cannot be written`);
+  throw unencodableError(path, `A ${typeof value} can't be serialized`);
 }
 
-/** A string with a lone surrogate is wrapped in JSON, which escapes it: UTF-8 cannot represent one. */
+/** UTF-8 can't represent a lone surrogate, so a string that contains one is JSON-encoded to escape it. */
 export function packText(text: string): Json {
   return text.isWellFormed() ? text : makeMarker('text', JSON.stringify(text));
 }
 
 export function unpackNumber(content: unknown, path: ValuePath): number {
   const number = SPECIAL_NUMBERS.get(content);
-  if (number === undefined) throw badValueError(path, 'no number that needs a marker');
+  if (number === undefined) throw badValueError(path, 'Expected NaN, Infinity, -Infinity, or -0');
   return number;
 }
 
 export function unpackBigInt(content: unknown, path: ValuePath): bigint {
   if (typeof content !== 'string' || !HEXADECIMAL.test(content)) {
-    throw badValueError(path, 'a bigint is written in hexadecimal digits');
+    throw badValueError(path, 'A bigint must be encoded as hexadecimal digits');
   }
   const negative = content.startsWith('-');
   try {
     const magnitude = BigInt(`0x${negative ? content.slice(1) : content}`);
     return negative ? -magnitude : magnitude;
   } catch (error) {
-    throw badValueError(path, 'a bigint beyond what can be held', error);
+    throw badValueError(path, 'The bigint is too large', error);
   }
 }
 
@@ -53,7 +53,7 @@ export function unpackText(content: unknown, path: ValuePath): string {
     const text: unknown = typeof content === 'string' ? JSON.parse(content) : undefined;
     if (typeof text === 'string') return text;
   } catch (error) {
-    throw badValueError(path, 'not the JSON of a text', error);
+    throw badValueError(path, 'Expected a JSON-encoded string', error);
   }
-  throw badValueError(path, 'not the JSON of a text');
+  throw badValueError(path, 'Expected a JSON-encoded string');
 }

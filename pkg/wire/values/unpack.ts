@@ -1,9 +1,9 @@
 /**
- * Converts untrusted plain data to rich values: the inverse of `packCopy`.
+ * Converts untrusted plain data back to rich values. This is the inverse of `packCopy`.
  *
- * Data without a marker is returned as it is. Memory is allocated for the data received, never for a size that the
- * sender claims, and only the functions of the port are called. Containers are created empty and filled afterwards,
- * so that the items of a table can refer to each other.
+ * Data without markers is returned as is. Memory is allocated only for the data actually received, never for a size
+ * that the sender claims, and no functions are called except the port's. Containers are created empty and filled in
+ * later, so that table entries can refer to each other.
  */
 import { unpackBytes } from './bytes.ts';
 import { createEmptyError, setErrorProperty } from './errors.ts';
@@ -15,9 +15,9 @@ import { unpackBigInt, unpackNumber, unpackText } from './primitives.ts';
 import { type UnknownRecord, isArray, setField } from '../../core/json.ts';
 
 /**
- * @param plain Never modified. If it contains no marker, it is also the result.
- * @throws {LabError} `ERR_BAD_VALUE` when it is malformed, `ERR_CODE_REFUSED` for functions that the
- *   options do not allow; both name the path within the plain data.
+ * @param plain Is never modified, and is returned as is if it contains no markers.
+ * @throws {LabError} `ERR_BAD_VALUE` if the data is malformed, or `ERR_CODE_REFUSED` for a function that the options
+ *   don't allow. Both errors include the path within the plain data.
  */
 export function unpack(plain: unknown, options: ValueOptions = {}): unknown {
   return isUnmarked(plain, 0) ? plain : new Unpacker(options).unpack(plain);
@@ -51,7 +51,7 @@ interface Shell {
 
 class Unpacker {
   readonly #options: ValueOptions;
-  /** The values of the table, once all of them are created. They may not be filled yet. */
+  /** The table's values, set once they've all been created. Containers may not be filled in yet. */
   #table: readonly unknown[] = [];
   #level = 0;
 
@@ -62,7 +62,7 @@ class Unpacker {
   unpack(plain: unknown): unknown {
     if (!isPlainRecord(plain) || plain[MARKER_KEY] !== 'graph') return this.#read(plain, ROOT_PATH);
     const table = asArray(plain['v'], ROOT_PATH);
-    if (table.length === 0) throw badValueError(ROOT_PATH, 'an empty table');
+    if (table.length === 0) throw badValueError(ROOT_PATH, 'The object table is empty');
     const shells = table.map((item, key) => this.#createShell(item, { parent: ROOT_PATH, key }));
     this.#table = shells.map(({ value }) => value);
     for (const { fill } of shells) fill?.();
@@ -72,7 +72,7 @@ class Unpacker {
   #read(plain: unknown, path: ValuePath): unknown {
     if (isPrimitive(plain)) return plain;
     if (this.#level >= LEVELS_READ_MAX) {
-      throw badValueError(path, `deeper than ${LEVELS_READ_MAX} levels`);
+      throw badValueError(path, `The value is nested more than ${LEVELS_READ_MAX} levels deep`);
     }
     this.#level++;
     const { value, fill } = this.#createShell(plain, path);
@@ -87,7 +87,7 @@ class Unpacker {
       const items: unknown[] = [];
       return { value: items, fill: () => this.#readEach(plain, path, (item) => items.push(item)) };
     }
-    if (!isPlainRecord(plain)) throw badValueError(path, 'this is not plain data');
+    if (!isPlainRecord(plain)) throw badValueError(path, 'Expected plain data');
     if (Object.hasOwn(plain, MARKER_KEY))
       return this.#markerShell(plain[MARKER_KEY], plain['v'], path);
     return this.#objectShell({}, Object.entries(plain), path);
@@ -153,31 +153,34 @@ class Unpacker {
       case 'same':
         return this.#tableEntry(content, path);
       default:
-        throw badValueError(path, 'a marker of no known kind');
+        throw badValueError(path, 'Unknown marker kind');
     }
   }
 
   #tableEntry(index: unknown, path: ValuePath): unknown {
     if (typeof index === 'number' && Object.hasOwn(this.#table, index)) return this.#table[index];
-    throw badValueError(path, 'a reference to nothing in the table');
+    throw badValueError(path, "The reference doesn't match any entry in the object table");
   }
 
   #readRegExp([source, flags, lastIndex]: readonly unknown[], path: ValuePath): RegExp {
     const index = this.#read(lastIndex, path);
     if (typeof flags !== 'string' || typeof index !== 'number') {
-      throw badValueError(path, 'a regular expression is source, flags and lastIndex');
+      throw badValueError(
+        path,
+        'A regular expression must be encoded as [source, flags, lastIndex]',
+      );
     }
     const text = this.#readString(source, path);
     try {
       return Object.assign(new RegExp(text, flags), { lastIndex: index });
     } catch (error) {
-      throw badValueError(path, 'not a regular expression', error);
+      throw badValueError(path, 'Invalid regular expression', error);
     }
   }
 
   #readString(plain: unknown, path: ValuePath): string {
     const text = this.#read(plain, path);
-    if (typeof text !== 'string') throw badValueError(path, 'this is not a text');
+    if (typeof text !== 'string') throw badValueError(path, 'Expected a string');
     return text;
   }
 
@@ -213,14 +216,14 @@ function asPairs(value: unknown, path: ValuePath): Pair[] {
   return asArray(value, path).map((pair, key) => {
     const [first, second, ...more] = asArray(pair, { parent: path, key });
     if (second === undefined || more.length > 0) {
-      throw badValueError({ parent: path, key }, 'this is not a pair');
+      throw badValueError({ parent: path, key }, 'Expected a key-value pair');
     }
     return [first, second];
   });
 }
 
 function asArray(value: unknown, path: ValuePath): readonly unknown[] {
-  if (!isArray(value)) throw badValueError(path, 'this is not an array');
+  if (!isArray(value)) throw badValueError(path, 'Expected an array');
   return value;
 }
 
@@ -230,6 +233,6 @@ function isPlainRecord(value: unknown): value is UnknownRecord {
 
 function unpackDate(content: unknown, path: ValuePath): Date {
   if (content === null) return new Date(NaN);
-  if (typeof content !== 'number') throw badValueError(path, 'a date is a number of milliseconds');
+  if (typeof content !== 'number') throw badValueError(path, 'A date must be encoded as a number');
   return new Date(content);
 }

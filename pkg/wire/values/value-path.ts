@@ -1,4 +1,4 @@
-/** Paths within a value, such as `value.users[3].name`, and the errors that name them. */
+/** Paths within a value, such as `value.users[3].name`, and the errors that report them. */
 import { LabError } from '../../core/errors.ts';
 
 /** A path as a linked list, from its last step back to the root, which has no parent. */
@@ -12,17 +12,17 @@ const FORMATTED_STEPS_MAX = 20;
 /** The path of the value itself. */
 export const ROOT_PATH: ValuePath = { parent: undefined, key: 'value' };
 
-/** The value at this path cannot be packed. */
+/** Creates the error for a value that can't be packed. */
 export function unencodableError(path: ValuePath, reason: string): LabError {
   return new LabError('ERR_UNENCODABLE', `${formatPath(path)}: ${reason}`);
 }
 
-/** The plain data at this path is malformed. */
+/** Creates the error for malformed plain data. */
 export function badValueError(path: ValuePath, reason: string, cause?: unknown): LabError {
   return new LabError('ERR_BAD_VALUE', `${formatPath(path)}: ${reason}`, { cause });
 }
 
-/** The options do not allow the function at this path. */
+/** Creates the error for a function that the options don't allow. */
 export function codeRefusedError(path: ValuePath, reason: string): LabError {
   return new LabError('ERR_CODE_REFUSED', `${formatPath(path)}: ${reason}`);
 }
