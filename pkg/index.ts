@@ -1,4 +1,4 @@
-/** The entry point of the package: `createDistribution`, and the types of its API. */
+/** The package entry point. Exports `createDistribution` and the types of its API. */
 export { createDistribution } from './runtime/distribution.ts';
 export type { Distribution } from './runtime/distribution.ts';
 export type { DistributionConfig } from './runtime/distribution-config.ts';

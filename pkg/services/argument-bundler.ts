@@ -1,6 +1,6 @@
 /**
- * Bundles the arguments of a call with the code that they need on another node. A service needs the methods of its
- * class. A group needs the templates that the program has added on this node, which other nodes may lack.
+ * Bundles a call's arguments with the code that they need on another node. A service needs its class's methods. A group
+ * needs the templates that the program added on this node, because other nodes may not have them.
  */
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
@@ -19,7 +19,7 @@ export class ArgumentBundler {
     this.#templates = templates;
   }
 
-  /** Bundles the arguments, and serializes them now with `Serializer.snapshot`. */
+  /** Bundles the arguments and serializes them immediately with `Serializer.snapshot`. */
   snapshot(service: unknown, method: unknown, args: readonly unknown[]): readonly unknown[] {
     const [first, ...more] = args;
     if (method !== 'put' || args.length === 0) return this.#serializer.snapshot(args);
@@ -30,9 +30,9 @@ export class ArgumentBundler {
   }
 
   /**
-   * Serialization loses what a value inherits from its class, so the methods are copied to the object.
-   * @throws {LabError} `ERR_UNENCODABLE` for a method that does not work outside of its class, and what
-   *   `pack` throws. If the service has functions of its own, such methods are left out instead.
+   * Copies inherited methods onto the object, because serialization would drop them.
+   * @throws {LabError} `ERR_UNENCODABLE` if a method doesn't work outside its class, or any error from `pack`. If the
+   *   service has function properties of its own, such methods are skipped instead.
    */
   #withMethods(service: unknown): unknown {
     if (Object.prototype.toString.call(service) !== '[object Object]') return service;
@@ -46,15 +46,15 @@ export class ArgumentBundler {
       if (errorCode(error) === 'ERR_CODE_REFUSED') throw error;
       throw new LabError(
         'ERR_UNENCODABLE',
-        `the method "${name}" has no meaning outside of its class, for example as it uses private fields ` +
-          `(#name), so the service cannot travel: ${errorText(error)}`,
+        `Can't send the service because its method "${name}" doesn't work outside its class, possibly because it ` +
+          `uses private fields (#name): ${errorText(error)}`,
         { cause: error },
       );
     });
     return { ...Object.fromEntries(methods), ...own };
   }
 
-  /** @param config The name of a group, or an object. Templates that cannot be serialized are left out. */
+  /** @param config A group name or configuration object. Templates that can't be serialized are skipped. */
   #withTemplates(config: unknown): unknown {
     const added = Object.entries(this.#templates());
     const templates = added.filter(([, make]) => this.#shippingError(make) === undefined);
@@ -65,7 +65,7 @@ export class ArgumentBundler {
     return isConfig ? { ...more, ...Object(config) } : config;
   }
 
-  /** The error that a function would cause on another node, as far as that can be tested here; undefined if none. */
+  /** Returns the error, if any, from serializing and deserializing a function, as sending it to a peer would. */
   #shippingError(fn: unknown): unknown {
     try {
       this.#serializer.unpackArguments(this.#serializer.pack([fn]));
@@ -76,7 +76,7 @@ export class ArgumentBundler {
   }
 }
 
-/** The methods that an object inherits from its class and its base classes. */
+/** Returns the methods that an object inherits from its class and base classes. */
 function inheritedMethods(service: object): FunctionsByName {
   const methods: Record<string, Callable> = {};
   let prototype: unknown = Object.getPrototypeOf(service);

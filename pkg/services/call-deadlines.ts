@@ -1,9 +1,9 @@
 /**
- * Times out pending calls, with one timer for all of them.
+ * Times out pending calls, using a single timer.
  *
- * If the timer fires late, this node was busy and did not read its messages, so the answers may already be waiting.
- * The calls then get a grace period as long as the delay. It is renewed if it also ends late, but only for the calls
- * to peers from which answers have arrived during it.
+ * If the timer fires late, this node was too busy to read its messages, so responses may already be waiting. The calls
+ * then get a grace period as long as the delay. If the grace period also ends late, it's renewed, but only for calls to
+ * peers that responded during it.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { PendingCalls } from './pending-calls.ts';
@@ -11,7 +11,7 @@ import type { Timers } from './timers.ts';
 
 const TIMER = 'deadlines';
 
-/** The longest grace period, and the time after which it is no longer renewed. */
+/** The maximum length of one grace period, and the total time after which it's no longer renewed. */
 const GRACE_MS_MAX = 1000;
 const GRACE_MS_TOTAL = 60_000;
 
@@ -19,24 +19,24 @@ export class CallDeadlines {
   readonly #calls: PendingCalls;
   readonly #timers: Timers;
   readonly #now: () => Millis;
-  /** The deadline for which the timer is set. */
+  /** The deadline that the timer is set for. */
   #armedFor = Infinity;
-  /** During a grace period: the peers that have answered. */
+  /** The peers that have responded during the current grace period, if there is one. */
   #answering: Set<NodeId> | undefined;
 
-  /** @param now The time of the current step. */
+  /** @param now Returns the time of the current step. */
   constructor(calls: PendingCalls, timers: Timers, now: () => Millis) {
     this.#calls = calls;
     this.#timers = timers;
     this.#now = now;
   }
 
-  /** Makes the timer fire by the deadline of a new call. */
+  /** Ensures that the timer fires no later than a new call's deadline. */
   watch(deadline: Millis): void {
     if (deadline < this.#armedFor) this.#arm(deadline);
   }
 
-  /** An answer does not clear the timer: one useless check costs less. */
+  /** Leaves the timer running, because one unnecessary check is cheaper than resetting it on every response. */
   answerArrived(from: NodeId): void {
     this.#answering?.add(from);
   }

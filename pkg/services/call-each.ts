@@ -1,12 +1,12 @@
-/** Calls the same method on several nodes, and collects their answers. */
+/** Calls the same method on several nodes and collects their responses. */
 import type { Group } from './groups.ts';
 import type { Reply } from './method.ts';
 import type { ServiceProcess } from './service-process.ts';
 import type { CallRequest } from './call-request.ts';
 
 /**
- * Calls `reply` with two maps by short id, of errors and of values, once every node has answered or failed.
- * @throws {LabError} for arguments that cannot be sent: one error for all.
+ * Once every node has responded or failed, calls `reply` with the errors and the values, each keyed by short ID.
+ * @throws {LabError} a single error for the whole call if the arguments can't be sent.
  */
 export function callEach(
   process: ServiceProcess,
@@ -28,10 +28,7 @@ export function callEach(
   }
 }
 
-/**
- * Whether the error argument of an answer reports a failure. The methods of a group answer with a map of errors,
- * which is empty on success.
- */
+/** Whether a response's error argument indicates failure. Group methods return an empty error map on success. */
 export function isFailure(error: unknown): boolean {
   if (error === null || error === undefined) return false;
   return error instanceof Error || Object.keys(Object(error)).length > 0;

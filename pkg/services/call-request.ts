@@ -1,4 +1,4 @@
-/** A request to call a method on a node, and its parser for the arguments of `comm.send` and `gossip.send`. */
+/** A request to call a method on a node, parsed from the arguments of `comm.send` or `gossip.send`. */
 import type { Millis } from '../core/ids.ts';
 import { asArray, asRecord, asString } from '../wire/schema.ts';
 import { GID_MAX } from './groups.ts';
@@ -13,11 +13,11 @@ export interface CallRequest {
   readonly node: NodeInfo;
   readonly target: CallTarget;
   readonly args: readonly unknown[];
-  /** Default: the timeout of the calling node. */
+  /** Defaults to the calling node's timeout. */
   readonly timeoutMs?: Millis | undefined;
 }
 
-/** Parses a call without its node: the arguments, and `{service, method, gid?, timeoutMs?}`. */
+/** Parses a call's arguments and its `{service, method, gid?, timeoutMs?}`. The caller supplies the node. */
 export function asCallRequest(args: unknown, remote: unknown): Omit<CallRequest, 'node'> {
   const fields = asRecord(remote, 'remote');
   const { timeoutMs } = fields;

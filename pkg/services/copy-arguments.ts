@@ -1,7 +1,4 @@
-/**
- * How methods copy their arguments at the time of the call. A method runs later, in a step of its node, and by then
- * the caller may have changed the arguments.
- */
+/** Copies arguments at call time. A method runs in a later step, and the caller may have changed them by then. */
 import { isPlainObject } from '../wire/values/plain.ts';
 import type { ArgumentBundler } from './argument-bundler.ts';
 import type { Method } from './method.ts';
@@ -9,13 +6,10 @@ import { type UnknownRecord, isRecord, isArray } from '../core/json.ts';
 
 type ArgumentCopier = NonNullable<Method['copyArguments']>;
 
-/**
- * For arguments that stay on this node: arrays and plain objects are copied. All other values, including
- * functions, are kept as they are.
- */
+/** For arguments that stay on this node. Copies arrays and plain objects, and keeps all other values as they are. */
 export const copyPlainArguments: ArgumentCopier = (args) => args.map((arg) => copyPlain(arg));
 
-/** For `send(args, remote)`: serializes `args`, and copies `remote`, which is read on this node. */
+/** For `send(args, remote)`. Serializes `args` and copies `remote`, which is only read locally. */
 export function packSendArguments(bundler: ArgumentBundler): ArgumentCopier {
   return ([args, remote]) => {
     const to = copyRemote(remote);
@@ -30,7 +24,7 @@ function copyRemote(remote: unknown): unknown {
   return isRecord(node) ? { ...remote, node: { ...node } } : { ...remote };
 }
 
-/** @param copies The objects copied so far, as structures may be cyclic. */
+/** @param copies The objects copied so far, which lets us handle cycles. */
 function copyPlain(value: unknown, copies?: Map<object, unknown>): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (!isArray(value) && !isPlainObject(value)) return value;

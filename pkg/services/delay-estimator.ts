@@ -1,18 +1,18 @@
 /**
- * Estimates how long messages were delayed in flight, for example because their receiver was paused. The clocks of
- * two nodes are unrelated, but arrival time minus send time is smallest for a message that was not delayed. Any
- * excess over that minimum is delay.
+ * Estimates how long a message was delayed in flight, for example because the receiver was paused. Node clocks aren't
+ * synchronized, but arrival time minus send time is smallest for a message that wasn't delayed. Anything above that
+ * minimum counts as delay.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { setBounded } from '../core/maps.ts';
 
-/** The clocks of two machines may drift apart by this share. */
+/** The maximum rate at which we assume two machines' clocks drift apart. */
 const DRIFT_RATE = 1e-4;
 
-/** The number of peers remembered. */
+/** The maximum number of peers to track. */
 const PEERS_MAX = 16_384;
 
-/** The smallest difference between arrival and send time so far, and when it was seen, by this node's clock. */
+/** The smallest difference between arrival and send time so far, and the local time when it was observed. */
 interface Baseline {
   readonly difference: number;
   readonly at: Millis;
@@ -21,7 +21,7 @@ interface Baseline {
 export class DelayEstimator {
   readonly #baselines = new Map<NodeId, Baseline>();
 
-  /** @param sentAt By the clock of the sender. */
+  /** @param sentAt The send time according to the sender's clock. */
   estimate(peer: NodeId, sentAt: number, now: Millis): Millis {
     const difference = now - sentAt;
     const { difference: smallest, at } = this.#baselines.get(peer) ?? { difference, at: now };
@@ -31,7 +31,7 @@ export class DelayEstimator {
     return millis(0);
   }
 
-  /** The process of a peer has ended. Its successor has another clock. */
+  /** Drops a peer's baseline when its process exits, because the next process will have a different clock. */
   forget(peer: NodeId): void {
     this.#baselines.delete(peer);
   }

@@ -1,28 +1,24 @@
 /**
- * Remembers which calls of a peer were already accepted: if a network duplicates or reorders frames, a call
- * must not run twice. Numbers may arrive out of order within a window; older ones are refused.
+ * Tracks which calls have been accepted from each peer, so that no call runs twice if the network duplicates or
+ * reorders frames. Call IDs can arrive out of order within a window. Older IDs are rejected.
  */
 import type { NodeId } from '../core/ids.ts';
 import { getOrInsert, setBounded } from '../core/maps.ts';
 
-/** How far behind the newest call an older one may arrive. */
+/** How far a call's ID can lag behind the newest ID and still be accepted. */
 const WINDOW_SIZE = 1024;
 
 /**
- * How many processes are remembered per peer. Late frames of a dead process may still arrive, so it is not known
- * which of two processes is newer, and each has its own window.
+ * The maximum number of processes to track per peer. Late frames from a crashed process can still arrive, so we can't
+ * tell which of two processes is newer. Each one gets its own window.
  */
 const PROCESSES_MAX = 8;
 
-/** The calls of all peers. */
 export class DuplicateFilter {
-  /** By peer, and by the epoch of its process. */
+  /** Keyed by peer, then by process epoch. */
   readonly #peers = new Map<NodeId, Map<number, CallWindow>>();
 
-  /**
-   * @param epoch Identifies the process.
-   * @returns the same as `CallWindow.accept`.
-   */
+  /** Like `CallWindow.accept`, for the process identified by `from` and `epoch`. */
   accept(from: NodeId, epoch: number, id: number): boolean {
     let window = this.#peers.get(from)?.get(epoch);
     if (window === undefined) {
@@ -33,25 +29,25 @@ export class DuplicateFilter {
     return window.accept(id);
   }
 
-  /** Whether this process has made calls, and hasn't been forgotten since. */
+  /** Whether this process has made calls and hasn't been forgotten since. */
   knows(from: NodeId, epoch: number): boolean {
     return this.#peers.get(from)?.has(epoch) === true;
   }
 
-  /** A peer will make no more calls. */
+  /** Drops the state for a peer that won't make any more calls. */
   forget(from: NodeId): void {
     this.#peers.delete(from);
   }
 }
 
-/** The calls of one process. */
+/** Tracks the calls accepted from one process. */
 export class CallWindow {
-  /** Calls up to this number are refused. */
+  /** Calls with IDs up to this value are rejected. */
   #floor = 0;
-  /** The accepted numbers above the floor. */
+  /** The accepted IDs above the floor. */
   readonly #above = new Set<number>();
 
-  /** @returns false when the call was already accepted, or is too old to know. */
+  /** @returns false if the call was already accepted, or is too old for us to tell. */
   accept(id: number): boolean {
     if (id <= this.#floor || this.#above.has(id)) return false;
     if (id === this.#floor + 1) {
@@ -64,7 +60,7 @@ export class CallWindow {
     return true;
   }
 
-  /** Drops the numbers up to `floor`. */
+  /** Drops all IDs up to `floor`. */
   #raiseFloor(floor: number): void {
     if (floor === this.#floor + 1) this.#above.delete(floor);
     else for (const id of this.#above) if (id <= floor) this.#above.delete(id);

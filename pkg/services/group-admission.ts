@@ -1,6 +1,6 @@
 /**
- * Starts nodes into a group. Nodes that boot together enter it together: if each entered alone, all members would be
- * called, and would connect to it, while the others still compete for the processor.
+ * Spawns nodes into a group. Nodes that boot together are admitted as a batch. Otherwise, every member would be called
+ * and would connect to each new node while the remaining nodes were still competing for CPU time.
  */
 import { callEach } from './call-each.ts';
 import { type Reply, tryOrReply } from './method.ts';
@@ -10,10 +10,10 @@ import { asNodeInfo, sidOf, type NodeInfo } from './node-info.ts';
 import { broadcastUpdate } from './group-services.ts';
 import type { GroupContext } from './built-in.ts';
 
-/** How long `spawn` waits for members that may refuse the new node. */
+/** How long `spawn` waits for members to accept or reject the new node. */
 const ADMISSION_MS = millis(1000);
 
-/** Booted nodes wait for those that still boot, but only this long for the next one, and no more than so many. */
+/** How long a batch of booted nodes waits for the next node to boot, and the maximum batch size. */
 const NEXT_BOOT_MS = millis(500);
 const TOGETHER_MAX = 128;
 
@@ -32,8 +32,9 @@ export class GroupAdmission {
   }
 
   /**
-   * Starts a node, and adds it to the group at the new node, at this one and at all nodes of the group. If any of them
-   * knows another node with its short id, the new node is stopped. Nodes that do not answer learn of it later.
+   * Starts a node and adds it to the group on the new node, this node, and every member. If any of them knows a
+   * different
+   * node with the same short ID, the new node is stopped. Members that don't respond learn about it later.
    */
   spawn(config: unknown, reply: Reply): void {
     const { gid, groups, spawner, process } = this.#context;
@@ -72,12 +73,11 @@ export class GroupAdmission {
     const ready: Arrival[] = [];
     let pending = added.length;
     const nodes = added.map(({ node }) => node);
-    // A process that replaces an earlier one has an older view of the group, and so must hear of each new node.
+    // A restarted process has an older view of the group, so it must be told about each new node.
     const informed = nodes
       .filter((node) => !spawner.isSuccessor(node))
       .map((node) => groups.sidOf(node));
-    // The new nodes come first: they must know the group before other nodes contact them.
-
+    // Update the new nodes first, because they must know the group before other nodes contact them.
     updateLog.pull([gid], nodes, () => {
       for (const arrival of added) {
         updateLog.hand(arrival.node, [gid], (failure) => {
@@ -103,7 +103,7 @@ export class GroupAdmission {
   }
 }
 
-/** Removes the node from the group on all reachable nodes, and stops it. */
+/** Removes the node from the group on all reachable members, then stops it. */
 function discardNode(context: GroupContext, node: NodeInfo, then: () => void): void {
   const { gid, groups, process, ports } = context;
   const group = groups.has(gid) ? groups.get(gid) : {};
@@ -114,11 +114,11 @@ function discardNode(context: GroupContext, node: NodeInfo, then: () => void): v
   });
 }
 
-/** An error for the first node that reported a collision of short ids; null if none did. */
+/** Returns an error for the first node that reported a short ID collision, or null if none did. */
 function findCollision(errors: unknown): LabError | null {
   const all = Object.entries(Object(errors));
   const [first] = all.filter(([, error]) => errorCode(error) === 'ERR_SID_COLLISION');
   if (first === undefined) return null;
   const [sid, error] = first;
-  return new LabError('ERR_SPAWN', `${sid} does not take the node in: ${errorText(error)}`);
+  return new LabError('ERR_SPAWN', `${sid} rejected the new node: ${errorText(error)}`);
 }

@@ -1,4 +1,4 @@
-/** The services of a group: each calls all of its members. */
+/** Group services, which operate on all members of a group. */
 import { callEach } from './call-each.ts';
 import { packSendArguments } from './copy-arguments.ts';
 import { ALL } from './groups.ts';
@@ -10,7 +10,7 @@ import type { CallTarget } from './message.ts';
 import { asCallRequest, type CallRequest } from './call-request.ts';
 import type { GroupContext } from './built-in.ts';
 
-/** `<gid>.comm`: calls a method on every node of a group, and collects the answers. */
+/** `<gid>.comm`: calls a method on every node in a group and collects the responses. */
 export function groupComm(context: GroupContext): Methods {
   const send: Method = ([args, remote], reply) =>
     callAll(context, asCallRequest(args, remote), reply);
@@ -18,10 +18,8 @@ export function groupComm(context: GroupContext): Methods {
 }
 
 /**
- * Calls all nodes that are currently in the group. Calls `reply` with two maps by short id, of errors and of
- * values, once every node has answered or failed.
- * @throws {LabError} `ERR_NO_GROUP`, `ERR_EMPTY_GROUP`, or for arguments that cannot be sent: one error for
- *   all.
+ * Calls every node that is currently in the group. See `callEach` for the arguments passed to `reply`.
+ * @throws {LabError} `ERR_NO_GROUP`, `ERR_EMPTY_GROUP`, or a single error if the arguments can't be sent.
  */
 export function callAll(
   context: GroupContext,
@@ -32,7 +30,7 @@ export function callAll(
   callEach(process, { group: groups.getNonEmpty(gid), ...call }, reply);
 }
 
-/** `<gid>.gossip`: spreads a message in a group by gossip, and runs functions periodically. */
+/** `<gid>.gossip`: spreads messages through a group by gossip, and runs functions periodically. */
 export function groupGossip(context: GroupContext): Methods {
   const { gid, groups, process, bundler, rumors, periodic } = context;
   const at: Method = ([ms, rpc], reply) => {
@@ -48,7 +46,7 @@ export function groupGossip(context: GroupContext): Methods {
       second: { name: 'delivered', at: 3 },
     }),
     fanOut: (_, reply) => reply(null, rumors.fanOut(gid)),
-    // The callback comes after both arguments, although one of them is a function.
+    // The second argument is a function, so make sure that it isn't mistaken for the callback.
     at: Object.assign(at, { fixedArguments: 2 }),
     del: ([id], reply) => {
       const name = asString(id, 'id');
@@ -59,7 +57,7 @@ export function groupGossip(context: GroupContext): Methods {
       if (node === undefined) {
         throw new LabError(
           'ERR_NO_NODE',
-          `"${name}" runs on ${sid}, which is neither in "${gid}" nor known`,
+          `"${name}" runs on ${sid}, but that node isn't in group "${gid}" or "${ALL}".`,
         );
       }
       process.call({ node, target: { service: 'gossip', method: 'del' }, args: [name] }, reply);
@@ -67,10 +65,10 @@ export function groupGossip(context: GroupContext): Methods {
   };
 }
 
-/** How often an update is sent at most. It is repeated only if the clocks of machines differ. */
+/** The maximum number of times to send an update. It's resent only if the machines' clocks are skewed. */
 const UPDATE_ATTEMPTS_MAX = 3;
 
-/** Methods of a group that call the method of the same name on each of its nodes. */
+/** Creates group methods that call the method of the same name on each member. */
 export function relayMethods(
   context: GroupContext,
   service: string,
@@ -95,13 +93,13 @@ interface UpdateRequest {
   readonly target: CallTarget;
   readonly args: readonly unknown[];
   readonly timeoutMs?: Millis;
-  /** The short ids of members that know its effect already. */
+  /** The short IDs of members that already have this change. */
   readonly except?: ReadonlySet<string>;
 }
 
 /**
- * Sends an update to all nodes of a group, and logs it for those that miss it: see `update-log.ts`.
- * @throws {LabError} what `callAll` throws.
+ * Sends an update to every node in a group, and logs it for any that miss it. See `update-log.ts`.
+ * @throws {LabError} the same errors as `callAll`.
  */
 export function broadcastUpdate(
   context: GroupContext,

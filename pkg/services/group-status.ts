@@ -1,4 +1,4 @@
-/** The service `status` of a group. */
+/** The `status` service for a group. */
 import { callEach } from './call-each.ts';
 import type { Methods, Reply } from './method.ts';
 import { sidOf } from './node-info.ts';
@@ -6,10 +6,10 @@ import { GroupAdmission } from './group-admission.ts';
 import { callAll } from './group-services.ts';
 import type { GroupContext } from './built-in.ts';
 
-/** The values that are summed over the nodes of a group. */
+/** The status keys whose values are summed across a group. */
 const SUMMED_KEYS: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
 
-/** `<gid>.status`: the status of a group as one system; starts a node in it, and stops all its nodes. */
+/** `<gid>.status`: reports the status of the whole group, spawns nodes into it, and stops all its nodes. */
 export function groupStatus(context: GroupContext): Methods {
   const admission = new GroupAdmission(context);
   return {
@@ -29,7 +29,7 @@ function sum(values: unknown): number {
   return Object.values(Object(values)).reduce<number>((total, value) => total + Number(value), 0);
 }
 
-/** Stops all other nodes of the group, and this one when they have answered. */
+/** Stops the group's other nodes, waits for their responses, and then stops this node. */
 function stopGroup({ gid, groups, process, ports }: GroupContext, reply: Reply): void {
   const { self } = ports;
   groups.demandMembers(gid);

@@ -1,28 +1,28 @@
-/** The entries of the log of group updates (`update-log.ts`), their summaries, and the parsers of both. */
+/** Types and parsers for the entries in the group update log (`update-log.ts`) and their summaries. */
 import { anything, object, type TypeOf, asArray, asOneOf, asString } from '../wire/schema.ts';
 import { updateStampFields } from './message.ts';
 import { encode } from '../wire/codec.ts';
 
-/** How many updates that remove something a log keeps. Beyond that, the oldest are dropped. */
+/** The maximum number of removals that the log keeps. The oldest are dropped first. */
 export const REMOVALS_MAX = 4096;
 
-/** The most bytes of updates in one message, unless a single one is larger. */
+/** The maximum size of a batch of updates, unless a single update is larger. */
 const BATCH_BYTES = 65_536;
 
 const updateSchema = object({
   ...updateStampFields,
   service: (value: unknown, path: string): string => asOneOf(value, path, ['routes', 'groups']),
   method: asString,
-  /** Serialized. */
+  /** The serialized arguments. */
   args: anything,
 });
 export type GroupUpdate = TypeOf<typeof updateSchema>;
 
-/** An update without its content: its subject and its timestamp. */
+/** An update's subject and timestamp, without its content. */
 const summarySchema = object({ ...updateStampFields, service: asString });
 export type UpdateSummary = TypeOf<typeof summarySchema>;
 
-/** What an update is about. A newer update replaces an older one with the same subject. */
+/** Returns a key for the thing that an update changes. A newer update replaces an older one with the same subject. */
 export function subjectOf({ gid, service, name, sid }: UpdateSummary): string {
   return JSON.stringify([gid, service, name, sid]);
 }
@@ -43,7 +43,7 @@ export function isRemoval({ method }: GroupUpdate): boolean {
   return method === 'rem' || method === 'del';
 }
 
-/** Divides updates among messages, oldest first. */
+/** Splits updates into batches of one message each, oldest first. */
 export function inBatches(updates: readonly GroupUpdate[]): readonly (readonly GroupUpdate[])[] {
   const batches: GroupUpdate[][] = [];
   let room = 0;
@@ -59,7 +59,7 @@ export function inBatches(updates: readonly GroupUpdate[]): readonly (readonly G
   return batches;
 }
 
-/** Whether these updates fit into one small message. */
+/** Whether these updates fit in a single batch. */
 export function isSmall(updates: readonly GroupUpdate[]): boolean {
   let room = BATCH_BYTES;
   return updates.every((update) => (room -= bytesOf(update)) >= 0);

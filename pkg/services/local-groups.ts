@@ -1,4 +1,4 @@
-/** `local.groups`: the groups and their nodes, as this node sees them. */
+/** `local.groups`: manages this node's view of the groups and their members. */
 import { LabError } from '../core/errors.ts';
 import { mapValues } from '../core/maps.ts';
 import { asOneOf, asRecord, asString } from '../wire/schema.ts';
@@ -19,7 +19,7 @@ export interface GroupConfig extends GroupGossipConfig {
 /** Creates an instance of a service for one group. */
 export type Template = (config: GroupConfig) => object;
 
-/** The templates of the node that sent the group to this one, by service name. */
+/** The templates that another node sent along with a group, keyed by service name. */
 export type Templates = Readonly<Record<string, Template>>;
 
 export function localGroups(parts: BuiltInParts): Methods {
@@ -50,27 +50,27 @@ export function localGroups(parts: BuiltInParts): Methods {
   };
 }
 
-/** The result of `add` and `rem` when the group or the node does not exist, or the node is already there. */
+/** The result of `add` or `rem` if the group doesn't exist or there is nothing to add or remove. */
 const NO_EFFECT = { changed: false };
 
 function asGid(value: unknown): string {
   const gid = asString(value, 'gid', GID_MAX);
   if (gid !== '') return gid;
-  throw new LabError('ERR_BAD_SHAPE', 'gid: expected the name of a group, found an empty text');
+  throw new LabError('ERR_BAD_SHAPE', 'gid must be a group name, but got an empty string.');
 }
 
-/** A name, or `{gid, subset?, mode?, fanOut?}`. */
+/** Parses a group name or `{gid, subset?, mode?, fanOut?}`. */
 function asGroupConfig(value: unknown): GroupConfig {
   if (typeof value === 'string') return { gid: asGid(value) };
   const { gid, subset, mode, fanOut } = asRecord(value, 'group');
   if (subset !== undefined && !isCallable(subset)) {
     throw new LabError(
       'ERR_BAD_SHAPE',
-      'group.subset: expected a function from short ids to a number',
+      'group.subset must be a function that takes a list of short IDs and returns a number.',
     );
   }
   if (subset !== undefined && fanOut !== undefined) {
-    throw new LabError('ERR_BAD_SHAPE', 'group: expected subset or fanOut, found both');
+    throw new LabError('ERR_BAD_SHAPE', 'Set either group.subset or group.fanOut, but not both.');
   }
   return {
     gid: asGid(gid),
@@ -80,7 +80,7 @@ function asGroupConfig(value: unknown): GroupConfig {
   };
 }
 
-/** The templates that came with the configuration of a group; see `ArgumentBundler`. */
+/** Extracts the templates that were sent with a group's configuration. See `ArgumentBundler`. */
 function templatesIn(config: unknown): Templates {
   const { templates }: UnknownRecord = Object(config);
   const found = Object.entries(Object(templates)).flatMap(([name, make]): [string, Template][] =>

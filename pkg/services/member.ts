@@ -1,32 +1,32 @@
-/** What a node knows about another one, and how that changes. `roster.ts` acts on it. */
+/** The state that a node keeps about each peer, and its transitions. `roster.ts` acts on this state. */
 import type { MemberState } from '../algorithms/membership/claims.ts';
 import type { NodeInfo } from './node-info.ts';
 
-/** `join`, `reach` and `state` change independently of each other. */
+/** `join`, `reach`, and `state` change independently of each other. */
 export interface KnownNode {
   readonly node: NodeInfo;
   /**
-   * - `pending`: has to be joined if it is in `all`.
-   * - `joined`: membership knows it, or it will contact this node itself.
-   * - `unanswered`: has left earlier, and has not answered since it was joined again.
+   * - `pending`: we need to join this peer if it's in `all`.
+   * - `joined`: the membership protocol knows the peer, or the peer will contact us.
+   * - `unanswered`: the peer left earlier, and hasn't responded since we tried to join it again.
    */
   readonly join: 'pending' | 'joined' | 'unanswered';
-  /** `unreachable` from a failed connection until its next message. */
+  /** Set to `unreachable` when a connection fails, and reset when the peer's next message arrives. */
   readonly reach: 'reachable' | 'unreachable';
-  /** The state that the groups reflect. */
+  /** The state currently reflected in this node's groups. */
   readonly state: MemberState | 'unknown';
   /** 0 until the member has sent a message. */
   readonly incarnation: number;
 }
 
-/** What the groups of this node have to do about a member. */
+/** How this node must update its groups after a member changes state. */
 export type GroupAction = 'remove' | 'readmit' | 'restore' | 'readmit if absent';
 
 export function newKnownNode(node: NodeInfo): KnownNode {
   return { node, join: 'pending', reach: 'reachable', state: 'unknown', incarnation: 0 };
 }
 
-/** @param isSuccessor A new process has replaced the member. */
+/** @param isSuccessor Whether a new process has replaced the member. */
 export function enterState(
   before: KnownNode,
   state: MemberState,
@@ -34,12 +34,12 @@ export function enterState(
 ): { readonly member: KnownNode; readonly action: GroupAction } {
   const member = { ...before, state };
   if (state === 'dead' || state === 'left') {
-    // If it is in `all` again at the next check, it has to be joined again.
+    // If the member is back in `all` at the next check, we need to join it again.
     const join = before.join === 'joined' ? 'pending' : before.join;
     return { member: { ...member, join }, action: 'remove' };
   }
   if (isSuccessor || before.state === 'dead') return { member, action: 'readmit' };
   if (state === 'alive' && before.state !== 'suspect') return { member, action: 'restore' };
-  // If it was dead before it was suspect, its readmission is in progress, or has failed.
+  // If the member was dead before it became suspect, its readmission is either in progress or has failed.
   return { member, action: 'readmit if absent' };
 }

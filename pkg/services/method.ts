@@ -1,30 +1,30 @@
 /**
- * The methods of built-in services, and their answers. A method answers exactly once, through a callback `(error,
- * value)`. Inside this folder all methods have the same form, `Method`. `NodeServices` converts them to the
- * functions of the public API (`api.ts`).
+ * Types and helpers for the methods of built-in services. A method responds exactly once, through an `(error, value)`
+ * callback. Within this folder, every method has the type `Method`, and `NodeServices` converts them to the functions
+ * of the public API (`api.ts`).
  */
 import { errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 
 /**
- * Receives the answer of a method. `error` is null, an Error, or for a group call the errors by node. Some
- * group methods return more than one value.
+ * Receives a method's response. `error` is null, an Error, or (for a group call) a map of errors by node. Some group
+ * methods return more than one value.
  */
 export type Reply = (error: unknown, value?: unknown, more?: unknown) => void;
 
-/** A method of a built-in service. The arguments are unchecked, and separate from the callback. */
+/** A method of a built-in service. It receives its unvalidated arguments separately from the callback. */
 export interface Method {
   (args: readonly unknown[], reply: Reply, second: Reply): void;
   /**
-   * Copies the arguments at the time of the call: the method runs later, and the caller may change them in
-   * the meantime. Default: `copyPlainArguments`.
+   * Copies the arguments at call time, because the caller may change them before the method runs. Defaults to
+   * `copyPlainArguments`.
    */
   readonly copyArguments?: (args: readonly unknown[]) => readonly unknown[];
-  /** This many leading arguments are never the callback, even if they are functions. Default: 0. */
+  /** The number of leading arguments that are never treated as the callback, even if they're functions. Default: 0. */
   readonly fixedArguments?: number;
   /**
-   * The method has a second, later answer. It goes to a callback at this position of the arguments. With
-   * promises, the promise of the first answer has a second promise under this name.
+   * Set if the method has a second, later response. `at` is the argument index of the callback that receives it. If the
+   * caller uses promises, the second promise is attached to the first as the property `name`.
    */
   readonly second?: { readonly name: string; readonly at: number };
 }
@@ -35,7 +35,7 @@ export type ApiAdapter = (method: Method) => Callable;
 /** A built-in service. */
 export type Methods = Readonly<Record<string, Method>>;
 
-/** Separates the callback of the second answer from a list of arguments, if there is one. */
+/** Splits off the callback for the second response, if the arguments include one. */
 export function splitSecondCallback(
   { second }: Method,
   args: readonly unknown[],
@@ -44,7 +44,7 @@ export function splitSecondCallback(
   return isCallable(last) ? [args.slice(0, second?.at), last] : [args, undefined];
 }
 
-/** Separates the callback from the arguments before it, if there is one. */
+/** Splits off the trailing callback, if the arguments include one. */
 export function splitCallback(
   { fixedArguments = 0 }: Method,
   args: readonly unknown[],
@@ -68,15 +68,14 @@ function describeObject(thrown: object): string {
   try {
     return JSON.stringify(thrown);
   } catch {
-    // For example because of a cyclic structure.
+    // This can happen if the object contains a cycle, for example.
     return errorText(thrown);
   }
 }
 
 /**
- * The error of an answer in the form that this layer returns: null, an Error, or the errors of a group by
- * short id. User-defined methods may call back with anything. By convention all falsy values mean that there
- * is no error.
+ * Normalizes a response's error to null, an Error, or a map of errors by short ID. User-defined methods can pass
+ * anything to their callback. By convention, any falsy value means success.
  */
 export function asAnswerError(error: unknown): unknown {
   if (error instanceof Error) return error;
@@ -87,7 +86,7 @@ export function asAnswerError(error: unknown): unknown {
   return error ? asError(error) : null;
 }
 
-/** Runs a built-in method. Errors that it throws, for example for invalid arguments, become its answer. */
+/** Runs a built-in method. If it throws, for example on invalid arguments, the error becomes its response. */
 export function runMethod(
   method: Method,
   args: readonly unknown[],
@@ -102,7 +101,7 @@ export function runMethod(
   tryOrReply(failBoth, () => method(args, answer, secondAnswer));
 }
 
-/** Runs a part of a call, for example after an answer. Errors that it throws are passed to `reply`. */
+/** Runs `work` and passes any error that it throws to `reply`. */
 export function tryOrReply(reply: Reply, work: () => void): void {
   try {
     work();
@@ -111,7 +110,7 @@ export function tryOrReply(reply: Reply, work: () => void): void {
   }
 }
 
-/** Passes on the first answer, and ignores further ones. */
+/** Wraps `reply` so that it forwards the first response and ignores the rest. */
 export function replyOnce(reply: Reply): Reply {
   let answered = false;
   return (...answer) => {

@@ -1,44 +1,44 @@
-/** Nodes as the services identify them: by the address at which they listen. */
+/** Node identity. Services identify a node by the address that it listens on. */
 import { isNodeId, nodeId, type NodeId } from '../core/ids.ts';
 import { isIp, resolveLocalhost } from '../core/ip.ts';
 import type { UnknownRecord, JsonObject } from '../core/json.ts';
 import { asInteger, asRecord, asString } from '../wire/schema.ts';
 
-/** A node. Further fields are kept, for example the `id` that the lab gave it. */
+/** A node's address. Any extra fields, such as the `id` that an experiment assigns, are preserved. */
 export interface NodeInfo {
-  /** The address at which others reach it. */
+  /** The address that other nodes use to reach this node. */
   readonly ip: string;
   readonly port: number;
   readonly [extra: string]: unknown;
 }
 
-/** Gives a node's key, which is the same for all of its known addresses. */
+/** Returns a node's key, which is the same for all of its known addresses. */
 export type KeyOf = (node: NodeInfo) => string;
 
-/** The SHA-256 hash of a value's canonical form, in lower-case hexadecimal digits. */
+/** Returns the SHA-256 hash of a value's canonical form, in lowercase hexadecimal. */
 export type Digest = (value: unknown) => string;
 
-/** The number of digits of a short id. Few enough to read, but too few to be unique: see `Groups.add`. */
+/** The length of a short ID. Five digits are easy to read, but they can collide. See `Groups.add`. */
 const SID_DIGITS = 5;
 
-/** The longest address, and the largest port. */
+/** The maximum address length and port number. */
 const IP_MAX = 255;
 const PORT_MAX = 65_535;
 
-/** Enough digits that two nodes never have the same id. */
+/** Long enough that peer IDs don't collide in practice. */
 const PEER_ID_DIGITS = 24;
 
-/** The id of a node. It depends only on the address, not on further fields. */
+/** Returns a node's ID, which depends only on its address. */
 export function nidOf({ ip, port }: NodeInfo, digest: Digest): string {
   return digest({ ip, port });
 }
 
-/** The short id of a node: the first five digits of its id. */
+/** Returns a node's short ID, which is the first five digits of its ID. */
 export function sidOf(node: NodeInfo, digest: Digest): string {
   return nidOf(node, digest).slice(0, SID_DIGITS);
 }
 
-/** The peer id of a node, by which the links know it. It is derived from the address; `localhost` is 127.0.0.1. */
+/** Derives the peer ID that the transport uses from a node's address. Treats `localhost` as 127.0.0.1. */
 export function derivePeerId({ ip, port }: NodeInfo, digest: Digest): NodeId {
   const nid = nidOf({ ip: resolveLocalhost(ip), port }, digest);
   return nodeId(`s${nid.slice(0, PEER_ID_DIGITS)}`);
@@ -56,20 +56,17 @@ function assertAddress(node: UnknownRecord, path: string): asserts node is NodeI
   asInteger(node['port'], `${path}.port`, { max: PORT_MAX });
 }
 
-/** The address as text, for messages: `127.0.0.1:8080`. */
+/** Formats an address for messages, such as `127.0.0.1:8080`. */
 export function addressText({ ip, port }: NodeInfo): string {
   return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
-/**
- * The address on which a node listens: its `ip`, unless its field `listen` has another one, such as 0.0.0.0 for all
- * addresses of the machine.
- */
+/** Returns the address that a node binds to: `listen` (such as 0.0.0.0) if it's an IP address, and otherwise `ip`. */
 export function listenIpOf({ ip, listen }: NodeInfo): string {
   return typeof listen === 'string' && isIp(listen) ? listen : ip;
 }
 
-/** What others need to reach a node: its address, and its peer id if it was given one. */
+/** Returns the fields that others need to reach a node: its address, plus its peer ID if it was assigned one. */
 export function contactInfoOf({ ip, port, id }: NodeInfo): JsonObject {
   return isNodeId(id) ? { ip, port, id } : { ip, port };
 }

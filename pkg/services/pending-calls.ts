@@ -1,7 +1,4 @@
-/**
- * Calls that wait for an answer. Each ends exactly once: with the answer, a timeout, or the death of the
- * peer.
- */
+/** Tracks calls that are waiting for a response. Each settles exactly once, by a response, timeout, or lost peer. */
 import { LabError } from '../core/errors.ts';
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { getOrInsert } from '../core/maps.ts';
@@ -18,26 +15,26 @@ interface PendingCall {
   readonly reply: Reply;
 }
 
-/** First call numbers stay below this, so that V8 keeps the numbers as small integers. */
+/** Initial call IDs stay below this limit so that V8 can represent them as small integers. */
 const FIRST_ID_LIMIT = 2 ** 30;
 
 export class PendingCalls {
   readonly #peers = new Map<NodeId, RequestTable<PendingCall>>();
   readonly #firstId: number;
 
-  /** @param epoch Determines the first call number, so that responses to an earlier process match no call. */
+  /** @param epoch Determines the first call ID, so that responses meant for an earlier process don't match any call. */
   constructor(epoch: number) {
     this.#firstId = 1 + (epoch % FIRST_ID_LIMIT);
   }
 
-  /** The number of calls that wait for an answer. O(peers). */
+  /** The number of pending calls. O(peers). */
   get size(): number {
     let size = 0;
     for (const pending of this.#peers.values()) size += pending.size;
     return size;
   }
 
-  /** The first deadline; undefined when there are no calls. O(size). */
+  /** The earliest deadline, or undefined if no calls are pending. O(size). */
   get nextDeadline(): Millis | undefined {
     let next = Infinity;
     for (const pending of this.#peers.values()) {
@@ -46,7 +43,7 @@ export class PendingCalls {
     return next === Infinity ? undefined : millis(next);
   }
 
-  /** The last deadline of the pending calls to a peer; 0 when there are none. O(calls). */
+  /** Returns the latest deadline among the pending calls to a peer, or 0 if there are none. O(calls). */
   lastDeadline(peer: NodeId): number {
     let last = 0;
     for (const { deadline } of this.#peers.get(peer)?.values() ?? []) {
@@ -55,7 +52,7 @@ export class PendingCalls {
     return last;
   }
 
-  /** The number of the next call to a peer. */
+  /** Returns the ID for the next call to a peer. */
   nextId(to: NodeId): number {
     return this.#tableOf(to).nextId();
   }
@@ -64,15 +61,12 @@ export class PendingCalls {
     return this.#peers.get(to)?.get(id) !== undefined;
   }
 
-  /** Waits for the answer to call `id` of that peer. */
+  /** Starts waiting for the peer's response to call `id`. */
   open(to: NodeId, id: number, call: PendingCall): void {
     this.#tableOf(to).open(id, call);
   }
 
-  /**
-   * An answer has arrived.
-   * @returns false when no call waits for it, because it is late or was never requested.
-   */
+  /** Completes a call with its response. Returns false if the response is late or was never requested. */
   settle(from: NodeId, id: number, answer: Parameters<Reply>): boolean {
     const call = this.take(from, id);
     if (call === undefined) return false;
@@ -80,41 +74,40 @@ export class PendingCalls {
     return true;
   }
 
-  /**
-   * Stops waiting for the answer to a call.
-   * @returns the call; undefined if it has already ended.
-   */
+  /** Removes and returns a pending call. Returns undefined if the call has already settled. */
   take(to: NodeId, id: number): PendingCall | undefined {
     return this.#peers.get(to)?.take(id);
   }
 
-  /** Fails all calls whose deadline has passed, by at least the grace of their peer. O(size). */
+  /** Fails every call that is past its deadline by at least its peer's grace period. O(size). */
   expire(now: Millis, graceMsOf: (peer: NodeId) => number = () => 0): void {
     for (const [to, pending] of this.#peers) {
       const graceMs = graceMsOf(to);
       for (const [id, call] of pending.entries()) {
         const { deadline, timeoutMs } = call;
         if (deadline + graceMs > now) continue;
-        const text = `${describeCall(call)} gave no answer within ${timeoutMs} ms; a method answers by its callback, or by what it returns`;
+        const text = `${describeCall(call)} didn't respond within ${timeoutMs} ms. Make sure that the method calls its callback or returns a value.`;
         this.settle(to, id, [new LabError('ERR_TIMEOUT', text)]);
       }
     }
   }
 
-  /** A peer will not answer any more: fails all calls to it, except those with the numbers in `spared`. */
+  /** Fails all calls to a lost peer, except those whose IDs are in `spared`. */
   failPeer(peer: NodeId, reason: string, spared: readonly unknown[] = []): void {
     const sparedIds = new Set(spared);
     for (const [id, call] of this.#peers.get(peer)?.entries() ?? []) {
       if (sparedIds.has(id)) continue;
-      this.settle(peer, id, [new LabError('ERR_UNREACHABLE', `${describeCall(call)}: ${reason}`)]);
+      this.settle(peer, id, [
+        new LabError('ERR_UNREACHABLE', `${describeCall(call)} failed: ${reason}`),
+      ]);
     }
   }
 
-  /** This node has stopped: fails all calls. */
+  /** Fails all calls because this node has stopped. */
   failAll(): void {
     for (const [to, pending] of this.#peers) {
       for (const [id, call] of pending.entries()) {
-        const text = `${describeCall(call)}: this node has stopped`;
+        const text = `${describeCall(call)} failed because this node has stopped.`;
         this.settle(to, id, [new LabError('ERR_STOPPED', text)]);
       }
     }
@@ -125,7 +118,7 @@ export class PendingCalls {
   }
 }
 
-/** The call as text, for messages: `status.get on 127.0.0.1:8080`. */
+/** Describes a call for error messages, such as `status.get on 127.0.0.1:8080`. */
 function describeCall({ target: { service, method }, node }: PendingCall): string {
   return `${service}.${method} on ${addressText(node)}`;
 }

@@ -1,4 +1,4 @@
-/** Functions that run periodically, with ids that are valid on every node. */
+/** Runs functions periodically. Each task has an ID that is valid on every node. */
 import { LabError } from '../core/errors.ts';
 import type { Millis } from '../core/ids.ts';
 import { isFailure } from './call-each.ts';
@@ -12,22 +12,19 @@ export class PeriodicTasks {
   readonly #process: ServiceProcess;
   readonly #idPrefix: string;
   #lastNumber = 0;
-  /** The running functions, each with the error of its latest run, if there was one. */
+  /** Maps each running task to the error from its most recent run, if any. */
   readonly #errors = new Map<string, Error | undefined>();
 
-  /** @param idPrefix Identifies the node on which the functions run. */
+  /** @param idPrefix Identifies the node that runs the tasks. */
   constructor(process: ServiceProcess, idPrefix: string) {
     this.#process = process;
     this.#idPrefix = idPrefix;
   }
 
-  /**
-   * Runs `fn` every `everyMs`, for the first time after that time. Must be called within a step.
-   * @returns the id.
-   */
+  /** Runs `fn` every `everyMs`, starting after one interval, and returns the task ID. Must be called within a step. */
   start(everyMs: unknown, fn: unknown): string {
     const ms = asDurationMs(everyMs, 'ms');
-    if (!isCallable(fn)) throw new LabError('ERR_BAD_SHAPE', 'rpc: expected a function');
+    if (!isCallable(fn)) throw new LabError('ERR_BAD_SHAPE', 'rpc must be a function.');
     this.#lastNumber += 1;
     const id = `${this.#idPrefix}:${this.#lastNumber}`;
     this.#errors.set(id, undefined);
@@ -35,7 +32,7 @@ export class PeriodicTasks {
     return id;
   }
 
-  /** @returns whether it was running, and the error of its latest run, if there was one. */
+  /** @returns whether the task was running, and the error from its most recent run, if any. */
   cancel(id: string): { readonly changed: boolean; readonly error?: Error } {
     const error = this.#errors.get(id);
     this.#errors.delete(id);

@@ -2,7 +2,7 @@
 import { setBounded } from '../core/maps.ts';
 import type { KeyOf, NodeInfo } from './node-info.ts';
 
-/** The number of addresses for which the current process is remembered. */
+/** The maximum number of addresses to track. */
 const ADDRESSES_MAX = 16_384;
 
 /**
@@ -11,7 +11,7 @@ const ADDRESSES_MAX = 16_384;
  */
 export interface Generation {
   readonly epoch: number;
-  /** The highest incarnation that's known for the process or its predecessors. 0 without membership. */
+  /** The highest known incarnation of this process or its predecessors, or 0 if membership is disabled. */
   readonly incarnation: number;
 }
 
@@ -23,21 +23,18 @@ export class ProcessGenerations {
     this.#keyOf = keyOf;
   }
 
-  /** Undefined if there has never been a process at that address. */
+  /** Returns undefined if no process has been seen at this address. */
   latest(node: NodeInfo): Generation | undefined {
     return this.#latest.get(this.#keyOf(node));
   }
 
-  /** Whether another process at that address has reached this one's incarnation. */
+  /** Whether a different process at the same address has an equal or higher incarnation. */
   isSuperseded(node: NodeInfo, { epoch, incarnation }: Generation): boolean {
     const latest = this.latest(node);
     return latest !== undefined && latest.epoch !== epoch && incarnation <= latest.incarnation;
   }
 
-  /**
-   * Records the process that's now at an address.
-   * @returns whether it replaces another one.
-   */
+  /** Records the current process at an address. Returns true if it replaces an earlier process. */
   register(node: NodeInfo, { epoch, incarnation }: Generation): boolean {
     const before = this.latest(node);
     const latest = { epoch, incarnation: Math.max(incarnation, before?.incarnation ?? 0) };

@@ -1,41 +1,44 @@
-/** The names under which the services of this node can be called. */
+/** Maps names to the services on this node. */
 import { LabError } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 import type { CallTarget } from './message.ts';
 import { quotedService } from '../core/stored-phrases.ts';
 
-/** An object whose functions are methods. */
+/** An object whose methods can be called remotely. */
 export type Service = object;
 
 export class Routes {
   readonly #builtIn = new Map<string, Service>();
-  /** The services that programs have added, possibly under the name of a built-in one. */
+  /** Services added by user code. They can shadow built-in services. */
   readonly #added = new Map<string, Service>();
   readonly #reserved: string;
 
-  /** @param reserved The name of a built-in service that the node needs to work. */
+  /** @param reserved The name of a built-in service that the node can't work without. */
   constructor(reserved: string) {
     this.#reserved = reserved;
   }
 
-  /** Adds a built-in service. Only for the creation of the node. */
+  /** Adds a built-in service. Call this only while creating the node. */
   addBuiltIn(name: string, service: Service): void {
     this.#builtIn.set(name, service);
   }
 
-  /** @throws {LabError} `ERR_NO_SERVICE`, with the existing names. */
+  /** @throws {LabError} `ERR_NO_SERVICE`, with a message that lists the available services. */
   get(name: string): Service {
     const service = this.#added.get(name) ?? this.#builtIn.get(name);
     if (service !== undefined) return service;
     const names = new Set([...this.#builtIn.keys(), ...this.#added.keys()]);
     names.delete(this.#reserved);
     const known = [...names].join(', ');
-    throw new LabError('ERR_NO_SERVICE', `no service "${name}" on this node; it has ${known}`);
+    throw new LabError(
+      'ERR_NO_SERVICE',
+      `This node has no service "${name}". Available services: ${known}.`,
+    );
   }
 
   /**
-   * The service with this method. If a service that replaces a built-in one lacks the method, the built-in
-   * one is used, because nodes need each other's methods.
+   * Returns the service that handles a call. If a user service shadows a built-in one but lacks the method, this falls
+   * back to the built-in service, because other nodes depend on its methods.
    * @throws {LabError} `ERR_NO_SERVICE`.
    */
   serviceFor({ service: name, method }: CallTarget): Service {
@@ -46,7 +49,7 @@ export class Routes {
   }
 
   /**
-   * Replaces an earlier service with that name.
+   * Adds a service, replacing any existing service with the same name.
    * @throws {LabError} `ERR_RESERVED`.
    */
   put(name: string, service: Service): void {
@@ -55,9 +58,9 @@ export class Routes {
   }
 
   /**
-   * If a service that replaces a built-in one is removed, the built-in one is available again. It can then be
-   * removed too.
-   * @returns the removed service; undefined when there was none.
+   * Removes a service. If it shadowed a built-in service, that service becomes visible again and can be removed in
+   * turn.
+   * @returns the removed service, or undefined if there was none.
    * @throws {LabError} `ERR_RESERVED`.
    */
   rem(name: string): Service | undefined {
@@ -72,22 +75,19 @@ export class Routes {
     if (name !== this.#reserved) return;
     throw new LabError(
       'ERR_RESERVED',
-      `the node needs the service "${name}" for itself; choose another name`,
+      `The service name "${name}" is reserved for internal use. Choose a different name.`,
     );
   }
 }
 
 /**
- * A method of a service, its own or inherited from its class.
- * @throws {LabError} `ERR_NO_METHOD`, also for properties of every object, such as `constructor`.
+ * Returns one of a service's own or inherited methods.
+ * @throws {LabError} `ERR_NO_METHOD` if the method is missing or belongs to `Object.prototype`, like `constructor`.
  */
 export function requireMethod(service: Service, name: string, method: string): Callable {
   const found = findMethod(service, method);
   if (found !== undefined) return found;
-  throw new LabError(
-    'ERR_NO_METHOD',
-    `the service ${quotedService(name)} has no method "${method}"`,
-  );
+  throw new LabError('ERR_NO_METHOD', `Service ${quotedService(name)} has no method "${method}".`);
 }
 
 function findMethod(service: Service, method: string): Callable | undefined {

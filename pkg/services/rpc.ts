@@ -1,8 +1,8 @@
 /**
- * Remote procedure calls: functions that can be called from any node and run on this one. A stub is serialized
- * without source code, as a reference: the node that created it, and a number. Every stub has a new number, as two
- * closures may have the same source. The number includes the process's epoch, so a stub that outlives its process
- * can't run a function of the next process at that address.
+ * Remote procedure calls: functions that run on this node but can be called from any node. A stub is serialized as a
+ * reference (the node that created it and a number) rather than as source code. Every stub gets a new number, because
+ * two closures can have the same source. The number includes the process's epoch, so a stub that outlives its process
+ * can't run a function in the next process at that address.
  */
 import { LabError } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
@@ -14,12 +14,12 @@ import type { Callable } from '../wire/values/callable.ts';
 import { callUserFunction } from './user-functions.ts';
 
 /**
- * Runs a function by its number. Nodes also use it to report that they have booted, so programs cannot
- * replace it. `rpc` is the same service under a public name.
+ * The internal method that runs a function by number. Nodes also use it to report that they've booted, so user code
+ * can't replace it. `rpc` is the same service under a public name.
  */
 export const INTERNAL_RPC: CallTarget = { service: 'rpc of the node', method: 'call' };
 
-/** How far apart the first numbers of two epochs are. The product is still a safe integer. */
+/** The size of each epoch's range of function numbers. Multiplying it by an epoch still gives a safe integer. */
 const NUMBERS_PER_EPOCH = 2 ** 20;
 
 interface RpcOptions {
@@ -29,7 +29,7 @@ interface RpcOptions {
   /** Calls `rpc.call` on the node that created a stub. */
   readonly send: (node: NodeInfo, args: readonly unknown[], reply: Reply) => void;
   readonly toApi: ApiAdapter;
-  /** Serializes arguments now, for a later `send`. */
+  /** Serializes arguments immediately, for a later `send`. */
   readonly snapshot: (args: readonly unknown[]) => readonly unknown[];
 }
 
@@ -51,7 +51,7 @@ export class Rpc {
     this.#lastNumber = this.#base;
   }
 
-  /** The receiving side. @param isPublic Programs may also count this process's functions from 1. */
+  /** Creates the service that receives calls. If `isPublic`, it also accepts function numbers counted from 1. */
   service(isPublic: boolean): Methods {
     return {
       call: ([given, args], reply) => {
@@ -65,8 +65,9 @@ export class Rpc {
   }
 
   /**
-   * Returns a function that runs `fn` on this node, wherever it is called. Once it was called or serialized,
-   * it is kept as long as the node runs. Before that, it can be garbage-collected.
+   * Returns a stub that runs `fn` on this node, no matter where it's called. Once the stub has been called or
+   * serialized,
+   * it's retained for the life of the node. Until then, it can be garbage collected.
    */
   create(fn: Callable): Callable {
     const { self } = this.#options;
@@ -76,10 +77,7 @@ export class Rpc {
     return stub;
   }
 
-  /**
-   * Allows `rpc.call` to run a function until `unregister`.
-   * @returns its number.
-   */
+  /** Makes a function callable through `rpc.call` until it's unregistered, and returns its number. */
   register(fn: Callable): number {
     this.#lastNumber += 1;
     this.#entries.set(this.#lastNumber, { fn, stub: fn });
@@ -90,13 +88,13 @@ export class Rpc {
     this.#entries.delete(number);
   }
 
-  /** The serialized reference of a stub; undefined for other functions. */
+  /** Returns a stub's serialized reference, or undefined if `fn` isn't a stub. */
   referenceOf(fn: Callable): Json | undefined {
     return this.#references.get(fn)?.();
   }
 
   /**
-   * The stub for a reference.
+   * Returns the stub for a reference.
    * @throws {LabError} `ERR_BAD_SHAPE`, `ERR_NO_RPC`.
    */
   resolve(reference: Json): Callable {
@@ -109,7 +107,7 @@ export class Rpc {
       : this.#createStub(owner, number);
   }
 
-  /** @param onUse Called whenever the stub is called or serialized, so before any node can call it by its number. */
+  /** @param onUse Called whenever the stub is called or serialized, which is before any node can call it by number. */
   #createStub(node: NodeInfo, rpc: number, onUse: () => void = () => undefined): Callable {
     const { send, toApi, snapshot } = this.#options;
     const relay: Method = (args, reply) => send(node, args, reply);
@@ -130,7 +128,7 @@ export class Rpc {
     if (entry !== undefined) return entry;
     throw new LabError(
       'ERR_NO_RPC',
-      `this node has no function number ${number % NUMBERS_PER_EPOCH}; it may have belonged to an earlier process at this address`,
+      `This node has no RPC function number ${number % NUMBERS_PER_EPOCH}. It may have belonged to an earlier process at this address.`,
     );
   }
 }

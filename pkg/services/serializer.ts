@@ -1,11 +1,11 @@
-/** Serializes and deserializes arguments and answers, including functions. */
+/** Serializes and deserializes arguments and responses, including functions. */
 import { LabError, errorCode, errorText, invariant } from '../core/errors.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { packCopy } from '../wire/values/pack.ts';
 import { unpack } from '../wire/values/unpack.ts';
 import { asAnswerError, asError, type Reply } from './method.ts';
 
-/** Arguments together with their serialized form at the time of the call. */
+/** A call's arguments, along with their serialized form as of the time of the call. */
 class ArgumentSnapshot extends Array<unknown> {
   readonly packed: () => unknown;
   constructor(args: readonly unknown[], packed: () => unknown) {
@@ -23,8 +23,9 @@ export class Serializer {
   }
 
   /**
-   * Serializes arguments now, to be sent later.
-   * @returns a list for which `pack` returns the result of this serialization, or throws its error.
+   * Serializes arguments immediately, so that they can be sent later.
+   * @returns an array that caches the outcome. Passing it to `pack` returns the cached result or throws the cached
+   * error.
    */
   snapshot(args: readonly unknown[]): readonly unknown[] {
     return new ArgumentSnapshot(
@@ -34,9 +35,9 @@ export class Serializer {
   }
 
   /**
-   * The result shares nothing with the value, which may change at once.
-   * @throws {LabError} for values that cannot be serialized. If code is refused, the message names the option
-   *   that would allow it.
+   * Serializes a value. The result shares no memory with the value, so the caller can safely modify it afterward.
+   * @throws {LabError} if the value can't be serialized. If it contains code that isn't allowed, the message names the
+   *   option that would allow it.
    */
   pack(value: unknown): unknown {
     if (value instanceof ArgumentSnapshot) return value.packed();
@@ -44,14 +45,14 @@ export class Serializer {
       return packCopy(value, this.#values);
     } catch (error) {
       if (errorCode(error) !== 'ERR_CODE_REFUSED') throw error;
-      const text = `${errorText(error)} (here: the option security.shippedCode)`;
+      const text = `${errorText(error)} (For services, use the security.shippedCode option.)`;
       throw new LabError('ERR_CODE_REFUSED', text, { cause: error });
     }
   }
 
   /**
-   * A value that cannot be serialized becomes an error that says so. An error can always be sent: parts that
-   * cannot be serialized are replaced by a text.
+   * Serializes a response. If the value can't be serialized, the response becomes a serialization error. Errors can
+   * always be sent, because any parts that can't be serialized are replaced with strings.
    */
   packAnswer(answer: Parameters<Reply>): unknown {
     try {
@@ -62,18 +63,18 @@ export class Serializer {
     }
   }
 
-  /** @throws {LabError} for anything but a list of arguments. */
+  /** @throws {LabError} if `packed` isn't a serialized argument list. */
   unpackArguments(packed: unknown): readonly unknown[] {
     const args = unpack(packed, this.#values);
-    invariant(Array.isArray(args), 'the arguments of a call are a list');
+    invariant(Array.isArray(args), "A call's arguments must be an array.");
     return args;
   }
 
-  /** Anything but a valid answer becomes an error that says so. */
+  /** Deserializes a response. A malformed response becomes an error response. */
   unpackAnswer(packed: unknown): Parameters<Reply> {
     try {
       const answer = unpack(packed, this.#values);
-      invariant(Array.isArray(answer), 'an answer is a list');
+      invariant(Array.isArray(answer), 'A response must be an array.');
       const [error, value, more]: readonly unknown[] = answer;
       return [asAnswerError(error), value, more];
     } catch (error) {
@@ -82,7 +83,7 @@ export class Serializer {
   }
 }
 
-/** Computes a value now. The returned function gives the value, or throws the error. */
+/** Runs `compute` immediately, and returns a function that returns its result or rethrows its error. */
 export function evaluateNow<T>(compute: () => T): () => T {
   try {
     const value = compute();

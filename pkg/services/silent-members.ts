@@ -1,16 +1,16 @@
 /**
- * Tracks members that do not answer, although nothing proves that their process is dead. A process that is busy
- * computing is as silent as one that hangs, and computing is what nodes are for. So these members stay in their
- * groups until they have been silent for a long time. Any message from them counts as a sign of life.
+ * Tracks members that are unresponsive but not known to have crashed. A process that is busy computing looks the same
+ * as one that has hung, and long computations are normal. So these members stay in their groups until they've been
+ * silent for a long time. Any message from them counts as a sign of life.
  */
 import { millis, type NodeId } from '../core/ids.ts';
 import { setBounded } from '../core/maps.ts';
 import type { ServiceProcess } from './service-process.ts';
 
-/** How long a process may stay silent after it was first missed, before it counts as dead. */
+/** How long an unresponsive process can stay silent before it's declared dead. */
 const SILENCE_MS = 10_000;
 
-/** The number of silent members remembered. */
+/** The maximum number of silent members to track. */
 const SILENT_MAX = 16_384;
 
 export class SilentMembers {
@@ -18,7 +18,7 @@ export class SilentMembers {
   readonly #onTimeout: (id: NodeId) => void;
   readonly #silent = new Map<NodeId, true>();
 
-  /** @param onTimeout Called when a member counts as dead. `has` stays true, in case it sends a message after all. */
+  /** @param onTimeout Called when a member is declared dead. `has` still returns true, in case the member recovers. */
   constructor(process: ServiceProcess, onTimeout: (id: NodeId) => void) {
     this.#process = process;
     this.#onTimeout = onTimeout;
@@ -29,8 +29,8 @@ export class SilentMembers {
   }
 
   /**
-   * Starts or restarts the timeout: the member does not answer, or has sent a message but not yet refuted its
-   * death. If a pending call to it has a later deadline, the member has until then.
+   * Starts or restarts the timeout for a member that is unresponsive, or that has sent a message but hasn't yet refuted
+   * the claim that it's dead. If a pending call to the member has a later deadline, the timeout is extended to match.
    */
   begin(id: NodeId): void {
     setBounded(this.#silent, id, true, SILENT_MAX);
@@ -39,7 +39,7 @@ export class SilentMembers {
     this.#process.setTimer(timerName(id), millis(deadline - now), () => this.#onTimeout(id));
   }
 
-  /** Cancels the timeout: the member is known to be alive, or known to be gone. */
+  /** Cancels the timeout once the member is known to be either alive or gone. */
   end(id: NodeId): void {
     if (this.#silent.delete(id)) this.#process.clearTimer(timerName(id));
   }

@@ -1,4 +1,4 @@
-/** Starts nodes. Calls back when each one can be reached, or with the reason why it cannot. */
+/** Starts nodes, and reports when each one becomes reachable or why it failed to start. */
 import { LabError, errorCode } from '../core/errors.ts';
 import { millis, type Millis } from '../core/ids.ts';
 import { setBounded } from '../core/maps.ts';
@@ -16,10 +16,10 @@ import type { Rpc } from './rpc.ts';
 import type { ServiceProcess } from './service-process.ts';
 import { asDurationMs } from './duration.ts';
 
-/** How long a node may take to boot by default, not counting its time in the queue. */
+/** The default time limit for a node to boot, not counting its time in the queue. */
 const BOOT_MS = 10_000;
 
-/** The timeout of, and the pause between, the calls that check whether an earlier node still runs at an address. */
+/** The timeout and interval for the probes that check whether an earlier node is still running at an address. */
 const PROBE_TIMEOUT_MS = millis(250);
 const PROBE_INTERVAL_MS = millis(20);
 
@@ -30,14 +30,14 @@ interface SpawnerOptions {
   readonly groups: Groups;
   readonly generations: ProcessGenerations;
   readonly updateLog: UpdateLog;
-  /** How functions are serialized. */
+  /** Controls how functions are serialized. */
   readonly values: ValueOptions;
 }
 
-/** How many free ports are tried if short ids collide. Among 100 nodes, that happens in one of 200 cases. */
+/** How many free ports to try if short IDs collide. A group of 100 nodes has a 1 in 200 chance of a collision. */
 const PORT_ATTEMPTS_MAX = 5;
 
-/** The number of addresses that are remembered as free. */
+/** The maximum number of free addresses to remember. */
 const VACANT_MAX = 4096;
 
 interface SpawnRequest {
@@ -48,14 +48,14 @@ interface SpawnRequest {
 
 export class Spawner {
   readonly #options: SpawnerOptions;
-  /** The nodes that are booting, or waiting to boot. */
+  /** The nodes that are booting or waiting to boot. */
   readonly #pendingNodes = new Set<NodeInfo>();
-  /** The keys of nodes that were started here and have ended. Their addresses need not be probed. */
+  /** The keys of nodes that we spawned and that have since exited. We don't have to probe their addresses. */
   readonly #vacant = new Map<string, true>();
   #booting = 0;
-  /** By key: the started nodes that have replaced an earlier process. */
+  /** The keys of spawned nodes that replaced an earlier process. */
   readonly #successors = new Map<string, true>();
-  /** Requests that wait until other nodes have booted. */
+  /** Requests that are waiting for other nodes to finish booting. */
   readonly #queue: { readonly request: SpawnRequest; readonly reply: Reply }[] = [];
 
   constructor(options: SpawnerOptions) {
@@ -63,21 +63,20 @@ export class Spawner {
     options.process.onStopping(() => this.#failQueued());
   }
 
-  /** The number of nodes that were started and cannot be reached yet. */
+  /** The number of nodes that have been started but aren't reachable yet. */
   get booting(): number {
     return this.#booting;
   }
 
-  /** Whether a node that was started here has replaced an earlier process at its address. */
+  /** Whether a node that we spawned replaced an earlier process at its address. */
   isSuccessor(node: NodeInfo): boolean {
     return this.#successors.has(this.#options.ports.keyOf(node));
   }
 
   /**
-   * @param config `{ip, port, onStart?, bootMs?}`; other fields are kept with the node. Port 0 chooses a free
-   *   one.
-   * @param reply Called with the node and its port, once it has booted, `onStart` has run, and it can be
-   *   reached. The node is in the group `all` by then.
+   * @param config `{ip, port, onStart?, bootMs?}`. Any other fields are stored with the node. Port 0 picks a free port.
+   * @param reply Called with the node, including its actual port, once it has booted, has run `onStart`, and is
+   *   reachable. By then, the node is in the `all` group.
    * @throws {LabError} `ERR_BAD_SHAPE`, `ERR_DUPLICATE_NODE`, `ERR_CODE_REFUSED`.
    */
   spawn(config: unknown, reply: Reply): void {
@@ -99,8 +98,9 @@ export class Spawner {
   }
 
   /**
-   * Waits until the address is free. An earlier node there may still run, or be stopping: after its answer to
-   * `status.stop` it keeps the port until all its messages are sent.
+   * Waits until the address is free. An earlier node may still be running or shutting down there. Even after it
+   * responds
+   * to `status.stop`, it holds the port until all its messages are sent.
    */
   #awaitVacancy(request: SpawnRequest, deadline: number, reply: Reply, enqueue: () => void): void {
     const { process } = this.#options;
@@ -118,9 +118,9 @@ export class Spawner {
     });
   }
 
-  /** This node is stopping, so the queued requests fail. */
+  /** Fails the queued requests because this node is stopping. */
   #failQueued(): void {
-    const reason = 'it was not its turn yet, and the node that was to start it is ending';
+    const reason = 'It was still queued when its parent node started to shut down.';
     for (const { request, reply } of this.#queue.splice(0)) reply(spawnError(request.node, reason));
   }
 
@@ -130,7 +130,7 @@ export class Spawner {
     if (next !== undefined) this.#start(next.request, next.reply);
   }
 
-  /** @param attempts How many ports may be tried if the system chooses the port. */
+  /** @param attempts How many ports to try if the operating system picks the port. */
   #start(request: SpawnRequest, reply: Reply, attempts = PORT_ATTEMPTS_MAX): void {
     const { node, onStart, bootMs } = request;
     const { ports, process, rpc, groups, generations } = this.#options;
@@ -140,7 +140,7 @@ export class Spawner {
     const ready = rpc.register((_, booted, born, ...more) => {
       const done = more.at(-1);
       const incarnation = typeof born === 'number' ? born : 0;
-      // A released node sends no epoch, and is known by its first incarnation.
+      // Released nodes don't send an epoch, so we identify them by their initial incarnation.
       epoch = typeof more[0] === 'number' ? more[0] : incarnation || ready;
       admitted = this.#admit(booted, { epoch, incarnation }, (...settled) => {
         answer(...settled);
@@ -153,7 +153,7 @@ export class Spawner {
       process.clearTimer(timer);
       rpc.unregister(ready);
       if (error !== null) child?.kill();
-      // Another port gives another short id.
+      // Retry on a different port, which gives the node a different short ID.
       const isTaken = errorCode(error) === 'ERR_SID_COLLISION' && node.port === 0;
       if (isTaken && attempts > 1) return this.#start(request, reply, attempts - 1);
       this.#startNext();
@@ -170,17 +170,17 @@ export class Spawner {
         setBounded(this.#vacant, ports.keyOf(node), true, VACANT_MAX);
       }
       process.enqueue(() =>
-        answer(spawnError(node, `it ended before it was reachable: ${outcome}`)),
+        answer(spawnError(node, `Its process exited before it became reachable: ${outcome}`)),
       );
     });
     process.setTimer(timer, bootMs, () => {
-      answer(spawnError(node, `it was not reachable within ${bootMs} ms`));
+      answer(spawnError(node, `It didn't become reachable within ${bootMs} ms.`));
     });
   }
 
   /**
-   * The node has booted. Its short id depends on its port, and may already be taken.
-   * @returns the node, or undefined when it is rejected.
+   * Admits a node that has booted. Its short ID depends on its port, and may already be taken.
+   * @returns the node, or undefined if it was rejected.
    */
   #admit(booted: unknown, generation: Generation, answer: Reply): NodeInfo | undefined {
     const { groups, generations, updateLog } = this.#options;
@@ -217,7 +217,7 @@ export class Spawner {
   #serializeOnStart(onStart: unknown): string | undefined {
     if (onStart === undefined) return undefined;
     if (!isCallable(onStart)) {
-      throw new LabError('ERR_BAD_SHAPE', 'config.onStart: expected a function');
+      throw new LabError('ERR_BAD_SHAPE', 'config.onStart must be a function.');
     }
     const { ports, rpc, values } = this.#options;
     if (ports.code !== undefined || rpc.referenceOf(onStart) !== undefined) {
@@ -225,15 +225,15 @@ export class Spawner {
     }
     throw new LabError(
       'ERR_CODE_REFUSED',
-      'config.onStart is code for another node, which security.shippedCode does not allow',
+      "config.onStart sends code to another node, which security.shippedCode doesn't allow.",
     );
   }
 }
 
 function duplicateNodeError(node: NodeInfo): LabError {
-  return new LabError('ERR_DUPLICATE_NODE', `there is a node at ${addressText(node)} already`);
+  return new LabError('ERR_DUPLICATE_NODE', `There is already a node at ${addressText(node)}.`);
 }
 
 function spawnError(node: NodeInfo, reason: string): LabError {
-  return new LabError('ERR_SPAWN', `the node at ${addressText(node)} did not come up: ${reason}`);
+  return new LabError('ERR_SPAWN', `The node at ${addressText(node)} failed to start. ${reason}`);
 }

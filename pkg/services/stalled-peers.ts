@@ -1,12 +1,12 @@
 /**
- * The messages for peers whose links have stalled. A link keeps what it is given until the peer takes it, which a
- * machine without power never does. So they wait here instead, and only as long as they are of use:
+ * Holds messages for peers whose links have stalled. A link buffers data until the peer accepts it, which never happens
+ * if the peer has lost power. So messages wait here instead, and only for as long as they're useful:
  *
- * - a call until it has timed out, but an update of a group until a newer one replaces it, or the peer is lost;
- * - gossip for as long as it is repaired;
- * - membership and agreement not at all, as they repeat themselves.
+ * - Calls are kept until they time out. Group updates are kept until a newer one replaces them or the peer is lost.
+ * - Gossip is kept for as long as the protocol would repair it.
+ * - Membership and agreement messages are dropped, because those protocols retransmit.
  *
- * Answers go to the link: they are no more than the calls that the peer made before it fell silent.
+ * Responses go straight to the link, because there can't be more of them than the calls that the peer already made.
  */
 import { LabError } from '../core/errors.ts';
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
@@ -32,7 +32,7 @@ interface Backlog {
 interface StallPort {
   readonly now: () => Millis;
   readonly isPending: (peer: NodeId, call: number) => boolean;
-  /** A call does not fit. */
+  /** Rejects a call that doesn't fit in the backlog. */
   readonly refuse: (peer: NodeId, call: number, error: LabError) => void;
   readonly setTimer: (afterMs: Millis, fire: () => void) => void;
 }
@@ -46,7 +46,7 @@ export class StalledPeers {
     this.#port = port;
   }
 
-  /** The number of messages that wait. */
+  /** The number of messages being held. */
   get size(): number {
     return [...this.#backlogs.values()].reduce((sum, { messages }) => sum + messages.length, 0);
   }
@@ -55,14 +55,14 @@ export class StalledPeers {
     if (!this.#backlogs.has(peer)) this.#backlogs.set(peer, { messages: [], roomBytes });
   }
 
-  /** @returns the messages that are still to be sent, in order. */
+  /** @returns the messages that still need to be sent, in order. */
   end(peer: NodeId): readonly ServiceMessage[] {
     const { messages = [] } = this.#backlogs.get(peer) ?? {};
     this.#backlogs.delete(peer);
     return this.#stillOfUse(peer, messages).map(({ message }) => message);
   }
 
-  /** @returns false if the message is to be sent now. */
+  /** Holds or drops a message if its peer is stalled. Returns false if the caller should send it now. */
   take(peer: NodeId, message: ServiceMessage): boolean {
     const backlog = this.#backlogs.size === 0 ? undefined : this.#backlogs.get(peer);
     if (backlog === undefined || message.kind === 'answer') return false;
@@ -76,7 +76,7 @@ export class StalledPeers {
     } else if (message.kind === 'call') {
       const error = new LabError(
         'ERR_QUEUE_FULL',
-        'this peer is silent, and queueBytesMax waits for it',
+        "The peer isn't responding, and its send queue has reached queueBytesMax.",
       );
       this.#port.refuse(peer, message.id, error);
     }
@@ -89,7 +89,7 @@ export class StalledPeers {
       const { message, heldAt } = held;
       if (message.kind !== 'call' || message.silent) return this.#port.now() < heldAt + GOSSIP_MS;
       if (this.#port.isPending(peer, message.id)) return true;
-      // With this call the update log hands over what a peer has missed.
+      // The update log uses `hand` to deliver the updates that a peer missed.
       if (message.service === INTERNAL_RPC.service) return message.method === 'hand';
       return message.note !== undefined && lastUpdates.get(updateSubjectOf(message)) === held;
     });

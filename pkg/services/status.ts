@@ -1,4 +1,4 @@
-/** The service `status` of a single node. That of a group is in `group-status.ts`. */
+/** The `status` service for a single node. See `group-status.ts` for the group version. */
 import { LabError } from '../core/errors.ts';
 import { mapValues } from '../core/maps.ts';
 import { asString } from '../wire/schema.ts';
@@ -6,7 +6,7 @@ import type { Methods } from './method.ts';
 import { nidOf, sidOf } from './node-info.ts';
 import type { BuiltInParts } from './built-in.ts';
 
-/** `local.status`: the identity and resource usage of this node. Also starts other nodes, and stops this one. */
+/** `local.status`: reports this node's identity and resource usage, spawns other nodes, and stops this node. */
 export function localStatus({ ports, spawner, process, exposed }: BuiltInParts): Methods {
   const { self, digest } = ports;
   const [nid, sid] = [nidOf(self, digest), sidOf(self, digest)];
@@ -23,10 +23,13 @@ export function localStatus({ ports, spawner, process, exposed }: BuiltInParts):
       const read = exposed.get(name) ?? (Object.hasOwn(builtIn, name) ? builtIn[name] : undefined);
       if (read !== undefined) return reply(null, read());
       const known = [...Object.keys(builtIn), ...exposed.keys()].join(', ');
-      throw new LabError('ERR_UNKNOWN_KEY', `status has no "${name}"; it has ${known}`);
+      throw new LabError(
+        'ERR_UNKNOWN_KEY',
+        `Unknown status key "${name}". Available keys: ${known}.`,
+      );
     },
     spawn: ([config], reply) => spawner.spawn(config, reply),
-    // The answer is sent before the node begins to stop.
+    // Send the response before starting to shut down.
     stop: (_, reply) => {
       reply(null, self);
       ports.stop();

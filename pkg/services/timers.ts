@@ -1,4 +1,4 @@
-/** Named timers of a process, each with its callback. */
+/** A process's named timers and their callbacks. */
 import type { Millis } from '../core/ids.ts';
 import type { Effect } from '../core/process.ts';
 
@@ -6,18 +6,18 @@ export class Timers {
   readonly #perform: (effect: Effect<never>) => void;
   readonly #running = new Map<string, () => void>();
 
-  /** @param perform Receives the effects, within the same step. */
+  /** @param perform Receives the timer effects synchronously. */
   constructor(perform: (effect: Effect<never>) => void) {
     this.#perform = perform;
   }
 
-  /** Runs `fire` after a delay, unless `clear` is called first. Replaces a timer with the same name. */
+  /** Runs `fire` after a delay, unless `clear` is called first. Replaces any timer with the same name. */
   set(name: string, afterMs: Millis, fire: () => void): void {
     this.#running.set(name, fire);
     this.#perform({ kind: 'setTimer', timer: name, afterMs });
   }
 
-  /** @returns whether there was such a timer. */
+  /** @returns whether the timer existed. */
   clear(name: string): boolean {
     this.#perform({ kind: 'clearTimer', timer: name });
     return this.#running.delete(name);

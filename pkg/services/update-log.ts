@@ -1,17 +1,17 @@
 /**
- * The log of group updates, from which nodes catch up on what they missed. An update is a call to all members of a
- * group that changes their services (`<group>.routes.put`, `rem`) or their groups (`<group>.groups.put`, `add`,
- * `rem`, `del`). Its author and its receivers keep it until a newer update on the same subject replaces it. The
- * call carries the update's stamp in its field `note`.
+ * The group update log, which lets nodes catch up on changes that they missed. An update is a call to all members of a
+ * group that changes their services (`<group>.routes.put`, `rem`) or their groups (`<group>.groups.put`, `add`, `rem`,
+ * `del`). The author and the receivers keep an update until a newer one with the same subject replaces it. The call
+ * carries the update's stamp in its `note` field.
  *
- * The last writer wins: updates take effect in the order of their timestamps, whatever the order of arrival. A
- * timestamp is the wall-clock time, raised above all timestamps that the author has seen. If a member knows a newer
- * update that lies in the future by the author's clock, the clocks of two machines differ, and the author sends its
- * update again with a higher timestamp.
+ * The last writer wins: updates take effect in timestamp order, regardless of when they arrive. A timestamp is the
+ * wall-clock time, raised if necessary to exceed every timestamp that the author has seen. If a member reports a newer
+ * update that is in the future according to the author's clock, the clocks are skewed, and the author resends its
+ * update with a higher timestamp.
  *
- * A node misses updates if it was silent for so long that it counted as dead, its connection broke, or its process
- * is new. When it is back, the author of each update sends it a summary; if the author is gone, every node that has
- * the update does. The node then requests the updates that it lacks. Nothing is sent while nothing changes.
+ * A node misses updates if it's declared dead after a long silence, loses its connection, or restarts. When it comes
+ * back, the author of each update sends it a summary. If the author is gone, every node that has the update sends one.
+ * The node then requests the updates that it's missing. The log sends no messages while nothing is changing.
  */
 import { errorCode } from '../core/errors.ts';
 import { millis } from '../core/ids.ts';
@@ -39,38 +39,38 @@ import {
 } from './group-update.ts';
 import type { UnknownRecord } from '../core/json.ts';
 
-/** Each process adds one of this many fractions of a millisecond, drawn at random, to its timestamps to break ties. */
+/** To break ties, each process adds a random fraction of a millisecond to its timestamps, out of this many choices. */
 const TIE_BREAKERS = 4096;
 
 /**
- * How long a node has to answer a summary, and how often the summary is sent. A single longer timeout would keep a
- * node that hangs from being declared dead: see `silent-members.ts`.
+ * How long a node has to respond to a summary, and how many times to send it. A single long timeout would prevent a
+ * hung node from being declared dead. See `silent-members.ts`.
  */
 const SYNC_TIMEOUT_MS = millis(5000);
 const SYNC_ATTEMPTS_MAX = 12;
 
-/** From how many members updates are pulled before a new process is bootstrapped, and how long they have to answer. */
+/** How many members to pull updates from before bootstrapping a new process, and how long they have to respond. */
 const PULL_PEERS_MAX = 3;
 const PULL_TIMEOUT_MS = millis(300);
 
-/** How long a node that was unreachable waits for further updates before it offers its own to a new member. */
+/** How long a previously unreachable node waits for more updates before it offers its own to a new member. */
 const OFFER_DELAY_MS = millis(1000);
 
-/** How many members also send summaries of updates whose author seems to be alive. */
+/** How many members send summaries as a backup, even when an update's author appears to be alive. */
 const BACKUP_SENDERS = 2;
 
 export class UpdateLog implements UpdateObserver {
   readonly #ports: ServicePorts;
   readonly #process: ServiceProcess;
   readonly #groups: Groups;
-  /** By subject. */
+  /** Keyed by subject. */
   readonly #updates = new Map<string, GroupUpdate>();
-  /** The subjects of updates that remove something, oldest first. Only these are ever forgotten. */
+  /** The subjects of removals, oldest first. These are the only updates that are evicted to save space. */
   readonly #removals = new Set<string>();
   readonly #tieBreaker: number;
   readonly #startedAt: number;
   #newestTimestamp = 0;
-  /** The highest timestamp that a peer has reported as newer than an update of this node. */
+  /** The highest timestamp that a peer has reported as newer than one of this node's updates. */
   #newestConflict = 0;
 
   constructor(ports: ServicePorts, process: ServiceProcess, groups: Groups) {
@@ -86,9 +86,11 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * The methods that other nodes call. `compare` takes summaries, and returns the subjects that this node lacks.
-   * `hand` delivers those updates. `newer` takes summaries, and returns the updates that the caller lacks.
-   * With `quick` it returns `true` instead if they are large, and with `first` their first batch.
+   * The methods that other nodes call. `compare` takes summaries and returns the subjects that this node is missing,
+   * and
+   * `hand` delivers those updates. `newer` takes summaries and returns the updates that the caller is missing. In
+   * `quick`
+   * mode, it returns `true` instead if they don't fit in one batch. In `first` mode, it returns only the first batch.
    */
   get service(): Methods {
     return {
@@ -109,7 +111,7 @@ export class UpdateLog implements UpdateObserver {
         const lostNodes = asArray(lost, 'lost', Infinity).map((node) => asNodeInfo(node, 'lost'));
         const living = Object.values(this.#groups.get(ALL)).map(this.#ports.keyOf);
         for (const update of updates.toSorted((a, b) => a.at - b.at)) this.#applyMissed(update);
-        // Methods run as jobs, in order.
+        // Methods run as queued jobs, in order, so this job runs after the updates have been applied.
         this.#process.enqueue(() => {
           for (const gone of lostNodes) {
             if (!living.includes(this.#ports.keyOf(gone))) this.#groups.markLost(gone);
@@ -121,9 +123,9 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Logs an update that this node is about to send to all nodes of a group.
+   * Logs an update that this node is about to send to every node in a group.
    * @returns the stamp that the calls must carry.
-   * @throws {LabError} for arguments that cannot be sent.
+   * @throws {LabError} if the arguments can't be sent.
    */
   append(gid: string, target: CallTarget, args: readonly unknown[]): UpdateStamp {
     this.#newestTimestamp =
@@ -140,12 +142,12 @@ export class UpdateLog implements UpdateObserver {
     this.#recordApplied({ gid, by, at, name, sid, service, method, args });
   }
 
-  /** Stores an update that was just applied. Newer ones that arrived before it are applied again, so that they win. */
+  /** Stores an update that was just applied. Reapplies any newer updates that arrived earlier, so that they win. */
   #recordApplied(update: GroupUpdate): void {
     for (const newer of this.#newerThan(update, update)) this.#apply(newer);
     this.#store(update);
     const { service, method, at } = update;
-    // This process could not have helped to bootstrap a member that was added before it started.
+    // If the member was added before this process started, we couldn't have helped to bootstrap it anyway.
     const isLate = at > this.#startedAt && this.#ports.wallMs() - at > PULL_TIMEOUT_MS;
     if (service === 'groups' && method === 'add' && isLate) this.#offerSoon(update);
   }
@@ -160,9 +162,10 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Whether an update must be sent again with a higher timestamp: a node knew a newer one that lies in the future
-   * by this node's clock, so the clocks of two machines differ. Any other newer update was really made later, and
-   * wins.
+   * Whether an update must be resent with a higher timestamp. That's the case if a peer reported a newer update that is
+   * in the future according to our clock, which means that the clocks are skewed. Any other newer update really was
+   * made
+   * later, so it wins.
    */
   needsResend(service: string, stamp: UpdateStamp): boolean {
     const isLast = this.#updates.get(subjectOf({ ...stamp, service }))?.at === stamp.at;
@@ -170,8 +173,9 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Logs the current members of a group with timestamp 0, so that a new process learns of the group itself. Does
-   * nothing if the log has a real update that puts or deletes the group.
+   * Logs a group's current members with timestamp 0, so that a new process learns that the group exists. Does nothing
+   * if
+   * the log already has a real update that puts or deletes the group.
    */
   recordBaseline(gid: string, args: readonly unknown[]): void {
     const update = this.#createUpdate(gid, { service: 'groups', method: 'put' }, args, 0);
@@ -184,14 +188,14 @@ export class UpdateLog implements UpdateObserver {
     this.#push(node, this.#updatesToPush(node), ignoreAnswer);
   }
 
-  /** A node is back, or a new process has replaced it. It rejoins its groups once it has their updates. */
+  /** Readmits a node that has come back or restarted. It rejoins its groups once it has their updates. */
   readmit(node: NodeInfo): void {
     this.#push(node, this.#updatesToPush(node), this.#restoreAfterSync(node, ignoreAnswer));
   }
 
   /**
-   * This node has started a new process in place of an earlier one.
-   * @param done Called when the process has rejoined its groups, or is unreachable again.
+   * Readmits a process that this node spawned to replace an earlier one.
+   * @param done Called when the process has rejoined its groups or has become unreachable again.
    */
   readmitSuccessor(node: NodeInfo, done: Reply): void {
     const gids = this.#gidsOf(node);
@@ -205,19 +209,19 @@ export class UpdateLog implements UpdateObserver {
       if (errorCode(error) === 'ERR_UNREACHABLE') return done(error);
       tryOrReply(done, () => {
         this.#groups.restore(node);
-        // The node has missed the updates that were made during the sync.
+        // The node missed any updates that were made during the sync.
         if (this.#newestTimestamp > before) this.resync(node);
         done(null);
       });
     };
   }
 
-  /** Sends a new process all updates of its groups. Call `pull` first. */
+  /** Sends a new process all the updates for its groups. Call `pull` first. */
   hand(node: NodeInfo, gids: readonly string[], done: Reply): void {
     this.#push(node, this.#updatesOf(gids), done);
   }
 
-  /** Other programs may have made updates that this node lacks. Fetches them from a few members that are not new. */
+  /** Fetches updates from a few existing members, in case other programs made updates that this node doesn't have. */
   pull(gids: readonly string[], newNodes: readonly NodeInfo[], done: () => void): void {
     const { keyOf, self, random } = this.#ports;
     const excluded = [self, ...newNodes].map(keyOf);
@@ -252,7 +256,7 @@ export class UpdateLog implements UpdateObserver {
     );
   }
 
-  /** A malformed answer counts as none. @returns whether any update was news. */
+  /** Stores the updates in a response, and returns whether any were new. Ignores a malformed response. */
   #storeAll(answer: unknown): boolean {
     let isNews = false;
     tryOrReply(ignoreAnswer, () => {
@@ -265,9 +269,11 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * This node has learned late of a new member, so it was unreachable when that member was bootstrapped. It offers
-   * its updates, which may be unknown to all others, except those of the node that added the member. It waits
-   * first, as more updates may be in flight to this node.
+   * Offers this node's updates to a new member that it learned about late. This node must have been unreachable while
+   * the
+   * member was bootstrapped, so it may have updates that no other node has. Updates by the node that added the member
+   * are
+   * skipped. The offer is delayed because more updates may still be in flight to this node.
    */
   #offerSoon({ name: gid, sid, by }: UpdateStamp): void {
     this.#process.setTimer(`offer:${gid} ${sid}`, OFFER_DELAY_MS, () => {
@@ -277,7 +283,7 @@ export class UpdateLog implements UpdateObserver {
     });
   }
 
-  /** The newer updates to the same service or group, oldest first. */
+  /** Returns the newer updates to the same service or group, oldest first. */
   #newerThan({ service }: CallTarget, { name, at }: UpdateStamp): readonly GroupUpdate[] {
     return [...this.#updates.values()]
       .filter((other) => other.service === service && other.name === name && other.at > at)
@@ -290,7 +296,7 @@ export class UpdateLog implements UpdateObserver {
     );
   }
 
-  /** Sends a node the summaries of these updates, and then the updates that it lacks. */
+  /** Sends a node summaries of these updates, followed by any updates that it's missing. */
   #push(
     node: NodeInfo,
     updates: readonly GroupUpdate[],
@@ -299,7 +305,7 @@ export class UpdateLog implements UpdateObserver {
   ): void {
     if (updates.length === 0) return done(null);
     this.#call(node, 'compare', [updates.map(summarizeUpdate)], (error, answer) => {
-      // The node is busy. If it dies instead, it is synced when it is back.
+      // The node is probably busy, so retry. If it has crashed, it will be synced when it comes back.
       if (errorCode(error) === 'ERR_TIMEOUT' && attempts > 1) {
         return this.#push(node, updates, done, attempts - 1);
       }
@@ -307,7 +313,7 @@ export class UpdateLog implements UpdateObserver {
       const missing = updates.filter((update) => wanted.has(subjectOf(update)));
       if (missing.length === 0) return done(error);
       const lost = missing.flatMap(({ name }) => Object.values(this.#groups.lostMembers(name)));
-      // The arguments of an update may come from a peer, and are unchecked until they are unpacked.
+      // An update's arguments can come from a peer, and they aren't validated until they're unpacked.
       tryOrReply(done, () => {
         const batches = inBatches(missing.map((update) => this.#withCurrentMembers(update)));
         this.#hand(node, batches, lost, done);
@@ -315,7 +321,7 @@ export class UpdateLog implements UpdateObserver {
     });
   }
 
-  /** @param lost The members that are to be marked as lost once the node has their groups. */
+  /** @param lost The members to mark as lost once the node has received their groups. */
   #hand(
     node: NodeInfo,
     [batch, ...rest]: ReturnType<typeof inBatches>,
@@ -323,7 +329,7 @@ export class UpdateLog implements UpdateObserver {
     done: Reply,
   ): void {
     this.#call(node, 'hand', [batch, rest.length === 0 ? lost : []], (error, answer) => {
-      // A node that is busy gets the batch late, and the next ones after it.
+      // Keep going after a timeout, because a busy node will still get the batches, in order.
       const isOver = rest.length === 0 || (isFailure(error) && errorCode(error) !== 'ERR_TIMEOUT');
       if (isOver) done(error, answer);
       else this.#hand(node, rest, lost, done);
@@ -337,8 +343,8 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * The updates of the node's groups for which this node is responsible: its own, those of authors that are gone,
-   * and all of them where it is a backup sender.
+   * Returns the updates that this node is responsible for sending to `node`: its own updates, updates whose authors are
+   * gone, and all updates for groups in which it's a backup sender.
    */
   #updatesToPush(node: NodeInfo): readonly GroupUpdate[] {
     const ports = this.#ports;
@@ -349,7 +355,7 @@ export class UpdateLog implements UpdateObserver {
     return this.#updatesOf(gids).filter(({ gid, by }) => !living.has(by) || backedUp.includes(gid));
   }
 
-  /** The groups that contain the node, or did before it was lost. */
+  /** Returns the groups in which the node is a current or lost member. */
   #gidsOf(node: NodeInfo): readonly string[] {
     const { keyOf } = this.#ports;
     const key = keyOf(node);
@@ -360,7 +366,7 @@ export class UpdateLog implements UpdateObserver {
     );
   }
 
-  /** The author of an update may have died unnoticed, so the members with the lowest keys act as if it had. */
+  /** An update's author may have crashed without being detected, so the members with the lowest keys act as backups. */
   #isBackupSender(gid: string, node: NodeInfo): boolean {
     const { keyOf, self } = this.#ports;
     const others = Object.values(this.#groups.get(gid)).map(keyOf);
@@ -374,7 +380,7 @@ export class UpdateLog implements UpdateObserver {
     return !this.#groups.includes(name, sid);
   }
 
-  /** For `groups.put`, replaces the members with those that this node sees now, including the lost ones. */
+  /** For `groups.put`, replaces the member list with this node's current view, including lost members. */
   #withCurrentMembers(update: GroupUpdate): GroupUpdate {
     const { service, method, name, args } = update;
     if (service !== 'groups' || method !== 'put' || !this.#groups.has(name)) return update;
@@ -383,7 +389,7 @@ export class UpdateLog implements UpdateObserver {
     return { ...update, args: this.#process.serializer.pack([config, nodes]) };
   }
 
-  /** Whether this node has the update, or a newer one on its subject. */
+  /** Whether this node has the update, or a newer one with the same subject. */
   #isKnown(summary: UpdateSummary): boolean {
     const known = [summary, { ...summary, sid: '' }].map((each) =>
       this.#updates.get(subjectOf(each)),
@@ -391,18 +397,18 @@ export class UpdateLog implements UpdateObserver {
     return known.some((update) => (update?.at ?? -1) >= summary.at);
   }
 
-  /** Applies an update that this node requested from another one, unless it has arrived in the meantime. */
+  /** Applies an update that this node requested from a peer, unless it has already arrived some other way. */
   #applyMissed(update: GroupUpdate): void {
     if (this.#isKnown(update)) return;
     const isFirst = !this.#updates.has(subjectOf(update));
     if (update.at === 0 && this.#groups.has(update.name)) return this.#store(update);
-    // There is nothing to remove, and applying the update might remove a built-in service of that name.
+    // There's nothing to remove, and applying the update could remove a built-in service with the same name.
     if (update.sid === '' && update.method !== 'put' && isFirst) return this.#store(update);
     this.#apply(update);
     this.#recordApplied(update);
   }
 
-  /** Errors are ignored: later calls to the missing service report the failure. */
+  /** Ignores errors, because later calls to the missing service will report the failure. */
   #apply({ service, method, args }: GroupUpdate): void {
     tryOrReply(ignoreAnswer, () => {
       this.#process.runLocally(
@@ -417,7 +423,7 @@ export class UpdateLog implements UpdateObserver {
     this.#newestTimestamp = Math.max(this.#newestTimestamp, update.at);
     if (this.#isKnown(update)) return;
     const subject = subjectOf(update);
-    // Updates are kept in the order in which they came.
+    // Delete the old entry first, so that the map stays in arrival order.
     this.#forget(subject);
     this.#updates.set(subject, update);
     if (isRemoval(update)) this.#removals.add(subject);

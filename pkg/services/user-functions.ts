@@ -1,6 +1,6 @@
 /**
- * Calls the methods and RPC functions that programs define. These may answer through a callback, a promise or a
- * return value, so a function's source is inspected to find out whether it uses its callback.
+ * Calls user-defined methods and RPC functions. They can respond through a callback, a promise, or a return value, so
+ * we inspect a function's source to find out whether it uses its callback.
  */
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 import { asAnswerError, asError, replyOnce, type Reply } from './method.ts';
@@ -8,13 +8,13 @@ import { asAnswerError, asError, replyOnce, type Reply } from './method.ts';
 export interface UserCall {
   readonly args: readonly unknown[];
   readonly reply: Reply;
-  /** Nobody needs a value, so a function that does not use its callback has answered when it returns. */
+  /** Set if the caller doesn't need a value. A function that ignores its callback is then done when it returns. */
   readonly mayReturnNothing?: boolean;
 }
 
 /**
- * Calls a user-defined function with its arguments and a callback. Instead of using the callback, the function may
- * answer by settling a returned promise, by returning a value, or, if it has no parameters, by returning nothing.
+ * Calls a user-defined function with its arguments and a callback. Instead of using the callback, the function can
+ * respond by returning a promise or a value. If it has no parameters, it can also return nothing.
  */
 export function callUserFunction(
   fn: Callable,
@@ -54,7 +54,7 @@ const NO_PARAMETERS = new RegExp(
   String.raw`^(?:async${GAP})?(?:function${GAP})?\*?${GAP}${NAME}${GAP}\(${GAP}\)`,
   'u',
 );
-/** An arrow function with a single parameter without parentheses. */
+/** Matches an arrow function whose single parameter has no parentheses. */
 const BARE_PARAMETER = /^(?:async\s+)?([\p{ID_Continue}$]+)\s*=>/u;
 const WORDS = /[\p{ID_Continue}$]+/gu;
 const QUOTED = /'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"/g;
@@ -64,28 +64,25 @@ function hasNoParameters(fn: Callable): boolean {
 }
 
 /**
- * Whether a function may call the callback that it gets after `count` arguments: it has a parameter there,
- * and mentions it again. Such a function may return anything, for example the timer of `setTimeout`.
+ * Whether a function might call the callback that follows its `count` arguments. We assume that it does if it declares
+ * and uses a parameter in that position. Such a function can return anything, such as a `setTimeout` handle.
  */
 function usesCallback(fn: Callable, count: number): boolean {
   const text = String(fn);
-  // Quotation marks inside a template literal would be misread.
+  // Strip string literals, unless there's a template literal, whose quotation marks would be misread.
   const source = text.includes('`') ? text : text.replaceAll(QUOTED, "''");
   const words: readonly string[] = source.match(WORDS) ?? [];
   if (words.includes('arguments')) return true;
   const parameters = parametersOf(source);
   const last = parameters.at(-1)?.trim() ?? '';
   const parameter = parameters[count]?.trim() ?? (last.startsWith('...') ? last : '');
-  // A destructuring pattern cannot call the callback.
+  // A destructured parameter can't be called.
   if (/^[{[]/.test(parameter)) return false;
   const [name] = parameter.match(WORDS) ?? [];
   return name !== undefined && words.filter((word) => word === name).length > 1;
 }
 
-/**
- * Reads the parameters of a function from its source. `length` is not enough, as it counts neither `callback
- * = () => {}` nor `...args`.
- */
+/** Parses a function's parameters from its source. `fn.length` doesn't count default or rest parameters. */
 function parametersOf(source: string): readonly string[] {
   const bare = BARE_PARAMETER.exec(source)?.[1];
   if (bare !== undefined) return [bare];

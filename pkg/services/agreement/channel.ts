@@ -1,10 +1,10 @@
 /**
- * The exchange with one other member in one instance.
+ * The state of one agreement instance's exchange with one other member.
  *
- * A node stores nothing for a name that its program has not called, and drops such entries. So the sender keeps all
- * that its algorithm has sent. Its first entry has `want`, which asks for all that the peer has for it; further bodies
- * follow only once the peer has been heard. Bodies are numbered, so each reaches the algorithm once and in order.
- * Asking again repairs losses.
+ * A node drops entries for an agreement that its program hasn't started yet, so the sender keeps every message body
+ * that its algorithm has sent. The first entry sets `want`, which requests everything the peer has for this node. No
+ * more bodies are sent until the peer responds. Bodies are numbered so that each reaches the algorithm once and in
+ * order, and repeating the request recovers lost ones.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Coordinates, InstanceEntry } from './message.ts';
@@ -12,7 +12,7 @@ import type { Participant } from './peers.ts';
 
 export class MemberChannel {
   readonly member: Participant;
-  /** The id of the member in the algorithm: n1, n2 and so on. */
+  /** The member's ID within the algorithm: n1, n2, and so on. */
   readonly id: NodeId;
   decision: Coordinates | undefined;
   /** The member's fingerprint, if it differs from this node's. */
@@ -23,7 +23,7 @@ export class MemberChannel {
   #hasAsked = false;
   #mustAsk = false;
   #mustTell = false;
-  /** The process that was heard first. Its successor has forgotten what it said, so its bodies are not used. */
+  /** The epoch of the first process we heard from. A restarted process has lost its state, so we ignore its bodies. */
   #epoch: number | undefined;
 
   constructor(member: Participant, id: NodeId) {
@@ -35,7 +35,7 @@ export class MemberChannel {
     return this.#epoch !== undefined;
   }
 
-  /** Whether `takeEntry` has anything to say. */
+  /** Whether `takeEntry` has anything to send. */
   get isDue(): boolean {
     return this.#mustTell || this.#mustSend;
   }
@@ -52,13 +52,13 @@ export class MemberChannel {
     this.#mustTell = true;
   }
 
-  /** The member no longer needs this node's algorithm. */
+  /** Discards the stored bodies once the member no longer needs them. */
   dropBodies(): void {
     this.#bodies = [];
     this.#sent = 0;
   }
 
-  /** @returns the bodies that are new. After a gap there are none, until the missing ones have been asked for. */
+  /** Returns the new bodies. After a gap, returns nothing until the missing bodies have been resent. */
   receive(epoch: number, { at, bodies, want }: InstanceEntry): readonly unknown[] {
     this.#epoch ??= epoch;
     if (this.#epoch !== epoch) return [];

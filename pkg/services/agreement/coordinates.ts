@@ -1,4 +1,4 @@
-/** Runs the algorithm of the experiments for one member: once for each coordinate of its value. */
+/** Runs one member's agreement algorithm, once per coordinate of its value. Experiments use the same algorithms. */
 import { roundsToReach } from '../../algorithms/agreement/bounds/contraction.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import {
@@ -28,7 +28,7 @@ interface RoundsPort {
 
 type Algorithm = Pick<AgreementPlan, 'model' | 'rule' | 'stop' | 'rounds'>;
 
-/** Enough for all values that the settings allow, as every round at least halves the spread. */
+/** Enough for any values that the settings allow, because every round at least halves the spread. */
 const ROUNDS_MAX = 64;
 
 export class CoordinateRounds {
@@ -38,7 +38,7 @@ export class CoordinateRounds {
   readonly #decisions: (number | undefined)[];
 
   constructor({ self, ids, settings, input }: RoundsOptions, port: RoundsPort) {
-    // The algorithm aims at half of epsilon. The other half covers rounding.
+    // Aim for half of epsilon, which leaves the other half for rounding error.
     const epsilon = settings.epsilon / 2;
     const algorithm = chooseAlgorithm(settings, epsilon);
     this.#port = port;
@@ -71,12 +71,12 @@ export class CoordinateRounds {
     if (body !== undefined) this.#step(given[0], { kind: 'message', from, body }, now);
   }
 
-  /** Asynchronous algorithms set no timers. */
+  /** Ignores timer effects, because asynchronous algorithms don't set timers. */
   #step(index: number, event: Event<AgreementMessage>, now: Millis): void {
     for (const effect of this.#rounds[index]?.step(event, now) ?? []) {
       if (effect.kind === 'send') this.#port.send(effect.to, [index, effect.body]);
       if (effect.kind !== 'emit' || effect.fact.kind !== 'decide') continue;
-      // Adding 0 turns -0 into 0, as JSON does for the other members.
+      // Adding 0 turns -0 into 0, which is what the other members see after JSON encoding.
       this.#decisions[index] = Number(effect.fact['value']) + 0;
       const decisions = this.#decisions;
       if (decisions.every((value) => value !== undefined)) this.#port.decide(decisions);
@@ -84,7 +84,7 @@ export class CoordinateRounds {
   }
 }
 
-/** Only asynchronous algorithms: no program can promise that its members are never paused. */
+/** Always picks an asynchronous algorithm, because a program can't guarantee that its members never pause. */
 function chooseAlgorithm(settings: AgreeSettings, epsilon: number): Algorithm {
   const { n, f, tolerate, range } = settings;
   if (f === 0) return { model: 'async-crash', rule: 'mean', stop: 'rounds', rounds: 1 };
@@ -98,6 +98,6 @@ function chooseAlgorithm(settings: AgreeSettings, epsilon: number): Algorithm {
       : ({ model: 'async-crash', rule: 'select' } as const);
   const width = sub(fromNumber(range[1]), fromNumber(range[0]));
   const rounds = roundsToReach({ ...algorithm, n, f }, width, fromNumber(epsilon), ROUNDS_MAX);
-  // Without any round, the own input would be the decision, even a wrong one.
+  // Run at least one round. Otherwise a member would decide on its own input, even if that input is faulty.
   return { ...algorithm, stop: 'rounds', rounds: Math.max(1, rounds ?? ROUNDS_MAX) };
 }

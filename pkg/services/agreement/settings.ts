@@ -1,4 +1,4 @@
-/** The arguments of `agree` and `ask`, checked against the number of members, and the quorums that follow. */
+/** Validates the arguments of `agree` and `ask` against the group size, and computes the quorums. */
 import { LabError } from '../../core/errors.ts';
 import type { Millis } from '../../core/ids.ts';
 import { asInteger, asOneOf, asRecord, badShape, list, pair } from '../../wire/schema.ts';
@@ -15,7 +15,7 @@ export interface AgreeSettings {
   readonly timeoutMs: Millis;
 }
 
-/** The k of n > kf: the least that any algorithm needs, and what it takes to stop without knowing a range. */
+/** The k in n > kf. `least` is the lower bound for any algorithm, and `withoutRange` applies if no range is given. */
 const MEMBERS_PER_FAULT = {
   crashes: { least: 2, withoutRange: 3 },
   lies: { least: 3, withoutRange: 5 },
@@ -23,16 +23,17 @@ const MEMBERS_PER_FAULT = {
 
 const OPTIONS = ['f', 'epsilon', 'tolerate', 'range', 'timeoutMs'];
 
-/** @throws {LabError} `ERR_BAD_SHAPE`; `ERR_TOO_FEW` when n members cannot tolerate f faults. */
+/** @throws {LabError} `ERR_BAD_SHAPE`, or `ERR_TOO_FEW` if n members can't tolerate f faults. */
 export function asAgreeSettings(options: unknown, n: number, defaultMs: Millis): AgreeSettings {
   const given = asRecord(options, 'options');
-  // A mistyped `tolerate` must not silently mean crashes.
+  // Reject unknown options, so that a misspelled `tolerate` doesn't silently default to `crashes`.
   const unknown = Object.keys(given).find((name) => !OPTIONS.includes(name));
-  if (unknown !== undefined) throw badShape(unknown, 'options', `only ${OPTIONS.join(', ')}`);
+  if (unknown !== undefined)
+    throw badShape(unknown, 'options', `only the keys ${OPTIONS.join(', ')}`);
   const f = asInteger(given['f'], 'options.f');
   const epsilon = asFinite(given['epsilon'], 'options.epsilon');
   if (epsilon < 1e-100 || epsilon > 1e100)
-    throw badShape(epsilon, 'options.epsilon', 'a number above 0, from 1e-100 to 1e100');
+    throw badShape(epsilon, 'options.epsilon', 'a positive number from 1e-100 to 1e100');
   const tolerate = asOneOf(given['tolerate'] ?? 'crashes', 'options.tolerate', ['crashes', 'lies']);
   const range = given['range'] === undefined ? undefined : asRange(given['range'], n, epsilon);
   const timeoutMs = asDurationMs(given['timeoutMs'] ?? defaultMs, 'options.timeoutMs');
@@ -41,7 +42,7 @@ export function asAgreeSettings(options: unknown, n: number, defaultMs: Millis):
   return settings;
 }
 
-/** @throws {LabError} `ERR_BAD_SHAPE`, also for a value outside the range, or too large for epsilon. */
+/** @throws {LabError} `ERR_BAD_SHAPE` if the value is malformed, out of range, or too large for epsilon. */
 export function asCoordinates(value: unknown, { n, epsilon, range }: AgreeSettings): Coordinates {
   const coordinates = isArray(value)
     ? list(asFinite, COORDINATES_MAX)([...value], 'value')
@@ -49,13 +50,13 @@ export function asCoordinates(value: unknown, { n, epsilon, range }: AgreeSettin
   if (coordinates.length === 0) throw badShape(value, 'value', 'at least one number');
   for (const each of coordinates) {
     if (range !== undefined && (each < range[0] || each > range[1]))
-      throw badShape(each, 'value', `a number in the range, from ${range[0]} to ${range[1]}`);
+      throw badShape(each, 'value', `a number in the range ${range[0]} to ${range[1]}`);
     demandPrecision(each, 'value', n, epsilon);
   }
   return coordinates;
 }
 
-/** What must be equal on all members, in words. */
+/** Describes the settings that must match on all members. Nodes compare this string, so don't reword it. */
 export function describeSettings(settings: AgreeSettings, input: Coordinates): string {
   const { f, epsilon, tolerate, range } = settings;
   return (
@@ -69,17 +70,17 @@ export function needsRange({ n, f, tolerate }: AgreeSettings): boolean {
   return n <= MEMBERS_PER_FAULT[tolerate].withoutRange * f;
 }
 
-/** The median of this many decisions is as good as one's own, as it lies between two honest ones. */
+/** A member can safely adopt the median of this many decisions, because it's bounded by honest decisions. */
 export function adoptionQuorum({ f, tolerate }: AgreeSettings): number {
   return tolerate === 'lies' ? 2 * f + 1 : 1;
 }
 
-/** Once this many members have decided, all others can adopt, so nobody needs the algorithm any more. */
+/** Once this many members have decided, the rest can adopt a decision, so the algorithm can stop. */
 export function releaseQuorum({ f, tolerate }: AgreeSettings): number {
   return tolerate === 'lies' ? 3 * f + 1 : 1;
 }
 
-/** The median of each coordinate. */
+/** Returns the coordinate-wise median. */
 export function medianOf(decisions: readonly Coordinates[]): Coordinates {
   const middle = Math.floor(decisions.length / 2);
   return (decisions[0] ?? []).map(
@@ -94,20 +95,20 @@ function demandMembers(settings: AgreeSettings): void {
   if (n >= needed) return;
   const hint =
     range === undefined
-      ? `; ${least * f + 1} are enough if you say where all values lie, such as range: [0, 100]`
+      ? ` You only need ${least * f + 1} if you specify the range of the values, such as range: [0, 100].`
       : '';
   throw new LabError(
     'ERR_TOO_FEW',
-    `tolerating ${tolerate} with f = ${f} takes ${needed} members, and the group has ${n}${hint}`,
+    `Tolerating ${tolerate === 'lies' ? 'Byzantine faults' : tolerate} with f = ${f} requires ${needed} members, but the group has ${n}.${hint}`,
   );
 }
 
-/** Up to this size, rounding stays within half of epsilon: see `targetSpread`. */
+/** Rejects values so large that rounding error could exceed half of epsilon. See `targetSpread`. */
 function demandPrecision(value: number, path: string, n: number, epsilon: number): void {
   const largest = (epsilon * 2 ** 50) / n ** 2;
   if (Math.abs(value) <= largest) return;
-  const limit = `at most ${largest.toPrecision(3)} in size`;
-  throw badShape(value, path, `${limit}, as rounding would exceed epsilon ${epsilon}`);
+  const limit = `at most ${largest.toPrecision(3)} in magnitude`;
+  throw badShape(value, path, `${limit} to keep rounding error within epsilon ${epsilon}`);
 }
 
 function asRange(value: unknown, n: number, epsilon: number): readonly [number, number] {

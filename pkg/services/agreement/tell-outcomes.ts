@@ -1,15 +1,15 @@
 /**
- * How the method `tell` of an `ask` has ended on this member. The member reports its decision at once, and the asker
- * fetches this afterwards, so that a slow or failing method delays nobody.
+ * Stores the outcome of the `tell` method that `ask` runs on this member. The member reports its decision immediately
+ * and the caller fetches this outcome later, so a slow or failing method doesn't delay the result.
  */
 import { setBounded } from '../../core/maps.ts';
 import type { Reply } from '../method.ts';
 
-/** For askers that never come back. */
+/** Bounds memory use if callers never fetch their outcomes. */
 const OUTCOMES_MAX = 16_384;
 
 export class TellOutcomes {
-  /** By the key of the instance: whichever came first, the end of the method or the asker. */
+  /** For each instance key, holds whichever arrived first: the method's outcome or the caller's request for it. */
   readonly #waiting = new Map<string, { readonly error: unknown } | { readonly asker: Reply }>();
 
   end(key: string, error: unknown): void {

@@ -1,17 +1,15 @@
-/** Collects the answers of several nodes until a deadline. */
+/** Collects responses from several nodes until a deadline. */
 import { LabError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Reply } from '../method.ts';
 
 interface AnswerCollectorOptions {
-  /**
-   * The nodes that have to answer: short ids by peer id. The map is owned by this class from now on.
-   */
+  /** Maps the peer ID of each expected node to its short ID. The collector takes ownership of this map. */
   readonly from: Map<NodeId, string>;
-  /** The deadline, and the length of the wait. */
+  /** When to stop waiting. `timeoutMs` is the corresponding duration. */
   readonly deadline: number;
   readonly timeoutMs: number;
-  /** Called once, with errors and values by short id. */
+  /** Called once, with the errors and values keyed by short ID. */
   readonly reply: Reply;
 }
 
@@ -23,7 +21,7 @@ export class AnswerCollector {
   readonly #values: Record<string, unknown> = {};
   #settled = false;
 
-  /** `reply` may be called at once, if there are no nodes. */
+  /** Calls `reply` immediately if there are no nodes to wait for. */
   constructor(options: AnswerCollectorOptions) {
     this.#options = options;
     this.#sids = options.from;
@@ -35,18 +33,18 @@ export class AnswerCollector {
     return this.#settled;
   }
 
-  /** The deadline; Infinity when the wait is over. */
+  /** The deadline, or Infinity once the collector has settled. */
   get deadline(): number {
     return this.#settled ? Infinity : this.#options.deadline;
   }
 
-  /** Waits for one more node. */
+  /** Adds a node to wait for. */
   expect(id: NodeId, sid: string): void {
     this.#sids.set(id, sid);
     this.#awaited.add(id);
   }
 
-  /** A node turned out to have another id. If `to` is undefined or already expected, the node is only dropped. */
+  /** Changes a node's ID. If `to` is undefined or already expected, just stops waiting for `from`. */
   rename(from: NodeId, to: NodeId | undefined): void {
     const sid = this.#sids.get(from);
     if (sid === undefined || this.#settled) return;
@@ -56,7 +54,7 @@ export class AnswerCollector {
     this.#settleIfComplete();
   }
 
-  /** A node has answered, possibly after it was reported lost. */
+  /** Records a node's response, even if the node was already reported as lost. */
   accept(id: NodeId, value: unknown): void {
     const sid = this.#sids.get(id);
     if (sid === undefined || this.#settled) return;
@@ -66,7 +64,7 @@ export class AnswerCollector {
     this.#settleIfComplete();
   }
 
-  /** A node has answered that it failed. Its later answers do not count. */
+  /** Records a failure that a node reported. Later responses from that node are ignored. */
   reject(id: NodeId, error: Error): void {
     const sid = this.#sids.get(id);
     if (sid === undefined || this.#settled) return;
@@ -76,7 +74,7 @@ export class AnswerCollector {
     this.#settleIfComplete();
   }
 
-  /** A node will not answer. */
+  /** Records an error for a node that isn't going to respond. */
   fail(id: NodeId, code: string, reason: string): void {
     const sid = this.#sids.get(id);
     if (sid === undefined || !this.#awaited.delete(id)) return;
@@ -84,14 +82,15 @@ export class AnswerCollector {
     this.#settleIfComplete();
   }
 
-  /** No more nodes will answer. */
+  /** Records an error for every node that hasn't responded yet. */
   failAll(code: string, reason: string): void {
     for (const id of this.#awaited) this.fail(id, code, reason);
   }
 
   expire(now: number): void {
     const { deadline, timeoutMs } = this.#options;
-    if (deadline <= now) this.failAll('ERR_TIMEOUT', `no answer within ${timeoutMs} ms`);
+    if (deadline <= now)
+      this.failAll('ERR_TIMEOUT', `The node didn't respond within ${timeoutMs} ms.`);
   }
 
   #settleIfComplete(): void {

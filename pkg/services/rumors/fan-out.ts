@@ -1,42 +1,42 @@
-/** The fan-out of gossip in a group: its configuration, and the resulting number of nodes. */
+/** Parses a group's gossip fan-out configuration and computes the resulting number of peers. */
 import { LabError } from '../../core/errors.ts';
 import { fanOutOf, type FanOutPolicy } from '../../algorithms/gossip/fan-out.ts';
 import { badShape } from '../../wire/schema.ts';
 import type { Callable } from '../../wire/values/callable.ts';
 import type { GroupGossipMode } from './message.ts';
 
-/** The gossip configuration of a group. */
+/** A group's gossip configuration. */
 export interface GroupGossipConfig {
   /** Default: `reliable`. */
   readonly mode?: GroupGossipMode | undefined;
-  /** The fan-out as a formula of the number of nodes. */
+  /** The fan-out as a function of the group size. */
   readonly fanOut?: FanOutPolicy | undefined;
-  /** A function that returns the fan-out, given the short ids of the other nodes. Replaces `fanOut`. */
+  /** Returns the fan-out, given the short IDs of the other nodes. Overrides `fanOut`. */
   readonly subset?: Callable | undefined;
 }
 
-/** The fan-out in a group, as this node sees it. */
+/** A group's fan-out, as seen by this node. */
 export interface GossipFanOut {
   readonly mode: GroupGossipMode;
   /** The number of nodes in the group, including this one. */
   readonly nodes: number;
-  /** How many of them a node contacts at a time. */
+  /** The number of peers that a node contacts at a time. */
   readonly fanOut: number;
 }
 
-/** The constants that may be added to ln n. */
+/** The allowed range for the constant c in ln n + c. */
 const LN_CONSTANT = { min: -10, max: 100 };
 
 /**
- * In groups up to this size, the origin sends a rumor to all other nodes itself. It gets a receipt from each
- * of them anyway, and one hop is the fastest and cheapest route as long as one process can write that many
- * messages quickly.
+ * In groups up to this size, the origin sends a rumor directly to every other node. It gets a receipt from each of them
+ * anyway, and a single hop is the fastest and cheapest route as long as one process can send that many messages
+ * quickly.
  */
 const DIRECT_MAX = 64;
 
 /**
- * For `spec`, the number of the handout. With ln n + 3, a rumor of the reliable protocol reaches all nodes
- * without repair in 95 of 100 cases (exp(-e^-3)), even before its tree is built.
+ * `spec` uses the fan-out from the course handout. With ln n + 3, the reliable protocol reaches every node without
+ * repair 95% of the time (exp(-e^-3)), even before its tree is built.
  */
 const DEFAULT_POLICIES: Readonly<Record<GroupGossipMode, FanOutPolicy>> = {
   spec: { kind: 'fixed', peers: 3 },
@@ -44,7 +44,7 @@ const DEFAULT_POLICIES: Readonly<Record<GroupGossipMode, FanOutPolicy>> = {
 };
 
 /**
- * Parses a fan-out as written in an experiment file: an integer, `log2`, `{ln: c}` or `{missing: p}`.
+ * Parses a fan-out in the experiment file format: an integer, `log2`, `{ln: c}`, or `{missing: p}`.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
 export function asFanOut(value: unknown, path: string): FanOutPolicy {
@@ -60,11 +60,11 @@ export function asFanOut(value: unknown, path: string): FanOutPolicy {
   throw badShape(
     value,
     path,
-    'a whole number, log2, {ln: -10 to 100} or {missing: between 0 and 1}',
+    'a nonnegative integer, log2, {ln: -10 to 100}, or {missing: between 0 and 1}',
   );
 }
 
-/** The value of the only field of an object, if it has that name and is a number. */
+/** If `name` is the object's only field and holds a number, returns that number. */
 function soleNumberField(value: unknown, name: string): number | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const [[key, field] = [], ...more] = Object.entries(value);
@@ -72,9 +72,9 @@ function soleNumberField(value: unknown, name: string): number | undefined {
 }
 
 /**
- * The fan-out of a group as a number.
- * @param sids The short ids of the other nodes of the group.
- * @throws {LabError} `ERR_BAD_SHAPE` when `subset` does not return a number; also throws its errors.
+ * Computes a group's fan-out.
+ * @param sids The short IDs of the group's other nodes.
+ * @throws {LabError} `ERR_BAD_SHAPE` if `subset` doesn't return a number. Errors thrown by `subset` propagate.
  */
 export function computeGroupFanOut(
   gid: string,
@@ -91,41 +91,35 @@ export function computeGroupFanOut(
   }
   throw new LabError(
     'ERR_BAD_SHAPE',
-    `the subset of the group "${gid}" gave ${String(count)}; expected a number of nodes`,
+    `The subset function of group "${gid}" must return a number of nodes, but it returned ${String(count)}.`,
   );
 }
 
 /**
- * The fan-out of a group, as a protocol sees it. It is computed when needed, as a `subset` may return another
- * number each time, and at most once per step.
+ * Exposes a group's fan-out to a gossip protocol. Because `subset` can return a different number each time, the fan-out
+ * is computed on demand, at most once per step.
  */
 export class GroupFanOut {
   readonly kind = 'fixed';
   readonly #compute: () => number;
   #cached: number | undefined;
 
-  /** @param compute May throw, as it can be a user-defined function. */
+  /** @param compute Can throw, because it may call user code. */
   constructor(compute: () => number) {
     this.#compute = compute;
   }
 
-  /** Begins a step: the fan-out is computed again when it is next needed. */
+  /** Clears the cached fan-out at the start of a step. */
   reset(): void {
     this.#cached = undefined;
   }
 
-  /**
-   * Begins a step that needs the fan-out.
-   * @throws the errors of `compute`, before anything else happens.
-   */
+  /** Computes the fan-out at the start of a step, so that an error is thrown before the step has any effect. */
   recompute(): void {
     this.#cached = this.#compute();
   }
 
-  /**
-   * If `subset` fails while a rumor is forwarded, there is no caller to inform, and the rumor is not
-   * forwarded.
-   */
+  /** If `subset` throws while we're forwarding a rumor, there's no caller to notify, so we just don't forward it. */
   get peers(): number {
     try {
       this.#cached ??= this.#compute();

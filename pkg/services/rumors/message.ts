@@ -1,4 +1,4 @@
-/** A gossip message between the services of two nodes, with its group and its protocol. */
+/** The envelope for gossip messages between nodes, which identifies the group and the protocol. */
 import { parseSpecMessage, type SpecMessage } from '../../algorithms/gossip/mongering/spec.ts';
 import {
   parseReliableMessage,
@@ -15,18 +15,18 @@ import {
 } from '../../wire/schema.ts';
 import { GID_MAX } from '../groups.ts';
 
-/** `reliable` reaches all nodes that are not cut off; `spec` is exactly the protocol of the handout. */
+/** `reliable` reaches every node that isn't partitioned from the others. `spec` follows the course handout exactly. */
 export const GROUP_GOSSIP_MODES = ['reliable', 'spec'] as const;
 export type GroupGossipMode = (typeof GROUP_GOSSIP_MODES)[number];
 
-/** The messages of both protocols. */
+/** A message from either protocol. */
 export type GroupRumorMessage = SpecMessage | ReliableMessage;
 
 export const gossipFields = {
   gid: string(GID_MAX),
   /** The protocol, chosen by the sender. Only that protocol understands the body. */
   mode: oneOf(...GROUP_GOSSIP_MODES),
-  /** When it was sent, by the clock of the sender. */
+  /** The send time according to the sender's clock. */
   sentAt: optional(asInteger),
   body: anything,
 };
@@ -42,10 +42,10 @@ const PARSERS: Readonly<Record<GroupGossipMode, (body: unknown) => GroupRumorMes
     spec: parseSpecMessage,
   };
 
-/** @throws {LabError} `ERR_BAD_SHAPE` if the body does not belong to the protocol. */
+/** @throws {LabError} `ERR_BAD_SHAPE` if the body isn't a valid message for the protocol. */
 export function asGossipMessage(envelope: GossipEnvelope): GossipMessage {
   const { mode } = envelope;
   const body = PARSERS[mode](envelope.body);
-  if (body === undefined) throw badShape(envelope.body, 'body', `a message of gossip (${mode})`);
+  if (body === undefined) throw badShape(envelope.body, 'body', `a ${mode} gossip message`);
   return { ...envelope, body };
 }

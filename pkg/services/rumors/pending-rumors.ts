@@ -1,20 +1,17 @@
-/**
- * The rumors that this node has started and whose senders still wait for answers: from the direct receivers, and
- * from all nodes of the group.
- */
+/** Tracks the rumors published by this node that are still waiting for responses from the group. */
 import type { NodeId } from '../../core/ids.ts';
 import type { RumorId } from '../../algorithms/gossip/rumor.ts';
 import type { AnswerCollector } from './answer-collector.ts';
 
 export interface PendingRumor {
   readonly gid: string;
-  /** The answers of the nodes to which the origin sent the rumor directly. */
+  /** Responses from the nodes that were sent the rumor directly. */
   readonly direct: AnswerCollector;
-  /** The answers of all nodes. Absent in a mode in which the origin does not get them. */
+  /** Responses from all nodes. Undefined if the protocol doesn't send receipts to the origin. */
   readonly all: AnswerCollector | undefined;
 }
 
-/** The most senders that wait. Beyond that, the one that has waited longest gets an error. */
+/** The maximum number of pending rumors. When it's exceeded, the oldest one fails. */
 const PENDING_MAX = 4096;
 
 export class PendingRumors {
@@ -26,13 +23,16 @@ export class PendingRumors {
       if (this.#pending.size <= PENDING_MAX) break;
       this.#pending.delete(oldest);
       for (const answers of [direct, all]) {
-        answers?.failAll('ERR_TIMEOUT', `${PENDING_MAX} later rumors of this node wait as well`);
+        answers?.failAll(
+          'ERR_TIMEOUT',
+          `Stopped waiting for a response because ${PENDING_MAX} newer rumors are pending.`,
+        );
       }
     }
     this.#dropIfSettled(id, rumor);
   }
 
-  /** The first deadline; Infinity when no sender waits. O(size). */
+  /** The earliest deadline, or Infinity if no rumors are pending. O(size). */
   get nextDeadline(): number {
     let next = Infinity;
     for (const { direct, all } of this.#pending.values()) {
@@ -49,7 +49,7 @@ export class PendingRumors {
     this.#dropIfSettled(id, rumor);
   }
 
-  /** A peer has the rumor, but failed to run it. */
+  /** Records that a peer received the rumor but failed to run it. */
   failed(id: RumorId, from: NodeId, error: Error): void {
     const rumor = this.#pending.get(id);
     if (rumor === undefined) return;
@@ -59,8 +59,8 @@ export class PendingRumors {
   }
 
   /**
-   * A peer cannot be reached.
-   * @param isFinal Stops waiting for its receipt too, because no membership protocol will report its death.
+   * Records that a peer is unreachable.
+   * @param isFinal Whether to stop waiting for its receipt too, because there's no failure detector to declare it dead.
    */
   peerLost(peer: NodeId, reason: string, isFinal: boolean): void {
     this.#forEach(({ direct, all }) => {
@@ -80,7 +80,7 @@ export class PendingRumors {
     this.#forEach((rumor) => {
       if (rumor.gid !== gid) return;
       for (const answers of [rumor.direct, rumor.all]) {
-        answers?.fail(peer, 'ERR_LEFT', `it is not in the group "${gid}" any more`);
+        answers?.fail(peer, 'ERR_LEFT', `The node is no longer in group "${gid}".`);
       }
     });
   }
@@ -100,7 +100,8 @@ export class PendingRumors {
 
   stopped(): void {
     this.#forEach(({ direct, all }) => {
-      for (const answers of [direct, all]) answers?.failAll('ERR_STOPPED', 'this node has stopped');
+      for (const answers of [direct, all])
+        answers?.failAll('ERR_STOPPED', 'The sender has stopped.');
     });
   }
 
