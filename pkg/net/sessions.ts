@@ -113,8 +113,8 @@ export class Sessions {
     const state = link.connected ? 'is connected' : 'was last connected';
     throw new ExplainedRefusal(
       'ERR_DUPLICATE_ID',
-      `a second process calls itself ${id}; the first ${state} from ${link.remote}: ` +
-        'end one of the two, or give it another id',
+      `Two processes are using the ID ${id}. The first one ${state} from ${link.remote}. ` +
+        'Stop one of them or give it a different ID.',
     );
   }
 }

@@ -35,7 +35,7 @@ export function tells(sentence: string, fact: Fact): boolean {
 
 function names(sentence: string, name: string): boolean {
   const whole = name.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
-  return new RegExp(String.raw`(?<![\w])${whole}(?![\w])`).test(sentence);
+  return new RegExp(String.raw`(?<![\w])${whole}(?![\w])`, 'i').test(sentence);
 }
 
 /** Each number as it stands, and in the program's unit. */

@@ -11,17 +11,17 @@ export const VERDICT_LINES = {
 } as const;
 
 /** What checks say of a run that did not come to its end; `cause` says why. */
-export const CUT_SHORT = 'cut short';
+export const CUT_SHORT = "didn't finish";
 
 /** Everybody knows this question from other tools. */
-export const didYouMean = (name: string): string => `did you mean ${name}?`;
+export const didYouMean = (name: string): string => `you mean ${name}?`;
 
 /** Lines of a run over TCP that is going on. */
 export const PROGRESS = {
   /** With the address and the port. */
-  listening: /master is listening on ([\d.]+):(\d+)/,
-  nodeWaits: /waits for the master/,
-  running: /^the experiment begins/m,
-  round: (round: number): RegExp => new RegExp(`round ${round}:`),
-  ending: /^the run ended because /m,
+  listening: /Master listening on ([\d.]+):(\d+)/,
+  nodeWaits: /is waiting for the master/,
+  running: /^All nodes connected/m,
+  round: (round: number): RegExp => new RegExp(`Round ${round}:`),
+  ending: /^Finished: /m,
 } as const;

@@ -93,7 +93,7 @@ describe('launching', () => {
   it('lets a node be started again before the run, and a second master do no harm', async () => {
     await printScripts(fixture('three'), 'network.delayMs=0');
     const [master, first] = [script('master'), script('n1')];
-    await master.said(/is listening/);
+    await master.said(/Master listening/);
     // Of two processes with one id, the later one is refused once the earlier one has joined.
     const twin = script('n1');
     await Promise.race([first.ended, twin.ended]);

@@ -72,7 +72,7 @@ describe('the experiments that come with the lab', () => {
       for (const [, quoted, plain, words = ''] of readFileSync(file, 'utf8').matchAll(suggestion)) {
         const set = quoted ?? plain ?? '';
         const load = (): unknown => loadConfig({ file, overrides: { sets: [set] } });
-        if (words.includes('refuses')) expect(load, `${file} ${set}`).to.throw();
+        if (words.includes('rejected')) expect(load, `${file} ${set}`).to.throw();
         else expect(load, `${file} ${set}`).to.not.throw();
         tried++;
       }
