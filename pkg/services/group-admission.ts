@@ -33,8 +33,7 @@ export class GroupAdmission {
 
   /**
    * Starts a node and adds it to the group on the new node, this node, and every member. If any of them knows a
-   * different
-   * node with the same short ID, the new node is stopped. Members that don't respond learn about it later.
+   * different node with the same short ID, the new node is stopped. Members that don't respond learn about it later.
    */
   spawn(config: unknown, reply: Reply): void {
     const { gid, groups, spawner, process } = this.#context;

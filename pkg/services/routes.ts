@@ -58,8 +58,7 @@ export class Routes {
   }
 
   /**
-   * Removes a service. If it shadowed a built-in service, that service becomes visible again and can be removed in
-   * turn.
+   * Removes a service. If it shadowed a built-in service, that one becomes visible again and can also be removed.
    * @returns the removed service, or undefined if there was none.
    * @throws {LabError} `ERR_RESERVED`.
    */

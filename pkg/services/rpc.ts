@@ -66,8 +66,7 @@ export class Rpc {
 
   /**
    * Returns a stub that runs `fn` on this node, no matter where it's called. Once the stub has been called or
-   * serialized,
-   * it's retained for the life of the node. Until then, it can be garbage collected.
+   * serialized, it's retained for the life of the node. Until then, it can be garbage collected.
    */
   create(fn: Callable): Callable {
     const { self } = this.#options;

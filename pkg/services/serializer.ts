@@ -24,8 +24,7 @@ export class Serializer {
 
   /**
    * Serializes arguments immediately, so that they can be sent later.
-   * @returns an array that caches the outcome. Passing it to `pack` returns the cached result or throws the cached
-   * error.
+   * @returns an array that caches the outcome. Passing it to `pack` returns that result or throws that error.
    */
   snapshot(args: readonly unknown[]): readonly unknown[] {
     return new ArgumentSnapshot(
@@ -45,7 +44,7 @@ export class Serializer {
       return packCopy(value, this.#values);
     } catch (error) {
       if (errorCode(error) !== 'ERR_CODE_REFUSED') throw error;
-      const text = `${errorText(error)} (For services, use the security.shippedCode option.)`;
+      const text = `${errorText(error).replace(/\.$/, '')} (for services, the option is security.shippedCode).`;
       throw new LabError('ERR_CODE_REFUSED', text, { cause: error });
     }
   }

@@ -87,10 +87,8 @@ export class UpdateLog implements UpdateObserver {
 
   /**
    * The methods that other nodes call. `compare` takes summaries and returns the subjects that this node is missing,
-   * and
-   * `hand` delivers those updates. `newer` takes summaries and returns the updates that the caller is missing. In
-   * `quick`
-   * mode, it returns `true` instead if they don't fit in one batch. In `first` mode, it returns only the first batch.
+   * and `hand` delivers those updates. `newer` takes summaries and returns the updates that the caller is missing.
+   * With `quick`, it returns `true` instead if they don't fit in one batch. With `first`, it returns the first batch.
    */
   get service(): Methods {
     return {
@@ -162,10 +160,9 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Whether an update must be resent with a higher timestamp. That's the case if a peer reported a newer update that is
-   * in the future according to our clock, which means that the clocks are skewed. Any other newer update really was
-   * made
-   * later, so it wins.
+   * Whether an update must be resent with a higher timestamp. That's the case if a peer reported a newer update that
+   * is in the future according to our clock, which means that the clocks are skewed. Any other newer update really
+   * was made later, so it wins.
    */
   needsResend(service: string, stamp: UpdateStamp): boolean {
     const isLast = this.#updates.get(subjectOf({ ...stamp, service }))?.at === stamp.at;
@@ -173,9 +170,8 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Logs a group's current members with timestamp 0, so that a new process learns that the group exists. Does nothing
-   * if
-   * the log already has a real update that puts or deletes the group.
+   * Logs a group's current members with timestamp 0, so that a new process learns that the group exists. Does
+   * nothing if the log already has a real update that puts or deletes the group.
    */
   recordBaseline(gid: string, args: readonly unknown[]): void {
     const update = this.#createUpdate(gid, { service: 'groups', method: 'put' }, args, 0);
@@ -269,11 +265,9 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Offers this node's updates to a new member that it learned about late. This node must have been unreachable while
-   * the
-   * member was bootstrapped, so it may have updates that no other node has. Updates by the node that added the member
-   * are
-   * skipped. The offer is delayed because more updates may still be in flight to this node.
+   * Offers this node's updates to a new member that it learned about late. This node must have been unreachable
+   * while the member was bootstrapped, so it may have updates that no other node has. Updates by the node that added
+   * the member are skipped. The offer is delayed because more updates may still be in flight to this node.
    */
   #offerSoon({ name: gid, sid, by }: UpdateStamp): void {
     this.#process.setTimer(`offer:${gid} ${sid}`, OFFER_DELAY_MS, () => {

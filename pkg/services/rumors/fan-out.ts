@@ -28,8 +28,8 @@ export interface GossipFanOut {
 const LN_CONSTANT = { min: -10, max: 100 };
 
 /**
- * In groups up to this size, the origin sends a rumor directly to every other node. It gets a receipt from each of them
- * anyway, and a single hop is the fastest and cheapest route as long as one process can send that many messages
+ * In groups up to this size, the origin sends a rumor directly to every other node. It gets a receipt from each of
+ * them anyway, and a single hop is the fastest and cheapest route as long as one process can send that many messages
  * quickly.
  */
 const DIRECT_MAX = 64;
