@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { giveUp, UNKNOWN } from './launch.js';
+import { exitWithError, UNKNOWN } from './launch.js';
 import { withLock } from './lock.js';
 
 const TOP = fileURLToPath(new URL('..', import.meta.url));
@@ -47,7 +47,7 @@ export function installOnce(sections) {
   try {
     installThroughDraft();
   } catch (error) {
-    giveUp(
+    exitWithError(
       `Couldn't install the dependencies:\n${Object(error).message}\n` +
         `This step needs npm and network access. Run npm ci in ${TOP}, then try again.`,
       UNKNOWN,
@@ -110,7 +110,7 @@ function readJson(path) {
   try {
     return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   } catch (error) {
-    return giveUp(`Can't read ${file}: ${Object(error).message}`, UNKNOWN);
+    return exitWithError(`Can't read ${file}: ${Object(error).message}`, UNKNOWN);
   }
 }
 

@@ -3,7 +3,7 @@
 // file that the command needs. The published package doesn't contain this file.
 import { existsSync } from 'node:fs';
 import { installOnce } from './install.js';
-import { giveUp, UNKNOWN } from './launch.js';
+import { exitWithError, UNKNOWN } from './launch.js';
 import { withLock } from './lock.js';
 import { isUpToDate, startStamp } from './stamp.cjs';
 
@@ -22,5 +22,5 @@ try {
 } catch (error) {
   // esbuild has already printed its own errors.
   if ('errors' in Object(error)) process.exit(UNKNOWN);
-  giveUp(`dist/ is missing or out of date and can't be rebuilt: ${String(error)}`, UNKNOWN);
+  exitWithError(`dist/ is missing or out of date and can't be rebuilt: ${String(error)}`, UNKNOWN);
 }

@@ -11,7 +11,7 @@ import type { Json } from '../core/json.ts';
 import type { Fact } from '../core/process.ts';
 import type { ValueJson } from './agreement/arithmetic.ts';
 
-export interface Memory {
+export interface SavedNodeState {
   /** The values that the node has held so far (v_0, v_1, and so on). */
   readonly values: readonly ValueJson[];
   /** Under `stop: local`, the round in which the node decides. Undefined until it's known. */
@@ -22,15 +22,15 @@ export interface Memory {
 }
 
 /** The state before any events have been recorded. */
-export const EMPTY_MEMORY: Memory = { values: [] };
+export const EMPTY_SAVED_STATE: SavedNodeState = { values: [] };
 
 /** Whether an event changes the saved state, and so must be written to stable storage. */
-export function mustRemember({ kind }: Fact): boolean {
+export function mustPersist({ kind }: Fact): boolean {
   return kind === 'round' || kind === 'estimate' || kind === 'decide' || kind === 'save';
 }
 
 /** Returns the saved state after applying an event. Events that don't need to be persisted leave it unchanged. */
-export function remember(memory: Memory, fact: Fact): Memory {
+export function remember(memory: SavedNodeState, fact: Fact): SavedNodeState {
   const { round, value, rounds } = fact;
   if (fact.kind === 'round' && (typeof value === 'number' || typeof value === 'string')) {
     return { ...memory, values: [...memory.values, value] };

@@ -10,7 +10,7 @@ export interface Draw {
   readonly text: (length: number) => string;
 }
 
-const SIGNS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
+const ALPHANUMERIC = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
 /** @param label Selects an independent random stream for the same seed. */
 export function drawOf(seed: number, label: string): Draw {
@@ -22,6 +22,7 @@ export function drawOf(seed: number, label: string): Draw {
     },
     pick: (items) => items[random.integer(Math.max(1, items.length))],
     shuffle: (items) => random.shuffle(items),
-    text: (length) => Array.from({ length }, () => SIGNS[random.integer(SIGNS.length)]).join(''),
+    text: (length) =>
+      Array.from({ length }, () => ALPHANUMERIC[random.integer(ALPHANUMERIC.length)]).join(''),
   };
 }

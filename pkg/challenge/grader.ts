@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Verdict } from '../checkers/check.ts';
 import { packageFile } from '../runtime/files.ts';
-import { promiseOf, type Attempt, type WorldResult } from './judge.ts';
+import { requirementOf, type Attempt, type ScenarioResult } from './judge.ts';
 import { programIn } from './submission.ts';
 import { killGroupAtExit, killProcessGroup } from '../runtime/watchdog.ts';
 import { withTemporaryFolder } from '../lab/temporary-folder.ts';
@@ -47,7 +47,7 @@ export async function gradeAttempt(
   const results = out
     .split('\n')
     .slice(0, -1)
-    .map((line): WorldResult & { readonly file?: string } => JSON.parse(line));
+    .map((line): ScenarioResult & { readonly file?: string } => JSON.parse(line));
   const file =
     results.length > 0 ? (results[0]?.file ?? '') : await programNameIn(program, challenge);
   const worlds = Object.keys(challenge.worlds);
@@ -59,7 +59,7 @@ export async function gradeAttempt(
     points,
     of: worlds.length,
     world: worlds[points] ?? '',
-    promise: promiseOf(check),
+    promise: requirementOf(check),
     reason: reason.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(),
   });
   const last = results[points];

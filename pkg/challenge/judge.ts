@@ -27,7 +27,7 @@ export interface Attempt {
   readonly progress?: (world: string, runs: number) => void;
 }
 
-export interface WorldResult {
+export interface ScenarioResult {
   readonly world: string;
   readonly verdict: Verdict;
   /** If the scenario didn't pass, the reason and the check that reported it. */
@@ -38,14 +38,14 @@ export interface WorldResult {
 }
 
 /** Describes each built-in check as a requirement. A challenge's own checks are already named that way. */
-const BUILT_IN_PROMISES: Readonly<Record<string, string>> = {
+const BUILT_IN_REQUIREMENTS: Readonly<Record<string, string>> = {
   termination: 'every living node decides',
   'no-errors': 'the program runs without an error',
   determinism: 'the same events always lead to the same actions',
 };
 
-export function promiseOf(check: string): string {
-  return BUILT_IN_PROMISES[check] ?? check;
+export function requirementOf(check: string): string {
+  return BUILT_IN_REQUIREMENTS[check] ?? check;
 }
 
 /** The virtual time limit. If a node hasn't decided by then, we assume that it never will. */
@@ -58,12 +58,12 @@ const SENDS_MAX = 5000;
  * Runs the scenarios in order, and stops after the first one that doesn't pass.
  * @throws {ConfigError} if the challenge itself is invalid.
  */
-export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<WorldResult> {
+export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<ScenarioResult> {
   validateChallenge(attempt.challenge);
   for (const world of Object.keys(attempt.challenge.worlds)) {
-    let result = await judgeWorld(attempt, world);
+    let result = await checkScenario(attempt, world);
     // Retry once, because a busy machine may have stalled a step.
-    if (result.verdict === 'unknown') result = await judgeWorld(attempt, world);
+    if (result.verdict === 'unknown') result = await checkScenario(attempt, world);
     yield result;
     if (result.verdict !== 'pass') return;
   }
@@ -74,7 +74,7 @@ export function validateChallenge(challenge: Challenge): void {
   for (const world of Object.keys(challenge.worlds)) {
     try {
       for (let seed = 1; seed <= 10; seed++)
-        assertPlannable(worldConfig(challenge, { program: [process.execPath] }, world, seed));
+        assertPlannable(scenarioConfig(challenge, { program: [process.execPath] }, world, seed));
     } catch (error) {
       const issue = { path: `worlds.${world}`, message: errorText(error) };
       throw new ConfigError(join(challenge.folder, DEFINITION_FILE), [issue]);
@@ -82,17 +82,17 @@ export function validateChallenge(challenge: Challenge): void {
   }
 }
 
-async function judgeWorld(
+async function checkScenario(
   { challenge, program, seed: first, progress }: Attempt,
   world: string,
-): Promise<WorldResult> {
+): Promise<ScenarioResult> {
   const code = codeOf(program);
   const rows: SeedResult[] = [];
   for (let run = 0; run < challenge.runs; run++) {
     progress?.(world, run);
     const seed = first + run;
     // Check determinism only in the first run, because running two copies of each node takes twice as long.
-    const config = worldConfig(challenge, { ...code, twice: run === 0 }, world, seed);
+    const config = scenarioConfig(challenge, { ...code, twice: run === 0 }, world, seed);
     const obstacle = run === 0 ? whyNotRunnable(config) : undefined;
     if (obstacle !== undefined)
       return { world, verdict: 'unknown', reason: reasonOf({ detail: obstacle }, program) };
@@ -146,7 +146,7 @@ async function confirmFailure(
   searched: ExperimentConfig,
   seed: number,
   program: string,
-): Promise<Omit<WorldResult, 'world'>> {
+): Promise<Omit<ScenarioResult, 'world'>> {
   const config = { ...experimentOf({ config: searched, swarm: false }, seed), seed };
 
   const { verdict, checks } = (await simRunner(false)(config, seed)).judgement;
@@ -172,7 +172,7 @@ export function reasonOf(
 }
 
 /** @param code The `protocol` settings that point to the student's program. */
-function worldConfig(
+function scenarioConfig(
   challenge: Challenge,
   code: object,
   world: string,

@@ -12,12 +12,12 @@ import {
 } from '../challenge/definition.ts';
 import {
   judgeAttempt,
-  promiseOf,
+  requirementOf,
   reasonOf,
   type Attempt,
-  type WorldResult,
+  type ScenarioResult,
 } from '../challenge/judge.ts';
-import { storyOf } from '../challenge/story.ts';
+import { summarizeFailure } from '../challenge/failure-summary.ts';
 import { count } from '../core/wording.ts';
 import { nodeCount } from '../experiment/schema/nodes.ts';
 import { suggest } from '../config/suggest.ts';
@@ -64,8 +64,8 @@ export const main = defineCommand('challenge', async (argv, script) => {
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
   const [name, program] = args._.map(String);
-  const hints = demandWholeNumber('--hint', args.hint);
-  const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
+  const hints = requireNonNegativeInteger('--hint', args.hint);
+  const seed = requireNonNegativeInteger('--seed', args.seed ?? drawSeed());
   if (args.start !== undefined && args._.length !== 1) {
     throw new UsageError(
       `--start requires exactly one challenge name, for example: ${script} hello --start mine.mjs`,
@@ -103,7 +103,7 @@ export const main = defineCommand('challenge', async (argv, script) => {
   });
 });
 
-export function demandWholeNumber(option: string, value: number): number {
+export function requireNonNegativeInteger(option: string, value: number): number {
   if (Number.isInteger(value) && value >= 0 && value <= 1e15) return value;
   throw new UsageError(`${option} must be a non-negative integer, for example ${option} 2.`);
 }
@@ -231,13 +231,15 @@ async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<nu
 
 async function explainResult(
   { challenge, program }: Attempt,
-  result: WorldResult,
+  result: ScenarioResult,
   { hints, repeatCommand, isUnpacked }: CheckOptions,
 ): Promise<void> {
   const { verdict, check: name = '', reason = '', failure } = result;
-  const story = failure && (await storyOf(challenge, failure.config, name));
+  const story = failure && (await summarizeFailure(challenge, failure.config, name));
   const headline =
-    verdict === 'fail' ? `Failed check: ${promiseOf(name)}.` : "Your program couldn't be checked.";
+    verdict === 'fail'
+      ? `Failed check: ${requirementOf(name)}.`
+      : "Your program couldn't be checked.";
   print(
     '',
     verdictText(verdict, headline),

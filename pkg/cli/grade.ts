@@ -9,7 +9,7 @@ import { csvLine } from '../lab/csv.ts';
 import { shellWord } from '../lab/launch/shell.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';
-import { loadChallengeByName, demandWholeNumber } from './challenge.ts';
+import { loadChallengeByName, requireNonNegativeInteger } from './challenge.ts';
 import { listenForInterrupt, UsageError, defineCommand } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
@@ -51,7 +51,7 @@ export const main = defineCommand('grade', async (argv, script) => {
   if (args.out !== undefined && existsSync(join(args.out, 'grades.csv'))) {
     throw new UsageError(`${args.out} already contains grades. Choose another folder for --out.`);
   }
-  const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
+  const seed = requireNonNegativeInteger('--seed', args.seed ?? drawSeed());
   const challenge = await loadChallengeByName(name);
   validateChallenge(challenge);
   const folder = RunFolder.create(args.out, `${challenge.name}-grades`).path;

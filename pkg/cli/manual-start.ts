@@ -17,14 +17,14 @@ export function withSecretOption<T>(argv: Argv<T>) {
 }
 
 /** @throws {ConfigError} unless the engine is `tcp`, the only one with processes to start. */
-export function demandTcp({ engine }: ExperimentConfig, file: string): void {
+export function requireTcp({ engine }: ExperimentConfig, file: string): void {
   if (engine === 'tcp') return;
   const message = `A simulated run has no processes to start manually. Use ${commandText('run')}, or set engine: tcp.`;
   throw new ConfigError(file, [{ path: 'engine', value: engine, message }]);
 }
 
 /** Rejects `master.port: 0` (any free port), because manually started processes need the port in advance. */
-export function demandFixedPort({ master }: ExperimentConfig, file: string): void {
+export function requireFixedPort({ master }: ExperimentConfig, file: string): void {
   if (master.port !== 0) return;
   const message =
     "Manually started processes need to know the master's port. Set a fixed port, for example " +
@@ -33,7 +33,7 @@ export function demandFixedPort({ master }: ExperimentConfig, file: string): voi
 }
 
 /** Rejects experiments that kill or pause nodes, because Murmuration can only signal processes that it started. */
-export function demandNoSignals(config: ExperimentConfig, file: string): void {
+export function rejectSignalFaults(config: ExperimentConfig, file: string): void {
   const kinds = planRun(config, config.seed ?? 0).schedule.map(({ action }) => action.kind);
   const kind = kinds.find((each) => ['crash', 'restart', 'pause'].includes(each));
   if (kind === undefined) return;

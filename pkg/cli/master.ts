@@ -13,7 +13,12 @@ import {
 } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
-import { demandFixedPort, demandTcp, withSecretOption, demandNoSignals } from './manual-start.ts';
+import {
+  requireFixedPort,
+  requireTcp,
+  withSecretOption,
+  rejectSignalFaults,
+} from './manual-start.ts';
 import { errorText } from '../core/errors.ts';
 
 export const main = defineCommand('master', async (argv, script) => {
@@ -29,9 +34,9 @@ export const main = defineCommand('master', async (argv, script) => {
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
   const config = loadSingleExperiment(args);
-  demandTcp(config, args.config);
-  demandFixedPort(config, args.config);
-  demandNoSignals(config, args.config);
+  requireTcp(config, args.config);
+  requireFixedPort(config, args.config);
+  rejectSignalFaults(config, args.config);
   warnIfUnencrypted(config);
   const secret = readSecret(args.secretFile, args.config);
   // Update `runs/latest` only once we're listening. If another master has the port, the link belongs to its run.

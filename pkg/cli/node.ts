@@ -1,11 +1,11 @@
 /** `node`: manually starts one node of an experiment, on any host that can reach the master. */
 import { isNodeId } from '../core/ids.ts';
-import { nodePlaces } from '../experiment/schema/nodes.ts';
+import { nodeAddresses } from '../experiment/schema/nodes.ts';
 import { readSecret } from '../lab/launch/secret.ts';
 import { streamLog, warningsOnly } from '../runtime/log.ts';
 import { joinRun } from '../lab/node/by-hand.ts';
 import { runBareNode, isBareNodeCommand } from './bare-node.ts';
-import { demandFixedPort, demandTcp, withSecretOption } from './manual-start.ts';
+import { requireFixedPort, requireTcp, withSecretOption } from './manual-start.ts';
 import { listenForInterrupt, UsageError, defineCommand } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { loadSingleExperiment, withExperimentOptions } from './experiment-options.ts';
@@ -36,9 +36,9 @@ const runExperimentNode = defineCommand('node', async (argv, script) => {
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
   const config = loadSingleExperiment(args);
-  demandTcp(config, args.config);
-  demandFixedPort(config, args.config);
-  const places = nodePlaces(config);
+  requireTcp(config, args.config);
+  requireFixedPort(config, args.config);
+  const places = nodeAddresses(config);
   const place = places.find(({ id }) => id === args.id);
   if (place === undefined || !isNodeId(args.id)) {
     const known = places.map(({ id }) => id).join(', ');

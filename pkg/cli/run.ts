@@ -5,7 +5,7 @@ import { engineFor } from '../lab/engine-for.ts';
 import { assertPlannable, drawSeed } from '../lab/run.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import type { LaunchPrefix } from '../runtime/hosts/launch.ts';
-import { demandTcp, demandNoSignals } from './manual-start.ts';
+import { requireTcp, rejectSignalFaults } from './manual-start.ts';
 import { UsageError, defineCommand } from './command.ts';
 import { catalogueText, withListOption } from './list.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
@@ -67,14 +67,14 @@ export const main = defineCommand('run', async (argv, script) => {
   }
   rejectShardOptions(args, args.config);
   if (scripts !== undefined) {
-    demandTcp(config, args.config);
+    requireTcp(config, args.config);
     const { printScripts } = await import('../lab/launch/scripts.ts');
     const written = {
       ...config,
       seed: config.seed ?? drawSeed(),
       security: portableSecurity(config, args),
     };
-    demandNoSignals(written, args.config);
+    rejectSignalFaults(written, args.config);
     process.stdout.write(
       await printScripts({ config: written, source: args.config, folder: scripts }),
     );

@@ -11,12 +11,12 @@ export function addDependentDefaults(data: unknown): void {
   );
   const list = perNode ?? valueAt(data, ['nodes', 'ids']);
   if (Array.isArray(list)) setDefault(data, 'nodes', 'count', list.length);
-  if (leavesMachine(data)) setDefault(data, 'security', 'mode', 'tls');
+  if (isExternallyReachable(data)) setDefault(data, 'security', 'mode', 'tls');
   for (const [, kind] of KIND_LIST) kind.addDefaults?.(data);
 }
 
 /** Whether the master or a node has an address that other machines can reach. */
-export function leavesMachine(data: unknown): boolean {
+export function isExternallyReachable(data: unknown): boolean {
   const places = [valueAt(data, ['master']), valueAt(data, ['nodes'])].flat();
   const ips = places.flatMap((place) => [valueAt(place, ['ip']), valueAt(place, ['listen'])]);
   return ips.some((ip) => typeof ip === 'string' && !isLoopback(ip));

@@ -115,14 +115,14 @@ export function combinationProblems({ data, problem, values }: Combination): str
     .map(({ path, message }) => {
       const where = pathText(path);
       const isPerNode = PER_NODE_LISTS.some((list) => pathText(list) === where);
-      const text = withPeriod(isCounted && isPerNode ? drawnInstead(where) : message);
+      const text = withPeriod(isCounted && isPerNode ? randomValuesHint(where) : message);
       return `${where}${/^(?:must|is missing)\b/.test(text) ? '' : ':'} ${text}`;
     })
     .join(' ');
 }
 
 /** Suggests random values, because a list with one entry per node works for only one node count. */
-function drawnInstead(list: string): string {
+function randomValuesHint(list: string): string {
   const range = list === 'nodes.inputs' ? '{min: 0, max: 1}' : '...';
   return `To sweep nodes.count, use ${list}: {uniform: ${range}}`;
 }

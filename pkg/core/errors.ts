@@ -111,7 +111,7 @@ const FILE_LIMIT =
 const DISK_FULL = 'Free up some disk space, or write to a different disk';
 
 /** Suggested fixes for system resource errors, by error code. Only the user can fix these. */
-const REMEDIES: ReadonlyMap<string, string> = new Map([
+const SUGGESTED_FIXES: ReadonlyMap<string, string> = new Map([
   ['EMFILE', FILE_LIMIT],
   ['ENFILE', FILE_LIMIT],
   ['ENOSPC', DISK_FULL],
@@ -121,6 +121,6 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns a suggested fix for a system error, such as a full disk, or undefined for any other error. */
-export function remedyFor(error: unknown): string | undefined {
-  return REMEDIES.get(errorCode(error));
+export function suggestedFixFor(error: unknown): string | undefined {
+  return SUGGESTED_FIXES.get(errorCode(error));
 }

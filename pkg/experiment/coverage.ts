@@ -34,7 +34,7 @@ export interface Coverage extends FaultBounds {
 }
 
 /** Returns the faults that an experiment specifies. A probabilistic fault counts as one. */
-export function faultsAskedBy(config: Experiment): FaultBounds & Pick<Coverage, 'loss'> {
+export function requestedFaults(config: Experiment): FaultBounds & Pick<Coverage, 'loss'> {
   const { schedule, plan = [] } = faultsOf(config);
   const random = randomFaultsOf(config);
   const has = (...kinds: readonly string[]): boolean =>
@@ -85,7 +85,7 @@ export function faultsLeftOut(
   covered: Coverage,
   given: GivenBounds,
 ): readonly string[] {
-  const asked = faultsAskedBy(config);
+  const asked = requestedFaults(config);
   const isShort = (kind: keyof FaultBounds): boolean => {
     const isBounded = covered[kind] > 0 && covered[kind] === given[kind];
     return !isBounded && covered[kind] < Math.max(asked[kind], given[kind] ?? 0);

@@ -13,7 +13,7 @@ import type { NodePlace, Inputs } from './schema/nodes.ts';
 import type { ExperimentConfig, ExperimentPlan, InputsById } from './experiment.ts';
 import type { ValueJson } from '../algorithms/agreement/arithmetic.ts';
 import type { NodeId } from '../core/ids.ts';
-import { drawCrashPlan } from '../faults/crash-plan.ts';
+import { randomCrashPlan } from '../faults/crash-plan.ts';
 
 /** Everything that a node needs to know about the experiment. It's the same for every node in a run. */
 export interface RunSetup<P extends ExperimentPlan = ExperimentPlan> {
@@ -53,7 +53,7 @@ export interface PlanContext extends Pick<RunPlan, 'nodes' | 'schedule'> {
 /** A plan's random choices. Writing them to the experiment file makes the run reproducible. */
 export interface RunDraws {
   readonly seed: number;
-  /** Each node's input, in `nodePlaces` order. Empty if the experiment has no inputs. */
+  /** Each node's input, in `nodeAddresses` order. Empty if the experiment has no inputs. */
   readonly inputs: readonly InputsById[string][];
   readonly crashes: readonly CrashPoint[];
   /** One fault per `faults.schedule` entry, in the same order. */
@@ -101,7 +101,7 @@ export function listedOrDrawnCrashes(
   },
 ): readonly CrashPoint[] {
   if (plan !== undefined) return plan;
-  return drawCrashPlan({
+  return randomCrashPlan({
     candidates: ids.filter((id) => !faulty.has(id)),
     budget: f - faulty.size,
     probability: crash.probability,

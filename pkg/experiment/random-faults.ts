@@ -18,7 +18,7 @@ import {
   WINDOW_MS,
 } from './schema/sections/random-faults.ts';
 import type { ScheduleEntry } from './schema/schedule-entry.ts';
-import { crashesBeside, killedBy, roomForCrashes } from './deaths.ts';
+import { sendCountCrashes, killedBy, roomForCrashes } from './crashes.ts';
 
 type TimeTrigger = Extract<Trigger, { readonly kind: 'time' }>;
 
@@ -88,7 +88,7 @@ export function drawFaults(
   // A restart would revive a node that is supposed to stay down.
   const doomed = new Set([
     ...killedBy('crash', named),
-    ...crashesBeside([...named, ...crashes], experiment, random).map(({ node }) => node),
+    ...sendCountCrashes([...named, ...crashes], experiment, random).map(({ node }) => node),
   ]);
   const restartable = honest.filter((id) => !doomed.has(id));
   const faultyMax = Math.max(1, kindSetting(experiment, 'f') ?? 1);

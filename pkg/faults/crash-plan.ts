@@ -15,7 +15,7 @@ import type { Random } from '../core/random.ts';
  * @param candidates The nodes that can crash, excluding Byzantine nodes.
  * @param budget The maximum number of crashes.
  */
-export function drawCrashPlan(options: {
+export function randomCrashPlan(options: {
   readonly candidates: readonly NodeId[];
   readonly budget: number;
   readonly probability: number;

@@ -1,6 +1,6 @@
 /** Applies faults to a node's outgoing links. A thousand nodes have a million links, so most links share rules. */
 import { invariant } from '../core/errors.ts';
-import { placesOf, type Millis, type NodeId } from '../core/ids.ts';
+import { indexMapOf, type Millis, type NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import {
   applyLinkRules,
@@ -53,10 +53,10 @@ export function networkLinks(
   const rules = linkRulesWith(faults, delay, streamFor, hits);
   return rules.length === 0
     ? undefined
-    : new EqualLinks({ rules, labels, cursor, random, from, places: placesOf(ids) });
+    : new SharedRuleLinks({ rules, labels, cursor, random, from, places: indexMapOf(ids) });
 }
 
-interface EqualLinksParts {
+interface SharedRuleLinksParts {
   readonly rules: readonly LinkRule[];
   /** The label of each rule's random stream. */
   readonly labels: readonly string[];
@@ -70,12 +70,12 @@ interface EqualLinksParts {
 const STREAM_WORDS = 4;
 
 /** Shares rules among links that differ only in their random streams, so each link needs just 16 bytes per rule. */
-class EqualLinks implements OutgoingLinks {
-  readonly #parts: EqualLinksParts;
+class SharedRuleLinks implements OutgoingLinks {
+  readonly #parts: SharedRuleLinksParts;
   /** Stream states, by link and rule. A valid state is never all zeros, so zeros mark a link that hasn't been used. */
   readonly #streams: Int32Array;
 
-  constructor(parts: EqualLinksParts) {
+  constructor(parts: SharedRuleLinksParts) {
     this.#parts = parts;
     this.#streams = new Int32Array(STREAM_WORDS * parts.rules.length * parts.places.size);
   }

@@ -17,9 +17,9 @@ export async function engineFor(
     const { simEngine } = await import('./sim/simulate.ts');
     return simEngine({ fast: false });
   }
-  const [{ tcpEngine }, { freshSecret }] = await Promise.all([
+  const [{ tcpEngine }, { generateSecret }] = await Promise.all([
     import('./tcp-engine.ts'),
     import('../runtime/secret.ts'),
   ]);
-  return tcpEngine({ start: { by: 'master', logFolder, launch }, secret: freshSecret() });
+  return tcpEngine({ start: { by: 'master', logFolder, launch }, secret: generateSecret() });
 }

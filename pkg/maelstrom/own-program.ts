@@ -4,7 +4,7 @@ import { GLOMERS, type Variants } from './glomers/registry.ts';
 import type { Program } from './node/node.ts';
 
 /** @throws if the arguments are invalid. */
-export function ownProgram(
+export function builtInProgram(
   name: string,
   argv: readonly string[],
 ): { readonly program: Program; readonly seed: number } {

@@ -24,7 +24,7 @@ import {
 import type { Link } from './link.ts';
 import { Listener, openServer } from './listener.ts';
 import type { MeshLog, MeshEvents, MeshOptions, PeerOptions } from './mesh-options.ts';
-import { demandSecurity, socketsOf, type Address, type Sockets } from './sockets.ts';
+import { assertSecurityMode, createSockets, type Address, type Sockets } from './sockets.ts';
 import { LinkTable } from './link-table.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 
@@ -112,9 +112,9 @@ export class Mesh {
   static async listen(options: MeshOptions): Promise<Mesh> {
     const { id, ip, run, security } = options;
     const mode = security?.mode ?? 'auth';
-    demandSecurity(mode, ip, options.secret);
+    assertSecurityMode(mode, ip, options.secret);
     const secret = mode === 'off' ? '' : options.secret;
-    const sockets = await socketsOf(mode, secret);
+    const sockets = await createSockets(mode, secret);
     const { server, address } = await openServer(options);
     try {
       const self = { id: typeof id === 'string' ? id : id(address), mode, run, secret };

@@ -80,7 +80,7 @@ const lookupLocalhost: LookupFunction = (name, options, done) => {
 };
 
 /** Returns the sockets for a mode. TLS is loaded lazily because it adds milliseconds to startup. */
-export async function socketsOf(mode: SecurityMode, secret: string): Promise<Sockets> {
+export async function createSockets(mode: SecurityMode, secret: string): Promise<Sockets> {
   if (mode !== 'tls') return PLAIN_SOCKETS;
   const { tlsSockets } = await import('./tls-sockets.ts');
   return tlsSockets(secret);
@@ -90,7 +90,7 @@ export async function socketsOf(mode: SecurityMode, secret: string): Promise<Soc
  * Checks that a mode is allowed for this address and secret.
  * @throws {LabError} `ERR_INSECURE`.
  */
-export function demandSecurity(mode: SecurityMode, ip: string, secret: string): void {
+export function assertSecurityMode(mode: SecurityMode, ip: string, secret: string): void {
   if (mode === 'off' && !isLoopback(ip)) {
     throw new LabError(
       'ERR_INSECURE',

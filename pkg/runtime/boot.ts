@@ -47,7 +47,7 @@ export async function boot(options: BootOptions): Promise<NodeExtension> {
   const extension = createExtension?.(node) ?? defaultExtension(node, log);
   await node.listen();
   listening(node.self);
-  leaveWhenOrphaned(invitation.launcher, extension);
+  exitWhenOrphaned(invitation.launcher, extension);
   try {
     extension.begin();
     await Promise.race([runOnStartAndReport(node, invitation), rejectWhenEnded(node)]);
@@ -105,7 +105,7 @@ async function runOnStartAndReport(
  * Shuts down the node when its parent process exits. A connected node would notice the closed connection anyway, but a
  * node that isn't connected would keep dialing until it timed out.
  */
-function leaveWhenOrphaned(launcherPid: number, extension: NodeExtension): void {
+function exitWhenOrphaned(launcherPid: number, extension: NodeExtension): void {
   const timer = setInterval(() => {
     if (process.ppid === launcherPid) return;
     clearInterval(timer);

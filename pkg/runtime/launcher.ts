@@ -1,7 +1,7 @@
 /** Starts and signals local node processes, reports the errors they exit with, and makes sure none are orphaned. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
-import { errorCode, errorText, LabError, remedyFor } from '../core/errors.ts';
+import { errorCode, errorText, LabError, suggestedFixFor } from '../core/errors.ts';
 import { environmentFullError, invitationVariables, type Invitation } from './invitation.ts';
 import { streamLog } from './log.ts';
 import { Watchdog } from './watchdog.ts';
@@ -47,7 +47,7 @@ function signalChild(child: ChildProcess, name: Signal): boolean {
 }
 
 /** A last resort that kills all children if this process exits with an uncaught exception. */
-function killLiving(): void {
+function killAllChildren(): void {
   for (const child of living) signalChild(child, 'SIGKILL');
 }
 
@@ -93,10 +93,10 @@ export class LocalLauncher implements Launcher {
       child = spawnNode(invitation, logFile, this.#stdout);
     } catch (error) {
       // We're out of file descriptors, the log folder is gone, or the launcher is shutting down.
-      setImmediate(() => ended({ code: null, signal: null, lastWords: withRemedy(error) }));
+      setImmediate(() => ended({ code: null, signal: null, lastWords: errorTextWithFix(error) }));
       return { pid: undefined, signal: () => false };
     }
-    if (living.size === 0) process.once('exit', killLiving);
+    if (living.size === 0) process.once('exit', killAllChildren);
     living.add(child);
     const { pid } = child;
     if (pid !== undefined) watchdog.watch(pid);
@@ -109,11 +109,11 @@ export class LocalLauncher implements Launcher {
       if (!this.#alive.delete(child)) return;
       living.delete(child);
       if (pid !== undefined) watchdog.release(pid);
-      if (living.size === 0) process.off('exit', killLiving);
+      if (living.size === 0) process.off('exit', killAllChildren);
       if (this.#alive.size === 0) this.#onAllEnded();
       ended({ code, signal, lastWords: text });
     };
-    child.once('error', (error) => end(null, null, withRemedy(error)));
+    child.once('error', (error) => end(null, null, errorTextWithFix(error)));
     // `close` comes after `exit`, once all of the child's output has been read.
     child.once(logFile === undefined ? 'close' : 'exit', (code, signal) =>
       end(code, signal, readError(code)),
@@ -182,7 +182,7 @@ export function readLastError(logFile: string, code: number | null): string {
     }
     return readError;
   } catch (error) {
-    return `Can't write to the node's log: ${withRemedy(error)}`;
+    return `Can't write to the node's log: ${errorTextWithFix(error)}`;
   }
 }
 
@@ -210,8 +210,8 @@ function truncate(text: string): string {
   return text.length <= ERROR_CHARACTERS_MAX ? text : `${text.slice(0, ERROR_CHARACTERS_MAX)}...`;
 }
 
-function withRemedy(error: unknown): string {
-  const remedy = remedyFor(error);
+function errorTextWithFix(error: unknown): string {
+  const remedy = suggestedFixFor(error);
   return remedy === undefined ? errorText(error) : `${errorText(error)}. ${remedy}`;
 }
 

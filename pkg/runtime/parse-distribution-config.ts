@@ -14,7 +14,7 @@ import { Hosts } from './hosts/hosts.ts';
 import { parseLaunch } from './hosts/launch.ts';
 import { streamLog, warningsOnly } from './log.ts';
 import { NODE_PROGRAM } from './program.ts';
-import { SECRET_CHARACTERS_MIN, freshSecret, runName } from './secret.ts';
+import { SECRET_CHARACTERS_MIN, generateSecret, runName } from './secret.ts';
 import type { TcpNodeOptions } from './tcp-node-options.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -67,7 +67,7 @@ export function parseDistributionConfig(
   asRecord(config, 'config');
   const {
     onStart: _own,
-    secret = freshSecret(),
+    secret = generateSecret(),
     security,
     timeoutMs,
     limits,

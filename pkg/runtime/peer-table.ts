@@ -16,7 +16,7 @@ import {
   MESSAGE_TOO_BIG,
 } from '../services/commands.ts';
 import { ServiceTransport } from './service-transport.ts';
-import { Outages } from './outages.ts';
+import { OutageTracker } from './outages.ts';
 
 /** What the peer table needs from its node. */
 interface PeerTableOptions {
@@ -46,7 +46,7 @@ export class PeerTable {
   /** The address that the mesh dials for each known node. */
   readonly #dialled = new Map<NodeId, NodeInfo>();
   readonly #observers: MeshEvents[] = [];
-  readonly #outages = new Outages((peer) => this.#options.isAwaited(peer));
+  readonly #outages = new OutageTracker((peer) => this.#options.isAwaited(peer));
 
   constructor(options: PeerTableOptions) {
     this.#options = options;

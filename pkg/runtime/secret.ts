@@ -6,7 +6,7 @@ const SECRET_BYTES = 32;
 /** Shorter secrets can be guessed. */
 export const SECRET_CHARACTERS_MIN = 16;
 
-export function freshSecret(): string {
+export function generateSecret(): string {
   return randomBytes(SECRET_BYTES).toString('base64url');
 }
 

@@ -15,16 +15,16 @@ const ADMISSION_MS = millis(1000);
 
 /** How long a batch of booted nodes waits for the next node to boot, and the maximum batch size. */
 const NEXT_BOOT_MS = millis(500);
-const TOGETHER_MAX = 128;
+const BATCH_SIZE_MAX = 128;
 
-interface Arrival {
+interface BootedNode {
   readonly node: NodeInfo;
   readonly reply: Reply;
 }
 
 export class GroupAdmission {
   readonly #context: GroupContext;
-  readonly #waiting: Arrival[] = [];
+  readonly #waiting: BootedNode[] = [];
   #booting = 0;
 
   constructor(context: GroupContext) {
@@ -44,7 +44,7 @@ export class GroupAdmission {
       else reply(error);
       const timer = `admit:${gid}`;
       process.clearTimer(timer);
-      if (this.#booting <= 0 || this.#waiting.length >= TOGETHER_MAX) this.#admitWaiting();
+      if (this.#booting <= 0 || this.#waiting.length >= BATCH_SIZE_MAX) this.#admitWaiting();
       else process.setTimer(timer, NEXT_BOOT_MS, () => this.#admitWaiting());
     });
     this.#booting += 1;
@@ -53,7 +53,7 @@ export class GroupAdmission {
   #admitWaiting(): void {
     const context = this.#context;
     const { gid, groups, bundler, spawner, updateLog } = context;
-    const added: Arrival[] = [];
+    const added: BootedNode[] = [];
     for (const { node, reply } of this.#waiting.splice(0)) {
       const settle: Reply = (failure) => {
         if (failure === null) reply(null, node);
@@ -69,7 +69,7 @@ export class GroupAdmission {
     if (added.length === 0) return;
 
     updateLog.recordBaseline(gid, bundler.snapshot('groups', 'put', [gid, groups.get(gid)]));
-    const ready: Arrival[] = [];
+    const ready: BootedNode[] = [];
     let pending = added.length;
     const nodes = added.map(({ node }) => node);
     // A restarted process has an older view of the group, so it must be told about each new node.
@@ -91,7 +91,7 @@ export class GroupAdmission {
     });
   }
 
-  #announce({ node, reply }: Arrival, except: ReadonlySet<string>): void {
+  #announce({ node, reply }: BootedNode, except: ReadonlySet<string>): void {
     const { gid } = this.#context;
 
     const target = { service: 'groups', method: 'add' };

@@ -77,7 +77,7 @@ function describeObject(thrown: object): string {
  * Normalizes a response's error to null, an Error, or a map of errors by short ID. User-defined methods can pass
  * anything to their callback. By convention, any falsy value means success.
  */
-export function asAnswerError(error: unknown): unknown {
+export function asResponseError(error: unknown): unknown {
   if (error instanceof Error) return error;
   if (typeof error === 'object' && error !== null) {
     const isMap = Object.values(error).every((each) => each instanceof Error);

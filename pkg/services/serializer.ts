@@ -3,7 +3,7 @@ import { LabError, errorCode, errorText, invariant } from '../core/errors.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { packCopy } from '../wire/values/pack.ts';
 import { unpack } from '../wire/values/unpack.ts';
-import { asAnswerError, asError, type Reply } from './method.ts';
+import { asResponseError, asError, type Reply } from './method.ts';
 
 /** A call's arguments, along with their serialized form as of the time of the call. */
 class ArgumentSnapshot extends Array<unknown> {
@@ -57,7 +57,7 @@ export class Serializer {
     try {
       return this.pack(answer);
     } catch (packError) {
-      const error = asAnswerError(answer[0]) ?? asError(packError);
+      const error = asResponseError(answer[0]) ?? asError(packError);
       return packCopy([error], { ...this.#values, describe: true });
     }
   }
@@ -75,7 +75,7 @@ export class Serializer {
       const answer = unpack(packed, this.#values);
       invariant(Array.isArray(answer), 'A response must be an array.');
       const [error, value, more]: readonly unknown[] = answer;
-      return [asAnswerError(error), value, more];
+      return [asResponseError(error), value, more];
     } catch (error) {
       return [asError(error)];
     }

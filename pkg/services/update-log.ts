@@ -181,12 +181,12 @@ export class UpdateLog implements UpdateObserver {
 
   /** Sends a node the updates that it may have missed because its connection broke. */
   resync(node: NodeInfo): void {
-    this.#push(node, this.#updatesToPush(node), ignoreAnswer);
+    this.#push(node, this.#updatesToPush(node), ignoreResponse);
   }
 
   /** Readmits a node that has come back or restarted. It rejoins its groups once it has their updates. */
   readmit(node: NodeInfo): void {
-    this.#push(node, this.#updatesToPush(node), this.#restoreAfterSync(node, ignoreAnswer));
+    this.#push(node, this.#updatesToPush(node), this.#restoreAfterSync(node, ignoreResponse));
   }
 
   /**
@@ -255,7 +255,7 @@ export class UpdateLog implements UpdateObserver {
   /** Stores the updates in a response, and returns whether any were new. Ignores a malformed response. */
   #storeAll(answer: unknown): boolean {
     let isNews = false;
-    tryOrReply(ignoreAnswer, () => {
+    tryOrReply(ignoreResponse, () => {
       for (const update of Array.isArray(answer) ? asUpdates(answer) : []) {
         isNews ||= !this.#isKnown(update);
         this.#store(update);
@@ -273,7 +273,7 @@ export class UpdateLog implements UpdateObserver {
     this.#process.setTimer(`offer:${gid} ${sid}`, OFFER_DELAY_MS, () => {
       const node = this.#groups.has(gid) ? this.#groups.get(gid)[sid] : undefined;
       const updates = this.#updatesOf([gid]).filter((update) => update.by !== by);
-      if (node !== undefined) this.#push(node, updates, ignoreAnswer);
+      if (node !== undefined) this.#push(node, updates, ignoreResponse);
     });
   }
 
@@ -404,11 +404,11 @@ export class UpdateLog implements UpdateObserver {
 
   /** Ignores errors, because later calls to the missing service will report the failure. */
   #apply({ service, method, args }: GroupUpdate): void {
-    tryOrReply(ignoreAnswer, () => {
+    tryOrReply(ignoreResponse, () => {
       this.#process.runLocally(
         { service, method },
         this.#process.serializer.unpackArguments(args),
-        ignoreAnswer,
+        ignoreResponse,
       );
     });
   }
@@ -461,4 +461,4 @@ export class UpdateLog implements UpdateObserver {
   }
 }
 
-function ignoreAnswer(): void {}
+function ignoreResponse(): void {}

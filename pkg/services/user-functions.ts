@@ -3,7 +3,7 @@
  * we inspect a function's source to find out whether it uses its callback.
  */
 import { isCallable, type Callable } from '../wire/values/callable.ts';
-import { asAnswerError, asError, replyOnce, type Reply } from './method.ts';
+import { asResponseError, asError, replyOnce, type Reply } from './method.ts';
 
 export interface UserCall {
   readonly args: readonly unknown[];
@@ -21,7 +21,7 @@ export function callUserFunction(
   self: unknown,
   { args, reply, mayReturnNothing = false }: UserCall,
 ): void {
-  const answer = replyOnce((error, ...values) => reply(asAnswerError(error), ...values));
+  const answer = replyOnce((error, ...values) => reply(asResponseError(error), ...values));
   try {
     const result: unknown = Reflect.apply(fn, self, [...args, answer]);
     if (isThenable(result)) {

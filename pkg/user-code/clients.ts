@@ -10,7 +10,7 @@ type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 export const ANSWERED = 'answered';
 
 /** Tells a restarted node where its waiting clients should resume. The argument `{ids}` has one request ID each. */
-export const GO_ON = 'go-on';
+export const RESUME_CLIENTS = 'go-on';
 
 const TIMER_PREFIX = 'request#';
 /** Replaces `TIMER_PREFIX` in a user's timer name. Request IDs are numbers, so no request timer has this prefix. */
@@ -51,7 +51,7 @@ export class Clients {
   /**
    * Returns the timers to set at startup: one for each waiting client's first request, and one per independent request.
    * @param restarted Whether the node was restarted, in which case the requests that came due while it was down are
-   *   lost. Only the master knows how far each waiting client got (see `GO_ON`).
+   *   lost. Only the master knows how far each waiting client got (see `RESUME_CLIENTS`).
    */
   initialTimers(now: Millis, restarted: boolean): readonly Timer[] {
     const due = this.#requests.filter(
@@ -79,7 +79,7 @@ export class Clients {
   /** Handles a command from the master and returns the timers to set. Ignores commands that aren't for clients. */
   onCommand(name: string, args: Json, now: Millis): readonly Timer[] {
     if (name === ANSWERED) return this.onAnswer(args, now);
-    const ids = name === GO_ON && isRecord(args) ? args['ids'] : undefined;
+    const ids = name === RESUME_CLIENTS && isRecord(args) ? args['ids'] : undefined;
     if (!Array.isArray(ids)) return [];
     return this.#requests.filter(({ id }) => ids.includes(id)).map((it) => timerOf(it, now, 0));
   }

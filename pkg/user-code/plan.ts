@@ -3,7 +3,7 @@ import type { CrashPoint } from '../core/crash-point.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 
-/** The Byzantine strategies that work with any message format (see `liars.ts`). */
+/** The Byzantine strategies that work with any message format (see `byzantine.ts`). */
 export const PROTOCOL_LIARS = ['equivocate', 'forge', 'silent', 'omit', 'replay', 'alter'] as const;
 export type ProtocolLiar = (typeof PROTOCOL_LIARS)[number];
 

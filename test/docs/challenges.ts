@@ -1,7 +1,7 @@
 /** `docs/challenges.md`: each task with the smallest run in which its start fails, as a sentence and a picture. */
 import { loadChallenge, builtInChallengeFolders, starterFileOf, type Challenge } from '../../pkg/challenge/definition.ts';
 import { judgeAttempt, reasonOf } from '../../pkg/challenge/judge.ts';
-import { storyOf } from '../../pkg/challenge/story.ts';
+import { summarizeFailure } from '../../pkg/challenge/failure-summary.ts';
 import { figureFile } from '../../pkg/report/draw/figure.ts';
 
 const GENERATED = /(<!-- generated[^>]*-->\n).*(<!-- end -->)/s;
@@ -31,7 +31,7 @@ export async function challengeDocuments(page: string): Promise<ReadonlyMap<stri
 async function firstFailure(challenge: Challenge): Promise<{ reason: string; svg: string }> {
   const program = starterFileOf(challenge, '.mjs');
   for await (const { failure, check = '' } of judgeAttempt({ challenge: { ...challenge, runs: 10 }, program, seed: 1 })) {
-    const story = failure && (await storyOf(challenge, failure.config, check));
+    const story = failure && (await summarizeFailure(challenge, failure.config, check));
     const figure = (await story?.page())?.figures.find((each) => each.kind === 'messages');
     if (story !== undefined && figure !== undefined) return { reason: reasonOf(story.finding, program), svg: figureFile(figure) };
   }

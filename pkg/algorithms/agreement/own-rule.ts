@@ -37,7 +37,7 @@ export type OwnRule = (values: readonly number[], context: RuleContext) => numbe
  *
  * @param arithmetic Must be `float`, whose values are also numbers in JSON.
  */
-export function applyOwnRule<V>(
+export function applyCustomRule<V>(
   { toJson, parse }: Arithmetic<V>,
   rule: OwnRule,
   trimmed: readonly V[],

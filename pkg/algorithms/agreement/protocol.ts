@@ -8,7 +8,7 @@ import { AsyncValueProcess, SyncValueProcess } from './rounds/value-process.ts';
 import { BINARY_PROTOCOL, type BinaryMessage } from './rounds/binary.ts';
 import { DELPHI_PROTOCOL, type DelphiMessage } from './rounds/delphi.ts';
 import { GRADECAST_PROTOCOL, type GradecastMessage } from './rounds/gradecast.ts';
-import type { Memory } from '../stable-storage.ts';
+import type { SavedNodeState } from '../stable-storage.ts';
 import type { OwnRule } from './own-rule.ts';
 import type { AgreementPlan, Model } from './plan.ts';
 import type { RoundProtocol } from './rounds/round-process.ts';
@@ -55,7 +55,7 @@ export function isSynchronous({ model }: Pick<AgreementPlan, 'model'>): boolean 
 export function agreementProcess(
   self: NodeId,
   plan: AgreementPlan,
-  memory?: Memory,
+  memory?: SavedNodeState,
   ownRule?: OwnRule,
 ): Explorable<AgreementMessage> {
   return withArithmetic(plan.arithmetic, (arithmetic) =>

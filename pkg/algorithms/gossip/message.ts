@@ -38,13 +38,13 @@ export type RumorMessage = TypeOf<typeof rumorMessage>;
 export type HeardMessage = MessageOf<{ heard: typeof heardFields }>;
 
 /** A message defined by a custom protocol. `kind` is used to count messages by type, and is never `rumor`. */
-export interface OwnMessage {
+export interface CustomMessage {
   readonly kind: string;
   readonly body: Json;
 }
 
 /** Parses a custom protocol's message, which is either a rumor or one of the protocol's own types. */
-export const parseOwnMessage = tryParse((value, path): RumorMessage | OwnMessage => {
+export const parseCustomMessage = tryParse((value, path): RumorMessage | CustomMessage => {
   const { kind, body } = asRecord(value, path);
   if (kind === 'rumor') return rumorMessage(value, path);
   return { kind: asString(kind, 'kind', Infinity), body: aPayload(body, 'body') };

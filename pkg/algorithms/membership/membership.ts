@@ -40,7 +40,7 @@ import { asArray, asNodeId, asNumber, asRecord } from '../../wire/schema.ts';
 import { MembershipView, PUSH_TIMER, SUSPICION_TIMER } from './view.ts';
 import { MembershipEffects } from './effects.ts';
 import { ViewSync, SWEEP_TIMER } from './view-sync.ts';
-import { INQUIRY_TIMER, SuspectProber } from './suspect-prober.ts';
+import { SUSPECT_PROBE_TIMER, SuspectProber } from './suspect-prober.ts';
 import { ProbeOrder } from './probe-order.ts';
 import { LocalHealth } from './local-health.ts';
 import { MEMBERS_MAX, MemberTable } from './members.ts';
@@ -73,7 +73,7 @@ interface MembershipOptions {
   readonly settings?: MembershipSettings;
 }
 
-interface LivingMember {
+interface LiveMember {
   readonly id: NodeId;
   readonly info: JsonObject;
 }
@@ -116,7 +116,7 @@ export class Membership implements Process<MembershipMessage> {
   }
 
   /** The other members that this node considers alive, including suspects, in no particular order. */
-  get members(): readonly LivingMember[] {
+  get members(): readonly LiveMember[] {
     return [...this.#members.living].map((id) => ({ id, info: this.#members.get(id)?.info ?? {} }));
   }
 
@@ -208,7 +208,7 @@ export class Membership implements Process<MembershipMessage> {
     else if (timer === DIRECT_TIMER) this.#prober.probeIndirectly();
     else if (timer === PUSH_TIMER) this.#view.push();
     else if (timer === SWEEP_TIMER) this.#viewSync.sweep();
-    else if (timer === INQUIRY_TIMER) this.#suspectProber.probeSuspects();
+    else if (timer === SUSPECT_PROBE_TIMER) this.#suspectProber.probeSuspects();
     else if (timer.startsWith(NACK_TIMER)) this.#prober.onRelayTimeout(Number(argument));
     else if (timer.startsWith(CHECK_TIMER))
       this.#prober.onCheckTimeout(asNodeId(argument, timer), lateMs);

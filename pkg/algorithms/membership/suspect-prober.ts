@@ -12,7 +12,7 @@ import type { MessageComposer } from './message-composer.ts';
 import type { MembershipContext } from './context.ts';
 
 /** The timer for pings to suspects. */
-export const INQUIRY_TIMER = 'inquiry';
+export const SUSPECT_PROBE_TIMER = 'inquiry';
 
 interface SuspectProberParts extends MembershipContext {
   readonly composer: MessageComposer;
@@ -29,8 +29,8 @@ export class SuspectProber {
   /** Schedules the next pings while there are suspects. The interval is `probeMs`, regardless of local health. */
   ensureTimer(): void {
     const { effects, settings, suspicions } = this.#parts;
-    if (suspicions.size > 0 && !effects.isSet(INQUIRY_TIMER)) {
-      effects.setTimer(INQUIRY_TIMER, settings.probeMs);
+    if (suspicions.size > 0 && !effects.isSet(SUSPECT_PROBE_TIMER)) {
+      effects.setTimer(SUSPECT_PROBE_TIMER, settings.probeMs);
     }
   }
 
@@ -51,6 +51,6 @@ export class SuspectProber {
   }
 
   stop(): void {
-    this.#parts.effects.clearTimer(INQUIRY_TIMER);
+    this.#parts.effects.clearTimer(SUSPECT_PROBE_TIMER);
   }
 }

@@ -10,7 +10,7 @@ import { counterexampleFigures } from './page.ts';
 import { fitText } from '../view/terminal.ts';
 import { labelledLine, verdictText } from '../view/verdict-lines.ts';
 
-interface Circumstances {
+interface ExploreSummaryOptions {
   readonly name: string;
   readonly seed: number;
   readonly seconds: number;
@@ -27,7 +27,7 @@ const STOPS: Readonly<Record<ExploreLimit, string>> = {
 
 export function exploreSummary(
   report: ExploreReport,
-  { name, seed, seconds, columns }: Circumstances,
+  { name, seed, seconds, columns }: ExploreSummaryOptions,
 ): readonly string[] {
   const { verdict, violation, stoppedBy, growth, leftOut, states, endings, covered } = report;
   const size = `${count(states, 'state')} (${formatInteger(endings)} terminal) in ${seconds.toFixed(1)} s`;

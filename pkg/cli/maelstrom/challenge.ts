@@ -66,7 +66,7 @@ export async function challengeCommand(argv: readonly string[], script: string):
     for (const selected of chosen) {
       const { signal } = interrupt;
       const results = await runChallenge(selected, { ...args, args: programArgs, screen, signal });
-      rows.push(...results.flatMap((result, run) => judgeCriteria(selected, run, result)));
+      rows.push(...results.flatMap((result, run) => evaluateCriteria(selected, run, result)));
       isConclusive &&= results.every((result) => result['valid?'] !== 'unknown');
       if (interrupt.signal.aborted) break;
     }
@@ -115,7 +115,7 @@ async function runChallenge(
   return results;
 }
 
-function judgeCriteria(
+function evaluateCriteria(
   { id, criteria, runs }: GlomersChallenge,
   run: number,
   results: CheckResult,

@@ -6,7 +6,7 @@
  */
 import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
 import { runVirtual, SILENT_OBSERVER } from '../../maelstrom/virtual-nodes.ts';
-import { judgeTest } from '../../maelstrom/workbench/results.ts';
+import { checkTest } from '../../maelstrom/workbench/results.ts';
 import { runTest } from '../../maelstrom/workbench/run.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
@@ -56,7 +56,7 @@ const OPTIONS = {
 const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
 
 /** The measurements in one table row. */
-interface Figures {
+interface Measurements {
   readonly messagesPerOp: number;
   readonly medianMs: number;
   readonly maxMs: number;
@@ -107,20 +107,21 @@ export async function compareCommand(argv: readonly string[], script: string): P
   return lost === 0 ? EXIT.pass : EXIT.fail;
 }
 
-const MEASURE_BY_WORLD: Readonly<Record<World, (comparison: Comparison) => Promise<Figures>>> = {
-  stdio: measureProcesses,
-  virtual: ({ settings, variant }) => {
-    const program = GLOMERS.get('broadcast')?.get(variant) ?? (() => {});
-    const { session } = runVirtual(program, settings, broadcastWorkload);
-    return Promise.resolve(figuresOf(judgeTest(session, settings, broadcastWorkload)));
-  },
-  tcp: (comparison) => measureLab('tcp', comparison),
-  sim: (comparison) => measureLab('sim', comparison),
-};
+const MEASURE_BY_WORLD: Readonly<Record<World, (comparison: Comparison) => Promise<Measurements>>> =
+  {
+    stdio: measureProcesses,
+    virtual: ({ settings, variant }) => {
+      const program = GLOMERS.get('broadcast')?.get(variant) ?? (() => {});
+      const { session } = runVirtual(program, settings, broadcastWorkload);
+      return Promise.resolve(measurementsOf(checkTest(session, settings, broadcastWorkload)));
+    },
+    tcp: (comparison) => measureExperiment('tcp', comparison),
+    sim: (comparison) => measureExperiment('sim', comparison),
+  };
 
 const ignore = (): void => {};
 
-async function measureProcesses({ settings, variant, signal }: Comparison): Promise<Figures> {
+async function measureProcesses({ settings, variant, signal }: Comparison): Promise<Measurements> {
   const { results } = await withTemporaryFolder((logs) =>
     runTest({
       settings,
@@ -134,17 +135,17 @@ async function measureProcesses({ settings, variant, signal }: Comparison): Prom
       signal,
     }),
   );
-  return figuresOf(results);
+  return measurementsOf(results);
 }
 
 /**
  * Runs a broadcast experiment just to collect its metrics, with no run folder or progress output.
  * @throws {ConfigError} if the options don't describe a valid experiment.
  */
-async function measureLab(
+async function measureExperiment(
   engine: 'tcp' | 'sim',
   { settings, variant, signal }: Comparison,
-): Promise<Figures> {
+): Promise<Measurements> {
   const { nodes, rate, timeLimitMs: loadMs, latency, seed } = settings;
   const text = JSON.stringify({
     experiment: 'broadcast',
@@ -175,7 +176,7 @@ async function measureLab(
   };
 }
 
-function figuresOf({ net, workload }: CheckResult): Figures {
+function measurementsOf({ net, workload }: CheckResult): Measurements {
   const latencies = jsonObjectOf(workload)['stable-latencies'];
   return {
     messagesPerOp: numberOf(jsonObjectOf(net)['servers'], 'msgs-per-op'),

@@ -1,7 +1,7 @@
 /** Shows a run's progress as a live status line on a terminal, or as periodic log lines otherwise. */
 import { createLogUpdate } from 'log-update';
 import { jsonText } from '../../maelstrom/json.ts';
-import type { Oddity } from '../../maelstrom/workbench/oddities.ts';
+import type { ProtocolWarning } from '../../maelstrom/workbench/protocol-warnings.ts';
 import type { JournalEvent } from '../../maelstrom/workbench/journal.ts';
 import type { Session } from '../../maelstrom/workbench/session.ts';
 import type { SessionPhase, SessionObserver } from '../../maelstrom/workbench/session-events.ts';
@@ -52,7 +52,7 @@ export class SessionProgress implements SessionObserver {
     this.print(value === 'null' ? f : `${f} ${value}`);
   }
 
-  oddity(node: string, kind: Oddity, example: string): void {
+  oddity(node: string, kind: ProtocolWarning, example: string): void {
     this.print(`${node} ${kind}, ${example}`);
   }
 

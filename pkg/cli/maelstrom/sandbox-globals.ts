@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import promisedTimers from 'node:timers/promises';
 import * as library from '../../maelstrom/index.ts';
-import type { Surroundings } from '../../maelstrom/virtual-nodes.ts';
+import type { ProcessEnvironment } from '../../maelstrom/virtual-nodes.ts';
 
 export const NODE_LIBRARY = 'murmuration/maelstrom';
 /** The date at the start of every run. It has to be realistic, because programs build IDs from it. */
@@ -21,7 +21,7 @@ const ASYNC_FUNCTIONS = /^(?:once|on|promisify|callbackify|rejects|doesNotReject
 const USE_LIBRARY = `Use the functions in '${NODE_LIBRARY}' instead`;
 const USE_RANDOM = 'Use Math.random() instead';
 
-interface GlobalsOptions extends Surroundings {
+interface GlobalsOptions extends ProcessEnvironment {
   readonly argv: readonly string[];
   readonly runNode: typeof library.runNode;
   readonly refuse: (what: string, advice: string) => never;
@@ -89,7 +89,7 @@ function streamTo(writeLine: (line: string) => void): NodeJS.WritableStream {
   return Object({ write });
 }
 
-function timersOf({ after }: Surroundings) {
+function timersOf({ after }: ProcessEnvironment) {
   /** Programs can also cancel a timer by its numeric ID. */
   const byId: object[] = [];
   const clear = (timer: unknown): void =>

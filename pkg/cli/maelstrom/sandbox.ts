@@ -7,8 +7,8 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { LabError, errorText } from '../../core/errors.ts';
 import { bundleAsScript } from '../../experiment/user-code/bundle.ts';
 import type { runNode } from '../../maelstrom/index.ts';
-import { ownProgram } from '../../maelstrom/own-program.ts';
-import type { Surroundings, VirtualProcess } from '../../maelstrom/virtual-nodes.ts';
+import { builtInProgram } from '../../maelstrom/own-program.ts';
+import type { ProcessEnvironment, VirtualProcess } from '../../maelstrom/virtual-nodes.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { Realm } from '../../user-code/realm.ts';
 import { UsageError } from '../command.ts';
@@ -19,7 +19,10 @@ export interface Sandbox {
    * @param onCrash Called on an uncaught exception or unhandled rejection, either of which would kill a real process.
    * @throws {LabError} `ERR_BIN` if the program can't run in virtual time.
    */
-  readonly spawn: (surroundings: Surroundings, onCrash: (error: string) => void) => VirtualProcess;
+  readonly spawn: (
+    surroundings: ProcessEnvironment,
+    onCrash: (error: string) => void,
+  ) => VirtualProcess;
   /** @throws {LabError} `ERR_BIN` if the program used an unsupported API, even if it caught the error. */
   readonly assertFit: () => void;
 }
@@ -27,7 +30,7 @@ export interface Sandbox {
 /** @throws {LabError} `ERR_BIN` if the program isn't JavaScript or TypeScript, or can't be bundled. */
 export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
   if (dirname(bin) === dirname(realpathSync(packageFile('#cmd/glomers/echo.js'))))
-    return ownSandbox(bin, args);
+    return builtInSandbox(bin, args);
   const code = bundled(bin);
   let refusal: LabError | undefined;
   const assertFit = (): void => {
@@ -56,19 +59,23 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
       runNode: (...call) => void calls.push(call),
       refuse(what, advice) {
         const error = new Error(`${what} isn't available in virtual time`);
-        refusal ??= unfit(bin, `it uses ${located(error, what)}. ${advice}`);
+        refusal ??= unsupportedProgramError(bin, `it uses ${located(error, what)}. ${advice}`);
         throw error;
       },
     });
     try {
       realm.run(environment, () => realm.load());
     } catch (error) {
-      throw refusal ?? unfit(bin, `it threw ${located(error)} while loading`);
+      throw refusal ?? unsupportedProgramError(bin, `it threw ${located(error)} while loading`);
     }
     const [program, options] = calls[0] ?? [];
     if (program === undefined)
       throw (
-        refusal ?? unfit(bin, `it doesn't call runNode from '${NODE_LIBRARY}' when it's loaded`)
+        refusal ??
+        unsupportedProgramError(
+          bin,
+          `it doesn't call runNode from '${NODE_LIBRARY}' when it's loaded`,
+        )
       );
     return {
       program,
@@ -99,7 +106,7 @@ function reportRejections(): void {
   Reflect.get(process, '_tickCallback')?.();
 }
 
-function unfit(bin: string, reason: string): LabError {
+function unsupportedProgramError(bin: string, reason: string): LabError {
   return new LabError(
     'ERR_BIN',
     `${basename(bin)} can't run in virtual time: ${reason}. To test it with real processes, omit --engine sim.`,
@@ -108,7 +115,7 @@ function unfit(bin: string, reason: string): LabError {
 
 function bundled(bin: string): string {
   const requirement = `it must be a JavaScript or TypeScript program that uses runNode from '${NODE_LIBRARY}'`;
-  if (!/\.[cm]?[jt]s$/i.test(bin)) throw unfit(bin, requirement);
+  if (!/\.[cm]?[jt]s$/i.test(bin)) throw unsupportedProgramError(bin, requirement);
   try {
     return bundleAsScript(bin, [NODE_LIBRARY]);
   } catch (error) {
@@ -116,14 +123,17 @@ function bundled(bin: string): string {
       /Top-level await is.*/g,
       "top-level await isn't supported. Move it into an async function",
     );
-    throw unfit(bin, readFileSync(bin, 'utf8').includes('runNode') ? reason : requirement);
+    throw unsupportedProgramError(
+      bin,
+      readFileSync(bin, 'utf8').includes('runNode') ? reason : requirement,
+    );
   }
 }
 
 /** The built-in solutions have no module-level state, so they don't need a separate realm. */
-function ownSandbox(bin: string, args: readonly string[]): Sandbox {
+function builtInSandbox(bin: string, args: readonly string[]): Sandbox {
   try {
-    const { program } = ownProgram(basename(bin, '.js'), args);
+    const { program } = builtInProgram(basename(bin, '.js'), args);
     return { spawn: () => ({ program, run: (step) => step() }), assertFit: () => undefined };
   } catch (error) {
     throw new UsageError(`${basename(bin)}: ${errorText(error)}`);

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { SILENT_OBSERVER, virtualSession } from '../../maelstrom/virtual-nodes.ts';
-import { judgeTest } from '../../maelstrom/workbench/results.ts';
+import { checkTest } from '../../maelstrom/workbench/results.ts';
 import type { TestRunOptions, TestOutcome } from '../../maelstrom/workbench/run.ts';
 import { runOnce } from '../../user-code/loop-guard.ts';
 import { TimeLimitError, loopText, userCodeTimeouts } from '../../user-code/timeouts.ts';
@@ -68,5 +68,5 @@ export async function runInVirtualTime(
     for (const line of lines) options.onDiagnosticLine?.(node, line);
     writeFileSync(join(logs ?? '', `${node}.log`), lines.map((line) => `${line}\n`).join(''));
   }
-  return { session, results: judgeTest(session, settings, workload) };
+  return { session, results: checkTest(session, settings, workload) };
 }

@@ -6,7 +6,7 @@ import type { Axis, LinesFigure, Series } from '../../report/page.ts';
 import { UsageError } from '../command.ts';
 import { flawsOf, lowestCurve, coverageNoteOf, withNotes, type Estimate } from './caveats.ts';
 import { exponentOf } from './exponent.ts';
-import { wordsOfName } from './field-words.ts';
+import { labelsFromName } from './field-labels.ts';
 import { spreadPlots } from './spread-plot.ts';
 import {
   PLOTTED_CURVES_MAX,
@@ -16,7 +16,7 @@ import {
   layOut,
   namesOf,
   selectCells,
-  settingWords,
+  formatSetting,
   splitAssignment,
   sweptFields,
   type PlottedCurve,
@@ -83,7 +83,7 @@ const SPREAD = 'spread';
 export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonly LinesFigure[] {
   const cells = selectCells(whole.cells, choice.only ?? []);
   const report = { ...whole, cells };
-  const fields = sweptFields(whole.cells, textsOf(choice.label ?? [], whole.cells));
+  const fields = sweptFields(whole.cells, parseLabelOptions(choice.label ?? [], whole.cells));
   const varied = fields.filter((field) => labelsIn(cells, field).length > 1);
   const [x, curve] = (['x', 'curves'] as const).map((option) => {
     const name = choice[option];
@@ -112,13 +112,13 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
   const means = wantsSpread ? [] : meanPlots(report, { varied, x, curve }, choice);
   const fixed = fields
     .filter((field) => !varied.includes(field) && labelsIn(whole.cells, field).length > 1)
-    .map((field) => settingWords(field, labelsIn(cells, field).join()));
+    .map((field) => formatSetting(field, labelsIn(cells, field).join()));
   const suffix = fixed.length === 0 ? '' : ` (${fixed.join(', ')})`;
   return [...means, ...spread].map((plot) => ({ ...plot, title: plot.title + suffix }));
 }
 
 /** Parses the `--label` options. Throws a `UsageError` if one doesn't match any swept setting or value. */
-function textsOf(
+function parseLabelOptions(
   labels: readonly string[],
   cells: readonly CellReport[],
 ): ReadonlyMap<string, string> {
@@ -233,7 +233,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   'time until all read a value': 'stableMs',
 };
 
-function meanOf(key: string, head = key, name = wordsOfName(key).name): Measure {
+function meanOf(key: string, head = key, name = labelsFromName(key).name): Measure {
   return {
     name,
     ...(key.endsWith('Ms') && { unit: 'ms' }),

@@ -20,7 +20,7 @@ import { tcpEngine } from '../../lab/tcp-engine.ts';
 import { listenForInterrupt } from '../command.ts';
 import type { LaunchPrefix } from '../../runtime/hosts/launch.ts';
 import { packageVersion } from '../../runtime/files.ts';
-import { freshSecret } from '../../runtime/secret.ts';
+import { generateSecret } from '../../runtime/secret.ts';
 import { drawSeed } from '../../lab/run.ts';
 import { EXIT } from '../exit-codes.ts';
 import { displayPath, commandText, launchOptionText } from '../invocation.ts';
@@ -137,7 +137,7 @@ async function sweepInFolder(
       tcpEngineFor: ({ cell, seed: own }) => {
         const logFolder = folder.freshLogs(`cell-${cell}-seed-${own}`);
         const nodes = { by: 'master', logFolder, launch: command.prefix } as const;
-        return tcpEngine({ start: nodes, secret: freshSecret() });
+        return tcpEngine({ start: nodes, secret: generateSecret() });
       },
     });
   } finally {

@@ -3,10 +3,10 @@ import { groupBy } from '../../core/maps.ts';
 import { valueAt, isMapping } from '../../experiment/schema/problem.ts';
 import type { CellReport } from '../../lab/sweep/report.ts';
 import { UsageError } from '../command.ts';
-import { fieldWords, valueWords, type FieldWords } from './field-words.ts';
+import { fieldWords, valueLabel, type FieldLabels } from './field-labels.ts';
 import { settingLabel, shortFieldName, wholeSettingText } from './table.ts';
 
-export interface PlottedField extends FieldWords {
+export interface PlottedField extends FieldLabels {
   readonly path: string;
   /** Returns a short, unique label for this setting's value in a combination. */
   readonly labelOf: (cell: CellReport) => string;
@@ -48,8 +48,8 @@ export function namesOf({ path, symbol, name, alias = name }: PlottedField): rea
 function fieldOf(path: string, cells: readonly CellReport[]): PlottedField {
   const byJson = new Map(cells.map(({ values }) => [JSON.stringify(values[path]), values[path]]));
   const values = [...byJson.values()];
-  const briefWords = (value: unknown): string => valueWords(withoutShared(value, values));
-  const wordsOf = [valueWords, briefWords].find((each) => {
+  const briefWords = (value: unknown): string => valueLabel(withoutShared(value, values));
+  const wordsOf = [valueLabel, briefWords].find((each) => {
     const words = values.map(each);
     const areShort = words.every(({ length }) => length <= LABEL_CHARACTERS_MAX);
     return areShort && new Set(words).size === values.length;
@@ -101,7 +101,7 @@ export function labelsIn(
 }
 
 /** Formats a setting as `n = 5`, `maximum delay = 20 ms`, `attack: extreme`, or just `w-msr`. */
-export function settingWords(field: PlottedField, label: string): string {
+export function formatSetting(field: PlottedField, label: string): string {
   const { symbol, unit, speaksForItself } = field;
   if (!/^-?\d/.test(label)) return speaksForItself === true ? label : `${symbol}: ${label}`;
   return `${symbol} = ${label}${unit === undefined ? '' : ` ${unit}`}`;
@@ -197,9 +197,9 @@ export function layOut(
 ): PlotLayout {
   const facets = fields.filter((field) => field !== curve);
   const panels = groupBy(cells, (cell) =>
-    facets.map((field) => settingWords(field, field.labelOf(cell))).join(', '),
+    facets.map((field) => formatSetting(field, field.labelOf(cell))).join(', '),
   );
-  const curves = [...groupBy(cells, (cell) => curve && settingWords(curve, curve.labelOf(cell)))];
+  const curves = [...groupBy(cells, (cell) => curve && formatSetting(curve, curve.labelOf(cell)))];
   const isCut = curve !== undefined && curves.length > PLOTTED_CURVES_MAX;
   return {
     panels: [...panels].map(([title, own]) => ({

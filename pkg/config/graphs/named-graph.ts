@@ -1,6 +1,6 @@
 /** A graph as it's described in a file, with named nodes and one-way or two-way edges. */
 import { count } from '../../core/wording.ts';
-import { CROWD_MAX } from '../../experiment/schema/sections/nodes.ts';
+import { LARGE_SCALE_MAX } from '../../experiment/schema/sections/nodes.ts';
 import type { GRAPH_FORMATS } from '../../experiment/schema/sections/table-reference.ts';
 import { DataFileError } from '../tables/readings.ts';
 import type { FileLayout, Row } from '../tables/rows.ts';
@@ -38,8 +38,10 @@ export class GraphBuilder {
     let place = this.#places.get(name);
     if (place === undefined) {
       place = this.#places.size;
-      if (place >= CROWD_MAX)
-        throw new DataFileError(`The graph has more than ${CROWD_MAX} nodes, which is the limit.`);
+      if (place >= LARGE_SCALE_MAX)
+        throw new DataFileError(
+          `The graph has more than ${LARGE_SCALE_MAX} nodes, which is the limit.`,
+        );
       this.#places.set(name, place);
     }
     return place;
@@ -92,7 +94,7 @@ export function tooManyEdges(): DataFileError {
 const MISTAKES_SHOWN = 3;
 
 /** Throws if there are any invalid rows. The message describes the first few and counts the rest. */
-export function refuseRows(
+export function rejectRows(
   wrong: readonly Row[],
   what: (row: Row) => string,
   advice: string,
@@ -111,7 +113,7 @@ function distinct(
   const known = new Map<number, (typeof edges)[number]>();
   for (const edge of edges) {
     if (edge.from === edge.to) continue;
-    const key = Math.min(edge.from, edge.to) * CROWD_MAX + Math.max(edge.from, edge.to);
+    const key = Math.min(edge.from, edge.to) * LARGE_SCALE_MAX + Math.max(edge.from, edge.to);
     const earlier = known.get(key);
     if (earlier === undefined) known.set(key, edge);
     else earlier.both ||= edge.both || edge.from !== earlier.from;

@@ -2,7 +2,7 @@
 import {
   GraphBuilder,
   isWholeNumber,
-  refuseRows,
+  rejectRows,
   type GraphOptions,
   type NamedGraph,
 } from './named-graph.ts';
@@ -32,7 +32,7 @@ export function readMatrixMarket(text: string, { directed = false }: GraphOption
       `Line ${size.line} declares ${announced} entries, but the file has ${entries.length}.`,
     );
   }
-  demandNumbers(entries, 0, n);
+  requireNodeNumbers(entries, 0, n);
   const graph = new GraphBuilder();
   graph.numberedNodes(1, n);
   // A symmetric matrix stores only one triangle, so each entry represents both directions.
@@ -50,9 +50,9 @@ function isSquareSize(cells: readonly string[]): boolean {
 }
 
 /** Throws unless every row has node numbers from 1 to `n` in the two cells starting at index `place`. */
-function demandNumbers(rows: readonly Row[], place: number, n: number): void {
+function requireNodeNumbers(rows: readonly Row[], place: number, n: number): void {
   const isNode = (cell = ''): boolean => /^[1-9]\d*$/.test(cell) && Number(cell) <= n;
-  refuseRows(
+  rejectRows(
     rows.filter(({ cells }) => !isNode(cells[place]) || !isNode(cells[place + 1])),
     ({ cells }) => `has "${cells.join(' ')}"`,
     `An edge needs two endpoints, each numbered from 1 to ${n}.`,
@@ -76,7 +76,7 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
       labels.set(first, rest[0] ?? '');
     } else if (/^\*(?:edges|arcs)/.test(section)) {
       for (const to of section.endsWith('list') ? rest : [rest[0] ?? '']) {
-        demandNumbers([{ line, text: '', cells: [first, to] }], 0, n);
+        requireNodeNumbers([{ line, text: '', cells: [first, to] }], 0, n);
         graph.edge(first, to, directed ?? section.startsWith('*arcs'));
       }
     }
@@ -96,7 +96,7 @@ export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph
   if (edges.length < announced && 2 * edges.length !== announced) {
     throw new DataFileError(`The file declares ${announced} edges, but has only ${edges.length}.`);
   }
-  demandNumbers(edges, 1, n);
+  requireNodeNumbers(edges, 1, n);
   const graph = new GraphBuilder();
   graph.numberedNodes(1, n);
   for (const {

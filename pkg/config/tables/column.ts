@@ -54,7 +54,7 @@ export function columnIn(text: string, selection: Selection): Column {
   const tables =
     single === undefined || (needsColumns && split.length > 0)
       ? split
-      : [...split.filter((table) => rivalsOneColumn(table, single)), single];
+      : [...split.filter((table) => couldBeSeveralColumns(table, single)), single];
   const readings = tables.map((table) => ({
     settings: `delimiter: ${table.delimiter}`,
     read: () => selectedIn(table, selection),
@@ -63,7 +63,7 @@ export function columnIn(text: string, selection: Selection): Column {
 }
 
 /** Whether lines such as `21,5` or `12 500`, which could each be a single number, could also be several columns. */
-function rivalsOneColumn(table: Table, single: Table): boolean {
+function couldBeSeveralColumns(table: Table, single: Table): boolean {
   if (hasHeader(table)) return true;
   const body = table.rows.filter(({ cells }) => isNumber(cells[0]));
   if (!body.every(({ cells }) => cells.length > 1 && cells.every(isNumber))) return false;
@@ -115,7 +115,7 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   const body = rest.slice(first);
   const data = rest[first];
   if (data === undefined) {
-    if (header !== undefined && rest.length > 0) demandFit(header, rest, table);
+    if (header !== undefined && rest.length > 0) requireMatchingHeader(header, rest, table);
     throw new DataFileError(`Column ${column ?? place + 1} doesn't contain any numbers.`);
   }
   const start = header || data.cells.length < 2 ? 0 : rest.findIndex(mayBeHeader);
@@ -127,10 +127,10 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
       notNumber(cellOf(skipped)) + (skipped === (header ?? above[0]) ? hint : ''),
     );
   }
-  demandEvenRows(body);
+  requireEvenRows(body);
   const titles = header ?? above.findLast((row) => fitsAbove(row, body, table)) ?? above[0];
   if (titles !== undefined && (typeof column === 'string' || maySplitNumbers(body, table)))
-    demandFit(titles, body, table);
+    requireMatchingHeader(titles, body, table);
   const values = valuesOf(body.map(cellOf), table);
   const summary = findSummary(body, place);
   if (summary !== undefined) {
@@ -156,7 +156,7 @@ function maySplitNumbers(body: readonly Row[], { delimiter }: Table): boolean {
 }
 
 /** Throws if the rows differ in width, ignoring any text or empty cells after their last number. */
-function demandEvenRows(body: readonly Row[]): void {
+function requireEvenRows(body: readonly Row[]): void {
   const width = usualWidth(body);
   const extent = numbersEnd(body.filter(({ cells }) => cells.length === width));
   const uneven = body.find((row) => row.cells.length !== width && numbersEnd([row]) !== extent);
@@ -175,7 +175,7 @@ function fitsAbove({ cells }: Row, body: readonly Row[], table: Table): boolean 
   );
 }
 
-function demandFit(header: Row, body: readonly Row[], table: Table): void {
+function requireMatchingHeader(header: Row, body: readonly Row[], table: Table): void {
   if (fitsAbove(header, body, table)) return;
   const [own, width] = [header.cells.length, usualWidth(body)];
   const fix =
@@ -378,9 +378,9 @@ function numbersInRow(
       `Line ${found.line} starts with ${name}, which could be a value or the row's label. Set {file: ..., row: ${row}, firstCell: value} or firstCell: name.`,
     );
   const header = rows[start - 1];
-  demandEvenRows(body);
+  requireEvenRows(body);
   if (header !== undefined && mayBeHeader(header) && maySplitNumbers(body, table))
-    demandFit(header, body, table);
+    requireMatchingHeader(header, body, table);
   const skipped = firstCell === 'value' ? 0 : 1;
   const columns = [...body, ...(header && fitsAbove(header, body, table) ? [header] : [])];
   const end = columns.reduce((most, { cells }) => Math.max(most, filledWidth(cells)), 0);

@@ -17,7 +17,7 @@ export interface NodePlace {
   readonly host?: string;
 }
 
-/** Either one input per node, in the same order as `nodePlaces`, or a range to pick random inputs from. */
+/** Either one input per node, in the same order as `nodeAddresses`, or a range to pick random inputs from. */
 export type Inputs =
   readonly ValueJson[] | { readonly uniform: { readonly min: number; readonly max: number } };
 
@@ -31,7 +31,7 @@ export const PER_NODE_LISTS: readonly (readonly [section: string, field: string]
 type WithNodes = Pick<Experiment, 'nodes'>;
 
 /** Returns the nodes in file order. */
-export function nodePlaces({ nodes }: WithNodes): readonly NodePlace[] {
+export function nodeAddresses({ nodes }: WithNodes): readonly NodePlace[] {
   if (!('count' in nodes)) {
     return nodes.map(({ id, ip, port, listen, host }, i) => ({
       id: id ?? nthId(i),
@@ -52,7 +52,7 @@ export function nodePlaces({ nodes }: WithNodes): readonly NodePlace[] {
 
 /** Returns the node IDs in file order. */
 export function nodeIds(experiment: WithNodes): readonly NodeId[] {
-  return nodePlaces(experiment).map(({ id }) => id);
+  return nodeAddresses(experiment).map(({ id }) => id);
 }
 
 export function nodeCount({ nodes }: WithNodes): number {
@@ -71,7 +71,7 @@ export function hasNode({ nodes }: WithNodes, id: NodeId): boolean {
  * Whether a run is a large-scale simulation, which records totals instead of per-node events. That's the case if there
  * are too many nodes or `trace.level` is `sums`. This is the only place that makes this decision.
  */
-export function isCrowd(experiment: Pick<Experiment, 'nodes' | 'trace'>): boolean {
+export function isLargeScale(experiment: Pick<Experiment, 'nodes' | 'trace'>): boolean {
   return nodeCount(experiment) > NODES_MAX || experiment.trace.level === 'sums';
 }
 
@@ -102,19 +102,19 @@ export function kindSetting(
 }
 
 /** Returns the IDs of the Byzantine nodes. If only a count is given, they're the last nodes. */
-export function liarIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
+export function byzantineIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
   const liars = faultsOf(config).liars?.nodes ?? [];
   if (typeof liars !== 'number') return liars;
   return nodeIds(config).slice(-liars);
 }
 
 export function honestCount(config: Pick<Experiment, 'nodes' | 'faults'>): number {
-  return nodeCount(config) - new Set(liarIds(config)).size;
+  return nodeCount(config) - new Set(byzantineIds(config)).size;
 }
 
 /** Returns the IDs of the honest nodes in file order. */
 export function honestIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
-  const liars = new Set(liarIds(config));
+  const liars = new Set(byzantineIds(config));
   return nodeIds(config).filter((id) => !liars.has(id));
 }
 

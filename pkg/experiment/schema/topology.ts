@@ -5,7 +5,7 @@ import type { Edge, TopologySpec } from '../../algorithms/topology/spec.ts';
 import type { Path } from './problem.ts';
 import { nodeCount, nodeIds } from './nodes.ts';
 import { abbreviateIds } from './rules/nodes.ts';
-import type { Refuse } from './rules/rule.ts';
+import type { Reject } from './rules/rule.ts';
 import { isImperfect, type TopologyConfig, directedEdges, edgeOf } from './sections/topology.ts';
 import type { Experiment } from '../experiment.ts';
 import { type Graph, inNeighbours } from '../../algorithms/topology/graph.ts';
@@ -76,7 +76,7 @@ export function checkTopology(
   path: Path,
   topology: TopologyConfig,
   experiment: WithNodes,
-  refuse: Refuse,
+  refuse: Reject,
 ): void {
   if (!Array.isArray(topology)) {
     const problem = topologyProblem(topologySpec(topology, experiment), nodeCount(experiment));

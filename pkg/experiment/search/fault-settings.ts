@@ -2,7 +2,7 @@
 import type { CommonExperiment, Experiment } from '../experiment.ts';
 import { randomFaultsOf } from '../random-faults.ts';
 import type { CountedFault } from '../schema/sections/random-faults.ts';
-import { kindSetting, liarIds } from '../schema/nodes.ts';
+import { kindSetting, byzantineIds } from '../schema/nodes.ts';
 import { scheduledCrashes } from '../schema/schedule-entry.ts';
 
 export const ADD_LOSS = '--set network.loss=0.1';
@@ -20,7 +20,7 @@ export function addRandom(config: Pick<CommonExperiment, 'faults'>, kind: Counte
 /** Returns the hint for a fault that makes one more node faulty. If f leaves no room, it suggests raising f instead. */
 export function addFaulty(config: Experiment, setting: string): string {
   const faulty =
-    liarIds(config).length + (config.faults.plan?.length ?? 0) + scheduledCrashes(config);
+    byzantineIds(config).length + (config.faults.plan?.length ?? 0) + scheduledCrashes(config);
   return faulty < (kindSetting(config, 'f') ?? 0) ? setting : raiseF(config);
 }
 

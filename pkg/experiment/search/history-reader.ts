@@ -1,7 +1,7 @@
 /** A `RunReader` that feeds a run's records into the history that the checks use. */
 import type { Finding, Judgement } from '../../checkers/check.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { Metrics, RunCurve, RunReader, Sightings } from './kind-search.ts';
+import type { Metrics, RunCurve, RunReader, ConditionsMet } from './kind-search.ts';
 
 interface RecordObserver {
   observe(record: TraceRecord): void;
@@ -11,7 +11,7 @@ interface RecordObserver {
 interface HistoryReaders<H> {
   /** Identifies why a check failed, so that shrinking can preserve the cause. */
   readonly causeIn?: (history: H, finding: Finding) => string | undefined;
-  readonly seenIn?: (history: H) => Sightings;
+  readonly seenIn?: (history: H) => ConditionsMet;
   readonly curveIn?: (history: H) => RunCurve | undefined;
 }
 
@@ -50,7 +50,7 @@ export class HistoryReader<H extends RecordObserver> implements RunReader {
     return this.#readers.causeIn?.(this.#history, finding);
   }
 
-  seen(): Sightings {
+  seen(): ConditionsMet {
     return this.#readers.seenIn?.(this.#history) ?? {};
   }
 

@@ -2,7 +2,7 @@
  * The shrinking steps shared by all experiment kinds: fewer and simpler faults, fewer nodes, a smaller f, fewer and
  * smaller schedule entries, and different seeds.
  */
-import { nodeIds, liarIds, kindSetting } from '../schema/nodes.ts';
+import { nodeIds, byzantineIds, kindSetting } from '../schema/nodes.ts';
 import { delayBounds } from '../delays.ts';
 import type { CommonExperiment, KindName } from '../experiment.ts';
 import { restrictToNodes, nodesOfEntry } from './subset.ts';
@@ -42,7 +42,7 @@ function* fewerFaults(config: CommonExperiment): Generator<object, void> {
     yield { ...config, faults: { ...config.faults, plan: plan.toSpliced(index, 1) } };
   }
   if (liars === undefined) return;
-  const ids = liarIds(config);
+  const ids = byzantineIds(config);
   for (const [index] of ids.entries()) {
     const { liars: _, ...honest } = config.faults;
     const nodes = ids.toSpliced(index, 1);

@@ -5,8 +5,8 @@ import { valueAt } from '../schema/problem.ts';
 import {
   nodeIds,
   inputsIfAny,
-  liarIds,
-  nodePlaces,
+  byzantineIds,
+  nodeAddresses,
   kindSetting,
   PER_NODE_LISTS,
 } from '../schema/nodes.ts';
@@ -26,7 +26,7 @@ export function withExplicitNodes(config: CommonExperiment): object {
   const { liars } = config.faults;
   return {
     ...config,
-    nodes: nodePlaces(config).map(({ id, ip, port }, index) => ({
+    nodes: nodeAddresses(config).map(({ id, ip, port }, index) => ({
       id,
       ip,
       port,
@@ -35,7 +35,7 @@ export function withExplicitNodes(config: CommonExperiment): object {
     network: networkOf(config, (id) => id),
     faults: {
       ...config.faults,
-      ...(liars === undefined ? {} : { liars: { ...liars, nodes: liarIds(config) } }),
+      ...(liars === undefined ? {} : { liars: { ...liars, nodes: byzantineIds(config) } }),
     },
   };
 }
@@ -61,7 +61,9 @@ export function renumberNodes(config: CommonExperiment): object {
       ...(plan === undefined
         ? {}
         : { plan: plan.map((point) => ({ ...point, node: rename(point.node) })) }),
-      ...(liars === undefined ? {} : { liars: { ...liars, nodes: liarIds(config).map(rename) } }),
+      ...(liars === undefined
+        ? {}
+        : { liars: { ...liars, nodes: byzantineIds(config).map(rename) } }),
     },
   };
 }
@@ -69,7 +71,7 @@ export function renumberNodes(config: CommonExperiment): object {
 /** Undoes `withExplicitNodes` if the IDs are n1, n2, and so on, because a count is easier to read than a list. */
 export function withNodeCount<C extends CommonExperiment>(config: C): C;
 export function withNodeCount(config: CommonExperiment): object {
-  const places = nodePlaces(config);
+  const places = nodeAddresses(config);
   const inputs = inputsIfAny(config);
   if (places.some(({ id, port }, index) => id !== `n${index + 1}` || port !== 0)) return config;
   const [first] = places;
@@ -99,7 +101,7 @@ export function restrictToNodes(
   const { nodes } = config;
   if ('count' in nodes) return config;
   const { liars, plan = [], schedule, ...others } = config.faults;
-  const left = liarIds(config).filter((id) => keep.has(id));
+  const left = byzantineIds(config).filter((id) => keep.has(id));
   return {
     ...config,
     nodes: nodes.filter(({ id }) => id !== undefined && keep.has(id)),

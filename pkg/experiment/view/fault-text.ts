@@ -88,7 +88,7 @@ function cutText(edges: CutAction['edges'], ends: readonly NodeId[], begins: boo
 }
 
 /** Describes a `faults.plan` crash or an unplanned crash. Returns undefined for other records. */
-export function deathText(record: TraceRecord): string | undefined {
+export function crashRecordText(record: TraceRecord): string | undefined {
   const fact = record.kind === 'crash' ? HOST_FACTS.read(record) : MASTER_FACTS.read(record);
   if (fact?.kind === 'crash')
     return `${record.node} crashed after sending ${count(fact.afterSends, 'message')}`;
@@ -103,7 +103,7 @@ export function summarizeFaults(faults: readonly FaultResult[]): string[] {
     if (lies === 0) continue;
     const lie =
       strategy === 'omit' ? 'omitted messages' : `used a Byzantine strategy (${strategy})`;
-    const what = kind === 'liar' ? lie : (DEATH_WORDS.get(kind) ?? kind);
+    const what = kind === 'liar' ? lie : (CRASH_WORDS.get(kind) ?? kind);
     hit.set(what, (hit.get(what) ?? new Set<NodeId>()).add(node));
   }
   return [...hit].map(([what, nodes]) => {
@@ -115,7 +115,7 @@ export function summarizeFaults(faults: readonly FaultResult[]): string[] {
 }
 
 /** Phrases for the faults that terminate a process. */
-const DEATH_WORDS: ReadonlyMap<string, string> = new Map([
+const CRASH_WORDS: ReadonlyMap<string, string> = new Map([
   ['crash', 'crashed'],
   ['killed', 'crashed unexpectedly'],
   ['restart', 'crashed and restarted'],

@@ -16,7 +16,7 @@ interface LineProgressOptions {
   readonly describe: (record: TraceRecord) => string | undefined;
 }
 
-/** Implements both `RunLines` and `RunPicture`. */
+/** Implements both `RunLines` and `RunLiveView`. */
 export class LineProgressView {
   readonly description: string;
   readonly #head: string;

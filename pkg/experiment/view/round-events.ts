@@ -9,7 +9,7 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { type PairedMessage, usedValuesOf } from './paired-messages.ts';
 import { numberOf, formatShort } from '../../core/rounding.ts';
 import { indicesById, roundPageMs } from './time-axis.ts';
-import type { HeardJson } from '../../algorithms/agreement/facts.ts';
+import type { ReceivedValueJson } from '../../algorithms/agreement/facts.ts';
 
 /** Longer round numbers do not fit inside a marker. */
 const LABEL_CHARS_MAX = 2;
@@ -70,7 +70,10 @@ export function wasValueUsedIn(
   recordKind: 'round' | 'adjust' = 'round',
 ): (message: PairedMessage) => boolean {
   // The values used by each receiver in each round. The set of senders is built lazily.
-  const uses = new Map<string, { readonly heard: readonly HeardJson[]; senders?: Set<NodeId> }>();
+  const uses = new Map<
+    string,
+    { readonly heard: readonly ReceivedValueJson[]; senders?: Set<NodeId> }
+  >();
   for (const record of records) {
     const { round, heard } = usedValuesOf(record, recordKind);
     if (heard.length === 0) continue;

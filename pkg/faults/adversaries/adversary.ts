@@ -48,7 +48,7 @@ export interface AddressedMessage<M> {
  * One Byzantine node's instance of a strategy. It can be stateful, but its state and the number of messages it sends
  * are bounded by the number of messages that the wrapped honest process sends.
  */
-export interface LiarBehaviour<M> {
+export interface StrategyInstance<M> {
   /** Returns zero or more messages to send to `to` in place of the honest process's `body`. */
   send(to: NodeId, body: M): readonly M[];
   /** Returns extra messages to send in response to an incoming message. */
@@ -60,7 +60,7 @@ interface Documented {
   readonly doc: string;
 }
 
-export interface LiarStrategy extends Documented {
+export interface ByzantineStrategy extends Documented {
   readonly kind: 'liar';
   /** Set if the strategy never sends a wrong value, which makes it an omission fault. */
   readonly truthful?: true;
@@ -74,7 +74,7 @@ export interface LiarStrategy extends Documented {
   readonly sides?: 'cut' | 'everyone';
   /** The scheduler to use with this strategy. */
   readonly scheduler?: SchedulerName;
-  readonly create: <M, V>(context: AdversaryContext<M, V>) => LiarBehaviour<M>;
+  readonly create: <M, V>(context: AdversaryContext<M, V>) => StrategyInstance<M>;
 }
 
 /** The information available to a scheduler. It doesn't change during a run. */
@@ -102,4 +102,4 @@ export interface CrashLadder extends Documented {
   readonly kind: 'crashes';
 }
 
-export type Adversary = LiarStrategy | Scheduler | CrashLadder;
+export type Adversary = ByzantineStrategy | Scheduler | CrashLadder;

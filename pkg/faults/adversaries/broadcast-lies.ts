@@ -1,12 +1,12 @@
 /** Byzantine strategies that target reliable broadcast, witness reports, and gradecast. */
-import type { LiarStrategy, AdversaryContext, LiarBehaviour } from './adversary.ts';
+import type { ByzantineStrategy, AdversaryContext, StrategyInstance } from './adversary.ts';
 import { splittingValue, isHigh } from './value-lies.ts';
 
 /**
  * Tries to make a reliable broadcast deliver two different values. It sends conflicting INIT and ECHO messages to the
  * two halves of the cluster, and sends READY as the protocol dictates.
  */
-export const broadcastSplit: LiarStrategy = {
+export const broadcastSplit: ByzantineStrategy = {
   kind: 'liar',
   doc: 'broadcasts and echoes different values to the two halves of the nodes',
   needs: 'isInitOrEcho',
@@ -21,7 +21,7 @@ export const broadcastSplit: LiarStrategy = {
 };
 
 /** Misreports which broadcasts it has delivered. */
-export const witnessLies: LiarStrategy = {
+export const witnessLies: ByzantineStrategy = {
   kind: 'liar',
   doc: "reports values that it hasn't accepted, either from all nodes or from a random subset",
   needs: 'report',
@@ -47,14 +47,14 @@ export const witnessLies: LiarStrategy = {
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */
-export const gradeSplit: LiarStrategy = {
+export const gradeSplit: ByzantineStrategy = {
   kind: 'liar',
   doc: 'makes only the upper half of the nodes accept its value (with grade 1), once',
   needs: 'quote',
   create: splitGrades,
 };
 
-function splitGrades<M, V>(context: AdversaryContext<M, V>): LiarBehaviour<M> {
+function splitGrades<M, V>(context: AdversaryContext<M, V>): StrategyInstance<M> {
   const { lens, correct, liars, knowledge } = context;
   const reached = correct.slice(0, correct.length - liars.length);
   /** The value to gradecast, once it's known. */
@@ -83,7 +83,7 @@ function splitGrades<M, V>(context: AdversaryContext<M, V>): LiarBehaviour<M> {
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */
-export const quoteSplit: LiarStrategy = {
+export const quoteSplit: ByzantineStrategy = {
   kind: 'liar',
   doc: 'tells the two halves that the Byzantine nodes sent different values, in every phase',
   needs: 'quote',

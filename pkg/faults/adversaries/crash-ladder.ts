@@ -10,7 +10,7 @@
  * differ from the rest in the second.
  */
 import type { CrashPoint } from '../../core/crash-point.ts';
-import { placesOf, type NodeId } from '../../core/ids.ts';
+import { indexMapOf, type NodeId } from '../../core/ids.ts';
 import type { CrashLadder } from './adversary.ts';
 
 export const crashLadderEntry: CrashLadder = {
@@ -31,7 +31,7 @@ export function planCrashLadder(options: {
   readonly rungs: readonly number[];
 }): CrashPoint[] {
   const { ids, ranked, rungs } = options;
-  const sendOrder = placesOf(ids);
+  const sendOrder = indexMapOf(ids);
   let taken = 0;
   return rungs.flatMap((count, round) => {
     const crashing = ranked.slice(taken, taken + count);

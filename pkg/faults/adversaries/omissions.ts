@@ -1,10 +1,10 @@
 /** Byzantine strategies that omit or delay messages. */
-import type { LiarStrategy, LiarBehaviour, AdversaryContext } from './adversary.ts';
+import type { ByzantineStrategy, StrategyInstance, AdversaryContext } from './adversary.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { getOrInsert } from '../../core/maps.ts';
 
 /** Sends nothing, which looks like a crash. */
-export const silent: LiarStrategy = {
+export const silent: ByzantineStrategy = {
   kind: 'liar',
   doc: 'sends nothing',
   truthful: true,
@@ -12,7 +12,7 @@ export const silent: LiarStrategy = {
   create: () => ({ send: () => [] }),
 };
 
-export const silentAfter: LiarStrategy = {
+export const silentAfter: ByzantineStrategy = {
   kind: 'liar',
   doc: 'behaves honestly through round `faults.liars.lastRound`, then sends nothing',
   truthful: true,
@@ -23,7 +23,7 @@ export const silentAfter: LiarStrategy = {
 };
 
 /** Drops each message with probability 1/2 but never sends a wrong value, as the omission fault models require. */
-export const omit: LiarStrategy = {
+export const omit: ByzantineStrategy = {
   kind: 'liar',
   doc: 'sends correct values, but drops each message with probability 1/2',
   truthful: true,
@@ -36,7 +36,7 @@ export const omit: LiarStrategy = {
  * at the other end of the range. With the inputs in `test/docs/adversaries/worst-case.ts`, this reaches the proven
  * bound of every `sync-omission` rule in every round.
  */
-export const ownSide: LiarStrategy = {
+export const ownSide: ByzantineStrategy = {
   kind: 'liar',
   doc: 'sends correct values, but only to nodes whose inputs are in the same half as its own',
   truthful: true,
@@ -49,13 +49,13 @@ export const ownSide: LiarStrategy = {
 };
 
 /** Withholds a round's messages until the receiver has sent a message for a later round, then sends them in a burst. */
-export const lateBurst: LiarStrategy = {
+export const lateBurst: ByzantineStrategy = {
   kind: 'liar',
   doc: 'withholds its messages to each node until that node has moved on to a later round',
   create: holdBack,
 };
 
-function holdBack<M, V>({ lens }: AdversaryContext<M, V>): LiarBehaviour<M> {
+function holdBack<M, V>({ lens }: AdversaryContext<M, V>): StrategyInstance<M> {
   /** The withheld messages, by receiver. */
   const held = new Map<NodeId, M[]>();
   return {

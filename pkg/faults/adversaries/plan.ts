@@ -5,7 +5,7 @@ import type { Lens } from '../lens.ts';
 import type { Scheduler, Sides } from './adversary.ts';
 import type { LiarName, SchedulerName } from './names.ts';
 import { LIARS, SCHEDULERS } from './registry.ts';
-import type { Rush } from '../liar.ts';
+import type { SendTiming } from '../byzantine.ts';
 
 export interface SchedulerPlan {
   readonly strategy: SchedulerName;
@@ -30,7 +30,7 @@ export interface AdversaryPlan {
 }
 
 /** Determines when Byzantine nodes send their messages. */
-export function rushOf({ scheduler }: AdversaryPlan, synchronous: boolean): Rush {
+export function sendTimingOf({ scheduler }: AdversaryPlan, synchronous: boolean): SendTiming {
   if (synchronous) return 'in-round';
   return scheduler !== undefined && SCHEDULERS[scheduler.strategy].favoursLiars === true
     ? 'last'

@@ -1,10 +1,10 @@
 /** Byzantine strategies that send messages the protocol doesn't allow. */
-import type { LiarStrategy } from './adversary.ts';
+import type { ByzantineStrategy } from './adversary.ts';
 import { EXTREME } from './value-lies.ts';
 import type { NodeId } from '../../core/ids.ts';
 
 /** Tries to vote more than once by sending several values for the same round. */
-export const duplicateStuffing: LiarStrategy = {
+export const duplicateStuffing: ByzantineStrategy = {
   kind: 'liar',
   doc: 'sends each message four times: twice with the highest honest value, then twice with the lowest',
   create: ({ lens, knowledge }) => ({
@@ -22,7 +22,7 @@ const ROUNDS_AHEAD = 8;
 const UNREACHABLE_ROUND = Number.MAX_SAFE_INTEGER;
 
 /** Tries to exhaust other nodes' memory with messages for future rounds. */
-export const futureFlood: LiarStrategy = {
+export const futureFlood: ByzantineStrategy = {
   kind: 'liar',
   doc: `also sends extreme values for the next ${ROUNDS_AHEAD} rounds and for an unreachable round`,
   create: ({ lens }) => ({
@@ -40,7 +40,7 @@ export const futureFlood: LiarStrategy = {
  * Impersonates other nodes. Links authenticate the sender (`net/handshake.ts`), so this works only if messages carry an
  * origin field, as they do in reliable broadcast. The strategy is rejected for other protocols.
  */
-export const forgedSender: LiarStrategy = {
+export const forgedSender: ByzantineStrategy = {
   kind: 'liar',
   doc: 'resends each message with an extreme value, impersonating every honest node',
   needs: 'inNameOf',
@@ -77,7 +77,7 @@ const ODD_VALUES: readonly unknown[] = [
  * Sends invalid values and malformed messages. If the message is well formed, the protocol counts the invalid value and
  * ignores it. Otherwise, the receiver closes the link and never hears from this node again.
  */
-export const malformed: LiarStrategy = {
+export const malformed: ByzantineStrategy = {
   kind: 'liar',
   doc: 'sends unusual values (NaN, Infinity, 1e308, "string", -0) and messages with missing fields',
   // Nodes receive different values: some are valid numbers, and some make the receiver close the link.
@@ -88,7 +88,7 @@ export const malformed: LiarStrategy = {
 };
 
 /** Immediately claims to have decided on a value far outside the input range. */
-export const prematureHalt: LiarStrategy = {
+export const prematureHalt: ByzantineStrategy = {
   kind: 'liar',
   doc: 'announces once that it has decided on an extreme value, and sends nothing else',
   needs: 'halted',

@@ -27,7 +27,7 @@ export function explainDisagreement(history: AgreementHistory): Disagreement | u
   if (waiting.length === 0 && !decidedApart(history)) return undefined;
   // The values had converged, and the nodes were only waiting for the master to tell them to decide.
   if (whyOracleWaited(history) !== undefined) return undefined;
-  return standstill(history, waiting) ?? tooFewRounds(history) ?? splitByLies(history);
+  return explainStall(history, waiting) ?? tooFewRounds(history) ?? explainEquivocation(history);
 }
 
 function decidedApart({ sortedDecisions, epsilon }: AgreementHistory): boolean {
@@ -35,7 +35,7 @@ function decidedApart({ sortedDecisions, epsilon }: AgreementHistory): boolean {
 }
 
 /** In an asynchronous model, a node waits indefinitely for n - f values. */
-function standstill(
+function explainStall(
   history: AgreementHistory,
   waiting: readonly NodeHistory[],
 ): Disagreement | undefined {
@@ -102,7 +102,7 @@ const LONG_RUN_MS = 100_000;
 const STALLED = 0.98;
 
 /** Detects two groups that received different values from Byzantine nodes and ended up with different values. */
-function splitByLies(history: AgreementHistory): Disagreement | undefined {
+function explainEquivocation(history: AgreementHistory): Disagreement | undefined {
   const { plan, survivors } = history;
   if (plan.liars.length === 0) return undefined;
   const round = Math.min(...survivors.map(({ lastRound }) => lastRound));
@@ -127,7 +127,7 @@ function splitByLies(history: AgreementHistory): Disagreement | undefined {
   const end = `${formatShort(low.held, 2)} and ${formatShort(high.held, 2)}`;
   const [before, last] = lastSpreads(history);
   const verb = last > before / STALLED ? 'drove' : 'kept';
-  const isOnlyLies = heardTheSame(history, round);
+  const isOnlyLies = usedSameHonestValues(history, round);
   return {
     round,
     isOnlyLies,
@@ -140,7 +140,7 @@ function splitByLies(history: AgreementHistory): Disagreement | undefined {
 }
 
 /** Whether all survivors used the same honest values, in which case only Byzantine messages can have split them. */
-function heardTheSame({ plan, survivors }: AgreementHistory, round: number): boolean {
+function usedSameHonestValues({ plan, survivors }: AgreementHistory, round: number): boolean {
   // These rules may treat a node's own value differently from the others.
   if (ALGORITHMS[plan.model].onGraph === true || plan.rule === 'own') return false;
   const heard = survivors.map(({ rounds }) =>

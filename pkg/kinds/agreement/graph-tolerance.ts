@@ -1,6 +1,6 @@
 /** Determines whether an experiment's graph tolerates its Byzantine nodes, and explains why if it doesn't. */
 import type { NodeId } from '../../core/ids.ts';
-import type { LiarStrategy } from '../../faults/adversaries/adversary.ts';
+import type { ByzantineStrategy } from '../../faults/adversaries/adversary.ts';
 import { LIARS } from '../../faults/adversaries/registry.ts';
 import {
   cutBy,
@@ -9,15 +9,15 @@ import {
   type Cut,
 } from '../../algorithms/topology/conditions.ts';
 import { inNeighbours, leastInDegree, type Graph } from '../../algorithms/topology/graph.ts';
-import { liarIds, nodeIds } from '../../experiment/schema/nodes.ts';
+import { byzantineIds, nodeIds } from '../../experiment/schema/nodes.ts';
 import { abbreviateIds } from '../../experiment/schema/rules/nodes.ts';
 import { findCut, agreementGraphOf } from './graph.ts';
 import type { AgreementExperiment } from './schema.ts';
 import { isRobustCirculant } from '../../algorithms/topology/conditions-any-size.ts';
 import { count, joinWords } from '../../core/wording.ts';
-import type { Complaint } from '../../experiment/schema/rules/rule.ts';
+import type { RuleViolation } from '../../experiment/schema/rules/rule.ts';
 
-type Weakness = string | Complaint;
+type Weakness = string | RuleViolation;
 
 /** Explains why the graph isn't known to tolerate its Byzantine nodes. Returns undefined if it tolerates them. */
 export function graphWeakness(experiment: AgreementExperiment): Weakness | undefined {
@@ -26,17 +26,18 @@ export function graphWeakness(experiment: AgreementExperiment): Weakness | undef
   const { f, fPer } = experiment.agreement;
   if (fPer !== 'neighbourhood') {
     // If no graph could tolerate this many faults, a different rule reports the error.
-    return graph.length <= 3 * f && !allLieAlike(experiment)
+    return graph.length <= 3 * f && !allFaultsSymmetric(experiment)
       ? undefined
       : totalWeakness(experiment, graph);
   }
-  const isTotal = liarIds(experiment).length <= f && totalWeakness(experiment, graph) === undefined;
+  const isTotal =
+    byzantineIds(experiment).length <= f && totalWeakness(experiment, graph) === undefined;
   return isTotal ? undefined : localWeakness(experiment, graph);
 }
 
 /** Whether the n > 3f requirement is replaced by the graph condition that `graphWeakness` checks. */
-export function needsNoThirds(experiment: AgreementExperiment): boolean {
-  return experiment.agreement.fPer === 'neighbourhood' || allLieAlike(experiment);
+export function hasGraphCondition(experiment: AgreementExperiment): boolean {
+  return experiment.agreement.fPer === 'neighbourhood' || allFaultsSymmetric(experiment);
 }
 
 /** Handles the f-total model, which allows f faulty nodes in the whole graph. */
@@ -46,7 +47,7 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   const cut = findCut(graph, f);
   if (cut === 'none' && ids.length > 3 * f) return undefined;
   // A cut that arbitrary Byzantine nodes can exploit may not work for nodes that send the same value to everyone.
-  if (allLieAlike(experiment)) return weaknessAgainstEqualLies(graph, ids, f);
+  if (allFaultsSymmetric(experiment)) return symmetricFaultWeakness(graph, ids, f);
   if (cut === 'undecided') return undecidedText(ids.length, f);
   if (cut === 'none') return `${ids.length} nodes can't tolerate f = ${f}`;
   if (f === 0) {
@@ -59,13 +60,13 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
     ...(degree <= 2 * f
       ? [`Each node must receive from more than 2f neighbors, but one has only ${degree}`]
       : []),
-    ...(weaknessAgainstEqualLies(graph, ids, f) === undefined ? [equalLiesHint(f)] : []),
+    ...(symmetricFaultWeakness(graph, ids, f) === undefined ? [symmetricFaultHint(f)] : []),
   ];
   return { text: message, fix: hints.length === 0 ? undefined : hints.join('. ') };
 }
 
 /** Suggests a setup that tolerates f Byzantine nodes, provided that each sends the same value to every node. */
-function equalLiesHint(f: number): string {
+function symmetricFaultHint(f: number): string {
   const strategies = Object.entries(LIARS).flatMap(([name, { symmetry }]) =>
     symmetry === 'symmetric' ? [name] : [],
   );
@@ -73,7 +74,7 @@ function equalLiesHint(f: number): string {
 }
 
 /** W-MSR needs an (f + 1, f + 1)-robust graph. A complete graph qualifies if n > 2f (LeBlanc et al. 2013). */
-function weaknessAgainstEqualLies(
+function symmetricFaultWeakness(
   graph: Graph,
   ids: readonly NodeId[],
   f: number,
@@ -91,7 +92,7 @@ function weaknessAgainstEqualLies(
 function localWeakness(experiment: AgreementExperiment, graph: Graph): Weakness | undefined {
   const { f, rule } = experiment.agreement;
   const ids = nodeIds(experiment);
-  const liars = liarIds(experiment).map((id) => ids.indexOf(id));
+  const liars = byzantineIds(experiment).map((id) => ids.indexOf(id));
   const senders = inNeighbours(graph);
   const few = senders.findIndex(({ length }, node) => length <= 2 * f && !liars.includes(node));
   if (rule === 'iabc' && f > 0 && few >= 0)
@@ -106,9 +107,9 @@ function localWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
 }
 
 /** Reports an honest node that has more than f Byzantine neighbors, if there is one. */
-export function crowdedNeighbourhood(experiment: AgreementExperiment): string | undefined {
+export function localBudgetExcess(experiment: AgreementExperiment): string | undefined {
   const { f } = experiment.agreement;
-  const [ids, liars] = [nodeIds(experiment), liarIds(experiment)];
+  const [ids, liars] = [nodeIds(experiment), byzantineIds(experiment)];
   if (f === 0 && liars.length > 0) return "agreement.f = 0 doesn't allow Byzantine nodes";
   for (const [node, senders] of inNeighbours(agreementGraphOf(experiment) ?? []).entries()) {
     const [id, lying] = [
@@ -121,7 +122,7 @@ export function crowdedNeighbourhood(experiment: AgreementExperiment): string | 
   return undefined;
 }
 
-function undecidedText(n: number, f: number, per = 'graph'): Complaint {
+function undecidedText(n: number, f: number, per = 'graph'): RuleViolation {
   const size = 2 * f + 1;
   const core = `${size} nodes that send to and receive from all others, as in {kind: core, size: ${size}}, or `;
   return {
@@ -133,11 +134,13 @@ function undecidedText(n: number, f: number, per = 'graph'): Complaint {
 }
 
 /** Whether all f faulty nodes are Byzantine nodes with a symmetric strategy, and the rule can take advantage of it. */
-function allLieAlike(experiment: AgreementExperiment): boolean {
+function allFaultsSymmetric(experiment: AgreementExperiment): boolean {
   const { liars } = experiment.faults;
   const { rule, f } = experiment.agreement;
-  const strategy: LiarStrategy | undefined = liars && LIARS[liars.strategy];
-  return rule !== 'iabc' && strategy?.symmetry === 'symmetric' && liarIds(experiment).length >= f;
+  const strategy: ByzantineStrategy | undefined = liars && LIARS[liars.strategy];
+  return (
+    rule !== 'iabc' && strategy?.symmetry === 'symmetric' && byzantineIds(experiment).length >= f
+  );
 }
 
 /** Describes two groups that Byzantine nodes can keep apart even if they send every node the same value. */

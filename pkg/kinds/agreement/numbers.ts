@@ -24,12 +24,12 @@ export function isRefusedAnyway(experiment: AgreementExperiment): boolean {
   return (
     setting.f >= setting.n ||
     (outsideModel === 'refuse' && !checkResilience(setting, stop).holds) ||
-    misplacedTexts(experiment).length > 0
+    invalidStringPaths(experiment).length > 0
   );
 }
 
 /** Returns the paths of any inputs or epsilon given as strings, which only rational arithmetic allows. */
-export function misplacedTexts(experiment: AgreementExperiment): readonly Path[] {
+export function invalidStringPaths(experiment: AgreementExperiment): readonly Path[] {
   const { arithmetic, epsilon } = experiment.agreement;
   if (arithmetic === 'rational') return [];
   return [...listedInputs(experiment), [epsilon, ['agreement', 'epsilon']] as const]

@@ -12,7 +12,7 @@ import { fixedRounds } from './rounds.ts';
 import { outsideModel } from './rules/registry.ts';
 import { withChosenNodes, faultyNodesOf } from '../../experiment/schedule.ts';
 import { type AgreementConfig, inputsOf, settingOf } from './schema.ts';
-import { liarIds } from '../../experiment/schema/nodes.ts';
+import { byzantineIds } from '../../experiment/schema/nodes.ts';
 import { MODEL_SUPPORT } from './models/registry.ts';
 import { listedOrDrawnCrashes, drawInputs, type PlanContext } from '../../experiment/plan.ts';
 import { rankedByInput } from './adversaries.ts';
@@ -48,7 +48,7 @@ function planOf(
   const inputs = drawInputs(inputsOf(config), { nodes, random });
   const rounds =
     agreement.stop === 'rounds' ? plannedRounds(config, Object.values(inputs)) : undefined;
-  const liars = liarIds(config);
+  const liars = byzantineIds(config);
   const { plan: listed, crash } = config.faults;
   const faulty = new Set([...liars, ...faultyNodesOf(schedule)]);
   const honest = { ids, liars, inputs, arithmetic: agreement.arithmetic };

@@ -5,7 +5,7 @@ import { inputSpread } from './numbers.ts';
 import { MODEL_SUPPORT } from './models/registry.ts';
 
 /** A generous bound on the spread that Byzantine nodes can fake, which inflates round estimates with `stop: local`. */
-const FEIGNED_SPREAD = fraction(10n ** 10n);
+const FORGED_SPREAD_MAX = fraction(10n ** 10n);
 
 /**
  * Returns the number of rounds that's proven to bring `spread` within epsilon.
@@ -35,7 +35,7 @@ export function guaranteedRounds(experiment: AgreementExperiment): number | unde
   const isLocal = experiment.agreement.stop === 'local';
   const spread = inputSpread(experiment);
   const seen =
-    isLocal && experiment.faults.liars !== undefined ? max(spread, FEIGNED_SPREAD) : spread;
+    isLocal && experiment.faults.liars !== undefined ? max(spread, FORGED_SPREAD_MAX) : spread;
   const rounds = provenRounds(experiment, seen, ROUNDS_LIMIT);
   // With `stop: local`, the first round is used only to estimate the round count.
   return rounds !== undefined && isLocal ? rounds + 1 : rounds;

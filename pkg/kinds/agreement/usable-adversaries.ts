@@ -4,7 +4,7 @@
 import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import type { Model } from '../../algorithms/agreement/plan.ts';
 import { isSynchronous } from '../../algorithms/agreement/protocol.ts';
-import type { LiarStrategy, Scheduler } from '../../faults/adversaries/adversary.ts';
+import type { ByzantineStrategy, Scheduler } from '../../faults/adversaries/adversary.ts';
 import { LIAR_NAMES, type LiarName, type SchedulerName } from '../../faults/adversaries/names.ts';
 import { LIARS, SCHEDULERS } from '../../faults/adversaries/registry.ts';
 import type { LensFeature } from '../../faults/lens.ts';
@@ -21,7 +21,7 @@ const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
 
 /** Explains why a Byzantine strategy doesn't work with a model. Returns undefined if it does. */
 export function whyLiarUnusable(name: LiarName, model: Model): string | undefined {
-  const { needs, sides, scheduler, truthful, partial }: LiarStrategy = LIARS[name];
+  const { needs, sides, scheduler, truthful, partial }: ByzantineStrategy = LIARS[name];
   if (truthful !== true && ALGORITHMS[model].tolerates === 'omissions') {
     return `In ${model}, nodes can omit messages but can't forge them. Use omit, own-side, silent, or silent-after.`;
   }

@@ -1,6 +1,6 @@
 /** A node that averages with a custom rule. If the rule fails, the node stops and records the error in the trace. */
 import { type AgreementMessage, agreementProcess } from '../../algorithms/agreement/protocol.ts';
-import type { Memory } from '../../algorithms/stable-storage.ts';
+import type { SavedNodeState } from '../../algorithms/stable-storage.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -16,7 +16,12 @@ export class RuleProcess implements Process<AgreementMessage> {
   #isBroken = false;
 
   /** @param isReal Whether the node runs in real time, in which case each call to the rule has a time limit. */
-  constructor(self: NodeId, plan: AgreementPlan, memory: Memory | undefined, isReal: boolean) {
+  constructor(
+    self: NodeId,
+    plan: AgreementPlan,
+    memory: SavedNodeState | undefined,
+    isReal: boolean,
+  ) {
     this.#self = self;
     this.#rule = UserRule.of(plan.code ?? '').instantiate();
     const { apply, applyWithTimeLimit } = this.#rule;

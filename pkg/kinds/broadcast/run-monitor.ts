@@ -2,7 +2,7 @@
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { timeIsOver, type Conclusion, type RunMonitor } from '../../experiment/run-monitor.ts';
+import { durationElapsed, type Conclusion, type RunMonitor } from '../../experiment/run-monitor.ts';
 import { FaultBudget } from '../../checkers/fault-budget.ts';
 
 export class BroadcastMonitor implements RunMonitor {
@@ -25,7 +25,7 @@ export class BroadcastMonitor implements RunMonitor {
 
   get conclusion(): Conclusion {
     if (this.#unfinished.size === 0) return { cause: 'all client requests completed' };
-    return timeIsOver(this.endsAt);
+    return durationElapsed(this.endsAt);
   }
 
   observe({ node, kind }: TraceRecord): undefined {

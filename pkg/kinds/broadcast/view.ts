@@ -29,7 +29,7 @@ import { verdictOfCheck } from '../../checkers/check.ts';
 const PROGRESS_LINES = 10;
 
 /** The maximum number of reads to plot. Any more dots would blur together. */
-const ANSWERS_MAX = 2000;
+const PLOTTED_READS_MAX = 2000;
 
 export const broadcastView: KindView<'broadcast'> = {
   lines: broadcastProgress,
@@ -130,7 +130,7 @@ function missingValuesFigure(history: BroadcastHistory): LinesFigure {
     .toSorted((a, b) => a - b);
   const missingByNode = new Map(nodes.map((node) => [node, missingPerRead(node, broadcastTimes)]));
   const answers = [...missingByNode.values()].flat().toSorted(([a], [b]) => a - b);
-  const shown = sampleOf(answers, ANSWERS_MAX);
+  const shown = sampleOf(answers, PLOTTED_READS_MAX);
   const behind = [...new Set(missingValues(history).map(({ node }) => node))];
   const unread = unreadNodes(history);
   const most = answers.reduce((worst, [, missing]) => Math.max(worst, missing), 0);

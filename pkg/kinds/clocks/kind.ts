@@ -17,7 +17,7 @@ import type { ClocksPlan } from '../../algorithms/clocks/plan.ts';
 import type { ClockMessage } from '../../algorithms/clocks/clock-node.ts';
 import { requiredWaitMs, type ClockSetting, steadyBound } from '../../algorithms/clocks/bounds.ts';
 import { compareNodeIds } from '../../core/ids.ts';
-import { liarIds } from '../../experiment/schema/nodes.ts';
+import { byzantineIds } from '../../experiment/schema/nodes.ts';
 import { listedOrDrawnCrashes, type PlanContext } from '../../experiment/plan.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryReader } from '../../experiment/search/history-reader.ts';
@@ -90,7 +90,7 @@ function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
   const { f, periodMs, rounds } = config.clocks;
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const inputs = drawOffsets(config, context);
-  const liars = liarIds(config);
+  const liars = byzantineIds(config);
   // Byzantine clocks can report any time, so they don't count toward the spread.
   const honest = ids.filter((id) => !liars.includes(id)).map((id) => inputs[id] ?? 0);
   const [least, most] = [Math.min(...honest), Math.max(...honest)];

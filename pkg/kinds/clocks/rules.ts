@@ -5,7 +5,7 @@ import {
   type ClockSetting,
 } from '../../algorithms/clocks/bounds.ts';
 import { count } from '../../core/wording.ts';
-import { liarIds, nodeCount, nodeIds } from '../../experiment/schema/nodes.ts';
+import { byzantineIds, nodeCount, nodeIds } from '../../experiment/schema/nodes.ts';
 import { checkFaultBudget } from '../../experiment/schema/rules/faults.ts';
 import { networkRules } from '../../experiment/schema/rules/network.ts';
 import { nodeRules } from '../../experiment/schema/rules/nodes.ts';
@@ -152,7 +152,7 @@ function worstSetting(experiment: ClocksExperiment): ClockSetting {
   if ('uniform' in offsetsMs) {
     return clockSetting(experiment, offsetsMs.uniform.max - offsetsMs.uniform.min);
   }
-  const liars = liarIds(experiment);
+  const liars = byzantineIds(experiment);
   const ids = nodeIds(experiment);
   const honest = offsetsMs.filter((_, i) => !liars.some((id) => id === ids[i]));
   return clockSetting(experiment, Math.max(...honest) - Math.min(...honest));

@@ -15,7 +15,7 @@ import type { GossipPlan } from '../../algorithms/gossip/plan.ts';
 import { exploreStates, type ReachedState } from '../../sim/explore/explorer.ts';
 import { exploredTraceOf } from '../../experiment/explored-trace.ts';
 import type { ExploreTask, KindExploration } from '../../experiment/explore.ts';
-import { crashCoverage, faultsAskedBy } from '../../experiment/coverage.ts';
+import { crashCoverage, requestedFaults } from '../../experiment/coverage.ts';
 import { checkExactlyOnce } from './checks/delivery.ts';
 import { GossipHistory } from './checks/history.ts';
 import { spreadsOf } from './checks/rumor-spread.ts';
@@ -48,7 +48,7 @@ export function* exploreGossip({
   // On a graph, crashes can disconnect the live nodes, and then no protocol could reach all of them.
   const isOnGraph = config.gossip?.topology !== undefined && config.gossip.topology !== 'complete';
   const reachesAll = sendsToAll && !isOnGraph;
-  const crashes = bounds.crashes ?? Math.max(plan.crashes.length, faultsAskedBy(config).crashes);
+  const crashes = bounds.crashes ?? Math.max(plan.crashes.length, requestedFaults(config).crashes);
   const found = yield* exploreStates<GossipNodeMessage>(
     {
       ids,

@@ -4,8 +4,8 @@ import { isSampledStep } from '../../core/step-sampling.ts';
 import type { RunCurve, SpreadAxes } from '../../experiment/search/kind-search.ts';
 import { estimatesByCycle, type GossipHistory } from './checks/history.ts';
 import { spreadsOf } from './checks/rumor-spread.ts';
-import { hasStepsOfMs } from './crowd/delays.ts';
-import type { CrowdHistory } from './crowd/history.ts';
+import { hasMillisecondSteps } from './large-scale/delays.ts';
+import type { LargeScaleHistory } from './large-scale/history.ts';
 import { isRoundBased } from './schema.ts';
 import { EARLY_SHARE } from './checks/graph-rounds.ts';
 
@@ -38,7 +38,12 @@ export function gossipCurve(history: GossipHistory): RunCurve | undefined {
   return hasRounds ? curveOf(shares, 'coverage', 'round') : curveOf(shares, 'coverage', 'ms', 8);
 }
 
-export function crowdCurve({ plan, rumors, cycles, living }: CrowdHistory): RunCurve | undefined {
+export function largeScaleCurve({
+  plan,
+  rumors,
+  cycles,
+  living,
+}: LargeScaleHistory): RunCurve | undefined {
   if (plan.rumors === undefined) {
     const [first] = cycles;
     const extremes = (['least', 'most'] as const).map((end): Steps =>
@@ -55,7 +60,7 @@ export function crowdCurve({ plan, rumors, cycles, living }: CrowdHistory): RunC
       .map(({ step, heard }) => [step, (informed += heard) * perNode]);
   });
   const step = plan.rumors.mode === 'spec' ? 'hop' : 'round';
-  return curveOf(shares, 'coverage', hasStepsOfMs(plan) ? 'ms' : step);
+  return curveOf(shares, 'coverage', hasMillisecondSteps(plan) ? 'ms' : step);
 }
 
 function errorCurve(estimates: readonly Steps[], mean: number, range: number): RunCurve {

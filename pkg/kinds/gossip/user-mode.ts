@@ -4,7 +4,7 @@
  */
 import { objectOf } from '../../checkers/record-fields.ts';
 import type { Outcome } from '../../checkers/check.ts';
-import type { GossipPlan, OwnMode } from '../../algorithms/gossip/plan.ts';
+import type { GossipPlan, CustomMode } from '../../algorithms/gossip/plan.ts';
 import { toPlainData } from '../../user-code/plain-data.ts';
 import { bundle } from '../../experiment/user-code/bundle.ts';
 import type { Kind } from '../../experiment/kind.ts';
@@ -31,7 +31,7 @@ const MODE_SHAPE: ExportShape = {
  * Bundles the user's file and checks its exports.
  * @throws {LabError} `ERR_PROTOCOL` if the file doesn't export a gossip mode.
  */
-export function loadUserMode({ file, settings }: Exclude<Mode, string>): OwnMode {
+export function loadUserMode({ file, settings }: Exclude<Mode, string>): CustomMode {
   const code = bundle(file, 'gossip.mode.file');
   exportsOf(code, file, MODE_SHAPE);
   return { code, settings: toPlainData(settings, 'gossip.mode.settings') };

@@ -21,7 +21,7 @@ export interface LedgerEntry {
 }
 
 /** The outcome of a request. A timestamp is undefined if that event never happened. */
-export interface RequestFate extends PlannedRequest {
+export interface RequestOutcome extends PlannedRequest {
   /** An `open` request was sent, and its client is still waiting. An `unsent` request wasn't due yet. */
   readonly fate: 'answered' | 'lost' | 'open' | 'unsent';
   /** When the request reached its node. */
@@ -62,7 +62,7 @@ export class Ledger {
   readonly #resumed = new Set<NodeId>();
   readonly #resumedAfterDecision = new Set<NodeId>();
   /** Cached because several checks read it after the last record. */
-  #requests: readonly RequestFate[] | undefined;
+  #requests: readonly RequestOutcome[] | undefined;
   #clockErrorMs = CLOCK_ERROR_MS_MAX;
 
   /** @param timeline The timeline for the same run. The caller is responsible for updating it. */
@@ -127,13 +127,13 @@ export class Ledger {
   }
 
   /** All planned requests, sorted by ID. */
-  get requests(): readonly RequestFate[] {
+  get requests(): readonly RequestOutcome[] {
     return (this.#requests ??= [...this.#accounts.values()].map((account) =>
       this.#fateOf(account),
     ));
   }
 
-  #fateOf(account: Account): RequestFate {
+  #fateOf(account: Account): RequestOutcome {
     const { request, askedAt } = account;
     const answers = askedAt === undefined ? [] : account.answers;
     const [answer] = answers.toSorted((a, b) => a.at - b.at);

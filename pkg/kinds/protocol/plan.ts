@@ -10,16 +10,16 @@ import { toPlainData } from '../../user-code/plain-data.ts';
 import type { ProtocolPlan } from '../../user-code/plan.ts';
 import { buildTopology } from '../../algorithms/topology/build.ts';
 import { bundle } from '../../experiment/user-code/bundle.ts';
-import { inputsIfAny, liarIds, nodePlaces } from '../../experiment/schema/nodes.ts';
+import { inputsIfAny, byzantineIds, nodeAddresses } from '../../experiment/schema/nodes.ts';
 import { topologySpec } from '../../experiment/schema/topology.ts';
 import { drawInputs, type PlanContext } from '../../experiment/plan.ts';
-import { unmetNeed } from './needs.ts';
+import { unmetPrecondition } from './needs.ts';
 import { exportsOf, type ExportShape } from '../../experiment/user-code/exports.ts';
 import { type ProtocolConfig, REGISTER_OPERATIONS } from './schema.ts';
 import { exists } from '../../trace/folder.ts';
 import { planRequests } from './requests.ts';
 import { startMs } from '../../faults/schedule.ts';
-import { crashesBeside } from '../../experiment/deaths.ts';
+import { sendCountCrashes } from '../../experiment/crashes.ts';
 
 /** The names of the bundles that replace the user's files in a run folder. */
 export const BUNDLE_FILE = 'protocol.js';
@@ -67,14 +67,14 @@ export function protocolPlan(config: ProtocolConfig, context: PlanContext): Prot
   } = config.protocol;
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const inputs = inputsIfAny(config);
-  const liars = liarIds(config);
+  const liars = byzantineIds(config);
   const code = file === undefined ? undefined : bundle(file, 'protocol.file');
   const protocolExports = code === undefined ? {} : exportsOf(code, file ?? '', PROTOCOL_SHAPE);
   const checks = checksFile === undefined ? undefined : bundle(checksFile, 'protocol.checks');
   const checksExports =
     checks === undefined ? {} : exportsOf(checks, checksFile ?? '', CHECKS_SHAPE);
   if (program !== undefined && config.engine === 'sim') assertStartable(program);
-  const unmet = unmetNeed(config);
+  const unmet = unmetPrecondition(config);
   if (unmet !== undefined) throw new LabError('ERR_PROTOCOL', unmet);
   const requests = planRequests(config.protocol, {
     ids: ids.filter((id) => !liars.includes(id)),
@@ -115,7 +115,7 @@ export function protocolPlan(config: ProtocolConfig, context: PlanContext): Prot
     ...(config.protocol.sendsMax !== undefined && { sendsMax: config.protocol.sendsMax }),
     liars,
     ...liarFields(config),
-    crashes: crashesBeside(context.schedule, config, context.random),
+    crashes: sendCountCrashes(context.schedule, config, context.random),
   };
 }
 
@@ -133,7 +133,7 @@ function neighboursIn({
   nodes,
 }: ProtocolConfig): Readonly<Record<string, readonly NodeId[]>> | undefined {
   if (topology === 'complete') return undefined;
-  const ids = nodePlaces({ nodes }).map(({ id }) => id);
+  const ids = nodeAddresses({ nodes }).map(({ id }) => id);
   const graph = buildTopology(topologySpec(topology, { nodes }), ids.length);
   return Object.fromEntries(
     ids.map((id, i) => [

@@ -13,7 +13,7 @@ import { checkTopology } from '../../experiment/schema/topology.ts';
 import { type ProtocolExperiment, REQUESTS_MAX } from './schema.ts';
 import { RUN_MS } from '../../experiment/schema/sections/run.ts';
 import { setDefault, valueAt } from '../../experiment/schema/problem.ts';
-import { roomForCrashes } from '../../experiment/deaths.ts';
+import { roomForCrashes } from '../../experiment/crashes.ts';
 
 /** A placeholder for `protocol.file`, used while other settings are invalid. */
 export const PLACEHOLDER_FILE = '(none)';

@@ -1,7 +1,7 @@
 /** The schema for custom protocol experiments. The `protocol` section specifies the code and the client requests. */
 import * as z from 'zod';
 import { PROTOCOL_LIARS } from '../../user-code/plan.ts';
-import { LIAR_DOCS } from '../../user-code/liars.ts';
+import { LIAR_DOCS } from '../../user-code/byzantine.ts';
 import {
   commonFields,
   commonSections,

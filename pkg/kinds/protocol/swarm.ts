@@ -1,7 +1,7 @@
 /** Swarm testing (`--swarm`) for custom protocols. Each seed gets a random variant of the experiment. */
 import { pick, type Random } from '../../core/random.ts';
 import type { Swarm } from '../../experiment/search/kind-search.ts';
-import { unmetNeed } from './needs.ts';
+import { unmetPrecondition } from './needs.ts';
 import type { ProtocolConfig } from './schema.ts';
 import { nodeCount } from '../../experiment/schema/nodes.ts';
 import { faultCount } from '../../experiment/schema/sections/random-faults.ts';
@@ -22,7 +22,7 @@ const DEADLINE_FACTOR = 10;
  */
 export const protocolSwarm: Swarm<'protocol'> = {
   draw: drawVariant,
-  admits: (experiment) => unmetNeed(experiment) === undefined,
+  admits: (experiment) => unmetPrecondition(experiment) === undefined,
 };
 
 function drawVariant(base: ProtocolConfig, seed: number, random: Random): object {

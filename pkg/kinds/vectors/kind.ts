@@ -19,7 +19,7 @@ import { parsePoints, type PointJson, diameterSquared } from '../../algorithms/v
 import { vectorRounds, VECTOR_RULES } from '../../algorithms/vectors/rules.ts';
 import { invariant } from '../../core/errors.ts';
 import { compareNodeIds } from '../../core/ids.ts';
-import { liarIds } from '../../experiment/schema/nodes.ts';
+import { byzantineIds } from '../../experiment/schema/nodes.ts';
 import { listedOrDrawnCrashes, type PlanContext } from '../../experiment/plan.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryReader } from '../../experiment/search/history-reader.ts';
@@ -109,7 +109,7 @@ function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   const rounds = vectorRounds({ rule, f }, size, exactValue('rational', epsilon), maxRounds);
   invariant(rounds !== undefined, 'A valid configuration must finish within maxRounds');
   const reason = outsideModelLabel(conditionsBroken(VECTORS_RULES, config));
-  const liars = liarIds(config);
+  const liars = byzantineIds(config);
   return {
     experiment: 'vectors',
     ids,

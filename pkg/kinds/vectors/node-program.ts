@@ -25,7 +25,7 @@ import type { Process } from '../../core/process.ts';
 import type { Random } from '../../core/random.ts';
 import type { AdversaryPlan } from '../../faults/adversaries/plan.ts';
 import { LIARS } from '../../faults/adversaries/registry.ts';
-import { LyingProcess } from '../../faults/liar.ts';
+import { ByzantineProcess } from '../../faults/byzantine.ts';
 import { strictParser } from '../strict-parser.ts';
 
 export function vectorsProgram({ plan, adversary = {} }: RunSetup<VectorsPlan>): NodeProgram {
@@ -34,7 +34,7 @@ export function vectorsProgram({ plan, adversary = {} }: RunSetup<VectorsPlan>):
     process: (self, { random }) => {
       const honest = new VectorNode(self, plan);
       if (!plan.liars.includes(self)) return honest;
-      return lyingProcess(honest, self, plan, adversary, random.fork(`liar:${self}`));
+      return byzantineProcess(honest, self, plan, adversary, random.fork(`liar:${self}`));
     },
     status: () => roundStatus(),
   };
@@ -71,7 +71,7 @@ function pointLens(dimension: number): Lens<PointMessage, Point> {
 }
 
 /** Wraps an honest process so that it follows the adversary's Byzantine strategy. */
-function lyingProcess(
+function byzantineProcess(
   honest: Process<PointMessage>,
   self: NodeId,
   plan: VectorsPlan,
@@ -84,7 +84,7 @@ function lyingProcess(
     correct.map((id) => plan.inputs[id]),
     dimension,
   ).toSorted(comparePoints);
-  return new LyingProcess(honest, {
+  return new ByzantineProcess(honest, {
     self,
     strategy: LIARS[strategy],
     lens: pointLens(dimension),

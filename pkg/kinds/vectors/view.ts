@@ -1,6 +1,6 @@
 /** Displays a vector agreement run: progress lines, a summary, and figures. */
 import { count, limitText } from '../../core/wording.ts';
-import { nodeCount, liarIds } from '../../experiment/schema/nodes.ts';
+import { nodeCount, byzantineIds } from '../../experiment/schema/nodes.ts';
 import type { VectorsConfig } from './schema.ts';
 import { LineProgressView } from '../../experiment/view/line-progress.ts';
 import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
@@ -54,7 +54,7 @@ export const vectorsView: KindView<'vectors'> = {
 function vectorsProgress(config: VectorsConfig, seed: number): LineProgressView {
   const { rule, f } = config.vectors;
   const nodes = count(nodeCount(config), 'node');
-  const liars: readonly string[] = liarIds(config);
+  const liars: readonly string[] = byzantineIds(config);
   return new LineProgressView({
     name: config.name,
     description: `vector agreement with ${nodes}, ${f === 0 ? 'none' : `up to ${f}`} faulty (${rule}, seed ${seed})`,
@@ -72,13 +72,13 @@ function vectorsSummary(result: VectorsResult): string {
     nodes.map(({ decision }) => decision),
     nodes[0]?.input.length ?? 0,
   );
-  const box = boxOf(points);
-  if (box === undefined) return 'No node decided';
+  const gridGraph = boxOf(points);
+  if (gridGraph === undefined) return 'No node decided';
   const who = shareOf(points.length, nodes.length);
   const diameter = squareRoot(diameterSquared(points));
   const visible = visibleDistanceIn(result);
-  const coordinates = box.low.map((low, i) =>
-    shortestBetween(toNumber(low), toNumber(box.high[i] ?? ZERO), visible),
+  const coordinates = gridGraph.low.map((low, i) =>
+    shortestBetween(toNumber(low), toNumber(gridGraph.high[i] ?? ZERO), visible),
   );
   const point = `(${coordinates.join(', ')})`;
   const outsiders = verdictOfCheck(checks, 'validity') === 'fail' ? outsideHull : [];

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { Verdict } from '../../checkers/check.ts';
 import type { Exercised, FaultCounts, FaultKind } from '../../experiment/common-result.ts';
-import type { Sightings } from '../../experiment/search/kind-search.ts';
+import type { ConditionsMet } from '../../experiment/search/kind-search.ts';
 import { FAULT_KINDS } from './fault-kinds.ts';
 
 /** What a search or sweep keeps from each run. */
@@ -12,7 +12,7 @@ export interface RunSummary {
   readonly vacuous?: true | undefined;
   /** Absent in runs stored by an earlier version. */
   readonly exercised?: Exercised | undefined;
-  readonly seen?: Sightings | undefined;
+  readonly seen?: ConditionsMet | undefined;
 }
 
 /** Run counts. Adding up the totals of all shards gives the same result as an unsharded run. */

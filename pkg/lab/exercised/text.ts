@@ -106,7 +106,7 @@ export function gapLine({ what, advice }: Gap): string {
   return `${what.startsWith('faults.') ? what : capitalize(what)}. ${advice}`;
 }
 
-interface Circumstances {
+interface SummaryContext {
   readonly gaps: readonly Gap[];
   /** How many planned runs never ran. */
   readonly missing?: number;
@@ -119,7 +119,7 @@ interface Circumstances {
 /** Summarizes a set of runs with no failures in one sentence. */
 export function passedSentence(
   totals: Totals,
-  { gaps: [gap], missing = 0, check, scope = '' }: Circumstances,
+  { gaps: [gap], missing = 0, check, scope = '' }: SummaryContext,
 ): string {
   const { tally, vacuous } = totals;
   const runs = runCount(totals);

@@ -15,7 +15,7 @@ import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { planRun } from '../planner.ts';
 
 /** The minimum time to wait for nodes to join. It's long because a person starts them one at a time. */
-const BY_HAND_JOIN_MS = 600_000;
+const MANUAL_JOIN_MS = 600_000;
 
 interface ScriptOptions {
   readonly config: ExperimentConfig;
@@ -31,7 +31,7 @@ interface ScriptOptions {
  */
 export async function printScripts({ config, source, folder }: ScriptOptions): Promise<string> {
   const port = config.master.port === 0 ? await freePort() : config.master.port;
-  const joinMs = Math.max(config.master.joinMs, BY_HAND_JOIN_MS);
+  const joinMs = Math.max(config.master.joinMs, MANUAL_JOIN_MS);
   const fixed: ExperimentConfig = { ...config, master: { ...config.master, port, joinMs } };
   const path = resolve(folder);
   // Any seed will do, because the files that the run needs don't depend on it.

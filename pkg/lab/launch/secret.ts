@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { SECRET_CHARACTERS_MIN, freshSecret } from '../../runtime/secret.ts';
+import { SECRET_CHARACTERS_MIN, generateSecret } from '../../runtime/secret.ts';
 import { LabError, errorCode, errorText } from '../../core/errors.ts';
 
 /**
@@ -50,7 +50,7 @@ export function writeSecret(file: string): void {
   if (existsSync(file)) return;
   const draft = `${file}.${randomBytes(6).toString('hex')}`;
   try {
-    writeFileSync(draft, `${freshSecret()}\n`, { mode: 0o600 });
+    writeFileSync(draft, `${generateSecret()}\n`, { mode: 0o600 });
     linkSync(draft, file);
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return;

@@ -14,8 +14,8 @@ import { addressText, type NodeInfo } from '../../services/node-info.ts';
 import type { ExperimentPlan } from '../../experiment/experiment.ts';
 
 /** Suggested fixes for error messages. */
-const INSTALL_REMEDY = 'Install protocol.program on every host the same way as on this machine';
-const ADDRESS_REMEDY =
+const INSTALL_FIX = 'Install protocol.program on every host the same way as on this machine';
+const ADDRESS_FIX =
   'Set master.ip to an address where every host can reach this machine, and master.port to an open port';
 
 export class RunHosts {
@@ -55,12 +55,12 @@ export class RunHosts {
         this.#ips.set(host, local === undefined || isLoopback(local) ? ip : local);
         if (missing.length > 0) {
           problems.push(`${host} is missing ${missing.join(' and ')}`);
-          remedies.add(INSTALL_REMEDY);
+          remedies.add(INSTALL_FIX);
         }
         if (unreached !== undefined) {
           const address = addressText({ ip, port });
           problems.push(`${host} can't reach the master at ${address} (${unreached})`);
-          remedies.add(ADDRESS_REMEDY);
+          remedies.add(ADDRESS_FIX);
         }
       } catch (error) {
         problems.push(errorText(error));

@@ -4,9 +4,9 @@
  */
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs';
 import {
-  type Memory,
-  EMPTY_MEMORY,
-  mustRemember,
+  type SavedNodeState,
+  EMPTY_SAVED_STATE,
+  mustPersist,
   remember,
 } from '../../algorithms/stable-storage.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -48,7 +48,7 @@ export class NodeRecorder {
    * Reads what the previous process saved. Events that never reached the master are sent just before the next record,
    * because this process doesn't have the run's clock until then.
    */
-  recover({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): Memory {
+  recover({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): SavedNodeState {
     const facts = this.#storage?.read() ?? [];
     this.#recorder.resume(records);
     this.#unsent = facts.slice(memorable);
@@ -69,7 +69,7 @@ export class StableStorage {
   }
 
   write(fact: Fact): void {
-    if (mustRemember(fact)) appendFileSync(this.#path, `${JSON.stringify(fact)}\n`);
+    if (mustPersist(fact)) appendFileSync(this.#path, `${JSON.stringify(fact)}\n`);
   }
 
   /** Reads all events in order. Truncates an incomplete last line, because more lines will be appended. */
@@ -86,6 +86,6 @@ export class StableStorage {
 }
 
 /** The state that a restarted process recovers from these events. */
-export function memoryOf(facts: readonly Fact[]): Memory {
-  return facts.reduce(remember, EMPTY_MEMORY);
+export function memoryOf(facts: readonly Fact[]): SavedNodeState {
+  return facts.reduce(remember, EMPTY_SAVED_STATE);
 }

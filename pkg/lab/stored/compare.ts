@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { LabError } from '../../core/errors.ts';
 import { isSameCode } from '../../experiment/user-code/bundle.ts';
 import { validate } from '../../config/validate.ts';
-import { figuresOfStored } from './judge.ts';
+import { figuresOfStored } from './recheck.ts';
 import type { StoredRun } from './stored-run.ts';
 import { isRecord } from '../../core/json.ts';
 

@@ -1,16 +1,16 @@
 /** The entry point for the sandboxed process in `isolated.ts`. It handles one query about a run folder. */
 import { errorCode, errorText } from '../../core/errors.ts';
-import type { IsolatedAnswer, IsolatedQuery } from './isolated.ts';
-import { figuresHere, judgeHere, pageHere } from './judge-here.ts';
+import type { IsolatedResponse, IsolatedQuery } from './isolated.ts';
+import { metricsInProcess, recheckInProcess, pageInProcess } from './recheck-in-process.ts';
 import { StoredRun } from './stored-run.ts';
 
 const ANSWERS: Readonly<Record<IsolatedQuery, (run: StoredRun) => unknown>> = {
-  judge: judgeHere,
-  page: pageHere,
-  figures: figuresHere,
+  judge: recheckInProcess,
+  page: pageInProcess,
+  figures: metricsInProcess,
 };
 
-function answerTo(query: string | undefined, folder = ''): IsolatedAnswer {
+function answerTo(query: string | undefined, folder = ''): IsolatedResponse {
   const answer = Object.entries(ANSWERS).find(([name]) => name === query)?.[1];
   try {
     return { value: answer?.(StoredRun.open(folder)) };

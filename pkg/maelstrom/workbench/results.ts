@@ -14,7 +14,7 @@ import { jsonListOf, opToJson, textOrJson } from './checkers/values.ts';
 import { groupBy } from '../../core/maps.ts';
 
 /** Runs all checkers on a session that has ended. */
-export function judgeTest(
+export function checkTest(
   session: Session,
   settings: TestSettings,
   workload: Workload,
@@ -32,12 +32,12 @@ export function judgeTest(
   return {
     ...checks,
     ...(Object.keys(oddities).length === 0 ? {} : { nodes: oddities }),
-    ...judgeOutcome(session.outcome, worstValidity(all)),
+    ...verdictForOutcome(session.outcome, worstValidity(all)),
   };
 }
 
 /** An interrupted run gets an `unknown` verdict, even if the checkers have already found errors. */
-function judgeOutcome(outcome: SessionOutcome | undefined, ofChecks: Validity): CheckResult {
+function verdictForOutcome(outcome: SessionOutcome | undefined, ofChecks: Validity): CheckResult {
   if (outcome?.kind === 'completed') return { 'valid?': ofChecks };
   if (outcome?.kind === 'broken')
     return { error: outcome.reason, 'error-node': outcome.node, 'valid?': false };

@@ -1,6 +1,6 @@
 /** Runs a session with real programs, in real time. */
 import { setImmediate } from 'node:timers/promises';
-import { judgeTest } from './results.ts';
+import { checkTest } from './results.ts';
 import { NodeProcesses } from './processes/node-processes.ts';
 import { Session } from './session.ts';
 import type { SessionObserver } from './session-events.ts';
@@ -86,5 +86,5 @@ export async function runTest(options: TestRunOptions): Promise<TestOutcome> {
     signal.removeEventListener('abort', interrupt);
     await nodes.end();
   }
-  return { session, results: judgeTest(session, settings, workload) };
+  return { session, results: checkTest(session, settings, workload) };
 }

@@ -1,7 +1,7 @@
 /** The interfaces that connect a session to its node programs and its observers. */
 import type { JournalEvent } from './journal.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
-import type { Oddity } from './oddities.ts';
+import type { ProtocolWarning } from './protocol-warnings.ts';
 
 /** Controls the node programs, which are either child processes or objects running in virtual time. */
 export interface NodePort {
@@ -31,6 +31,6 @@ export interface SessionObserver {
   phase(phase: SessionPhase): void;
   /** Called for each nemesis action. */
   fault(f: string, value: string): void;
-  oddity(node: string, kind: Oddity, example: string): void;
+  oddity(node: string, kind: ProtocolWarning, example: string): void;
   message(event: JournalEvent): void;
 }

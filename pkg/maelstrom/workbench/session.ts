@@ -6,7 +6,7 @@
 import { jsonText } from '../json.ts';
 import { Random } from '../../core/random.ts';
 import type { Body } from '../message.ts';
-import { RpcClient, type RpcAnswer } from './clients/rpc-client.ts';
+import { RpcClient, type RpcResult } from './clients/rpc-client.ts';
 import { type RpcDefinition, validateReply } from './clients/rpc.ts';
 import { HistoryWriter } from './history-writer.ts';
 import { Nemesis } from './nemesis/nemesis.ts';
@@ -14,7 +14,7 @@ import type { RoutedMessage } from './network/routed-message.ts';
 import { Network } from './network/network.ts';
 import { MessageRecorder } from './network/message-recorder.ts';
 import { parseNodeLine, quoteUnfinished } from './node-line.ts';
-import { Oddities, type Oddity } from './oddities.ts';
+import { ProtocolWarnings, type ProtocolWarning } from './protocol-warnings.ts';
 import { TaskScheduler } from './scheduler.ts';
 import type { NodePort, SessionOutcome, SessionPhase, SessionObserver } from './session-events.ts';
 import { startServices } from './services.ts';
@@ -39,7 +39,7 @@ export class Session {
   readonly scheduler = new TaskScheduler();
   readonly history = new HistoryWriter();
   readonly recorder: MessageRecorder;
-  readonly oddities: Oddities;
+  readonly oddities: ProtocolWarnings;
   readonly #options: SessionOptions;
   readonly #network: Network;
   readonly #storms: StormDetector;
@@ -61,7 +61,9 @@ export class Session {
     const { scheduler, history } = this;
     this.#nodes = new Set(settings.nodes);
     this.recorder = new MessageRecorder((event) => observer.message(event));
-    this.oddities = new Oddities((node, kind, example) => observer.oddity(node, kind, example));
+    this.oddities = new ProtocolWarnings((node, kind, example) =>
+      observer.oddity(node, kind, example),
+    );
     this.#network = new Network({
       scheduler,
       latency: settings.latency,
@@ -253,7 +255,7 @@ export class Session {
   }
 
   /** Records an oddity if a node sent the message. Services can also respond late, but no node is to blame for that. */
-  #recordOddity(kind: Oddity, envelope: RoutedMessage, description: string): void {
+  #recordOddity(kind: ProtocolWarning, envelope: RoutedMessage, description: string): void {
     const { src } = envelope.message;
     if (this.#nodes.has(src)) this.oddities.add(src, kind, envelope.line, description);
   }
@@ -304,7 +306,7 @@ function afterCalls(count: number, then: () => void): () => void {
  */
 function describeSetupFailure(
   rpc: RpcDefinition,
-  answer: RpcAnswer,
+  answer: RpcResult,
   timeoutMs: number,
   unfinished: string,
 ): string | undefined {

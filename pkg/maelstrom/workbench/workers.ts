@@ -6,13 +6,13 @@ import type { BigJson } from '../json.ts';
 import type { Random } from '../../core/random.ts';
 import type { AnyBody, Body } from '../message.ts';
 import { RequestFailure } from './clients/request-failure.ts';
-import type { RpcAnswer, RpcClient } from './clients/rpc-client.ts';
+import type { RpcResult, RpcClient } from './clients/rpc-client.ts';
 import { validateReply } from './clients/rpc.ts';
 import { isWait, type Generator, type NextAction } from './generators/generator.ts';
 import type { HistoryWriter } from './history-writer.ts';
 import type { Op } from './history.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
-import type { Oddity } from './oddities.ts';
+import type { ProtocolWarning } from './protocol-warnings.ts';
 import type { Cancel, TaskScheduler } from './scheduler.ts';
 import type { TestSettings } from './settings.ts';
 import type {
@@ -29,7 +29,7 @@ interface WorkersOptions {
   readonly scheduler: TaskScheduler;
   readonly history: HistoryWriter;
   readonly openClient: () => RpcClient;
-  readonly onOddity: (kind: Oddity, envelope: RoutedMessage, description: string) => void;
+  readonly onOddity: (kind: ProtocolWarning, envelope: RoutedMessage, description: string) => void;
 }
 
 interface Worker {
@@ -199,7 +199,7 @@ export class Workers {
   }
 
   /** Returns the response body if it's valid, or else the reason the request failed. */
-  #checkReply({ type }: Body, answer: RpcAnswer): AnyBody | RequestFailure {
+  #checkReply({ type }: Body, answer: RpcResult): AnyBody | RequestFailure {
     if ('failure' in answer) return answer.failure;
     const { body } = answer.reply.message;
     if (body.type === 'error') return RequestFailure.fromErrorReply(body);

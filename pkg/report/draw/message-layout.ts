@@ -68,8 +68,8 @@ export function layOutMessages(
     if ((messages.receivedMs[i] ?? sent + latency) < view.fromMs) continue;
     if (matchesFilter(figure, view, kinds, i)) visible.push(i);
   }
-  const strong = visible.filter((i) => isStrong(figure, i));
-  const others = visible.filter((i) => !isStrong(figure, i));
+  const strong = visible.filter((i) => isSignificant(figure, i));
+  const others = visible.filter((i) => !isSignificant(figure, i));
   const lines = [...downsample(others), ...downsample(strong)].flatMap(
     (message): readonly MessageLine[] => {
       const from = messages.from[message] ?? 0;
@@ -138,7 +138,7 @@ function downsample(messages: readonly number[]): readonly number[] {
   return messages.filter((_, index) => index % step === 0);
 }
 
-function isStrong({ messages }: MessagesFigure, i: number): boolean {
+function isSignificant({ messages }: MessagesFigure, i: number): boolean {
   return messages.matters[i] === true || messages.fate[i] === 'dropped';
 }
 

@@ -51,7 +51,7 @@ export function asCoordinates(value: unknown, { n, epsilon, range }: AgreeSettin
   for (const each of coordinates) {
     if (range !== undefined && (each < range[0] || each > range[1]))
       throw badShape(each, 'value', `a number in the range ${range[0]} to ${range[1]}`);
-    demandPrecision(each, 'value', n, epsilon);
+    requirePrecision(each, 'value', n, epsilon);
   }
   return coordinates;
 }
@@ -104,7 +104,7 @@ function demandMembers(settings: AgreeSettings): void {
 }
 
 /** Rejects values so large that rounding error could exceed half of epsilon. See `targetSpread`. */
-function demandPrecision(value: number, path: string, n: number, epsilon: number): void {
+function requirePrecision(value: number, path: string, n: number, epsilon: number): void {
   const largest = (epsilon * 2 ** 50) / n ** 2;
   if (Math.abs(value) <= largest) return;
   const limit = `at most ${largest.toPrecision(3)} in magnitude`;
@@ -114,6 +114,6 @@ function demandPrecision(value: number, path: string, n: number, epsilon: number
 function asRange(value: unknown, n: number, epsilon: number): readonly [number, number] {
   const range = pair(asFinite, asFinite)(value, 'options.range');
   if (range[0] > range[1]) throw badShape(value, 'options.range', '[lowest, highest]');
-  for (const end of range) demandPrecision(end, 'options.range', n, epsilon);
+  for (const end of range) requirePrecision(end, 'options.range', n, epsilon);
   return range;
 }

@@ -3,7 +3,7 @@ import { LabError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Reply } from '../method.ts';
 
-interface AnswerCollectorOptions {
+interface ResponseCollectorOptions {
   /** Maps the peer ID of each expected node to its short ID. The collector takes ownership of this map. */
   readonly from: Map<NodeId, string>;
   /** When to stop waiting. `timeoutMs` is the corresponding duration. */
@@ -13,8 +13,8 @@ interface AnswerCollectorOptions {
   readonly reply: Reply;
 }
 
-export class AnswerCollector {
-  readonly #options: AnswerCollectorOptions;
+export class ResponseCollector {
+  readonly #options: ResponseCollectorOptions;
   readonly #sids: Map<NodeId, string>;
   readonly #awaited: Set<NodeId>;
   readonly #errors: Record<string, Error> = {};
@@ -22,7 +22,7 @@ export class AnswerCollector {
   #settled = false;
 
   /** Calls `reply` immediately if there are no nodes to wait for. */
-  constructor(options: AnswerCollectorOptions) {
+  constructor(options: ResponseCollectorOptions) {
     this.#options = options;
     this.#sids = options.from;
     this.#awaited = new Set(options.from.keys());

@@ -1,14 +1,14 @@
 /** Tracks the rumors published by this node that are still waiting for responses from the group. */
 import type { NodeId } from '../../core/ids.ts';
 import type { RumorId } from '../../algorithms/gossip/rumor.ts';
-import type { AnswerCollector } from './answer-collector.ts';
+import type { ResponseCollector } from './answer-collector.ts';
 
 export interface PendingRumor {
   readonly gid: string;
   /** Responses from the nodes that were sent the rumor directly. */
-  readonly direct: AnswerCollector;
+  readonly direct: ResponseCollector;
   /** Responses from all nodes. Undefined if the protocol doesn't send receipts to the origin. */
-  readonly all: AnswerCollector | undefined;
+  readonly all: ResponseCollector | undefined;
 }
 
 /** The maximum number of pending rumors. When it's exceeded, the oldest one fails. */

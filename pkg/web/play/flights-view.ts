@@ -8,21 +8,21 @@ const LISTED_MAX = 40;
 /** Receive times are rounded to microseconds. */
 const ROUNDING_MS = 0.001;
 
-interface FlightsEvents {
+interface InFlightEvents {
   /** Called with the message to deliver next. */
   readonly onChoose: (flight: Flight) => void;
   /** Called to undo all of the user's choices. */
   readonly onReset: () => void;
 }
 
-export class FlightsView {
+export class InFlightView {
   readonly element = element('div', { class: 'flights' });
-  readonly #events: FlightsEvents;
+  readonly #events: InFlightEvents;
   #flights: readonly Flight[] = [];
   /** How many messages the user has chosen so far. */
   #chosenCount = 0;
 
-  constructor(events: FlightsEvents) {
+  constructor(events: InFlightEvents) {
     this.#events = events;
   }
 

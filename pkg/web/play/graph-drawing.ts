@@ -30,7 +30,7 @@ interface NodeStyle {
   readonly mark?: 'outline' | 'cross';
 }
 
-const UNAWARE: NodeStyle = { text: 'not reached', fill: paint('paper') };
+const UNREACHED: NodeStyle = { text: 'not reached', fill: paint('paper') };
 const HEARD: NodeStyle = { text: 'reached', fill: paint('correct') };
 const STOPPED: NodeStyle = { ...HEARD, text: 'stopped spreading', mark: 'outline' };
 const DECIDED: NodeStyle = { text: 'decided', fill: paint('paper'), mark: 'outline' };
@@ -82,7 +82,7 @@ function nodeStyleOf(
   if (isDeadAt(node, atMs)) return DEAD;
   const held = node.holds.findLast((one) => one.atMs <= atMs);
   if (held === undefined || held.value === null) {
-    return inputs === undefined ? UNAWARE : { ...UNAWARE, text: 'no estimate' };
+    return inputs === undefined ? UNREACHED : { ...UNREACHED, text: 'no estimate' };
   }
   const stops = stopsMs.filter((stopMs) => stopMs <= atMs).length;
   // In rumor spreading, a node's value is the number of rumors it has received.
@@ -123,7 +123,7 @@ function edgesSvg({ edges }: GraphStage, positions: readonly ScreenPoint[]): str
 function legendEntries({ inputs, edges }: GraphStage): readonly LegendEntry[] {
   const styles =
     inputs === undefined
-      ? [UNAWARE, HEARD, STOPPED]
+      ? [UNREACHED, HEARD, STOPPED]
       : [
           ...(['low', 'mean', 'high'] as const).map((name) => ({
             text: `${name} ${formatValueLabel(inputs[name], inputs.high - inputs.low)}`,

@@ -31,7 +31,7 @@ import { PROGRESS } from '../../support/texts.ts';
 const INTERRUPTED_MS = 2000;
 
 /** On a machine with many processors so many nodes are no crowd, and stay as they are. */
-const CROWD_MAX = 40;
+const LARGE_SCALE_MAX = 40;
 
 /** A run that goes on for minutes: every message takes 300 ms, and thousands of rounds are asked for. */
 const ENDLESS = {
@@ -121,7 +121,7 @@ describe('a run that is interrupted', () => {
 
   it('by Ctrl-C while the nodes crowd the processors, which they leave to the master', async () => {
     const processors = availableParallelism();
-    const count = Math.min(8 * processors + 1, CROWD_MAX);
+    const count = Math.min(8 * processors + 1, LARGE_SCALE_MAX);
     const run = start({ ...ENDLESS, nodes: { count, inputs: { uniform: { min: 0, max: 1 } } } });
     await run.said(PROGRESS.round(1));
     const nice = niceness(getPriority(run.pid), count, processors);

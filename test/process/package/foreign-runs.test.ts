@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
-import { judgeStored, pageOfStored } from '../../../pkg/lab/stored/judge.ts';
+import { recheckStored, pageOfStored } from '../../../pkg/lab/stored/recheck.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -43,7 +43,7 @@ describe('the code in a run folder', () => {
   })) {
     it(`${what} when the run is judged again or shown`, async () => {
       const { out, mark } = await ranWith(act);
-      const { checks } = judgeStored(StoredRun.open(out));
+      const { checks } = recheckStored(StoredRun.open(out));
       const verdicts = Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
       expect(verdicts).to.include({ harmless: 'pass', curious: 'unknown', 'no-errors': 'pass' });
       expect(pageOfStored(StoredRun.open(out)).figures.length).to.be.above(0);

@@ -4,10 +4,10 @@ import type { MemberChange } from '../../../pkg/services/api.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import { PATIENCE_MS } from '../../support/processes/lab-process.ts';
 import { valueOf } from '../../support/services/cluster.ts';
-import { membershipSuite, type Crowd } from '../../support/services/membership-suite.ts';
+import { membershipSuite, type LargeScale } from '../../support/services/membership-suite.ts';
 import { RealCluster } from '../../support/services/real.ts';
 
-async function crowd(count: number): Promise<Crowd> {
+async function crowd(count: number): Promise<LargeScale> {
   const changes: MemberChange[] = [];
   let observed = '';
   const cluster: RealCluster = new RealCluster({

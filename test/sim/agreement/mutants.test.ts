@@ -9,7 +9,7 @@ import {
   SyncValueProcess,
 } from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
 import type { ReceivedValue } from '../../../pkg/algorithms/agreement/inbox.ts';
-import { nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
+import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import { runnerOn, type Runner } from '../../../pkg/lab/search/trial.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
@@ -117,7 +117,7 @@ describe('mutants of the program', () => {
       expect(counterexample?.check).to.equal(check);
       expectTold(counterexample?.sentence ?? '', ...tells);
       expect(
-        counterexample === undefined ? 0 : nodePlaces(counterexample.config).length,
+        counterexample === undefined ? 0 : nodeAddresses(counterexample.config).length,
       ).to.be.within(1, nodesMax);
     });
   }

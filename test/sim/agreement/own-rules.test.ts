@@ -10,7 +10,7 @@ import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { SEARCHED_NODES_MAX } from '../../../pkg/kinds/agreement/user-rule-search.ts';
 import { printScripts } from '../../../pkg/lab/launch/scripts.ts';
-import { judgeStored } from '../../../pkg/lab/stored/judge.ts';
+import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
@@ -280,9 +280,9 @@ describe('an averaging rule of the user', () => {
       expect(texts[0] === texts[1], name).to.equal(true);
     }
     // JSON has no undefined.
-    expect(JSON.parse(JSON.stringify(judgeStored(first)))).to.deep.equal(first.result);
+    expect(JSON.parse(JSON.stringify(recheckStored(first)))).to.deep.equal(first.result);
     writeFileSync(join(first.folder, 'rule.js'), 'changed');
-    expectRefused(() => judgeStored(first), 'ERR_TRACE', 'rule.js');
+    expectRefused(() => recheckStored(first), 'ERR_TRACE', 'rule.js');
   });
 
   it('goes with the launch scripts', async () => {

@@ -13,7 +13,7 @@ import { fraction } from '../../../pkg/core/rational.ts';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import type { Effect, Process } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { drawCrashPlan } from '../../../pkg/faults/crash-plan.ts';
+import { randomCrashPlan } from '../../../pkg/faults/crash-plan.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { tries } from '../../support/effort.ts';
 import { expectTold } from '../../support/facts.ts';
@@ -35,7 +35,7 @@ function drawnPlan(rule: VectorsPlan['rule'], seed: number): VectorsPlan {
   const rounds = vectorRounds({ rule, f }, size, fraction(1n, 2n), 200);
   const { validity } = VECTOR_RULES[rule];
   const plan = vectorsPlan(points, { rule, validity, f, rounds: rounds ?? 0, epsilon: 0.5 });
-  const crashes = drawCrashPlan({ candidates: plan.ids, budget: f, probability: 0.05, random });
+  const crashes = randomCrashPlan({ candidates: plan.ids, budget: f, probability: 0.05, random });
   return { ...plan, crashes };
 }
 

@@ -8,14 +8,14 @@ import {
   builtInChallengeFolders,
   starterFileOf,
 } from '../../../pkg/challenge/definition.ts';
-import { judgeAttempt, type WorldResult } from '../../../pkg/challenge/judge.ts';
+import { judgeAttempt, type ScenarioResult } from '../../../pkg/challenge/judge.ts';
 import { challengeDocuments } from '../../docs/challenges.ts';
 import { tries } from '../../support/effort.ts';
 import { read } from '../../support/repository.ts';
 
-async function lastWorld(folder: string, program: string, runs: number): Promise<WorldResult> {
+async function lastWorld(folder: string, program: string, runs: number): Promise<ScenarioResult> {
   const challenge = { ...(await loadChallenge(folder)), runs };
-  const results: WorldResult[] = [];
+  const results: ScenarioResult[] = [];
   for await (const result of judgeAttempt({ challenge, program, seed: 1 })) results.push(result);
   return results.at(-1)!;
 }

@@ -9,7 +9,7 @@ import {
   loadChallenge,
 } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
-import { storyOf } from '../../../pkg/challenge/story.ts';
+import { summarizeFailure } from '../../../pkg/challenge/failure-summary.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const CASES = [
@@ -37,7 +37,7 @@ describe('the hints of a challenge', () => {
       for await (result of judgeAttempt({ challenge, program, seed: 1 }));
       const { check = '', failure, reason } = result ?? {};
       expect(failure, reason).not.to.equal(undefined);
-      const { finding, nodes } = (await storyOf(challenge, failure!.config, check))!;
+      const { finding, nodes } = (await summarizeFailure(challenge, failure!.config, check))!;
       const hints = hintsFor(challenge, check, { world, reason: finding.detail, source, nodes });
       expect(hints.join(' '), finding.detail).to.match(says).and.not.match(omits);
     });

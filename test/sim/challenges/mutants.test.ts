@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { builtInChallengeFolders, loadChallenge } from '../../../pkg/challenge/definition.ts';
-import { judgeAttempt, type WorldResult } from '../../../pkg/challenge/judge.ts';
+import { judgeAttempt, type ScenarioResult } from '../../../pkg/challenge/judge.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 type Mutation = readonly [what: string, from: string | RegExp, to: string];
@@ -68,7 +68,7 @@ for (const [name, source] of builtInChallengeFolders()) {
   describe(`the challenge ${name}`, () => {
     const folder = temporaryFolders();
 
-    async function judge([, from, to]: Mutation): Promise<WorldResult | undefined> {
+    async function judge([, from, to]: Mutation): Promise<ScenarioResult | undefined> {
       const solution = readFileSync(join(source, 'solution.mjs'), 'utf8');
       const mutant = solution.replace(from, to);
       expect(mutant).not.to.equal(solution);

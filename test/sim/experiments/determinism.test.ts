@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import type { Model, RuleName, StopKind } from '../../../pkg/algorithms/agreement/plan.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { drawCrashPlan } from '../../../pkg/faults/crash-plan.ts';
+import { randomCrashPlan } from '../../../pkg/faults/crash-plan.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { tries } from '../../support/effort.ts';
 import { keptRun } from '../../support/experiments/kept-runs.ts';
@@ -46,7 +46,7 @@ const experiment = (count: number) =>
 const inputs = (count: number) => planRun(experiment(count), 7).setup.plan.inputs;
 
 const draw = (count: number) =>
-  drawCrashPlan({
+  randomCrashPlan({
     candidates: Array.from({ length: count }, (_, index) => nodeId(`n${index + 1}`)),
     budget: count,
     probability: 0.03,

@@ -15,7 +15,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Judgement } from '../../../pkg/checkers/check.ts';
 import { exportTables } from '../../../pkg/lab/stored/export.ts';
-import { judgeStored } from '../../../pkg/lab/stored/judge.ts';
+import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
 import { expectTold } from '../../support/facts.ts';
 import { readResult } from '../../support/processes/lab-process.ts';
@@ -64,7 +64,7 @@ describe('data stored by later releases', () => {
     it(`is judged as before, exported and repeated: ${name}`, async () => {
       const cwd = copied();
       const stored = StoredRun.open(join(cwd, name));
-      const { verdict, checks } = judgeStored(stored);
+      const { verdict, checks } = recheckStored(stored);
       expect(verdict).to.equal(stored.result.verdict);
       expect(checks.map((check) => check.name)).to.include.members(
         stored.result.checks.map((check) => check.name),

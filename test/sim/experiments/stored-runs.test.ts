@@ -8,7 +8,7 @@ import { comparisonText } from '../../../pkg/cli/report.ts';
 import { KIND_NAMES } from '../../../pkg/kinds/kind-lookup.ts';
 import { compareRuns } from '../../../pkg/lab/stored/compare.ts';
 import { exportShiviz, exportTables, exportTraceEvents } from '../../../pkg/lab/stored/export.ts';
-import { judgeStored } from '../../../pkg/lab/stored/judge.ts';
+import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { drawnExperiment } from '../../support/experiments/drawn-experiments.ts';
@@ -33,7 +33,7 @@ describe('a stored run', () => {
     it(`is judged again as it was judged, and exported: ${kind}`, async () => {
       for (const seed of [1, 2, 3]) {
         const run = await store(drawnExperiment(kind, seed), seed, folder());
-        expect(JSON.parse(JSON.stringify(judgeStored(run)))).to.deep.equal(run.result);
+        expect(JSON.parse(JSON.stringify(recheckStored(run)))).to.deep.equal(run.result);
         for (const file of exportTables(run)) expect(rowsIn(file), file).not.to.deep.equal([]);
         demandVectorClocks(exportShiviz(run)[0] ?? '');
         demandTraceEvents(exportTraceEvents(run)[0] ?? '');
@@ -49,7 +49,7 @@ describe('a stored run', () => {
       cpSync(join(RELEASED, name), copy, { recursive: true });
       writeFileSync(join(copy, 'config.yaml'), 'no experiment at all');
       const run = StoredRun.open(join(copy, 'trace.jsonl'));
-      const { verdict, checks } = judgeStored(run);
+      const { verdict, checks } = recheckStored(run);
       expect(verdict).to.equal(run.result.verdict);
       expect(checks.map((check) => check.name)).to.include.members(
         run.result.checks.map((check) => check.name),

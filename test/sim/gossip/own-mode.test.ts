@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorText } from '../../../pkg/core/errors.ts';
-import { nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
+import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
@@ -136,7 +136,7 @@ describe('a failure in a mode of gossip', () => {
     expectTold(found.sentence, 'rare.mjs:3');
     const shrunk = gossipConfig({ file: 'y.yaml', text: shrunkFile(found, 'y.yaml') });
     expect(shrunk.gossip?.mode).to.deep.include({ file: join(FOLDER, 'mistakes/rare.mjs') });
-    expect(nodePlaces(shrunk)).to.have.length.within(2, 5);
+    expect(nodeAddresses(shrunk)).to.have.length.within(2, 5);
     const { result } = await simulateResult(shrunk, shrunk.seed ?? 0);
     expect(result.verdict).to.equal('fail');
   });

@@ -5,8 +5,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { errorText } from '../../../pkg/core/errors.ts';
-import { judgeCrowd } from '../../../pkg/kinds/gossip/crowd/checks.ts';
-import { CrowdHistory } from '../../../pkg/kinds/gossip/crowd/history.ts';
+import { judgeLargeScale } from '../../../pkg/kinds/gossip/large-scale/checks.ts';
+import { LargeScaleHistory } from '../../../pkg/kinds/gossip/large-scale/history.ts';
 import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
 import { gossipView } from '../../../pkg/kinds/gossip/view/view.ts';
 import type { GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
@@ -37,7 +37,7 @@ function varianceOfMean(values: readonly number[]): number {
   return meanOf(values.map((value) => (value - mean) ** 2)) / (values.length - 1);
 }
 
-const crowdOf = (gossip: object, fields: object = {}) =>
+const largeScaleOf = (gossip: object, fields: object = {}) =>
   configOf(
     {
       experiment: 'gossip',
@@ -50,7 +50,7 @@ const crowdOf = (gossip: object, fields: object = {}) =>
   );
 
 const resultOf = async (gossip: object, fields?: object): Promise<GossipResult> =>
-  (await simulateResult(crowdOf(gossip, fields), 1)).result as GossipResult;
+  (await simulateResult(largeScaleOf(gossip, fields), 1)).result as GossipResult;
 
 describe('a crowd whose messages take time', () => {
   const folder = temporaryFolders();
@@ -80,7 +80,7 @@ describe('a crowd whose messages take time', () => {
       const gossip = gossipOf();
       const samples = [];
       for (const level of ['facts', 'sums']) {
-        const config = crowdOf(gossip, { nodes: { count: 100 }, network, trace: { level } });
+        const config = largeScaleOf(gossip, { nodes: { count: 100 }, network, trace: { level } });
         const runs = [];
         for (let seed = 1; seed <= tries(30, 300); seed++) {
           const trial = await simRunner(true)(config, seed);
@@ -102,15 +102,15 @@ describe('a crowd whose messages take time', () => {
   }
 
   it('fails `spec` if its nodes tell one peer too few, or too many', async () => {
-    const judged = planRun(crowdOf({ mode: 'spec', fanOut: 3 }, { network: SLOW }), 1).setup
+    const judged = planRun(largeScaleOf({ mode: 'spec', fanOut: 3 }, { network: SLOW }), 1).setup
       .plan as GossipPlan;
     const verdicts = [];
     for (const fanOut of [2, 3, 4]) {
       const { records } = await simulateResult(
-        crowdOf({ mode: 'spec', fanOut }, { network: SLOW }),
+        largeScaleOf({ mode: 'spec', fanOut }, { network: SLOW }),
         1,
       );
-      const { checks } = judgeCrowd(CrowdHistory.of(judged, records));
+      const { checks } = judgeLargeScale(LargeScaleHistory.of(judged, records));
       verdicts.push(checks.find(({ name }) => name === 'coverage')?.verdict);
     }
     expect(verdicts).to.deep.equal(['fail', 'pass', 'fail']);
@@ -171,7 +171,7 @@ describe('a crowd whose messages take time', () => {
       ['network.delayMs', { gossip: undefined, averaging: {}, nodes, network: { delayMs: 5 } }],
       ['network.ordered', { network: { ...SLOW, ordered: true } }],
     ] as const) {
-      expect(() => crowdOf({ mode: 'spec' }, fields))
+      expect(() => largeScaleOf({ mode: 'spec' }, fields))
         .to.throw()
         .satisfy((error: unknown) => errorText(error).includes(field));
     }

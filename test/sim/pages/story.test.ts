@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { sortedValues } from '../../../pkg/web/play/sorted-values.ts';
-import { sceneOutcomeText, STORY, WATCHED } from '../../../pkg/web/play/story-scenes.ts';
+import { sceneOutcomeText, STORY, WATCHED } from '../../../pkg/web/play/tour-scenes.ts';
 import { simulate } from '../../../pkg/web/simulate.ts';
 
 const HONEST_INPUTS_END = 0.9;

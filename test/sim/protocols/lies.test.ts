@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { judgeSearch, searchSeedRange } from '../../../pkg/lab/search/search.ts';
+import { evaluateSearch, searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { expectTold } from '../../support/facts.ts';
 import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
@@ -67,8 +67,8 @@ describe('liars in a protocol', () => {
     };
     const all = await searchSeedRange(options);
     expect(all).to.deep.include({ tally: { pass: 5, fail: 0, unknown: 1 }, vacuous: 1 });
-    expect(judgeSearch(all, options).verdict).to.equal('pass');
+    expect(evaluateSearch(all, options).verdict).to.equal('pass');
     const one = { ...options, firstSeed: 4, runs: 1 };
-    expect(judgeSearch(await searchSeedRange(one), one).verdict).to.equal('unknown');
+    expect(evaluateSearch(await searchSeedRange(one), one).verdict).to.equal('unknown');
   });
 });

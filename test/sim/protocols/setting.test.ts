@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
+import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { expectRefused } from '../../support/experiments/refusal.ts';
 import { hunt } from '../../support/experiments/search.ts';
@@ -85,6 +85,6 @@ describe('a protocol and its setting', () => {
     };`;
     const config = experiment('m.mjs', code, 9, 1);
     const found = await hunt({ config, check: 'zero' });
-    expect(found && nodePlaces(found.config)).to.have.length(4);
+    expect(found && nodeAddresses(found.config)).to.have.length(4);
   });
 });

@@ -1,7 +1,7 @@
 /** Experiments of every kind are searched, shrunk and swept. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
+import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import { KIND_NAMES, KINDS } from '../../../pkg/kinds/kind-lookup.ts';
 import { buildResult } from '../../../pkg/lab/result.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
@@ -199,7 +199,7 @@ describe('every kind of experiment', () => {
       if (label !== undefined) expect(sentence).to.not.include(label);
       const text = shrunkFile(counterexample, 'shrunk.yaml');
       const shrunk = load(text);
-      expect(nodePlaces(shrunk), text).to.have.length(planted.nodes);
+      expect(nodeAddresses(shrunk), text).to.have.length(planted.nodes);
       expect(planted.text).to.match(planted.gone);
       expect(text.replaceAll(/^#.*$/gm, '')).to.not.match(planted.gone);
       const again = await simRunner(false)(shrunk, counterexample.config.seed ?? 1);

@@ -6,7 +6,7 @@ import { linkRules } from '../../../pkg/faults/link-rules.ts';
 import type { SimClusterOptions } from '../../support/services/sim-cluster.ts';
 import type { MemberChange } from '../../../pkg/services/api.ts';
 import { ask, valueOf, type Member } from '../../support/services/cluster.ts';
-import { membershipSuite, type Crowd } from '../../support/services/membership-suite.ts';
+import { membershipSuite, type LargeScale } from '../../support/services/membership-suite.ts';
 import { SimulatedCluster } from '../../support/services/simulated.ts';
 
 type Told = readonly [observer: string, change: MemberChange];
@@ -14,7 +14,7 @@ type Told = readonly [observer: string, change: MemberChange];
 async function crowd(
   count: number,
   options: Partial<SimClusterOptions> = {},
-): Promise<Crowd & { readonly told: readonly Told[]; readonly cluster: SimulatedCluster }> {
+): Promise<LargeScale & { readonly told: readonly Told[]; readonly cluster: SimulatedCluster }> {
   const told: Told[] = [];
   const cluster = new SimulatedCluster({
     membership: true,

@@ -4,7 +4,7 @@ import type { AgreementMessage } from '../../../pkg/algorithms/agreement/protoco
 import type { Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import type { Sides, LiarBehaviour } from '../../../pkg/faults/adversaries/adversary.ts';
+import type { Sides, StrategyInstance } from '../../../pkg/faults/adversaries/adversary.ts';
 import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
 import { LIARS } from '../../../pkg/faults/adversaries/registry.ts';
 import { Knowledge } from '../../../pkg/faults/knowledge.ts';
@@ -28,7 +28,7 @@ export interface Stage<V> {
 }
 
 /** A liar, n9, that has heard these values. */
-export function liar<V>(name: LiarName, stage: Stage<V>): LiarBehaviour<Message> {
+export function liar<V>(name: LiarName, stage: Stage<V>): StrategyInstance<Message> {
   const {
     arithmetic,
     values,

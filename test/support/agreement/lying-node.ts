@@ -6,7 +6,7 @@ import type { Effect, Event, Process } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
 import { LIARS } from '../../../pkg/faults/adversaries/registry.ts';
-import { LyingProcess, type Rush } from '../../../pkg/faults/liar.ts';
+import { ByzantineProcess, type SendTiming } from '../../../pkg/faults/byzantine.ts';
 import { agreementLens } from '../../../pkg/kinds/agreement/lens.ts';
 import { ids } from '../fakes.ts';
 
@@ -41,7 +41,7 @@ export function scripted(...answers: readonly Effects[]): Process<Message> {
 
 interface LiarSettings {
   readonly strategy?: LiarName;
-  readonly rush?: Rush;
+  readonly rush?: SendTiming;
   readonly arithmetic?: 'float' | 'rational';
   readonly seed?: number;
 }
@@ -58,11 +58,11 @@ export function lyingNode(honest: Process<Message>, settings: LiarSettings = {})
     random: Random.fromSeed(seed),
   };
   return arithmetic === 'float'
-    ? (new LyingProcess(honest, {
+    ? (new ByzantineProcess(honest, {
         ...rest,
         lens: agreementLens('async-byzantine', float),
       }) as Process<Message>)
-    : (new LyingProcess(honest, {
+    : (new ByzantineProcess(honest, {
         ...rest,
         lens: agreementLens('async-byzantine', rational),
       }) as Process<Message>);

@@ -1,6 +1,6 @@
 /** Runs of the workbench in virtual time, with nodes that are functions. */
 import type { AnyMessage, Body, Message } from '../../../pkg/maelstrom/message.ts';
-import { judgeTest } from '../../../pkg/maelstrom/workbench/results.ts';
+import { checkTest } from '../../../pkg/maelstrom/workbench/results.ts';
 import { Session } from '../../../pkg/maelstrom/workbench/session.ts';
 import type { NodePort, SessionObserver } from '../../../pkg/maelstrom/workbench/session-events.ts';
 import type { TestSettings } from '../../../pkg/maelstrom/workbench/settings.ts';
@@ -125,7 +125,7 @@ export function simulate(program: NodeProgram, changes: Partial<TestSettings> = 
   port.session = session;
   session.start();
   while (session.outcome === undefined) session.scheduler.advance(session.scheduler.nextAt);
-  return { session, results: judgeTest(session, settings, chosen) };
+  return { session, results: checkTest(session, settings, chosen) };
 }
 
 /** Answers every request with what it holds. */

@@ -8,7 +8,7 @@ import { ask, services, valueOf, type Cluster, type Member } from './cluster.ts'
 import { begin } from './rumor-ears.ts';
 
 /** Some nodes that form a group, and what may be done to all but the first. */
-export interface Crowd {
+export interface LargeScale {
   readonly cluster: Cluster;
   readonly first: Member;
   readonly others: readonly NodeInfo[];
@@ -25,8 +25,15 @@ export interface Crowd {
 }
 
 /** @param detectMs Within so long all know that a node does not answer any more. */
-export function membershipSuite(open: (count: number) => Promise<Crowd>, detectMs: number): void {
-  const crowdTest = (title: string, count: number, run: (crowd: Crowd) => Promise<void>): void => {
+export function membershipSuite(
+  open: (count: number) => Promise<LargeScale>,
+  detectMs: number,
+): void {
+  const largeScaleTest = (
+    title: string,
+    count: number,
+    run: (crowd: LargeScale) => Promise<void>,
+  ): void => {
     it(title, async () => {
       const crowd = await open(count);
       try {
@@ -38,7 +45,7 @@ export function membershipSuite(open: (count: number) => Promise<Crowd>, detectM
   };
 
   describe('all', () => {
-    crowdTest('is the same on nodes that one of them has put into it', 6, async (crowd) => {
+    largeScaleTest('is the same on nodes that one of them has put into it', 6, async (crowd) => {
       await untilSeen(crowd, 'all', everybody(crowd));
       expect(crowd.changes.map(({ state }) => state)).to.deep.equal(
         crowd.others.map(() => 'alive'),
@@ -48,17 +55,21 @@ export function membershipSuite(open: (count: number) => Promise<Crowd>, detectM
       );
     });
 
-    crowdTest('loses a node that is killed, everywhere, and every group does', 5, async (crowd) => {
-      await together(crowd);
-      const [dead, ...living] = crowd.others;
-      await crowd.kill(the(dead));
-      await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
-      await untilSeen(crowd, 'crew', [crowd.first.node, ...living], living);
-      expect(statesOf(crowd, the(dead)).at(-1)).to.equal('dead');
-      for (const node of living) expect(statesOf(crowd, node)).to.not.include('dead');
-    });
+    largeScaleTest(
+      'loses a node that is killed, everywhere, and every group does',
+      5,
+      async (crowd) => {
+        await together(crowd);
+        const [dead, ...living] = crowd.others;
+        await crowd.kill(the(dead));
+        await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
+        await untilSeen(crowd, 'crew', [crowd.first.node, ...living], living);
+        expect(statesOf(crowd, the(dead)).at(-1)).to.equal('dead');
+        for (const node of living) expect(statesOf(crowd, node)).to.not.include('dead');
+      },
+    );
 
-    crowdTest(
+    largeScaleTest(
       'loses a node that is stopped in time, and takes it back when it goes on',
       5,
       async (crowd) => {
@@ -78,17 +89,21 @@ export function membershipSuite(open: (count: number) => Promise<Crowd>, detectM
       },
     );
 
-    crowdTest('takes back a node that is started anew at the same address', 4, async (crowd) => {
-      await together(crowd);
-      const [dead, ...living] = crowd.others;
-      await crowd.kill(the(dead));
-      await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
-      await crowd.revive(the(dead));
-      await untilSeen(crowd, 'all', everybody(crowd));
-      await untilSeen(crowd, 'crew', everybody(crowd));
-    });
+    largeScaleTest(
+      'takes back a node that is started anew at the same address',
+      4,
+      async (crowd) => {
+        await together(crowd);
+        const [dead, ...living] = crowd.others;
+        await crowd.kill(the(dead));
+        await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
+        await crowd.revive(the(dead));
+        await untilSeen(crowd, 'all', everybody(crowd));
+        await untilSeen(crowd, 'crew', everybody(crowd));
+      },
+    );
 
-    crowdTest(
+    largeScaleTest(
       'makes a node that is started anew a whole member, with the services of its groups',
       4,
       async (crowd) => {
@@ -113,7 +128,7 @@ export function membershipSuite(open: (count: number) => Promise<Crowd>, detectM
       },
     );
 
-    crowdTest(
+    largeScaleTest(
       'has a node again that is stopped and started at once, whoever does it',
       4,
       async (crowd) => {
@@ -135,7 +150,7 @@ export function membershipSuite(open: (count: number) => Promise<Crowd>, detectM
       },
     );
 
-    crowdTest('loses a node that is stopped by status.stop at once', 4, async (crowd) => {
+    largeScaleTest('loses a node that is stopped by status.stop at once', 4, async (crowd) => {
       await together(crowd);
       const [leaving, ...living] = crowd.others;
       const remote = { node: the(leaving), service: 'status', method: 'stop' };
@@ -146,7 +161,7 @@ export function membershipSuite(open: (count: number) => Promise<Crowd>, detectM
       expect(states, 'nobody had to find out').to.not.include('suspect');
     });
 
-    crowdTest(
+    largeScaleTest(
       'does without a node that the user has taken out, until it is put in again',
       3,
       async (crowd) => {
@@ -168,42 +183,50 @@ export function membershipSuite(open: (count: number) => Promise<Crowd>, detectM
       },
     );
 
-    crowdTest('puts nobody back into a group that was made anew without it', 3, async (crowd) => {
-      await together(crowd);
-      const { cluster, first } = crowd;
-      const [paused, other] = [the(crowd.others[0]), the(crowd.others[1])];
-      await crowd.pause(paused);
-      await untilSeen(crowd, 'crew', [first.node, other], [other]);
-      const without = groupOf(cluster, [first.node, other]);
-      await valueOf(cluster, (take) => first.local.groups.put('crew', without, take));
-      await crowd.resume(paused);
-      await untilSeen(crowd, 'crew', everybody(crowd), [other], false);
-      await untilSeen(crowd, 'all', everybody(crowd));
-      await untilSeen(crowd, 'crew', [first.node, other], []);
-    });
+    largeScaleTest(
+      'puts nobody back into a group that was made anew without it',
+      3,
+      async (crowd) => {
+        await together(crowd);
+        const { cluster, first } = crowd;
+        const [paused, other] = [the(crowd.others[0]), the(crowd.others[1])];
+        await crowd.pause(paused);
+        await untilSeen(crowd, 'crew', [first.node, other], [other]);
+        const without = groupOf(cluster, [first.node, other]);
+        await valueOf(cluster, (take) => first.local.groups.put('crew', without, take));
+        await crowd.resume(paused);
+        await untilSeen(crowd, 'crew', everybody(crowd), [other], false);
+        await untilSeen(crowd, 'all', everybody(crowd));
+        await untilSeen(crowd, 'crew', [first.node, other], []);
+      },
+    );
   });
 
   describe('<gid>.gossip.send where it is known who is alive', () => {
-    crowdTest('waits for a node that does not answer until it counts as dead', 5, async (crowd) => {
-      await together(crowd);
-      const { cluster, first } = crowd;
-      const [paused, ...rest] = crowd.others;
-      const ear = { hear: three };
-      await ask(cluster, (take) => services(first, 'crew').routes.put(ear, 'ear', take));
-      await crowd.pause(the(paused));
-      const answers = begin(first, ['psst']);
-      await cluster.until(() => answers.delivered.length > 0);
-      const [delivered] = answers.delivered;
-      const sid = cluster.sidOf(the(paused));
-      expect(Object.keys(Object(delivered?.error))).to.deep.equal([sid]);
-      expect(Object(delivered?.error)[sid]).to.have.property('code', 'ERR_LEFT');
-      expect(Object.keys(Object(delivered?.value))).to.have.members(
-        rest.map((node) => cluster.sidOf(node)),
-      );
-      // Who watches members is told in a later turn of the event loop.
-      await cluster.until(() => statesOf(crowd, the(paused)).at(-1) === 'dead');
-      await crowd.resume(the(paused));
-    });
+    largeScaleTest(
+      'waits for a node that does not answer until it counts as dead',
+      5,
+      async (crowd) => {
+        await together(crowd);
+        const { cluster, first } = crowd;
+        const [paused, ...rest] = crowd.others;
+        const ear = { hear: three };
+        await ask(cluster, (take) => services(first, 'crew').routes.put(ear, 'ear', take));
+        await crowd.pause(the(paused));
+        const answers = begin(first, ['psst']);
+        await cluster.until(() => answers.delivered.length > 0);
+        const [delivered] = answers.delivered;
+        const sid = cluster.sidOf(the(paused));
+        expect(Object.keys(Object(delivered?.error))).to.deep.equal([sid]);
+        expect(Object(delivered?.error)[sid]).to.have.property('code', 'ERR_LEFT');
+        expect(Object.keys(Object(delivered?.value))).to.have.members(
+          rest.map((node) => cluster.sidOf(node)),
+        );
+        // Who watches members is told in a later turn of the event loop.
+        await cluster.until(() => statesOf(crowd, the(paused)).at(-1) === 'dead');
+        await crowd.resume(the(paused));
+      },
+    );
   });
 }
 
@@ -220,7 +243,7 @@ function the(node: NodeInfo | undefined): NodeInfo {
   return node;
 }
 
-function everybody({ first, others }: Crowd): NodeInfo[] {
+function everybody({ first, others }: LargeScale): NodeInfo[] {
   return [first.node, ...others];
 }
 
@@ -228,13 +251,13 @@ function groupOf(cluster: Cluster, nodes: readonly NodeInfo[]): Group {
   return Object.fromEntries(nodes.map((node) => [cluster.sidOf(node), node]));
 }
 
-function statesOf({ changes, cluster }: Crowd, node: NodeInfo): string[] {
+function statesOf({ changes, cluster }: LargeScale, node: NodeInfo): string[] {
   const sid = cluster.sidOf(node);
   return changes.filter((change) => change.sid === sid).map(({ state }) => state);
 }
 
 /** All know all, and have a group `crew` of all. */
-async function together(crowd: Crowd): Promise<void> {
+async function together(crowd: LargeScale): Promise<void> {
   const { cluster, first } = crowd;
   await untilSeen(crowd, 'all', everybody(crowd));
   const group = groupOf(cluster, everybody(crowd));
@@ -250,7 +273,7 @@ async function together(crowd: Crowd): Promise<void> {
  * @param own Whether the first one is asked.
  */
 async function untilSeen(
-  crowd: Crowd,
+  crowd: LargeScale,
   gid: string,
   nodes: readonly NodeInfo[],
   by: readonly NodeInfo[] = crowd.others,
@@ -270,7 +293,11 @@ async function untilSeen(
 }
 
 /** The short ids of a group as a node sees it; none when it does not answer. */
-async function viewOf({ cluster, first }: Crowd, node: NodeInfo, gid: string): Promise<string[]> {
+async function viewOf(
+  { cluster, first }: LargeScale,
+  node: NodeInfo,
+  gid: string,
+): Promise<string[]> {
   const remote = { node, service: 'groups', method: 'get', timeoutMs: 1000 };
   const { value } = await ask(cluster, (take) => first.local.comm.send([gid], remote, take));
   return Object.keys(Object(value)).toSorted();

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { resolveDraws, toYaml } from '../../../pkg/config/resolved.ts';
-import { liarIds, nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
+import { byzantineIds, nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import { type AgreementConfig, inputsOf } from '../../../pkg/kinds/agreement/schema.ts';
 import { agreementConfig, expectIssues, SMALL } from '../../support/experiments/config.ts';
 
@@ -51,7 +51,7 @@ describe('toYaml', () => {
       const config = load(text, 'original.yaml');
       const drawn = {
         seed: 7,
-        inputs: nodePlaces(config).map((_, i) => i / 10),
+        inputs: nodeAddresses(config).map((_, i) => i / 10),
         crashes: crash === undefined ? [] : [{ node: nodeId(crash), afterSends: 9 }],
         schedule: [],
       };
@@ -97,7 +97,7 @@ describe('toYaml', () => {
 describe('the roster', () => {
   it('assigns hosts in turn, and ports one by one', () => {
     const nodes = 'nodes: {inputs: [1, 2, 3], hosts: [alpha, beta], ports: 7100-7102}';
-    const places = nodePlaces(load(`experiment: agreement\n${nodes}\nagreement: {f: 1}\n`));
+    const places = nodeAddresses(load(`experiment: agreement\n${nodes}\nagreement: {f: 1}\n`));
     expect(places.map(({ host, port }) => `${host} ${port}`)).to.deep.equal([
       'alpha 7100',
       'beta 7101',
@@ -107,7 +107,7 @@ describe('the roster', () => {
 
   it('has the host of each listed node that names one', () => {
     const nodes = 'nodes: [{input: 0, host: alpha}, {input: 1}]';
-    const places = nodePlaces(load(`experiment: agreement\n${nodes}\nagreement: {f: 0}\n`));
+    const places = nodeAddresses(load(`experiment: agreement\n${nodes}\nagreement: {f: 0}\n`));
     expect(places).to.deep.equal([
       { id: 'n1', ip: '127.0.0.1', port: 0, host: 'alpha' },
       { id: 'n2', ip: '127.0.0.1', port: 0 },
@@ -115,7 +115,7 @@ describe('the roster', () => {
   });
 
   it('may use a port once on every host', () => {
-    expect(nodePlaces(withHost('beta'))).to.have.length(2);
+    expect(nodeAddresses(withHost('beta'))).to.have.length(2);
     expectIssues(() => withHost('alpha'), [['2: nodes[1].port = 7001', 'n1', '127.0.0.1:7001']]);
   });
 
@@ -137,18 +137,18 @@ describe('the roster', () => {
   });
 
   it('names nodes by position where the file does not', () => {
-    expect(nodePlaces(load(LISTED))).to.deep.equal([
+    expect(nodeAddresses(load(LISTED))).to.deep.equal([
       { id: 'alice', ip: '127.0.0.1', port: 7001 },
       { id: 'n2', ip: '::1', port: 0 },
       { id: 'n3', ip: '127.0.0.1', port: 0 },
       { id: 'no', ip: '127.0.0.1', port: 0 },
     ]);
-    expect(nodePlaces(load(SMALL)).map(({ id }) => id)).to.deep.equal(['n1', 'n2', 'n3']);
+    expect(nodeAddresses(load(SMALL)).map(({ id }) => id)).to.deep.equal(['n1', 'n2', 'n3']);
   });
 
   it('takes the last nodes for liars when only their number is given', () => {
-    expect(liarIds(load(LISTED))).to.deep.equal(['no']);
-    expect(liarIds(load(LISTED.replace('nodes: 1,', 'nodes: [n3],')))).to.deep.equal(['n3']);
-    expect(liarIds(load(SMALL))).to.deep.equal([]);
+    expect(byzantineIds(load(LISTED))).to.deep.equal(['no']);
+    expect(byzantineIds(load(LISTED.replace('nodes: 1,', 'nodes: [n3],')))).to.deep.equal(['n3']);
+    expect(byzantineIds(load(SMALL))).to.deep.equal([]);
   });
 });

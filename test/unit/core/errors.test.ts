@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { errorCode, errorText, remedyFor } from '../../../pkg/core/errors.ts';
+import { errorCode, errorText, suggestedFixFor } from '../../../pkg/core/errors.ts';
 import { expectTold } from '../../support/facts.ts';
 
 /** As Node makes them. */
@@ -44,11 +44,11 @@ describe('errorText', () => {
   }
 });
 
-describe('remedyFor', () => {
+describe('suggestedFixFor', () => {
   it('knows what people can do about a machine that has no room, and nothing of bugs', () => {
     for (const code of ['ENOSPC', 'EDQUOT', 'EMFILE', 'EROFS']) {
-      expect(remedyFor(systemError(code)), code).to.match(/./);
+      expect(suggestedFixFor(systemError(code)), code).to.match(/./);
     }
-    expect(remedyFor(new TypeError('x is undefined'))).to.equal(undefined);
+    expect(suggestedFixFor(new TypeError('x is undefined'))).to.equal(undefined);
   });
 });

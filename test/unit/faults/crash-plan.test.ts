@@ -4,21 +4,21 @@ import { describe, it } from 'mocha';
 import { compareNodeIds, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { CrashPoint } from '../../../pkg/core/crash-point.ts';
-import { drawCrashPlan } from '../../../pkg/faults/crash-plan.ts';
+import { randomCrashPlan } from '../../../pkg/faults/crash-plan.ts';
 
 const nodes = (count: number): NodeId[] =>
   Array.from({ length: count }, (_, index) => nodeId(`n${index + 1}`));
 
 function draw(seed: number, count: number, budget: number, probability: number): CrashPoint[] {
   const random = Random.fromSeed(seed);
-  return drawCrashPlan({ candidates: nodes(count), budget, probability, random });
+  return randomCrashPlan({ candidates: nodes(count), budget, probability, random });
 }
 
 /** The draw of every node, with a budget that lets all of them crash. */
 const allDraws = (seed: number, count: number, probability: number): CrashPoint[] =>
   draw(seed, count, count, probability);
 
-describe('drawCrashPlan', () => {
+describe('randomCrashPlan', () => {
   it('never crashes more nodes than the budget allows, nor one twice, over 5000 seeds', () => {
     for (let seed = 0; seed < 5000; seed++) {
       const count = 1 + (seed % 12);
@@ -53,7 +53,7 @@ describe('drawCrashPlan', () => {
       expect(allDraws(seed, 7, 0.05).slice(0, 6), `seed ${seed}`).to.deep.equal(few);
       const random = Random.fromSeed(seed);
       const candidates = nodes(6).toReversed();
-      const backwards = drawCrashPlan({ candidates, budget: 6, probability: 0.05, random });
+      const backwards = randomCrashPlan({ candidates, budget: 6, probability: 0.05, random });
       expect(backwards).to.deep.equal(few);
     }
   });

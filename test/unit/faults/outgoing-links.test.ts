@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { DELIVER_AT_ONCE, linkRules } from '../../../pkg/faults/link-rules.ts';
+import { DELIVER_IMMEDIATELY, linkRules } from '../../../pkg/faults/link-rules.ts';
 import { networkLinks, RuleLists } from '../../../pkg/faults/outgoing-links.ts';
 import { ids } from '../../support/fakes.ts';
 
@@ -25,7 +25,7 @@ describe('networkLinks', () => {
     const own = new RuleLists((to) => linkRules(faults, random, { from: all[0]!, to }));
     const receivers = Array.from({ length: 200 }, () => all[1 + random.integer(3)]!);
     const [actual, expected] = [shared, own].map((links) =>
-      receivers.map((to) => links.apply(to, DELIVER_AT_ONCE, millis(0), null)),
+      receivers.map((to) => links.apply(to, DELIVER_IMMEDIATELY, millis(0), null)),
     );
     expect(actual).to.deep.equal(expected);
     expect([...hits]).to.have.members(['loss', 'duplicate', 'reorder']);

@@ -6,7 +6,7 @@ import { millis } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { MeshOptions } from '../../../pkg/net/mesh-options.ts';
 import { defaultSecurityMode, type SecurityMode } from '../../../pkg/net/security-mode.ts';
-import { demandSecurity } from '../../../pkg/net/sockets.ts';
+import { assertSecurityMode } from '../../../pkg/net/sockets.ts';
 import { CuttingProxy } from '../../support/network/cutting-proxy.ts';
 import { TestNode, closeNodes } from '../../support/network/test-node.ts';
 import { expectTold } from '../../support/facts.ts';
@@ -97,7 +97,7 @@ describe('Mesh, by security mode', () => {
 
   it('off: is for loopback addresses only, and says what to do instead', async () => {
     for (const ip of ['0.0.0.0', '::', '192.168.0.1', '128.0.0.1', 'example.org', '127.evil.org']) {
-      const error = failure(() => demandSecurity('off', ip, ''));
+      const error = failure(() => assertSecurityMode('off', ip, ''));
       expect(error.code, ip).to.equal('ERR_INSECURE');
       expectTold(String(error), ip, '127.0.0.1', 'auth', 'tls');
     }

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { openServer } from '../../../pkg/net/listener.ts';
-import { socketsOf } from '../../../pkg/net/sockets.ts';
+import { createSockets } from '../../../pkg/net/sockets.ts';
 
 function onlyIpv6(_name: string, _options: object, done: (...found: unknown[]) => void): void {
   setImmediate(done, null, [{ address: '::1', family: 6 }]);
@@ -19,7 +19,7 @@ describe('sockets', () => {
       const { server, address } = await openServer({ ip: 'localhost', port: 0 });
       server.on('connection', (accepted) => accepted.on('error', () => undefined).resume());
       Object.assign(dns, { lookup: onlyIpv6 });
-      const socket = (await socketsOf(mode, 'the secret of this test')).connect(address);
+      const socket = (await createSockets(mode, 'the secret of this test')).connect(address);
       try {
         await once(socket, 'connect');
         expect(socket.remoteAddress).to.equal('127.0.0.1');

@@ -22,7 +22,7 @@ const SHARE_MAX = 1e100;
 const PERTURBATION = { share: 1e-13, tolerance: 5e-5 };
 
 /** For each node, lists the nodes whose values it gives a positive weight. */
-function heardIn(matrix: Matrix): Graph {
+function senderGraphOf(matrix: Matrix): Graph {
   return matrix.map((row) => indicesBelow(row.length).filter((j) => itemAt(row, j) > 0));
 }
 
@@ -51,7 +51,7 @@ function rootsOf(heard: Graph): ReadonlyMap<number, number> {
 
 /** Returns the GCD of the cycle lengths among the roots. If it's greater than 1, the values oscillate forever. */
 export function periodOf(matrix: Matrix): number {
-  const heard = heardIn(matrix);
+  const heard = senderGraphOf(matrix);
   const roots = rootsOf(heard);
   let period = 0n;
   for (const [node, distance] of roots)
@@ -65,7 +65,7 @@ export function periodOf(matrix: Matrix): number {
  * @param matrix Must have a node that can reach all the others.
  */
 export function influenceOf(matrix: Matrix): Float64Array {
-  const roots = [...rootsOf(heardIn(matrix)).keys()];
+  const roots = [...rootsOf(senderGraphOf(matrix)).keys()];
   const rows = roots.map((i) => Float64Array.from(roots, (j) => itemAt(itemAt(matrix, i), j)));
   for (const [last, pivot] of [...rows.entries()].slice(1).toReversed()) {
     const leaving = pivot.subarray(0, last).reduce((sum, weight) => sum + weight, 0);
@@ -94,7 +94,7 @@ export function influenceOf(matrix: Matrix): Float64Array {
  */
 export function convergenceRate(matrix: Matrix, influence: Float64Array): number | undefined {
   if (matrix.length > RATE_NODES_MAX) return undefined;
-  const heard = heardIn(matrix);
+  const heard = senderGraphOf(matrix);
   const reached = heard.map((_, node) => distancesFrom(node, heard));
   const parts = groupBy(heard.keys(), (node) =>
     reached.findIndex((own, other) => own.has(node) && itemAt(reached, node).has(other)),
@@ -133,7 +133,7 @@ export function convergenceRate(matrix: Matrix, influence: Float64Array): number
  * eigenvalues aren't sensitive to rounding. We use logarithms because the entries of p can be too small for a double.
  */
 function hasDetailedBalance(block: Matrix): boolean {
-  const heard = heardIn(block);
+  const heard = senderGraphOf(block);
   const logShares = new Map([[0, 0]]);
   for (const [i, own] of logShares) {
     for (const j of itemAt(heard, i)) {

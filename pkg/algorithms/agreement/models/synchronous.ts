@@ -136,7 +136,7 @@ export const syncMixed: Algorithm = {
   condition: mixedResilience,
   valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
-  trim: (setting) => liarCountOf(setting),
+  trim: (setting) => byzantineCountOf(setting),
   selectStep: (setting) => faultMixOf(setting).asymmetric,
   factor: mixedFactor,
   messagesPerRound: allToAll,
@@ -157,7 +157,7 @@ export function faultMixOf({ f, mixed }: AgreementSetting): FaultMix {
   return mixed ?? { asymmetric: f, symmetric: 0, benign: 0 };
 }
 
-function liarCountOf(setting: AgreementSetting): number {
+function byzantineCountOf(setting: AgreementSetting): number {
   const { asymmetric, symmetric } = faultMixOf(setting);
   return asymmetric + symmetric;
 }
@@ -179,7 +179,7 @@ function mixedResilience(setting: AgreementSetting): Resilience {
 function mixedFactor(setting: AgreementSetting): Rational {
   const { asymmetric, benign } = faultMixOf(setting);
   if (asymmetric === 0) return ZERO;
-  return steadyFactor(setting.rule, setting.n - benign - 2 * liarCountOf(setting), asymmetric);
+  return steadyFactor(setting.rule, setting.n - benign - 2 * byzantineCountOf(setting), asymmetric);
 }
 
 /** Synchronous Byzantine agreement with a known bound on the distance between honest values. */

@@ -14,16 +14,16 @@
  * Uses one word of memory for each (stored rumor, silent peer) pair.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import { rumorId, type RumorId, type ParsedRumorId } from '../rumor.ts';
 import { RunningMedian } from './delays.ts';
 import type { ReliableSettings } from './settings.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-type ReceiptSettings = Pick<ReliableSettings, 'askMs' | 'askMsMax' | 'asksMax'>;
+type AckSettings = Pick<ReliableSettings, 'askMs' | 'askMsMax' | 'asksMax'>;
 
 /** A rumor that some peers have not acknowledged. */
 interface PendingRumor {
-  readonly name: RumorName;
+  readonly name: ParsedRumorId;
   missingAcks: number;
   readonly bornAt: number;
   /** When acks for this rumor were first requested. */
@@ -48,17 +48,17 @@ const LATE_FACTOR = 3;
 
 interface AckRequest {
   readonly to: NodeId;
-  readonly names: readonly RumorName[];
+  readonly names: readonly ParsedRumorId[];
 }
 
 export class AckTracker {
-  readonly #settings: ReceiptSettings;
+  readonly #settings: AckSettings;
   /** The typical time for half of a rumor's acks to arrive. */
   readonly #halfAckedMs: RunningMedian;
   readonly #pending = new Map<RumorId, PendingRumor>();
   readonly #silentPeers = new Map<NodeId, SilentPeer>();
 
-  constructor(settings: ReceiptSettings) {
+  constructor(settings: AckSettings) {
     this.#settings = settings;
     const { askMs, askMsMax } = settings;
     this.#halfAckedMs = new RunningMedian({
@@ -76,7 +76,7 @@ export class AckTracker {
    * Starts tracking a new rumor. O(by).
    * @param by The peers that must acknowledge it. Must not be empty.
    */
-  expect(name: RumorName, by: readonly NodeId[], now: number): void {
+  expect(name: ParsedRumorId, by: readonly NodeId[], now: number): void {
     const id = rumorId(name);
     this.#pending.set(id, {
       name,
@@ -180,9 +180,9 @@ export class AckTracker {
   }
 
   /** Returns the rumors for which this peer's acks should be requested now. */
-  #overdueRumors({ unacked }: SilentPeer, now: number, ackDelayMs: number): RumorName[] {
+  #overdueRumors({ unacked }: SilentPeer, now: number, ackDelayMs: number): ParsedRumorId[] {
     const bornBy = now - this.#ackTimeoutMs(ackDelayMs);
-    const names: RumorName[] = [];
+    const names: ParsedRumorId[] = [];
     for (const id of unacked) {
       const pending = this.#pending.get(id);
       if (pending === undefined || pending.bornAt > bornBy) break;

@@ -6,7 +6,7 @@
  * is only complete once every node has actually delivered it.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import { rumorId, type RumorId, type ParsedRumorId } from '../rumor.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
 import { AckTracker } from './ack-tracker.ts';
 import type { Repair } from './repair.ts';
@@ -22,7 +22,7 @@ export class Acknowledgement {
   readonly #repair: Repair;
   readonly #tracker: AckTracker;
   /** Acks that are waiting for the `ack` timer, grouped by root. */
-  readonly #queuedAcks = new Map<NodeId, RumorName[]>();
+  readonly #queuedAcks = new Map<NodeId, ParsedRumorId[]>();
 
   constructor(context: ReliableContext, repair: Repair) {
     this.#context = context;
@@ -99,7 +99,7 @@ export class Acknowledgement {
   /** Handles an origin's `ask` by acknowledging the stored rumors and treating the remaining IDs as an offer. */
   receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
     const { store } = this.#context;
-    const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
+    const [stored, lacking]: [ParsedRumorId[], ParsedRumorId[]] = [[], []];
     for (const name of namesIn(ids)) {
       (store.get(rumorId(name)) === undefined ? lacking : stored).push(name);
     }
@@ -115,7 +115,7 @@ export class Acknowledgement {
   }
 
   /** Sends only the latest `IDS_MAX` IDs, which is the most that fit in one message. */
-  #sendAck(to: NodeId, names: readonly RumorName[]): void {
+  #sendAck(to: NodeId, names: readonly ParsedRumorId[]): void {
     this.#context.effects.send(to, { kind: 'ack', ids: spansOf(names.slice(-IDS_MAX)) });
   }
 

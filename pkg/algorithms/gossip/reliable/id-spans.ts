@@ -4,7 +4,7 @@
  * several entries for the same origin, some of them might be ignored.
  */
 import { badShape, asArray } from '../../../wire/schema.ts';
-import { COUNTER_MAX, isOrigin, type RumorName } from '../rumor.ts';
+import { COUNTER_MAX, isOrigin, type ParsedRumorId } from '../rumor.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
 export interface IdSpan {
@@ -17,7 +17,7 @@ export interface IdSpan {
 export const IDS_MAX = 65_536;
 
 /** @param names Can be in any order and contain duplicates. O(k log k). */
-export function spansOf(names: Iterable<RumorName>): IdSpan[] {
+export function spansOf(names: Iterable<ParsedRumorId>): IdSpan[] {
   const byOrigin = new Map<string, number[]>();
   for (const { origin, counter } of names) {
     getOrInsert(byOrigin, origin, () => []).push(counter);
@@ -40,7 +40,7 @@ function runsOf(counters: number[]): number[] {
 }
 
 /** Iterates over the individual IDs in the spans. */
-export function* namesIn(spans: readonly IdSpan[]): Generator<RumorName> {
+export function* namesIn(spans: readonly IdSpan[]): Generator<ParsedRumorId> {
   for (const { origin, runs } of spans) {
     for (let i = 0; i < runs.length; i += 2) {
       const last = runs[i + 1] ?? 0;
@@ -112,7 +112,7 @@ export class SpanSet {
   }
 
   /** O(log runs), or O(runs) if it has to splice the middle of the list. */
-  add({ origin, counter }: RumorName): void {
+  add({ origin, counter }: ParsedRumorId): void {
     const runs = this.#runs.get(origin) ?? [];
     if (runs.length === 0) this.#runs.set(origin, runs);
     const at = runAt(runs, counter);
@@ -126,7 +126,7 @@ export class SpanSet {
   }
 
   /** O(log runs), or O(runs) if it has to splice the middle of the list. */
-  delete({ origin, counter }: RumorName): void {
+  delete({ origin, counter }: ParsedRumorId): void {
     const runs = this.#runs.get(origin) ?? [];
     const at = runAt(runs, counter);
     const [first, last] = [runs[at] ?? Infinity, runs[at + 1] ?? 0];

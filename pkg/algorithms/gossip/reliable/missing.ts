@@ -12,13 +12,13 @@
  * bounds. With fixed timers, every node requests every rumor when a tree is slow (riak_core, issue 371).
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import { rumorId, type RumorId, type ParsedRumorId } from '../rumor.ts';
 import { DelayEstimate } from './delays.ts';
 import type { ReliableSettings } from './settings.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
 interface MissingRumor {
-  readonly name: RumorName;
+  readonly name: ParsedRumorId;
   readonly announcedAt: number;
   /** The peers that have the rumor, in the order in which they will be asked. */
   announcers: readonly NodeId[];
@@ -44,7 +44,7 @@ export interface Announcement {
 
 interface RepairRequest {
   readonly to: NodeId;
-  readonly names: RumorName[];
+  readonly names: ParsedRumorId[];
   /** Whether to also subscribe to future rumors from the same origins. */
   readonly adopt: boolean;
 }
@@ -100,7 +100,11 @@ export class MissingRumors {
    * Records that a peer has a rumor that this node is missing.
    * @returns when to request the rumor, or Infinity if `missingMax` rumors are already being tracked.
    */
-  recordAnnouncement(name: RumorName, { by, offered, slackMs }: Announcement, now: number): number {
+  recordAnnouncement(
+    name: ParsedRumorId,
+    { by, offered, slackMs }: Announcement,
+    now: number,
+  ): number {
     const { announcersMax, missingMax } = this.#settings;
     const id = rumorId(name);
     let rumor = this.#rumors.get(id);

@@ -30,7 +30,7 @@ import {
   type Gossip,
   type GossipOptions,
 } from '../gossip.ts';
-import { payloadBytes, parseRumorId, rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import { payloadBytes, parseRumorId, rumorId, type RumorId, type ParsedRumorId } from '../rumor.ts';
 import { Bookkeeping } from './bookkeeping.ts';
 import { Acknowledgement } from './acknowledgement.ts';
 import { AntiEntropy } from './anti-entropy.ts';
@@ -232,7 +232,7 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
     }
   }
 
-  #deliver(from: NodeId, name: RumorName, message: ReliableRumorMessage): void {
+  #deliver(from: NodeId, name: ParsedRumorId, message: ReliableRumorMessage): void {
     const { id, root, direct, payload, ageMs, pushed, has } = message;
     const { effects } = this.#context;
     const [hops, bytes, bornAt] = [message.hops + 1, payloadBytes(payload), effects.now - ageMs];

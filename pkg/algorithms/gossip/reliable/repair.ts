@@ -5,7 +5,7 @@
  * root's rumors. Requesting one of them (a graft) gives the node a parent in the tree.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import { rumorId, type RumorId, type ParsedRumorId } from '../rumor.ts';
 import type { TreeBroadcast } from './broadcast.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
 import { MissingRumors, type Announcement } from './missing.ts';
@@ -20,7 +20,7 @@ export class Repair {
   readonly #broadcast: TreeBroadcast;
   readonly #missing: MissingRumors;
   /** The rumors received since the last announcement. */
-  #unannounced: RumorName[] = [];
+  #unannounced: ParsedRumorId[] = [];
   /** The roots of the unannounced direct rumors. The announcement doubles as the ack to these roots. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
@@ -97,7 +97,7 @@ export class Repair {
   }
 
   /** Requests offered rumors immediately, because the peer won't send them otherwise. */
-  receiveOffer(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
+  receiveOffer(by: NodeId, names: Iterable<ParsedRumorId>, bytes = 0): void {
     const slackMs = bytes / BYTES_PER_MS;
     for (const name of names) this.#markMissing(name, { by, offered: true, slackMs });
     this.sendGrafts();
@@ -146,7 +146,7 @@ export class Repair {
     this.#missing.retainPeers((id) => this.#context.peers.has(id));
   }
 
-  #markMissing(name: RumorName, announcement: Announcement): void {
+  #markMissing(name: ParsedRumorId, announcement: Announcement): void {
     const { effects, origin, seen } = this.#context;
     if (name.origin === origin || seen.has(name, effects.now)) return;
     effects.wakeAt('graft', this.#missing.recordAnnouncement(name, announcement, effects.now));

@@ -6,7 +6,7 @@
  * long as an origin is remembered. An origin is evicted once `originsMax` other origins have sent more recent rumors,
  * and its history then starts over.
  */
-import type { RumorName } from '../rumor.ts';
+import type { ParsedRumorId } from '../rumor.ts';
 import type { IdSpan } from './id-spans.ts';
 import { LruMap } from './lru.ts';
 import type { ReliableSettings } from './settings.ts';
@@ -124,7 +124,7 @@ export class SeenIds {
     this.#origins = new LruMap(settings.originsMax);
   }
 
-  has({ origin, counter }: RumorName, now: number): boolean {
+  has({ origin, counter }: ParsedRumorId, now: number): boolean {
     const counters = this.#origins.get(origin);
     if (counters === undefined) return false;
     counters.giveUpBefore(now - this.#settings.horizonMs);
@@ -145,7 +145,7 @@ export class SeenIds {
   }
 
   /** Yields the IDs in a span that haven't been received. Counters up to the watermark are skipped at no cost. */
-  *unseenIn({ origin, runs }: IdSpan): Generator<RumorName> {
+  *unseenIn({ origin, runs }: IdSpan): Generator<ParsedRumorId> {
     const counters = this.#origins.peek(origin) ?? NO_COUNTERS;
     for (let i = 0; i < runs.length; i += 2) {
       for (const counter of counters.missingIn(runs[i] ?? 0, runs[i + 1] ?? 0)) {
@@ -155,7 +155,7 @@ export class SeenIds {
   }
 
   /** @returns false if the ID has already been received. */
-  add(name: RumorName, now: number): boolean {
+  add(name: ParsedRumorId, now: number): boolean {
     const { runsMax, horizonMs } = this.#settings;
     let counters = this.#origins.get(name.origin);
     if (counters === undefined) {

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
 import { textHash } from '../../../core/random.ts';
-import type { RumorId, RumorName } from '../rumor.ts';
+import type { RumorId, ParsedRumorId } from '../rumor.ts';
 import { SpanSet } from './id-spans.ts';
 import type { ReliableSettings } from './settings.ts';
 
@@ -13,7 +13,7 @@ type StoreSettings = Pick<ReliableSettings, 'storeMax' | 'storeBytesMax' | 'hori
 
 export interface StoredRumor {
   readonly id: RumorId;
-  readonly name: RumorName;
+  readonly name: ParsedRumorId;
   readonly root: NodeId;
   /** Whether the root sends the rumor directly to every node. If so, other nodes only forward it on request. */
   readonly direct: boolean;

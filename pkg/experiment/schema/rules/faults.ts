@@ -3,12 +3,12 @@ import { count } from '../../../core/wording.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, liarIds, nodeCount, kindSetting, faultsOf } from '../nodes.ts';
+import { hasNode, byzantineIds, nodeCount, kindSetting, faultsOf } from '../nodes.ts';
 import { noSuchNode } from './nodes.ts';
-import type { Refuse } from './rule.ts';
+import type { Reject } from './rule.ts';
 
 /** Checks that every crashing or Byzantine node exists and is listed only once. */
-export function checkFaultyNodes(experiment: Experiment, refuse: Refuse): void {
+export function checkFaultyNodes(experiment: Experiment, refuse: Reject): void {
   const n = nodeCount(experiment);
   const { plan = [], liars } = faultsOf(experiment);
   if (typeof liars?.nodes === 'number' && liars.nodes > n) {
@@ -16,7 +16,7 @@ export function checkFaultyNodes(experiment: Experiment, refuse: Refuse): void {
     return;
   }
   const named = typeof liars?.nodes === 'object' ? liars.nodes : [];
-  const faulty = new Set<NodeId>(named.length === 0 ? liarIds(experiment) : []);
+  const faulty = new Set<NodeId>(named.length === 0 ? byzantineIds(experiment) : []);
   const add = (id: NodeId, path: Path): void => {
     if (faulty.has(id)) refuse(path, `${id} is already faulty. Each node can have only one fault.`);
     else if (!hasNode(experiment, id)) refuse(path, noSuchNode(experiment));
@@ -29,12 +29,12 @@ export function checkFaultyNodes(experiment: Experiment, refuse: Refuse): void {
 /** Like `checkFaultyNodes`, but also requires at most f faulty nodes. Crashes in `faults.schedule` don't count. */
 export function checkFaultBudget(
   experiment: Experiment,
-  refuse: Refuse,
+  refuse: Reject,
   fix = 'Use fewer faulty nodes',
 ): void {
   checkFaultyNodes(experiment, refuse);
   const f = kindSetting(experiment, 'f') ?? 0;
-  const liars = liarIds(experiment).length;
+  const liars = byzantineIds(experiment).length;
   const crashes = experiment.faults.plan?.length ?? 0;
   if (liars + crashes <= f) return;
   const text = overBudgetText(crashes, liars, `${experiment.experiment}.f = ${f}`);

@@ -2,9 +2,9 @@
 import { MASTER, type NodeId } from '../../../core/ids.ts';
 import { isLoopback } from '../../../core/ip.ts';
 import type { Experiment } from '../../experiment.ts';
-import { inputsIfAny, nodeCount, nodeIds, nodePlaces } from '../nodes.ts';
+import { inputsIfAny, nodeCount, nodeIds, nodeAddresses } from '../nodes.ts';
 import { portsOf } from '../sections/nodes.ts';
-import { checkBounds, type ConfigRule, type Complaint } from './rule.ts';
+import { checkBounds, type ConfigRule, type RuleViolation } from './rule.ts';
 
 /** Addresses that bind to every network interface. */
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::'];
@@ -41,7 +41,7 @@ export const nodeRules: readonly ConfigRule[] = [
       // Without `nodes.ports`, each node listens on any free port.
       if ('count' in nodes && nodes.ports === undefined) return;
       const owners = new Map<string, string>([[`${master.ip} ${master.port} `, 'the master']]);
-      for (const [i, { id, ip, port, host = '' }] of nodePlaces(experiment).entries()) {
+      for (const [i, { id, ip, port, host = '' }] of nodeAddresses(experiment).entries()) {
         if (port === 0) continue;
         const address = `${ip} ${port} ${host}`;
         const owner = owners.get(address);
@@ -105,7 +105,7 @@ export const inputRules: readonly ConfigRule[] = [
 ];
 
 /** Builds the error for a setting that refers to an unknown node. */
-export function noSuchNode(experiment: Pick<Experiment, 'nodes'>): Complaint {
+export function noSuchNode(experiment: Pick<Experiment, 'nodes'>): RuleViolation {
   const fix = `The nodes are ${abbreviateIds(nodeIds(experiment))}`;
   return { text: 'Unknown node', fix, code: 'unknown-node' };
 }

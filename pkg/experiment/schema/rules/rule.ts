@@ -17,46 +17,46 @@ export interface ConfigRule<E = Experiment> {
   readonly reads: readonly FieldName[];
   /** Set if the rule is one of the fault model's assumptions. */
   readonly ofModel?: true;
-  check(experiment: E, refuse: Refuse): void;
+  check(experiment: E, refuse: Reject): void;
 }
 
 /** A problem with a setting, for callers that need the description and the fix separately. */
-export interface Complaint extends Pick<Problem, 'code'> {
+export interface RuleViolation extends Pick<Problem, 'code'> {
   /** What's wrong. A run outside its fault model is labeled with this, without the fix. */
   readonly text: string;
   readonly fix?: string | undefined;
 }
 
 /** Reports a problem with a setting. The message says what's wrong and how to fix it. */
-export interface Refuse {
-  (field: FieldName | Path, message: string | Complaint): void;
+export interface Reject {
+  (field: FieldName | Path, message: string | RuleViolation): void;
   /** Reports a problem without quoting the value, which is useful for a long list or a whole section. */
-  withoutValue(field: FieldName | Path, message: string | Complaint): void;
+  withoutValue(field: FieldName | Path, message: string | RuleViolation): void;
 }
 
 /** Runs a rule and returns its problems, with each message ending in a complete sentence. */
 export function checkRule<E>(rule: ConfigRule<E>, experiment: E): readonly Problem[] {
-  return complaintsOf(rule, experiment).map(({ text, fix, ...problem }) => ({
+  return ruleViolationsOf(rule, experiment).map(({ text, fix, ...problem }) => ({
     ...problem,
     message: withPeriod(fix === undefined ? text : `${withPeriod(text)} ${capitalize(fix)}`),
   }));
 }
 
-type FieldComplaint = Complaint & Pick<Problem, 'path' | 'value'>;
+type FieldViolation = RuleViolation & Pick<Problem, 'path' | 'value'>;
 
-function complaintsOf<E>(rule: ConfigRule<E>, experiment: E): readonly FieldComplaint[] {
-  const complaints: FieldComplaint[] = [];
-  const refuse: Refuse = (field, message) => {
+function ruleViolationsOf<E>(rule: ConfigRule<E>, experiment: E): readonly FieldViolation[] {
+  const complaints: FieldViolation[] = [];
+  const refuse: Reject = (field, message) => {
     const path = toPath(field);
-    complaints.push({ path, value: valueAt(experiment, path), ...toComplaint(message) });
+    complaints.push({ path, value: valueAt(experiment, path), ...toRuleViolation(message) });
   };
   refuse.withoutValue = (field, message) =>
-    complaints.push({ path: toPath(field), ...toComplaint(message) });
+    complaints.push({ path: toPath(field), ...toRuleViolation(message) });
   rule.check(experiment, refuse);
   return complaints;
 }
 
-function toComplaint(message: string | Complaint): Complaint {
+function toRuleViolation(message: string | RuleViolation): RuleViolation {
   return typeof message === 'string' ? { text: message } : message;
 }
 
@@ -71,7 +71,7 @@ export function conditionsBroken<E>(
 ): readonly string[] {
   return rules
     .filter(({ ofModel }) => ofModel)
-    .flatMap((rule) => complaintsOf(rule, experiment))
+    .flatMap((rule) => ruleViolationsOf(rule, experiment))
     .map(({ path, text }) => `${pathText(path)}: ${text.replace(/\.$/, '')}`);
 }
 
@@ -84,7 +84,7 @@ export function outsideModelLabel(broken: readonly string[]): string | undefined
 export function checkBounds(
   field: FieldName,
   { min, max }: { readonly min: number; readonly max: number },
-  refuse: Refuse,
+  refuse: Reject,
 ): void {
   if (min > max) refuse(`${field}.max`, `must be at least min (${min}).`);
 }

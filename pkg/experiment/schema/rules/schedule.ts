@@ -4,7 +4,7 @@ import type { Path } from '../problem.ts';
 import {
   hasNode,
   honestCount,
-  liarIds,
+  byzantineIds,
   nodeCount,
   kindSetting,
   nodeIds,
@@ -20,7 +20,7 @@ import {
 } from '../schedule-entry.ts';
 import { checkTopology, fixedGraphOf } from '../topology.ts';
 import { noSuchNode, abbreviateIds } from './nodes.ts';
-import type { ConfigRule, Refuse } from './rule.ts';
+import type { ConfigRule, Reject } from './rule.ts';
 import { type TopologyConfig, edgeOf } from '../sections/topology.ts';
 import { WINDOW_MS } from '../sections/random-faults.ts';
 import { LISTED_MAX } from '../sections/schedule.ts';
@@ -147,7 +147,7 @@ export const commonScheduleRules: readonly ConfigRule[] = [
     reads: ['nodes', 'agreement.f', 'faults.plan', 'faults.liars', SCHEDULE],
     check(experiment, refuse) {
       const planned = experiment.faults.plan?.map(({ node }) => node) ?? [];
-      const liars = new Set(liarIds(experiment));
+      const liars = new Set(byzantineIds(experiment));
       const honest = honestCount(experiment);
       const { named } = affectedNodes(experiment, killEntries(experiment), planned);
       let left =
@@ -186,7 +186,7 @@ export function scheduleEntries({
 }
 
 /** For experiment kinds without rounds, decisions, or f, checks that every entry uses `atMs` and none selects `f`. */
-export function checkTimedSchedule(experiment: Experiment, refuse: Refuse): void {
+export function checkTimedSchedule(experiment: Experiment, refuse: Reject): void {
   const kind = experiment.experiment;
   for (const [entry, path] of scheduleEntries(experiment)) {
     const [trigger] = triggersOf(entry);
@@ -206,7 +206,7 @@ export function checkBeforeEnd(
   path: Path,
   ms: number,
   { master: { runMs } }: Experiment,
-  refuse: Refuse,
+  refuse: Reject,
 ): void {
   if (ms >= runMs)
     refuse(
@@ -220,7 +220,7 @@ function checkSelection(
   path: Path,
   { fault, nodes }: ScheduleEntry,
   experiment: Experiment,
-  refuse: Refuse,
+  refuse: Reject,
 ): void {
   const size = selectionSize(nodes, experiment);
   const honest = honestCount(experiment);
@@ -258,7 +258,7 @@ function checkCutEdges(
   path: Path,
   edges: readonly string[],
   experiment: Experiment,
-  refuse: Refuse,
+  refuse: Reject,
 ): void {
   const ids = nodeIds(experiment);
   const graphs = topologiesOf(experiment).map((topology) => fixedGraphOf(topology, experiment));

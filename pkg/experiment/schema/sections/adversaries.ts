@@ -6,7 +6,7 @@ import {
   SCHEDULER_NAMES,
 } from '../../../faults/adversaries/names.ts';
 import { LIARS, SCHEDULERS } from '../../../faults/adversaries/registry.ts';
-import { DEFAULT_LAST_ROUND } from '../../../faults/liar.ts';
+import { DEFAULT_LAST_ROUND } from '../../../faults/byzantine.ts';
 import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema } from './values.ts';
 

@@ -13,8 +13,8 @@ import {
 /** The maximum number of nodes when each node has its own links and trace records. */
 export const NODES_MAX = 1000;
 
-/** The maximum number of nodes in a large-scale gossip simulation (see `isCrowd`). */
-export const CROWD_MAX = 1_000_000;
+/** The maximum number of nodes in a large-scale gossip simulation (see `isLargeScale`). */
+export const LARGE_SCALE_MAX = 1_000_000;
 
 const PORTS = /^\d{1,5}-\d{1,5}$/;
 
@@ -136,7 +136,7 @@ export const optionalInputsNodesSchema = z.union([withoutInputs, listedWithoutIn
 export const gossipNodesSchema = z
   .union([
     withoutInputs
-      .extend({ count: count(CROWD_MAX).meta({ description: COUNT }) })
+      .extend({ count: count(LARGE_SCALE_MAX).meta({ description: COUNT }) })
       .meta({ required: [] }),
     listedWithoutInputs,
   ])

@@ -1,7 +1,7 @@
 /** The `faults.schedule` list, which says what happens to which nodes, when, and for how long. */
 import * as z from 'zod';
 import { NODE_ACTIVITIES } from '../../../faults/schedule.ts';
-import { CROWD_MAX, NODES_MAX } from './nodes.ts';
+import { LARGE_SCALE_MAX, NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema, shareSchema, TIME_MS_MAX } from './values.ts';
 import { edgeSchema } from './topology.ts';
 
@@ -20,7 +20,7 @@ const nodes = z
   .union([
     z.array(nodeIdSchema).min(1).max(NODES_MAX),
     z.enum(CHOICES),
-    z.int().min(1).max(CROWD_MAX),
+    z.int().min(1).max(LARGE_SCALE_MAX),
   ])
   .meta({
     title: 'a list of node IDs, a count of at least 1, "one", "minority", "f", or "all"',

@@ -92,14 +92,14 @@ const PLAIN = [
 
 const size = z.int().min(1).max(NODES_MAX);
 
-const seedOfItsOwn = z.int().min(0).max(Number.MAX_SAFE_INTEGER);
+const explicitSeed = z.int().min(0).max(Number.MAX_SAFE_INTEGER);
 
-const fixedSeed = seedOfItsOwn.default(1).meta({
+const fixedSeed = explicitSeed.default(1).meta({
   description: "The seed for generating the graph. It's independent of the run's seed.",
 });
 
 const seedOfRun = z
-  .union([z.literal('run'), seedOfItsOwn])
+  .union([z.literal('run'), explicitSeed])
   .default('run')
   .meta({
     title: '"run" or a number',

@@ -12,7 +12,7 @@ import type { NodeHistory, RoundFact } from './history.ts';
  * ECHO for its own value and for the values in its `echo` events, and ECHO2 for the value in its single `echo2` event.
  * Source: `algorithms/agreement/rounds/binary.ts`.
  */
-export function judgeEchoes(audit: Audit, node: NodeHistory, fact: RoundFact): void {
+export function auditEchoes(audit: Audit, node: NodeHistory, fact: RoundFact): void {
   const { history, setting, same, violations } = audit;
   const round = fact.round - 1;
   const where = `In round ${round}, ${node.id}`;

@@ -18,7 +18,7 @@ import { quote, formatExact } from '../../../core/wording.ts';
 import type { Audit } from './heard.ts';
 
 /** Checks the weights of `node` at the start of `fact.round`. */
-export function judgeWeights(
+export function auditWeights(
   { history, same, violations, doubts }: Audit,
   node: NodeHistory,
   fact: RoundFact,

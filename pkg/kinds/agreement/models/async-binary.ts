@@ -1,5 +1,5 @@
 /** In `async-binary`, inputs are 0 or 1, and a round ends when a node has enough votes. */
-import { judgeEchoes } from '../checks/echoes.ts';
+import { auditEchoes } from '../checks/echoes.ts';
 import { listedInputs } from '../numbers.ts';
 import { inputsOf } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
@@ -7,7 +7,7 @@ import { PLAIN, type ModelSupport } from './model.ts';
 export const asyncBinarySupport: ModelSupport = {
   ...PLAIN,
   isBinary: true,
-  judgeGathered: judgeEchoes,
+  judgeGathered: auditEchoes,
   rules: [
     {
       doc: '`async-binary` requires every input to be 0 or 1.',

@@ -7,14 +7,14 @@ import { settingOfPlan } from '../../../algorithms/agreement/plan.ts';
 import { compare } from '../../../core/rational.ts';
 import { exactValue, spreadOf } from '../../../algorithms/agreement/spread.ts';
 import { nodeCount } from '../../../experiment/schema/nodes.ts';
-import type { Refuse } from '../../../experiment/schema/rules/rule.ts';
-import { judgeWeights, weightSpreadViolations } from '../checks/weights.ts';
+import type { Reject } from '../../../experiment/schema/rules/rule.ts';
+import { auditWeights, weightSpreadViolations } from '../checks/weights.ts';
 import { goalSpread, isRefusedAnyway } from '../numbers.ts';
 import { inputBounds, type AgreementExperiment } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
 export const asyncDelphiSupport: ModelSupport = {
-  judgeGathered: judgeWeights,
+  judgeGathered: auditWeights,
   contraction: {
     ...PLAIN.contraction,
     violations: (history) =>
@@ -55,7 +55,7 @@ function roundsOf(experiment: AgreementExperiment): number | undefined {
   return delphi && new DelphiGrid(delphi).rounds(nodeCount(experiment), goalSpread(experiment));
 }
 
-function checkCheckpoints(experiment: AgreementExperiment, refuse: Refuse): void {
+function checkCheckpoints(experiment: AgreementExperiment, refuse: Reject): void {
   const { model, delphi } = experiment.agreement;
   if (delphi === undefined) {
     const needed = 'rho0 (the checkpoint spacing) and delta (the maximum input spread)';

@@ -15,8 +15,8 @@ import {
 } from '../../../algorithms/agreement/plan.ts';
 import type { Rational } from '../../../core/rational.ts';
 import type { Random } from '../../../core/random.ts';
-import type { ConfigRule, Refuse } from '../../../experiment/schema/rules/rule.ts';
-import { judgeHeard, type Audit } from '../checks/heard.ts';
+import type { ConfigRule, Reject } from '../../../experiment/schema/rules/rule.ts';
+import { auditReceivedValues, type Audit } from '../checks/heard.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from '../checks/history.ts';
 import type { RoundRow } from '../checks/rounds-table.ts';
 import { goalSpread } from '../numbers.ts';
@@ -39,7 +39,7 @@ export interface ModelSupport {
   /** The round count for `stop: rounds`, if it differs from `provenRounds`. */
   readonly fixedRounds?: (experiment: AgreementExperiment, spread: Rational) => number | undefined;
   /** Overrides the default validation, which requires a proven round count when nodes stop on their own. */
-  readonly checkRounds?: (experiment: AgreementExperiment, refuse: Refuse) => void;
+  readonly checkRounds?: (experiment: AgreementExperiment, refuse: Reject) => void;
   /** Whether one of the model's `rules` replaces its usual condition on n and f. */
   readonly waivesResilience?: (experiment: AgreementExperiment) => boolean;
   readonly field?: OwnField;
@@ -84,7 +84,7 @@ export interface Contraction {
 
 /** The default: a node averages one value from each sender, and each round shrinks the spread by a fixed factor. */
 export const PLAIN: ModelSupport = {
-  judgeGathered: judgeHeard,
+  judgeGathered: auditReceivedValues,
   contraction: {
     roundFactor: ({ plan }) => provenFactor(settingOfPlan(plan)),
     ratio: (plan, rounds) => worstCaseSpread(settingOfPlan(plan), rounds),

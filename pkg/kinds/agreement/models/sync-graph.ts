@@ -12,13 +12,13 @@ import {
 import { ONE, ZERO, add, compare, fraction, mul, type Rational } from '../../../core/rational.ts';
 import { count, formatExact } from '../../../core/wording.ts';
 import { nodeIds } from '../../../experiment/schema/nodes.ts';
-import type { Refuse } from '../../../experiment/schema/rules/rule.ts';
+import type { Reject } from '../../../experiment/schema/rules/rule.ts';
 import type { AgreementHistory } from '../checks/history.ts';
 import { roundingOf } from '../checks/rounding.ts';
 import type { RoundRow } from '../checks/rounds-table.ts';
-import { crowdedNeighbourhood, graphWeakness, needsNoThirds } from '../graph-tolerance.ts';
+import { localBudgetExcess, graphWeakness, hasGraphCondition } from '../graph-tolerance.ts';
 import { graphFieldsOf, matrixOf } from '../graph.ts';
-import { goalSpread, inputSpread, misplacedTexts } from '../numbers.ts';
+import { goalSpread, inputSpread, invalidStringPaths } from '../numbers.ts';
 import { settingOf, type AgreementExperiment } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 import { settingOfPlan } from '../../../algorithms/agreement/plan.ts';
@@ -50,7 +50,7 @@ export const syncGraphSupport: ModelSupport = {
   provenRounds,
   fixedRounds,
   checkRounds,
-  waivesResilience: needsNoThirds,
+  waivesResilience: hasGraphCondition,
   field: 'topology',
   planFields(experiment) {
     const weights = plannedWeights(experiment);
@@ -80,7 +80,7 @@ export const syncGraphSupport: ModelSupport = {
         const isRefusedAnyway =
           weightsProblem(experiment) !== undefined ||
           (experiment.agreement.fPer === 'neighbourhood' &&
-            crowdedNeighbourhood(experiment) !== undefined);
+            localBudgetExcess(experiment) !== undefined);
         const reason = isRefusedAnyway ? undefined : graphWeakness(experiment);
         if (reason === undefined) return;
         if (matrixOf(experiment) === undefined) refuse('agreement.topology', reason);
@@ -109,9 +109,9 @@ function fixedRounds(experiment: AgreementExperiment, spread: Rational): number 
     : provenRounds(experiment, spread, maxRounds);
 }
 
-function checkRounds(experiment: AgreementExperiment, refuse: Refuse): void {
+function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
   const { stop, maxRounds, outsideModel } = experiment.agreement;
-  if (stop !== 'rounds' || misplacedTexts(experiment).length > 0) return;
+  if (stop !== 'rounds' || invalidStringPaths(experiment).length > 0) return;
   const tolerated = graphWeakness(experiment) === undefined;
   if (!tolerated && outsideModel === 'refuse') return;
   const spread = inputSpread(experiment);

@@ -1,7 +1,7 @@
 /** In `sync-mixed`, `agreement.mixed` divides f among several fault types, and nodes never crash. */
 import { faultMixOf } from '../../../algorithms/agreement/models/synchronous.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
-import { liarIds } from '../../../experiment/schema/nodes.ts';
+import { byzantineIds } from '../../../experiment/schema/nodes.ts';
 import { scheduledCrashes } from '../../../experiment/schema/schedule-entry.ts';
 import { settingOf } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
@@ -48,7 +48,7 @@ export const syncMixedSupport: ModelSupport = {
           symmetric: asymmetric + symmetric,
           benign: asymmetric + symmetric + benign,
         }[kind];
-        const count = liarIds(experiment).length;
+        const count = byzantineIds(experiment).length;
         if (count <= most) return;
         refuse.withoutValue(
           'faults.liars',

@@ -1,11 +1,11 @@
 /** Validation rules for which nodes can crash or be Byzantine, and how many. */
 import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
-import { liarIds } from '../../../experiment/schema/nodes.ts';
+import { byzantineIds } from '../../../experiment/schema/nodes.ts';
 import { checkFaultyNodes, overBudgetText } from '../../../experiment/schema/rules/faults.ts';
 import type { ConfigRule, FieldName } from '../../../experiment/schema/rules/rule.ts';
 import { scheduledCrashes } from '../../../experiment/schema/schedule-entry.ts';
 import type { AgreementExperiment } from '../schema.ts';
-import { crowdedNeighbourhood } from '../graph-tolerance.ts';
+import { localBudgetExcess } from '../graph-tolerance.ts';
 
 export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
   { reads: ['nodes', 'faults.plan', 'faults.liars'], check: checkFaultyNodes },
@@ -53,7 +53,7 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
       const isLocalPossible =
         ALGORITHMS[model].onGraph === true &&
         fPer !== 'neighbourhood' &&
-        crowdedNeighbourhood(experiment) === undefined;
+        localBudgetExcess(experiment) === undefined;
       const local =
         isLocalPossible && fieldToBlame(experiment) === 'faults.liars'
           ? ', set agreement.fPer: neighbourhood,'
@@ -69,11 +69,11 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
 /** Describes how the crashed and Byzantine nodes exceed f. Returns undefined if they don't. */
 export function overBudget(experiment: AgreementExperiment): string | undefined {
   const { f, fPer } = experiment.agreement;
-  if (fPer === 'neighbourhood') return crowdedNeighbourhood(experiment);
+  if (fPer === 'neighbourhood') return localBudgetExcess(experiment);
   const { plan, crash } = experiment.faults;
   const planned = plan?.length ?? crash.ladder?.reduce((sum, count) => sum + count, 0) ?? 0;
   const crashes = planned + scheduledCrashes(experiment);
-  const liars = liarIds(experiment).length;
+  const liars = byzantineIds(experiment).length;
   return crashes + liars <= f ? undefined : overBudgetText(crashes, liars, `agreement.f = ${f}`);
 }
 

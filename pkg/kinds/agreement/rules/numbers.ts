@@ -2,10 +2,10 @@
 import { provenFactor } from '../../../algorithms/agreement/bounds/contraction.ts';
 import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';
 import { nodeCount } from '../../../experiment/schema/nodes.ts';
-import type { ConfigRule, Refuse } from '../../../experiment/schema/rules/rule.ts';
+import type { ConfigRule, Reject } from '../../../experiment/schema/rules/rule.ts';
 import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
 import { MODEL_SUPPORT } from '../models/registry.ts';
-import { inputSpread, isRefusedAnyway, misplacedTexts } from '../numbers.ts';
+import { inputSpread, isRefusedAnyway, invalidStringPaths } from '../numbers.ts';
 import { provenRounds } from '../rounds.ts';
 import { type AgreementExperiment, inputBounds, settingOf } from '../schema.ts';
 
@@ -16,7 +16,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
       'numbers are read as exact decimals, so 0.1 is 1/10.',
     reads: ['nodes', 'agreement.arithmetic', 'agreement.epsilon'],
     check(experiment, refuse) {
-      for (const path of misplacedTexts(experiment)) {
+      for (const path of invalidStringPaths(experiment)) {
         refuse(path, 'must be a number. To use a string, set agreement.arithmetic=rational.');
       }
     },
@@ -51,7 +51,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
 ];
 
 /** Nodes that stop on their own need a round count that's proven to be enough. */
-function checkRounds(experiment: AgreementExperiment, refuse: Refuse): void {
+function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
   const { stop, maxRounds, model, delphi } = experiment.agreement;
   if (stop === 'master') return;
   const own = MODEL_SUPPORT[model].checkRounds;

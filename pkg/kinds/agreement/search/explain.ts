@@ -22,7 +22,7 @@ const EXPLAINERS: ReadonlyMap<string, Explainer> = new Map<string, Explainer>([
   ['epsilon-agreement', explainDecisions],
   ['termination', explainExhaustion],
   ['contraction', explainWidening],
-  ['validity', explainStray],
+  ['validity', explainOutOfRange],
 ]);
 
 /** For example, "n2 decided 1 in round 1, but n1 decided 0 in round 1. ..." */
@@ -93,7 +93,7 @@ function explainWidening(history: AgreementHistory, finding: Finding): string | 
 }
 
 /** Finds the first value outside the range of the inputs, and lists the values that it was computed from. */
-function explainStray(history: AgreementHistory, finding: Finding): string | undefined {
+function explainOutOfRange(history: AgreementHistory, finding: Finding): string | undefined {
   const { inputRange } = history;
   if (inputRange === undefined) return undefined;
   const isStray = (json: unknown): boolean => {

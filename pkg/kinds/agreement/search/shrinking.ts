@@ -5,7 +5,7 @@ import { compare, toNumber } from '../../../core/rational.ts';
 import { epsilonOf, exactValue } from '../../../algorithms/agreement/spread.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { LiarName } from '../../../faults/adversaries/names.ts';
-import { liarIds, nodeCount, nodeIds } from '../../../experiment/schema/nodes.ts';
+import { byzantineIds, nodeCount, nodeIds } from '../../../experiment/schema/nodes.ts';
 import type { Shrinking } from '../../../experiment/search/kind-search.ts';
 import { reductionsWith, withOtherSeeds } from '../../../experiment/search/reductions.ts';
 import { restrictToNodes } from '../../../experiment/search/subset.ts';
@@ -15,7 +15,7 @@ import { type AgreementConfig, type AgreementExperiment, inputsOf } from '../sch
 const REDUCTIONS = [
   withOtherSeeds(smallScopes),
   ...reductionsWith<'agreement'>([
-    plainerLies,
+    simplerStrategies,
     simplerInputs,
     fewerRounds,
     largerEpsilon,
@@ -40,7 +40,7 @@ const SCOPE_MAX = 6;
 
 /** Enumerates node, fault, and crash counts, smallest first. Honest nodes with extreme inputs are kept first. */
 function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void> {
-  const liars = liarIds(config);
+  const liars = byzantineIds(config);
   const crashing = (config.faults.plan ?? []).map(({ node }) => node);
   const steady = byExtremes(config).filter((id) => !liars.includes(id) && !crashing.includes(id));
   const { f } = config.agreement;
@@ -126,13 +126,13 @@ function* defaultLimits(config: AgreementConfig): Generator<AgreementConfig, voi
 }
 
 /** Strategies from simplest to most complex. `silent` looks like a crash, and unlisted strategies come last. */
-const PLAINEST_FIRST: readonly LiarName[] = ['silent', 'random', 'extreme', 'split-brain'];
+const SIMPLEST_FIRST: readonly LiarName[] = ['silent', 'random', 'extreme', 'split-brain'];
 
-function* plainerLies(config: AgreementConfig): Generator<AgreementConfig, void> {
+function* simplerStrategies(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { faults } = config;
   const { liars } = faults;
   if (liars === undefined) return;
-  for (const strategy of PLAINEST_FIRST) {
+  for (const strategy of SIMPLEST_FIRST) {
     if (strategy === liars.strategy) return;
     yield { ...config, faults: { ...faults, liars: { ...liars, strategy } } };
   }

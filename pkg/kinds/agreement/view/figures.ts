@@ -100,7 +100,7 @@ function valuesFigure(
   const inOrder = honest.toSorted((a, b) => valueAt(a, 0) - valueAt(b, 0));
   const nodes = sampleOf(inOrder);
   const rest = rows.length - shown.length;
-  const proven = funnel(history, shown, { low, high });
+  const proven = provenBand(history, shown, { low, high });
   const lies = lieMarks(history, last, { low, high, apart });
   return {
     kind: 'lines',
@@ -166,7 +166,7 @@ function valuesTitle(
 }
 
 /** Builds a band around the actual values whose width is the proven bound on the spread. */
-function funnel(
+function provenBand(
   history: AgreementHistory,
   rows: readonly RoundRow[],
   { low, high }: { readonly low: number; readonly high: number },

@@ -18,7 +18,7 @@ import {
 } from './rumor-spread.ts';
 import { expectedReach, wasStillSpreading } from './coverage.ts';
 import type { GossipHistory } from './history.ts';
-import { detectionsOf, falseAlarms, type NoticeCounts, noticeCounts } from './membership.ts';
+import { detectionsOf, falseAlarms, type DetectionCounts, noticeCounts } from './membership.ts';
 import { measureViews, type ViewsReport } from './membership-views.ts';
 import { totalReach, type GraphReach } from './graph-coverage.ts';
 import { graphSpreadOf } from './graph-rounds.ts';
@@ -73,7 +73,7 @@ export interface MembershipMeasures {
   /** For each stopped node, how long the other nodes took to detect it. */
   readonly detectionMs: Readonly<Record<string, DurationQuantiles>>;
   /** For each stopped node, how many others detected it and how many survivors didn't. Missing from older results. */
-  readonly noticed?: NoticeCounts;
+  readonly noticed?: DetectionCounts;
   readonly falseSuspicions: number;
   readonly falseRemovals: number;
   readonly views: ViewsReport;

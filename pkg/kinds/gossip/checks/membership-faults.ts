@@ -15,7 +15,7 @@ import { getOrInsert } from '../../../core/maps.ts';
 const SEVERE_LOSS_SHARE = 0.5;
 
 /** How long after it ends a fault can still cause a suspicion or a removal. */
-const AFTERMATH_MS = 5000;
+const FAULT_EFFECT_MS = 5000;
 
 /** The minimum time for a suspicion to expire when message loss prevents it from being refuted. */
 const UNREFUTED_MS = 1000;
@@ -53,7 +53,7 @@ export class MembershipFaults {
    */
   justifies({ id, observer, at }: ViewChange): boolean {
     const away = this.#timeline.absences.filter((span) => span.id === id || span.id === observer);
-    const window = { from: at - AFTERMATH_MS, to: at };
+    const window = { from: at - FAULT_EFFECT_MS, to: at };
     // Connections to a crashed process fail immediately, so its peers don't have to wait for a timeout.
     return (
       [id, observer].some((node) => this.#timeline.wasDead(node, window)) ||
@@ -65,7 +65,7 @@ export class MembershipFaults {
   hadSevereLinks(at: number): boolean {
     return (
       this.#severeSpans.some((span) => overlaps(span, { from: at - UNREFUTED_MS, to: at })) &&
-      this.#failsProbes(this.#severeSpans, { from: at - AFTERMATH_MS, to: at })
+      this.#failsProbes(this.#severeSpans, { from: at - FAULT_EFFECT_MS, to: at })
     );
   }
 

@@ -1,10 +1,10 @@
 /** Tracks the state of a gossip run in progress, for both the plain output and the live terminal display. */
 import { type NodeId, MASTER } from '../../../core/ids.ts';
-import { nodeIds, isCrowd, nodeCount } from '../../../experiment/schema/nodes.ts';
+import { nodeIds, isLargeScale, nodeCount } from '../../../experiment/schema/nodes.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
 import {
-  deathText,
+  crashRecordText,
   faultText,
   withTimestamp,
   handlerText,
@@ -12,8 +12,8 @@ import {
 import { RunProgress } from '../../../experiment/view/run-progress.ts';
 import { count } from '../../../core/wording.ts';
 import {
-  CROWD_FACTS,
-  type CrowdFact,
+  LARGE_SCALE_FACTS,
+  type LargeScaleFact,
   GOSSIP_FACTS,
   type GossipFact,
 } from '../../../algorithms/gossip/facts.ts';
@@ -51,7 +51,7 @@ export class GossipProgress extends RunProgress {
 
   constructor(config: GossipConfig) {
     super();
-    this.ids = isCrowd(config) ? [] : nodeIds(config);
+    this.ids = isLargeScale(config) ? [] : nodeIds(config);
     this.of = nodeCount(config);
   }
 
@@ -79,12 +79,12 @@ export class GossipProgress extends RunProgress {
     const { node } = record;
     const fact =
       node === MASTER
-        ? (CROWD_FACTS.read(record) ?? MASTER_FACTS.read(record))
+        ? (LARGE_SCALE_FACTS.read(record) ?? MASTER_FACTS.read(record))
         : (GOSSIP_FACTS.read(record) ?? MEMBERSHIP_FACTS.read(record));
     if (fact?.kind === 'publish') this.published += 1;
     if (fact?.kind === 'deliver') this.#onDeliver(fact.id);
     if (fact?.kind === 'average') this.#onAverage(node, fact);
-    if (fact?.kind === 'spread') this.#onCrowdStep(fact);
+    if (fact?.kind === 'spread') this.#onLargeScaleStep(fact);
     if (fact?.kind === 'averages') {
       this.cycle = fact.cycle;
       this.#range = fact.most - fact.least;
@@ -92,7 +92,7 @@ export class GossipProgress extends RunProgress {
     if (fact?.kind === 'killed') this.#addEvent(record, `${count(fact.nodes, 'node')} crashed`);
     if (fact?.kind === 'member') this.#onMember(node, fact.id, fact.state);
     if (fact?.kind === 'back') this.#addEvent(record, `${fact.id} was restarted`);
-    const death = deathText(record);
+    const death = crashRecordText(record);
     if (death !== undefined) this.#addEvent(record, death);
     const text = faultText(record, this.timeline) ?? handlerText(record);
     if (text !== undefined) this.events.push(text);
@@ -106,7 +106,7 @@ export class GossipProgress extends RunProgress {
   }
 
   /** Counts one step of a rumor in a large-scale simulation. Step 0 is the origin, so it isn't a delivery. */
-  #onCrowdStep({ step, heard, lacking }: CrowdFact<'spread'>): void {
+  #onLargeScaleStep({ step, heard, lacking }: LargeScaleFact<'spread'>): void {
     if (step === 0) this.published += 1;
     else this.deliveries += heard;
     if (heard === lacking && heard !== 0) this.everywhere += 1;

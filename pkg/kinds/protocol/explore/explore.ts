@@ -10,15 +10,15 @@ import type { ExploreTask, KindExploration } from '../../../experiment/explore.t
 import { searchStates, type TransitionSystem } from '../../../sim/explore/search.ts';
 import { Realm } from '../../../user-code/realm.ts';
 import { FLOATS } from './choices.ts';
-import { Guard } from './guard.ts';
+import { HangGuard } from './guard.ts';
 import { Histories } from './histories.ts';
-import { IdleMail } from './idle-mail.ts';
-import { WorldJudge } from './judge.ts';
+import { NoOpMessageFilter } from './no-op-messages.ts';
+import { StateChecker } from './state-checker.ts';
 import { modelOf, type ExploredModel, type Reading, CHANGED, readingsWith } from './model.ts';
-import { NodeSpace } from './nodes.ts';
-import { OwnChecks } from './own-checks.ts';
-import { describeTransition, isAboutMail, readingsBehind } from './step-text.ts';
-import { WorldTransitions, type Transition, type World } from './transitions.ts';
+import { LocalStateSpace } from './nodes.ts';
+import { UserCheckRunner } from './user-check-runner.ts';
+import { describeTransition, isAboutMessage, readingsBehind } from './step-text.ts';
+import { GlobalTransitions, type Transition, type GlobalState } from './transitions.ts';
 import { growthOf } from './growth.ts';
 
 type Task = ExploreTask<'protocol'>;
@@ -36,11 +36,11 @@ export function exploreProtocol(task: Task): KindExploration {
       'The protocol waits for requests, but the experiment has none. Add some to protocol.requests.';
     throw new LabError('ERR_EXPLORE', message);
   }
-  const guard = new Guard();
+  const guard = new HangGuard();
   return guard.run(() => exploreAndLearn(task, guard));
 }
 
-function* exploreAndLearn(task: Task, guard: Guard): KindExploration {
+function* exploreAndLearn(task: Task, guard: HangGuard): KindExploration {
   const reads = new Set(readingsBehind(task.limits.prefix ?? []));
   for (;;) {
     const model = modelOf(task, reads);
@@ -53,32 +53,32 @@ function* exploreAndLearn(task: Task, guard: Guard): KindExploration {
 function* exploreModel(
   task: Task,
   model: ExploredModel,
-  guard: Guard,
+  guard: HangGuard,
   reads: Set<Reading>,
 ): KindExploration {
   const { config, limits } = task;
   const onRead = (what: Reading): void => void reads.add(what);
-  const own = new OwnChecks(model.plan, guard, onRead, readingsWith(CHANGED, model.reads));
+  const own = new UserCheckRunner(model.plan, guard, onRead, readingsWith(CHANGED, model.reads));
   const hasInvariants = own.invariants.length > 0;
   const hasChecks = own.checks.length + own.unseen.size > 0;
-  const nodes = new NodeSpace(model, { guard, onRead, hasInvariants, hasChecks });
+  const nodes = new LocalStateSpace(model, { guard, onRead, hasInvariants, hasChecks });
   const histories = new Histories(model, nodes);
-  const idle = new IdleMail(nodes);
-  const transitions = new WorldTransitions(model, nodes, histories, idle);
+  const idle = new NoOpMessageFilter(nodes);
+  const transitions = new GlobalTransitions(model, nodes, histories, idle);
   own.probe(histories.asRun(histories.empty));
   for (;;) {
     idle.beginSearch();
-    const judge = new WorldJudge(model, nodes, histories, own);
-    const system: TransitionSystem<World, Transition> = {
+    const judge = new StateChecker(model, nodes, histories, own);
+    const system: TransitionSystem<GlobalState, Transition> = {
       initial: transitions.initial,
-      encode: (world) => transitions.encode(world),
+      encode: (cluster) => transitions.encode(cluster),
       decode: (vector) => transitions.decode(vector),
-      expand: (world, visit) => transitions.expand(world, visit),
-      isEnd: (world) => transitions.isEnd(world),
+      expand: (cluster, visit) => transitions.expand(cluster, visit),
+      isEnd: (cluster) => transitions.isEnd(cluster),
       isFault: (transition) => transitions.isFault(transition),
-      judge: (world, transition, isNew) =>
+      judge: (cluster, transition, isNew) =>
         judge.judgeTransition(transition) ??
-        (isNew ? judge.judgeState(world, transitions.isEnd(world)) : undefined),
+        (isNew ? judge.judgeState(cluster, transitions.isEnd(cluster)) : undefined),
       judgeTrap: (worlds) => judge.judgeTrap(worlds),
       describe: (transition) => describeTransition(transition, nodes),
       get isOutdated() {
@@ -89,7 +89,7 @@ function* exploreModel(
     // A replay can get stuck because we skipped a message that the original search had learned to keep.
     const stuckAt =
       found.complete && violation === undefined ? limits.prefix?.[found.depth] : undefined;
-    if (stuckAt !== undefined) idle.keep((mail) => isAboutMail(stuckAt, mail, nodes));
+    if (stuckAt !== undefined) idle.keep((message) => isAboutMessage(stuckAt, message, nodes));
     const canRepeat = reads.size === model.reads.size && limits.shouldStop?.() !== true;
     if (idle.hasErred && canRepeat) continue;
     return {
@@ -137,7 +137,7 @@ function coverageOf(config: Task['config'], model: ExploredModel): Omit<Coverage
 /** Lists anything that the protocol depends on but the model doesn't capture. */
 function doubtsAbout(
   { plan, reads }: ExploredModel,
-  { choices, digest }: NodeSpace,
+  { choices, digest }: LocalStateSpace,
 ): readonly string[] {
   const realm = Realm.of(plan.code ?? '');
   return [
@@ -171,7 +171,7 @@ function doubtsAbout(
 /** Lists the ways in which the protocol's timers could behave differently in a run with a clock. */
 function doubtsAboutTimers(
   config: Task['config'],
-  { timerUse }: NodeSpace,
+  { timerUse }: LocalStateSpace,
   hasChecks: boolean,
 ): readonly string[] {
   const { forMs = Infinity } = config.protocol;

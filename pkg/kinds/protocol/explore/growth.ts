@@ -4,7 +4,7 @@ import { isRecord, type Json } from '../../../core/json.ts';
 import { count, formatInteger, joinWords } from '../../../core/wording.ts';
 import type { Growth } from '../../../experiment/explore.ts';
 import { unescapeTimerName } from '../../../user-code/clients.ts';
-import type { Local, NodeSpace } from './nodes.ts';
+import type { NodeLocalState, LocalStateSpace } from './nodes.ts';
 
 /** Below this many local states per node, we blame the size of the search on interleavings instead. */
 const FEW_STATES = 30;
@@ -12,8 +12,8 @@ const FEW_STATES = 30;
 /** This many snapshots are enough to find the growing field, and are still quick to compare. */
 const COMPARED_MAX = 50_000;
 
-export function growthOf(nodes: NodeSpace): Growth | undefined {
-  const byNode: Local[][] = [];
+export function growthOf(nodes: LocalStateSpace): Growth | undefined {
+  const byNode: NodeLocalState[][] = [];
   for (let number = 0; number < nodes.size; number++) {
     const local = nodes.get(number);
     if (local.life === 'alive') (byNode[local.node] ??= []).push(local);

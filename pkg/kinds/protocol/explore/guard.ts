@@ -11,7 +11,7 @@ import { TimeLimitError, userCodeTimeouts } from '../../../user-code/timeouts.ts
 /** A batch stops taking new states after this long. */
 const BATCH_MS = 20;
 
-export class Guard {
+export class HangGuard {
   /** The number of calls into user code since the search started. */
   #calls = 0;
   /** When the current call started. */

@@ -1,6 +1,6 @@
 /** The model that the checker explores: the experiment's faults, plus whatever user code is known to read. */
 import { BACK, DOWN } from '../../../core/process.ts';
-import { faultsAskedBy, type FaultBounds } from '../../../experiment/coverage.ts';
+import { requestedFaults, type FaultBounds } from '../../../experiment/coverage.ts';
 import type { ExploreTask } from '../../../experiment/explore.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
 import { Realm } from '../../../user-code/realm.ts';
@@ -47,7 +47,7 @@ export function modelOf(
   reads: ReadonlySet<Reading>,
 ): ExploredModel {
   const { jumps: _jumps, ...plan } = setup.plan;
-  const asked = faultsAskedBy(config);
+  const asked = requestedFaults(config);
   const handlers = Realm.of(plan.code ?? '').evaluate();
   return {
     plan: {

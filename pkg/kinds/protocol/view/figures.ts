@@ -21,7 +21,11 @@ import { bandsOf, endMsOf, indicesById, roundPageMs } from '../../../experiment/
 import { ProtocolHistory } from '../checks/history.ts';
 import { userMeasures } from '../checks/user-checks.ts';
 import { causeFigures } from './cause-figures.ts';
-import { LIVENESS, type Narration, type FirstViolation } from '../../../experiment/failed-run.ts';
+import {
+  LIVENESS,
+  type AnnotatedTrace,
+  type FirstViolation,
+} from '../../../experiment/failed-run.ts';
 import { stateFigures } from './state-figures.ts';
 import {
   type InvokedRequest,
@@ -46,7 +50,10 @@ export function protocolFigures(
 export function protocolFailureFigures(
   plan: ProtocolPlan,
   records: readonly TraceRecord[],
-  { violation, narration }: { readonly violation: FirstViolation; readonly narration: Narration },
+  {
+    violation,
+    annotatedTrace,
+  }: { readonly violation: FirstViolation; readonly annotatedTrace: AnnotatedTrace },
 ): readonly Figure[] {
   const history = ProtocolHistory.of(plan, records);
   const words = violation.text.split(/\W+/);
@@ -55,7 +62,7 @@ export function protocolFailureFigures(
     (figure.marks === undefined ? words.includes(figure.y.name) : violation.check === LIVENESS);
   return [
     ...contradictionFigures(history),
-    ...causeFigures(history, violation, narration),
+    ...causeFigures(history, violation, annotatedTrace),
     ...figuresOf(history, records).filter(bears),
   ];
 }

@@ -79,7 +79,7 @@ function figureOf(
 }
 
 /** An interval during which a node's field kept the same value. */
-interface Stretch {
+interface ValueInterval {
   readonly node: NodeId;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -127,11 +127,15 @@ function withoutIds({ from, until, role, text }: StateBand): Band {
   return { from, until, role, text };
 }
 
-function stretchesOf(field: string, node: ProtocolNodeHistory, endMs: number): readonly Stretch[] {
+function stretchesOf(
+  field: string,
+  node: ProtocolNodeHistory,
+  endMs: number,
+): readonly ValueInterval[] {
   const { id, dead, crash, states } = node;
   const until = dead ? (crash?.at ?? states.at(-1)?.at ?? endMs) : endMs;
   const changes = changesOf(states, field, 0);
-  return changes.flatMap(({ at, value }, i): Stretch[] => {
+  return changes.flatMap(({ at, value }, i): ValueInterval[] => {
     const end = changes[i + 1]?.at ?? until;
     const state = typeof value === 'string' ? value : JSON.stringify(value);
     return end > at
@@ -141,7 +145,10 @@ function stretchesOf(field: string, node: ProtocolNodeHistory, endMs: number): r
 }
 
 /** Lists the nodes that held a state, in order: `First n3 was leader, then n1`. */
-function titleOf(state: string | undefined, stretches: readonly Stretch[]): string | undefined {
+function titleOf(
+  state: string | undefined,
+  stretches: readonly ValueInterval[],
+): string | undefined {
   const held = stretches
     .filter((stretch) => stretch.state === state)
     .toSorted((a, b) => a.fromMs - b.fromMs)
@@ -156,7 +163,7 @@ function titleOf(state: string | undefined, stretches: readonly Stretch[]): stri
 }
 
 /** Describes two nodes that held the same role at the same time, such as two leaders. Empty if there were none. */
-function overlapText(state: string | undefined, stretches: readonly Stretch[]): string {
+function overlapText(state: string | undefined, stretches: readonly ValueInterval[]): string {
   const held = stretches.filter((stretch) => stretch.state === state);
   for (const a of held) {
     for (const b of held) {

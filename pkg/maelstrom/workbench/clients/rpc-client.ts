@@ -8,14 +8,14 @@ import type { Network } from '../network/network.ts';
 import type { Cancel, TaskScheduler } from '../scheduler.ts';
 import { RequestFailure } from './request-failure.ts';
 import { fieldText } from './fields.ts';
-import type { Oddity } from '../oddities.ts';
+import type { ProtocolWarning } from '../protocol-warnings.ts';
 
 interface RpcClientOptions {
   readonly endpoint: string;
   readonly network: Network;
   readonly scheduler: TaskScheduler;
   /** Called for any message that isn't the response to the pending request. */
-  readonly onOddity: (kind: Oddity, envelope: RoutedMessage, description: string) => void;
+  readonly onOddity: (kind: ProtocolWarning, envelope: RoutedMessage, description: string) => void;
   /** Called when a request to a node times out. */
   readonly onTimeout: (node: string) => void;
 }
@@ -28,13 +28,13 @@ interface RpcRequest {
 }
 
 /** Either the response message or the reason the request failed. */
-export type RpcAnswer = { readonly reply: RoutedMessage } | { readonly failure: RequestFailure };
+export type RpcResult = { readonly reply: RoutedMessage } | { readonly failure: RequestFailure };
 
 export class RpcClient {
   readonly endpoint: string;
   readonly #options: RpcClientOptions;
   #lastMsgId = 0;
-  #pending: { readonly resolve: (answer: RpcAnswer) => void; readonly cancel: Cancel } | undefined;
+  #pending: { readonly resolve: (answer: RpcResult) => void; readonly cancel: Cancel } | undefined;
   /** Whether the last request got a response before it timed out. */
   #answered = false;
 
@@ -44,7 +44,7 @@ export class RpcClient {
     options.network.register(options.endpoint, (envelope) => this.#receive(envelope));
   }
 
-  request({ dest, body, timeoutMs }: RpcRequest, resolve: (answer: RpcAnswer) => void): void {
+  request({ dest, body, timeoutMs }: RpcRequest, resolve: (answer: RpcResult) => void): void {
     const { network, scheduler } = this.#options;
     const msgId = ++this.#lastMsgId;
     const cancel = scheduler.after(timeoutMs, () => {

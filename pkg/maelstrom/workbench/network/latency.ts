@@ -14,7 +14,7 @@ export interface Latency {
  * Samples a message's latency in whole milliseconds. Messages to and from clients have no latency, because it would
  * hide anomalies. `uniform` picks an integer in [0, 2 * mean). Unlike in Maelstrom, `exponential` accepts a mean of 0.
  */
-export function drawLatency(latency: Latency, src: string, dest: string, random: Random): number {
+export function sampleLatency(latency: Latency, src: string, dest: string, random: Random): number {
   const { mean, distribution } = latency;
   if (mean === 0 || isClient(src) || isClient(dest)) return 0;
   switch (distribution) {

@@ -13,7 +13,7 @@ import type { AnyMessage } from '../../message.ts';
 import { PriorityQueue } from '../../../core/priority-queue.ts';
 import type { TaskScheduler } from '../scheduler.ts';
 import { RoutedMessage, type SourceLine } from './routed-message.ts';
-import { drawLatency, type Latency } from './latency.ts';
+import { sampleLatency, type Latency } from './latency.ts';
 import type { MessageRecorder } from './message-recorder.ts';
 import type { DropReason } from '../journal.ts';
 import type { Grudges } from '../nemesis/grudges.ts';
@@ -121,7 +121,7 @@ export class Network {
       this.#drop(envelope, 'dead');
       return;
     }
-    const deadline = scheduler.now + drawLatency(latency, src, dest, random);
+    const deadline = scheduler.now + sampleLatency(latency, src, dest, random);
     endpoint.queue.push(deadline, { envelope, deadline });
     if (!endpoint.busy) this.#takeNext(dest, endpoint);
   }

@@ -7,7 +7,7 @@ import { provenFactor } from '../../../../pkg/algorithms/agreement/bounds/contra
 import { maxTolerableFaults } from '../../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { Random } from '../../../../pkg/core/random.ts';
 import type { LiarName } from '../../../../pkg/faults/adversaries/names.ts';
-import { drawCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
+import { randomCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
 import { usableLiars } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { memoryRun } from '../../../support/experiments/memory-run.ts';
 import { ARITHMETIC_NAMES, idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
@@ -46,7 +46,7 @@ for (const model of PLAIN_MODELS) {
               arithmetic,
               maxRounds: 400,
               liars,
-              crashes: drawCrashPlan({
+              crashes: randomCrashPlan({
                 candidates: ids.filter((id) => !liars.includes(id)),
                 budget: f - liars.length,
                 probability: 0.05,

@@ -9,7 +9,7 @@ import { roundsTable } from '../../../../pkg/kinds/agreement/checks/rounds-table
 import { trafficOf } from '../../../../pkg/checkers/traffic.ts';
 import { millis, nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import { Random } from '../../../../pkg/core/random.ts';
-import { drawCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
+import { randomCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { memoryRun, passingRun } from '../../../support/experiments/memory-run.ts';
@@ -30,7 +30,7 @@ describe('runs with a future round always under way', () => {
       let early = 0;
       for (let seed = 0; seed < 120; seed++) {
         const random = Random.fromSeed(seed).fork(`hang:${n}`);
-        const crashes = drawCrashPlan({
+        const crashes = randomCrashPlan({
           candidates: idsOf(n),
           budget: f,
           probability: 0.03,
@@ -47,7 +47,7 @@ describe('runs with a future round always under way', () => {
   it('crash exactly f nodes when every send is followed by a crash', () => {
     for (let seed = 0; seed < 30; seed++) {
       const random = Random.fromSeed(seed);
-      const crashes = drawCrashPlan({ candidates: idsOf(16), budget: 5, probability: 1, random });
+      const crashes = randomCrashPlan({ candidates: idsOf(16), budget: 5, probability: 1, random });
       const plan = planOf({ inputs: randomInputs(16, random), f: 5, crashes });
       const records = passingRun({ plan, seed });
       expect(records.filter(({ kind }) => kind === 'crash')).to.have.length(5);

@@ -11,7 +11,7 @@ import type { SweepRun } from '../../../../pkg/lab/sweep/runs-file.ts';
 import { quantilesByRound } from '../../../../pkg/lab/sweep/stats.ts';
 import { figureFile } from '../../../../pkg/report/draw/figure.ts';
 import { experimentOf } from '../../../support/experiments/simulate.ts';
-import { valueWords } from '../../../../pkg/cli/sweep/field-words.ts';
+import { valueLabel } from '../../../../pkg/cli/sweep/field-labels.ts';
 
 /** Three runs of each combination, with 10, 11 and 12 rounds unless `runOf` says otherwise. */
 function sweepOf(
@@ -80,7 +80,7 @@ describe('the labels of a plot', () => {
       expect(name)
         .to.match(/rule = m\w+$/)
         .and.not.include('epsilon');
-    expect(valueWords('v1.x')).to.equal('v1.x');
+    expect(valueLabel('v1.x')).to.equal('v1.x');
   });
 
   it('show the number of nodes where the inputs vary with it', () => {

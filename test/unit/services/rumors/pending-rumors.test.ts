@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
-import { AnswerCollector } from '../../../../pkg/services/rumors/answer-collector.ts';
+import { ResponseCollector } from '../../../../pkg/services/rumors/answer-collector.ts';
 import {
   PendingRumors,
   type PendingRumor,
@@ -10,14 +10,14 @@ import {
 const [A, B, C] = [nodeId('a'), nodeId('b'), nodeId('c')];
 
 interface Collected {
-  readonly answers: AnswerCollector;
+  readonly answers: ResponseCollector;
   /** Errors by short id, as codes; and values. */
   readonly replies: [errors: Record<string, unknown>, values: unknown][];
 }
 
 function answersOf(from: readonly NodeId[], deadline = 100): Collected {
   const replies: Collected['replies'] = [];
-  const answers = new AnswerCollector({
+  const answers = new ResponseCollector({
     from: new Map(from.map((id) => [id, `s${id}`])),
     deadline,
     timeoutMs: 50,

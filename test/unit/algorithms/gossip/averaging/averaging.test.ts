@@ -107,20 +107,20 @@ describe('GossipAveraging', () => {
   });
 
   it('keeps apart the nodes for which it stands', () => {
-    const seat = { count: 3, number: 1, self: nodeId('n2'), origin: 'n2' };
+    const cursor = { count: 3, number: 1, self: nodeId('n2'), origin: 'n2' };
     let input = 0;
     const options = { peers: [], random: Random.fromSeed(1), cycleMs: 1, cycles: 1 };
     const all = new GossipAveraging({
       mode: 'push-pull',
-      ...seat,
-      seat,
+      ...cursor,
+      cursor,
       value: () => ++input,
       ...options,
     });
     all.step({ kind: 'message', from: nodeId('n1'), body: { kind: 'mass', mass: 0.5, weight: 0 } });
-    expect([0, 1, 2].map((number) => Object.assign(seat, { number }) && all.value)).to.deep.equal([
-      1, 2.5, 3,
-    ]);
+    expect([0, 1, 2].map((number) => Object.assign(cursor, { number }) && all.value)).to.deep.equal(
+      [1, 2.5, 3],
+    );
   });
 });
 

@@ -6,7 +6,7 @@ import {
   namesIn,
   spansOf,
 } from '../../../../../pkg/algorithms/gossip/reliable/id-spans.ts';
-import { rumorId, type RumorName } from '../../../../../pkg/algorithms/gossip/rumor.ts';
+import { rumorId, type ParsedRumorId } from '../../../../../pkg/algorithms/gossip/rumor.ts';
 
 const name = fc.record({
   origin: fc.constantFrom('a', 'b'),
@@ -14,9 +14,9 @@ const name = fc.record({
 });
 const names = fc.array(name, { maxLength: 20 });
 
-const idsOf = (some: Iterable<RumorName>) => [...new Set(Array.from(some, rumorId))].toSorted();
+const idsOf = (some: Iterable<ParsedRumorId>) => [...new Set(Array.from(some, rumorId))].toSorted();
 
-function setOf(some: readonly RumorName[]): SpanSet {
+function setOf(some: readonly ParsedRumorId[]): SpanSet {
   const set = new SpanSet();
   for (const one of some) set.add(one);
   return set;

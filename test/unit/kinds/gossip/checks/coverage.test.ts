@@ -1,7 +1,7 @@
 /** The checks on rumors, on traces that were doctored to break what they look at. */
 import { CUT_SHORT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
-import { timeIsOver } from '../../../../../pkg/experiment/run-monitor.ts';
+import { durationElapsed } from '../../../../../pkg/experiment/run-monitor.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import {
   edit,
@@ -40,7 +40,7 @@ const measured = (trace: Trace, errorMs: number): TraceRecord[] =>
 
 /** The same run, over by its time. */
 const timedOut = (trace: Trace, ms: number): TraceRecord[] =>
-  edit(trace, { kind: 'end' }, { ...timeIsOver(ms) });
+  edit(trace, { kind: 'end' }, { ...durationElapsed(ms) });
 
 const isDelivery = ({ node, kind }: TraceRecord, who: string): boolean =>
   kind === 'deliver' && node === who;

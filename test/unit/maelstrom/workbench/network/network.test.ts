@@ -7,7 +7,7 @@ import type { Message } from '../../../../../pkg/maelstrom/message.ts';
 import type { JournalEvent } from '../../../../../pkg/maelstrom/workbench/journal.ts';
 import { RoutedMessage } from '../../../../../pkg/maelstrom/workbench/network/routed-message.ts';
 import {
-  drawLatency,
+  sampleLatency,
   type Latency,
 } from '../../../../../pkg/maelstrom/workbench/network/latency.ts';
 import { Network } from '../../../../../pkg/maelstrom/workbench/network/network.ts';
@@ -53,12 +53,14 @@ describe('the latency of a message', () => {
     it(`has its mean when it is ${distribution}, in whole milliseconds`, () => {
       const random = Random.fromSeed(7);
       const latency = { mean: 50, distribution };
-      const drawn = Array.from({ length: 20_000 }, () => drawLatency(latency, 'n0', 'n1', random));
+      const drawn = Array.from({ length: 20_000 }, () =>
+        sampleLatency(latency, 'n0', 'n1', random),
+      );
       // Cutting off the fraction takes half a millisecond; 4 standard errors of the mean are 1.4.
       const mean = drawn.reduce((sum, ms) => sum + ms, 0) / drawn.length;
       expect(mean).to.be.closeTo(distribution === 'constant' ? 50 : 49.5, 1.4);
       expect(drawn.every((ms) => Number.isInteger(ms) && ms >= 0 && ms <= max)).to.equal(true);
-      expect(drawLatency({ mean: 0, distribution }, 'n0', 'n1', random)).to.equal(0);
+      expect(sampleLatency({ mean: 0, distribution }, 'n0', 'n1', random)).to.equal(0);
     });
   }
 });

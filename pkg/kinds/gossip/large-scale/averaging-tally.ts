@@ -1,0 +1,138 @@
+/** Summarizes averaging in large-scale simulations, where the trace contains only sums and quantiles. */
+import type { Fact } from '../../../core/process.ts';
+import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
+
+/** Which quantiles of the final estimates to record. */
+const QUANTILES = [0, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 1] as const;
+
+export class AveragingTally {
+  #cycles: number;
+  /** Both arrays are indexed by node. A node's result is NaN until it finishes. */
+  readonly #inputs: Float64Array;
+  readonly #results: Float64Array;
+  /** These fields cover the reports since the last `endCycle`. */
+  #cycle = 0;
+  #count = 0;
+  #mean = 0;
+  #squares = 0;
+  #least = Infinity;
+  #most = -Infinity;
+  /** These fields cover the final reports. */
+  readonly #mass = new CompensatedSum();
+  readonly #weight = new CompensatedSum();
+  readonly #input = new CompensatedSum();
+  readonly #magnitude = new CompensatedSum();
+  #ended = 0;
+  #weightMin = Infinity;
+  /** The largest amount that any node held, sent, or received, and the largest error in any node's mass balance. */
+  #largest = 0;
+  #balanceError = 0;
+
+  /** @param cycles The last cycle, after which nodes report their results. */
+  constructor(nodes: number, cycles: number) {
+    this.#cycles = cycles;
+    this.#inputs = new Float64Array(nodes);
+    this.#results = new Float64Array(nodes).fill(Number.NaN);
+  }
+
+  /** How many nodes have finished. */
+  get ended(): number {
+    return this.#ended;
+  }
+
+  /** Makes this the last cycle. */
+  conclude(cycle: number): void {
+    this.#cycles = cycle;
+  }
+
+  /** @param fact An `average` event. */
+  observe(fact: Fact, node: number): void {
+    const value = Number(fact['value']);
+    const mass = Number(fact['mass']);
+    this.#cycle = Number(fact['cycle']);
+    this.#count += 1;
+    // Welford's algorithm (1962) avoids subtracting large numbers.
+    const distance = value - this.#mean;
+    this.#mean += distance / this.#count;
+    this.#squares += distance * (value - this.#mean);
+    if (value < this.#least) this.#least = value;
+    if (value > this.#most) this.#most = value;
+    this.#largest = Math.max(this.#largest, Math.abs(mass));
+    if (this.#cycle === 0) this.#begin(node, mass);
+    else if (this.#cycle === this.#cycles) this.#end(fact, node, { value, mass });
+  }
+
+  /** Ends a cycle and returns its statistics, or undefined if no node reported. */
+  endCycle(): LargeScaleFact | undefined {
+    if (this.#count === 0) return undefined;
+    const fact: LargeScaleFact = {
+      kind: 'averages',
+      cycle: this.#cycle,
+      nodes: this.#count,
+      mean: this.#mean,
+      variance: this.#squares / this.#count,
+      least: this.#least,
+      most: this.#most,
+    };
+    this.#count = 0;
+    this.#mean = 0;
+    this.#squares = 0;
+    this.#least = Infinity;
+    this.#most = -Infinity;
+    return fact;
+  }
+
+  /** Returns the totals of the nodes' final states and inputs. */
+  end(): LargeScaleFact {
+    const results = this.#results.filter((value) => !Number.isNaN(value)).toSorted();
+    const at = (share: number): number => results[Math.round(share * (results.length - 1))] ?? 0;
+    return {
+      kind: 'held',
+      nodes: this.#ended,
+      mass: this.#mass.value,
+      weight: this.#weight.value,
+      weightMin: this.#weightMin,
+      inputs: this.#input.value,
+      magnitude: this.#magnitude.value,
+      largest: this.#largest,
+      off: this.#balanceError,
+      quantiles: QUANTILES.map((share) => [share, at(share)]),
+    };
+  }
+
+  #begin(node: number, input: number): void {
+    this.#inputs[node] = input;
+    this.#input.add(input);
+    this.#magnitude.add(Math.abs(input));
+  }
+
+  #end(fact: Fact, node: number, { value, mass }: { value: number; mass: number }): void {
+    const weight = Number(fact['weight']);
+    const [sent, received] = [Number(fact['sentMass']), Number(fact['receivedMass'])];
+    this.#mass.add(mass);
+    this.#weight.add(weight);
+    this.#weightMin = Math.min(this.#weightMin, weight);
+    this.#largest = Math.max(this.#largest, Math.abs(sent), Math.abs(received));
+    const due = (this.#inputs[node] ?? 0) + received - sent;
+    this.#balanceError = Math.max(this.#balanceError, Math.abs(mass - due));
+    this.#results[node] = value;
+    this.#ended += 1;
+  }
+}
+
+/** Compensated summation, whose error doesn't grow with the number of terms (Neumaier 1974). */
+class CompensatedSum {
+  #sum = 0;
+  #compensation = 0;
+
+  add(value: number): void {
+    const sum = this.#sum + value;
+    this.#compensation +=
+      Math.abs(this.#sum) >= Math.abs(value) ? this.#sum - sum + value : value - sum + this.#sum;
+    this.#sum = sum;
+  }
+
+  get value(): number {
+    return this.#sum + this.#compensation;
+  }
+}

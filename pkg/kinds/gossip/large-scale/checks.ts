@@ -1,0 +1,239 @@
+/**
+ * Gossip checks for large-scale simulations, whose traces contain only aggregates. They use the same names and the same
+ * theoretical models as the regular checks in `checks/registry.ts`.
+ */
+import { deliverySummaryText } from '../../../checkers/accounting.ts';
+import { formatRoundedUp, formatShort } from '../../../core/rounding.ts';
+import {
+  conclude,
+  type Finding,
+  type Judgement,
+  type Outcome,
+  judgementOf,
+  inconclusive,
+} from '../../../checkers/check.ts';
+import { FALSE_ALARM_PROBABILITY } from '../../../checkers/time-left.ts';
+import { count } from '../../../core/wording.ts';
+import { varianceTailBound } from '../../../algorithms/gossip/theory/averaging.ts';
+import {
+  growthTailBound,
+  stepTailBound,
+  type SpreadingModel,
+} from '../../../algorithms/gossip/theory/growth.ts';
+import { checkHandlers } from '../../../experiment/user-code/errors.ts';
+import { fitsSteps } from './delays.ts';
+import {
+  nothingAveraged,
+  overlapReason,
+  roundingAllowance,
+  AVERAGE_FALSE_ALARM_PROBABILITY,
+  unfinishedText,
+} from '../checks/averaging.ts';
+import type { LargeScaleHistory, LargeScaleRumor, StepFact } from './history.ts';
+import { checkGraphCoverage } from '../checks/graph-coverage.ts';
+import { checkGraphAverage } from '../checks/graph-average.ts';
+import {
+  largeScaleAverages,
+  largeScaleReach,
+  largeScaleTheory,
+  graphRumors,
+  spreadingModelOf,
+  wasLargeScaleSpreading,
+} from './measures.ts';
+import type { RumorTheory } from '../checks/measures.ts';
+import { coverageText, expectedReachText } from '../checks/coverage.ts';
+import { asTruncated } from '../checks/truncation.ts';
+
+export function judgeLargeScale(history: LargeScaleHistory): Judgement {
+  const { rumors, averaging } = history.plan;
+  const checks: Finding[] = [];
+  const add = (name: string, check: (history: LargeScaleHistory) => Outcome): void => {
+    checks.push({ name, ...check(history) });
+  };
+  if (typeof rumors?.mode === 'object') add('no-errors', checkNoErrors);
+  if (rumors !== undefined) add('coverage', checkCoverage);
+  if (rumors !== undefined) add('exactly-once', checkExactlyOnce);
+  if (averaging !== undefined) add('mass', checkMass);
+  if (averaging !== undefined) add('average', checkAverage);
+  add('accounting', checkAccounting);
+  return judgementOf(checks, history);
+}
+
+function checkNoErrors({ failure, crowd, incompleteReason }: LargeScaleHistory): Outcome {
+  const failed = failure && { id: failure.id, threw: { ...failure, isStarved: false }, view: {} };
+  return checkHandlers(failed === undefined ? [] : [failed], incompleteReason, crowd.nodes);
+}
+
+function checkCoverage(history: LargeScaleHistory): Outcome {
+  const outcome = coverageOutcome(history);
+  return wasLargeScaleSpreading(history) ? asTruncated(outcome, history) : outcome;
+}
+
+function coverageOutcome(history: LargeScaleHistory): Outcome {
+  if (history.plan.rumors?.topology !== undefined) {
+    const { living, incompleteReason, endsAt } = history;
+    return checkGraphCoverage({
+      rumors: graphRumors(history),
+      living,
+      cut: incompleteReason,
+      isTimedOut: endsAt < Infinity && history.plan.spreading?.limit !== 'none',
+    });
+  }
+  const rumors = [...history.rumors.values()];
+  const doubts = [
+    history.incompleteReason,
+    rumors.length === 0 && 'No rumor was started.',
+    history.living === 0 && 'No node survived.',
+  ];
+  const measuredText = coverageText(largeScaleReach(history), rumors.length);
+  const spreading = spreadingModelOf(history);
+  const theory = largeScaleTheory(history);
+  if (spreading === undefined || history.living === 0) {
+    return conclude({ doubts, confirmed: `${measuredText}. No proven bound applies here.` });
+  }
+  const unlikely = rumors.filter(
+    (rumor) =>
+      (fitsSteps(history.plan)
+        ? growthTailBound(spreading, modelledSteps(history, rumor))
+        : reachTailBound(spreading, history.living, rumor)) <
+      FALSE_ALARM_PROBABILITY / rumors.length,
+  );
+  const text = `${measuredText}. ${expectationText(theory)}`;
+  return conclude({
+    violations: unlikely.map(
+      ({ id }) => `${text} The way rumor ${id} spread is too unlikely to be due to chance`,
+    ),
+    doubts,
+    confirmed: text,
+  });
+}
+
+/**
+ * In `spec` mode, if k nodes end up knowing a rumor, we can treat it as a single step in which k senders informed just
+ * k - 1 nodes. Because k isn't known in advance, we take a union bound over all its possible values.
+ */
+function reachTailBound(
+  spreading: SpreadingModel,
+  living: number,
+  { missed }: LargeScaleRumor,
+): number {
+  const telling = living - missed;
+  return 2 * living * stepTailBound(spreading, { telling, lacking: living - 1 }, telling - 1);
+}
+
+function expectationText(theory: RumorTheory | undefined): string {
+  if (theory === undefined) return 'No proven bound applies here.';
+  if (theory.kind === 'reach') return expectedReachText(theory);
+  return `Theory predicts that a rumor reaches all nodes in about ${theory.mean.toFixed(1)} rounds.`;
+}
+
+/** The steps of a rumor that the model applies to. */
+function modelledSteps(
+  { plan }: LargeScaleHistory,
+  { steps }: LargeScaleRumor,
+): readonly StepFact[] {
+  const { mode, roundMs, roundsMax } = plan.rumors ?? { mode: 'spec', roundMs: 0, roundsMax: 0 };
+  // After this time, nodes start to reach `roundsMax` and stop pushing and pulling.
+  const lastsMs = mode === 'spec' ? Infinity : roundMs * (roundsMax - 0.5);
+  return steps.filter(({ telling, at }) => telling > 0 && at < lastsMs);
+}
+
+function checkExactlyOnce({ rumors, traffic, incompleteReason }: LargeScaleHistory): Outcome {
+  const all = [...rumors.values()];
+  const deliveries = all.reduce(
+    (sum, { steps }) => steps.slice(1).reduce((heard, step) => heard + step.heard, sum),
+    0,
+  );
+  const unknown = traffic?.unknownRumors ?? 0;
+  return conclude({
+    violations: [
+      ...all.flatMap(({ id, twice }) =>
+        twice === 0
+          ? []
+          : [`Rumor ${id} was delivered to ${count(twice, 'node')} that already had it`],
+      ),
+      unknown !== 0 &&
+        `The trace shows ${count(unknown, 'delivery', 'deliveries')} of rumors that no node started`,
+    ],
+    doubts: [incompleteReason],
+    confirmed: `No rumor was delivered twice (${count(deliveries, 'delivery', 'deliveries')}).`,
+  });
+}
+
+function checkMass(history: LargeScaleHistory): Outcome {
+  const { held, plan, crowd, living } = history;
+  const report = largeScaleAverages(history);
+  if (held === undefined || report === undefined) return nothingAveraged();
+  const isConserved =
+    Math.abs(held.mass - held.inputs) <= roundingAllowance(history, held.magnitude) &&
+    Math.abs(held.weight - crowd.nodes) <= roundingAllowance(history, crowd.nodes);
+  const mayHaveLost = plan.loss > 0 || plan.cuts !== undefined || living < crowd.nodes;
+  const doubt = unfinishedDoubt(history);
+  const isExplained = isConserved || mayHaveLost || doubt !== undefined;
+  return conclude({
+    violations: [
+      !(held.off <= roundingAllowance(history, held.largest)) &&
+        `A node's mass is off by ${held.off}, based on what it sent and received`,
+      !isExplained &&
+        `The final values sum to ${held.mass} (expected: ${held.inputs}), and the weights sum to ${held.weight} (expected: ${crowd.nodes})`,
+    ],
+    doubts: [doubt],
+    confirmed: isConserved
+      ? 'The sum of the final values matches the sum of the inputs.'
+      : `Crashes or lost messages shifted the result by ${formatShort(report.bias, 3)}.`,
+  });
+}
+
+function checkAverage(history: LargeScaleHistory): Outcome {
+  const { held, plan, crowd, living } = history;
+  const report = largeScaleAverages(history);
+  const { averaging } = plan;
+  if (held === undefined || report === undefined || averaging === undefined)
+    return nothingAveraged();
+  const { distance, settled, allowed = 0, variance, graph } = report;
+  const doubt = unfinishedDoubt(history);
+  if (graph !== undefined) return checkGraphAverage({ history, report, graph, allowed, doubt });
+  // An estimate is mass / weight, so with push-sum a small weight magnifies an error in the mass.
+  const squares = (crowd.nodes * (variance[0] ?? 0)) / (allowed * held.weightMin) ** 2;
+  const isGuaranteed =
+    plan.loss === 0 &&
+    living === crowd.nodes &&
+    varianceTailBound(1 / squares, averaging) <= AVERAGE_FALSE_ALARM_PROBABILITY;
+  const limit = `(tolerance: ${formatShort(allowed, 3)})`;
+  return conclude({
+    violations: [
+      !(distance <= allowed) &&
+        `A node ended ${formatShort(distance, 3)} away from ${formatShort(settled)} ${limit}`,
+    ],
+    doubts: [doubt],
+    excuse:
+      overlapReason(plan) ??
+      (isGuaranteed
+        ? undefined
+        : 'convergence is only guaranteed with enough cycles and no crashes or lost messages'),
+    confirmed: `All nodes ended within ${formatRoundedUp(distance)} of ${formatShort(settled)} ${limit}.`,
+  });
+}
+
+function unfinishedDoubt({
+  held,
+  living,
+  incompleteReason,
+}: LargeScaleHistory): string | undefined {
+  return incompleteReason ?? unfinishedText(living - (held?.nodes ?? 0));
+}
+
+/** Checks that every message was received, lost to a crash, or dropped by a fault. */
+function checkAccounting({ traffic, incompleteReason }: LargeScaleHistory): Outcome {
+  if (traffic === undefined) return inconclusive(incompleteReason ?? 'No messages were counted.');
+  const { sent, received, lostToCrash, droppedByFault } = traffic;
+  const sum = `${sent} sent = ${received} received + ${lostToCrash} lost to crashes + ${droppedByFault} dropped by faults`;
+  return conclude({
+    violations: [
+      sent !== received + lostToCrash + droppedByFault && `The message counts don't add up: ${sum}`,
+    ],
+    doubts: [incompleteReason],
+    confirmed: `${deliverySummaryText(traffic)}.`,
+    more: sum,
+  });
+}

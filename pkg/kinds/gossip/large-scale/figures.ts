@@ -1,0 +1,80 @@
+/** Figures for large-scale simulations, which plot aggregate curves because there are too many nodes to show. */
+import { count } from '../../../core/wording.ts';
+import { expectedVarianceFactor } from '../../../algorithms/gossip/theory/averaging.ts';
+import { expectedGrowth } from '../../../algorithms/gossip/theory/growth.ts';
+import type { Figure, LinesFigure, Series } from '../../../report/page.ts';
+import { declineFigure } from '../../../experiment/view/decline-figure.ts';
+import { CURVES_MAX, samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { largeScaleAverages, spreadingModelOf, largeScaleTheory } from './measures.ts';
+import { hasMillisecondSteps } from './delays.ts';
+import type { LargeScaleHistory } from './history.ts';
+import { imbalanceFigure, averagingTitle } from '../view/averaging-figures.ts';
+
+const NOT_SHOWN = 'This run is too large to show individual nodes or messages.';
+
+export function largeScaleFigures(history: LargeScaleHistory): readonly Figure[] {
+  return [
+    ...(history.rumors.size === 0 ? [] : [growthFigure(history)]),
+    ...(history.cycles.length === 0 ? [] : [averagesFigure(history)]),
+  ];
+}
+
+function growthFigure(history: LargeScaleHistory): LinesFigure {
+  const { living, plan } = history;
+  const rumors = [...history.rumors.values()];
+  const shown = sampleOf(rumors, CURVES_MAX);
+  const spreading = spreadingModelOf(history);
+  const growth =
+    spreading === undefined || hasMillisecondSteps(plan) || largeScaleTheory(history) === undefined
+      ? []
+      : expectedGrowth(spreading, living);
+  const step = hasMillisecondSteps(plan)
+    ? 'millisecond'
+    : plan.rumors?.mode === 'spec'
+      ? 'hop'
+      : 'round';
+  const longest = Math.max(...rumors.map(({ steps, lastStep }) => lastStep ?? steps.length - 1));
+  const missed = Math.max(...rumors.map((rumor) => rumor.missed));
+  const points = growth.map((nodes, i) => [i, Math.round(nodes)] as const);
+  const expected: Series = { name: 'expected', role: 'bound', points };
+  const curves = shown.map(({ id, steps }): Series => {
+    let knowing = 0;
+    return {
+      name: id,
+      role: shown.length === 1 ? 'chosen' : 'correct',
+      points: steps.map((fact) => [fact.step, (knowing += fact.heard)]),
+    };
+  });
+  return {
+    kind: 'lines',
+    title:
+      missed === 0
+        ? `All live nodes were reached within ${count(longest, step)}`
+        : `${rumors.length === 1 ? 'The rumor missed' : 'Each rumor missed at most'} ${missed} of ${living} live nodes`,
+    caption:
+      `The number of nodes that have received a rumor after each ${step}. Each line represents one rumor. ${NOT_SHOWN}` +
+      samplingNote(shown.length, rumors.length, 'rumors'),
+    x: { name: `${step}s since the rumor started`, counted: true },
+    y: { name: 'nodes reached', counted: true },
+    series: growth.length === 0 ? curves : [expected, ...curves],
+    levels: [{ name: 'all live nodes', y: living, role: 'goal' }],
+  };
+}
+
+function averagesFigure(history: LargeScaleHistory): LinesFigure {
+  const { cycles, plan } = history;
+  const factor = expectedVarianceFactor(plan.averaging?.protocol ?? 'push-pull');
+  const variance = cycles.map((cycle) => cycle.variance);
+  const first = variance[0] ?? 0;
+  const report = largeScaleAverages(history);
+  if (report?.graph !== undefined) return imbalanceFigure(history, report, report.graph);
+  return declineFigure({
+    title: report === undefined ? 'Variance of the estimates' : averagingTitle(report),
+    caption: 'The variance of the estimates, on a logarithmic scale. ' + NOT_SHOWN,
+    step: 'cycle',
+    y: { name: 'variance' },
+    measured: variance,
+    theory: variance.map((_, cycle) => first * factor ** cycle),
+    theoryName: 'expected',
+  });
+}

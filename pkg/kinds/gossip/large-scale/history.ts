@@ -1,0 +1,103 @@
+/** Rebuilds a large-scale simulation (`LargeScalePlan`) from its trace, which contains only aggregates. */
+import { RunHistory } from '../../../checkers/run-history.ts';
+import type { LargeScalePlan, GossipPlan } from '../../../algorithms/gossip/plan.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+import type { GraphConvergence } from '../checks/graph-average.ts';
+import { LARGE_SCALE_FACTS, type LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
+import { getOrInsert } from '../../../core/maps.ts';
+import { invariant } from '../../../core/errors.ts';
+
+/** One hop or round of a rumor. */
+export interface StepFact extends Omit<LargeScaleFact<'spread'>, 'kind' | 'id'> {
+  /** The step number, starting at 0. Long runs on a graph merge steps into one record, which gets the last number. */
+  readonly step: number;
+  readonly at: number;
+}
+
+export interface LargeScaleRumor extends Omit<LargeScaleFact<'known'>, 'kind'> {
+  /** Starts with step 0, when only the origin knows the rumor. */
+  readonly steps: StepFact[];
+  /** The number of live nodes that don't have the rumor, as of the latest record. */
+  missed: number;
+}
+
+export class LargeScaleHistory extends RunHistory<never> {
+  readonly plan: GossipPlan;
+  readonly crowd: LargeScalePlan;
+  readonly rumors = new Map<string, LargeScaleRumor>();
+  readonly cycles: LargeScaleFact<'averages'>[] = [];
+  /** The number of live nodes. */
+  living: number;
+  held: LargeScaleFact<'held'> | undefined;
+  convergence: GraphConvergence | undefined;
+  traffic: LargeScaleFact<'traffic'> | undefined;
+  emitted: LargeScaleFact<'emitted'> | undefined;
+  failure: (LargeScaleFact<'failed'> & { readonly at: number }) | undefined;
+
+  constructor(plan: GossipPlan) {
+    super([]);
+    invariant(plan.crowd !== undefined, 'LargeScaleHistory requires a large-scale simulation plan');
+    this.plan = plan;
+    this.crowd = plan.crowd;
+    this.living = plan.crowd.nodes;
+  }
+
+  protected override observeMaster(record: TraceRecord): boolean {
+    if (!LARGE_SCALE_FACTS.has(record.kind)) return super.observeMaster(record);
+    const fact = LARGE_SCALE_FACTS.read(record);
+    if (fact === undefined) return false;
+    switch (fact.kind) {
+      case 'spread':
+        this.#addStep(fact, record.at);
+        break;
+      case 'known':
+        return this.#endRumor(fact);
+      case 'emitted':
+        this.emitted = fact;
+        break;
+      case 'failed':
+        this.failure = { ...fact, at: record.at };
+        break;
+      case 'killed':
+        this.living = fact.living;
+        break;
+      case 'averages':
+        this.cycles.push(fact);
+        break;
+      case 'settled': {
+        const { kind: _, ...convergence } = fact;
+        this.convergence = convergence;
+        break;
+      }
+      case 'held':
+        this.held = fact;
+        break;
+      case 'traffic':
+        this.traffic = fact;
+        break;
+    }
+    return true;
+  }
+
+  /** Whether nodes crashed or edges were cut. */
+  get isDisturbed(): boolean {
+    return (
+      this.living < this.crowd.nodes ||
+      (this.plan.cuts ?? []).some(({ atMs }) => atMs <= this.runMs)
+    );
+  }
+
+  #addStep(step: LargeScaleFact<'spread'>, at: number): void {
+    const { kind: _, id, ...fact } = step;
+    const rumor = getOrInsert(this.rumors, id, () => ({ id, steps: [], missed: 0, twice: 0 }));
+    rumor.steps.push({ step: rumor.steps.length, ...fact, at });
+    rumor.missed = fact.lacking - fact.heard;
+  }
+
+  #endRumor(known: LargeScaleFact<'known'>): boolean {
+    const { kind: _, ...fact } = known;
+    const rumor = this.rumors.get(fact.id);
+    if (rumor !== undefined) Object.assign(rumor, fact);
+    return rumor !== undefined;
+  }
+}

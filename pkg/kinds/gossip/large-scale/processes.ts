@@ -1,0 +1,64 @@
+/**
+ * In a large-scale simulation, all nodes share a single process object, and `at` selects the current node. Nodes run in
+ * a deterministic order, so they can also share one random stream.
+ */
+import { GossipAveraging } from '../../../algorithms/gossip/averaging/averaging.ts';
+import type { SubProtocolMessage } from '../../../algorithms/gossip/node/message.ts';
+import { createRumorsProcess } from '../../../algorithms/gossip/node/rumors.ts';
+import type { AveragingPlan, LargeScalePlan, RumorsPlan } from '../../../algorithms/gossip/plan.ts';
+import type { Process } from '../../../core/process.ts';
+import type { Random } from '../../../core/random.ts';
+import type { UserModeSupport } from '../node-program.ts';
+import type { Neighbourhood } from './neighbourhood.ts';
+
+export class SharedProcess<P> {
+  readonly length: number;
+  readonly #cursor: Neighbourhood;
+  readonly #process: P;
+
+  constructor(cursor: Neighbourhood, process: P) {
+    this.length = cursor.count;
+    this.#cursor = cursor;
+    this.#process = process;
+  }
+
+  /** Returns the process for this node. It's only valid until the next call. */
+  at(number: number): P {
+    this.#cursor.number = number;
+    return this.#process;
+  }
+}
+
+export function spreadersOf(
+  plan: RumorsPlan,
+  cursor: Neighbourhood,
+  random: Random,
+  userMode: UserModeSupport | undefined,
+): SharedProcess<Process<SubProtocolMessage>> {
+  const { self, origin } = cursor;
+  const node = { self, origin, cursor, peers: cursor, random: random.fork('nodes') };
+  const makeOwn = userMode?.make({ memory: undefined, isReal: false }, cursor);
+  return new SharedProcess(cursor, createRumorsProcess(plan, node, makeOwn));
+}
+
+export function averagersOf(
+  { protocol: mode, cycleMs, cycles, topology, stop }: AveragingPlan,
+  { inputs = { min: 0, max: 0 } }: LargeScalePlan,
+  cursor: Neighbourhood,
+  random: Random,
+): SharedProcess<GossipAveraging> {
+  const values = random.fork('inputs');
+  const process = new GossipAveraging({
+    mode,
+    cycleMs,
+    cycles,
+    stop,
+    cursor,
+    self: cursor.self,
+    peers: cursor,
+    value: () => values.uniform(inputs.min, inputs.max),
+    random: random.fork('nodes'),
+    isOnGraph: topology !== undefined,
+  });
+  return new SharedProcess(cursor, process);
+}

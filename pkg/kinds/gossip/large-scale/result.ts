@@ -1,0 +1,148 @@
+/** Builds the result of a large-scale simulation, which has too many nodes to list individually. */
+import { fanOutOf } from '../../../algorithms/gossip/fan-out.ts';
+import {
+  meanAndMax,
+  durationQuantiles,
+  type GossipMeasures,
+  type RumorMeasures,
+} from '../checks/measures.ts';
+import type { GossipResult } from '../result.ts';
+import type { KindReport } from '../../../experiment/common-result.ts';
+import { isRoundBased } from '../schema.ts';
+import { judgeLargeScale } from './checks.ts';
+import {
+  largeScaleAverages,
+  largeScaleReach,
+  largeScaleTheory,
+  graphRumors,
+  wasLargeScaleSpreading,
+} from './measures.ts';
+import type { LargeScaleHistory, LargeScaleRumor } from './history.ts';
+import { totalReach } from '../checks/graph-coverage.ts';
+import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
+import type { RumorsPlan } from '../../../algorithms/gossip/plan.ts';
+
+/** Distributions that replace the lists of nodes and rumors. */
+export interface LargeScaleResult {
+  readonly nodes: number;
+  readonly crashed: number;
+  readonly rumors?: readonly LargeScaleRumorResult[];
+  /** Quantiles of the final estimates. */
+  readonly averages?: LargeScaleFact<'held'>['quantiles'];
+  /** For a custom mode, aggregates of the events it emitted and the number of lines it logged. */
+  readonly emitted?: Omit<LargeScaleFact<'emitted'>, 'kind'>;
+}
+
+interface LargeScaleRumorResult {
+  readonly id: string;
+  readonly atMs: number;
+  /** The number of nodes that received the rumor (excluding its origin), and the number of live nodes that didn't. */
+  readonly delivered: number;
+  readonly missed: number;
+  /** Quantiles of the step in which nodes received the rumor. Steps are rounds, hops, or ms (see `hasMillisecondSteps`). */
+  readonly steps: { readonly p50: number; readonly p99: number; readonly max: number };
+  /**
+   * Deliveries per step, starting with step 1. On a graph, or when steps are milliseconds, steps after 1,024 are merged
+   * into groups of 2, then 4, and so on.
+   */
+  readonly byStep: readonly number[];
+}
+
+export function reportLargeScale(history: LargeScaleHistory): KindReport<GossipResult> {
+  const { crowd, living, rumors, held, traffic, plan, emitted } = history;
+  return {
+    experiment: 'gossip',
+    ...judgeLargeScale(history),
+    nodes: [],
+    rumors: [],
+    crowd: {
+      nodes: crowd.nodes,
+      crashed: crowd.nodes - living,
+      ...(plan.rumors === undefined ? {} : { rumors: [...rumors.values()].map(rumorResult) }),
+      ...(held === undefined ? {} : { averages: held.quantiles }),
+      ...(emitted && {
+        emitted: { facts: emitted.facts, others: emitted.others, logs: emitted.logs },
+      }),
+    },
+    measures: largeScaleMeasures(history),
+    traffic: {
+      sent: traffic?.sent ?? 0,
+      received: traffic?.received ?? 0,
+      bytes: 0,
+      lostToCrash: traffic?.lostToCrash ?? 0,
+      droppedByFault: traffic?.droppedByFault ?? 0,
+      lostToSevered: 0,
+      duplicatedByFault: 0,
+      late: 0,
+      early: 0,
+      duplicate: 0,
+      byKind: traffic?.byKind ?? {},
+    },
+    faults: [],
+  };
+}
+
+export function largeScaleMeasures(history: LargeScaleHistory): GossipMeasures {
+  const { rumors } = history.plan;
+  const averaging = largeScaleAverages(history);
+  return {
+    ...(rumors === undefined ? {} : { rumors: rumorMeasures(history, rumors) }),
+    ...(averaging === undefined ? {} : { averaging }),
+  };
+}
+
+function rumorMeasures(history: LargeScaleHistory, plan: RumorsPlan): RumorMeasures {
+  const { crowd, traffic } = history;
+  const tallies = [...history.rumors.values()];
+  const rumors = tallies.map(rumorResult);
+  const deliveries = rumors.reduce((sum, { delivered }) => sum + delivered, 0);
+  const payloads = traffic?.byKind['rumor'] ?? 0;
+  const perDelivery = (sent: number): number | null =>
+    deliveries === 0 ? null : sent / deliveries;
+  const isTimed = crowd.latencyMs !== undefined;
+  const last = isTimed
+    ? tallies.map(({ hopsMax = 0 }) => hopsMax)
+    : rumors.map(({ steps }) => steps.max);
+  return {
+    rumors: rumors.length,
+    fanOut: isRoundBased(plan.mode) ? 1 : fanOutOf(plan.fanOut, crowd.nodes),
+    ...largeScaleReach(history),
+    ...(wasLargeScaleSpreading(history) && { truncated: true }),
+    payloadsPerDelivery: perDelivery(payloads),
+    controlPerDelivery: perDelivery((traffic?.sent ?? 0) - payloads),
+    lastHop: plan.mode === 'spec' || isTimed ? meanAndMax(last) : null,
+    // Without delays, hops take no time, so only round-based modes have a delivery time.
+    lastDeliveryMs:
+      plan.mode === 'spec' && !isTimed
+        ? null
+        : durationQuantiles(tallies.flatMap(lastDeliveryDelay)),
+    completeMs: null,
+    theory: largeScaleTheory(history) ?? null,
+    ...(plan.topology !== undefined && { graph: totalReach(graphRumors(history)) }),
+  };
+}
+
+/** The time from the start of a rumor to the last step in which a node received it. */
+function lastDeliveryDelay({ steps: [first, ...others], lastMs }: LargeScaleRumor): number[] {
+  const last = others.findLast(({ heard }) => heard > 0);
+  return first === undefined || last === undefined ? [] : [lastMs ?? last.at - first.at];
+}
+
+function rumorResult({ id, steps, missed, lastStep }: LargeScaleRumor): LargeScaleRumorResult {
+  const byStep = steps.slice(1).map(({ heard }) => heard);
+  while (byStep.at(-1) === 0) byStep.pop();
+  const delivered = byStep.reduce((sum, heard) => sum + heard, 0);
+  const stepQuantile = (share: number): number => {
+    let heard = 0;
+    const index = 1 + byStep.findIndex((more) => (heard += more) >= share * delivered);
+    return Math.min(steps[index]?.step ?? 0, lastStep ?? Infinity);
+  };
+  return {
+    id,
+    atMs: steps[0]?.at ?? 0,
+    delivered,
+    missed,
+    steps: { p50: stepQuantile(0.5), p99: stepQuantile(0.99), max: stepQuantile(1) },
+    byStep,
+  };
+}

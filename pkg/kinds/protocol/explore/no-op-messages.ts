@@ -1,0 +1,100 @@
+/**
+ * Prunes the state space by treating a message as already delivered if it would have no effect, such as a late reply.
+ * This is only sound if the message has no effect later either, so we also try it in every later state of the receiver.
+ * If it does have an effect in one of them, we stop skipping that message and restart the search.
+ */
+import type { NodeLocalState, LocalStateSpace, LocalOutcome } from './nodes.ts';
+
+export class NoOpMessageFilter {
+  /** The number of (local state, message) pairs tried. */
+  audited = 0;
+  readonly #nodes: LocalStateSpace;
+  /** The messages that turned out to have an effect later. */
+  readonly #acting = new Set<number>();
+  /** A snapshot of `#acting` from the start of this search, because transitions must not change mid-search. */
+  #kept: ReadonlySet<number> = new Set();
+  /** For each local state, the messages that were skipped in that state or an earlier one. */
+  readonly #skipped: (Set<number> | undefined)[] = [];
+  /** Whether the search has taken each outcome, indexed by outcome number. */
+  readonly #followed: boolean[] = [];
+  /** Caches the results of `skips` for the current search, by local state and message. */
+  #answers: (Map<number, boolean> | undefined)[] = [];
+
+  constructor(nodes: LocalStateSpace) {
+    this.#nodes = nodes;
+  }
+
+  /** Whether the current search has skipped a message that it shouldn't have. */
+  get hasErred(): boolean {
+    return this.#acting.size > this.#kept.size;
+  }
+
+  beginSearch(): void {
+    this.#kept = new Set(this.#acting);
+    this.#answers = [];
+  }
+
+  /** Stops skipping the matching messages. If any of them was already skipped, `hasErred` becomes true. */
+  keep(isNeeded: (message: number) => boolean): void {
+    const skipped = new Set(this.#skipped.flatMap((messages) => [...(messages ?? [])]));
+    for (const message of skipped) if (isNeeded(message)) this.#acting.add(message);
+  }
+
+  /** Whether to skip the message. If so, also checks that it has no effect in the known later states. */
+  skips(local: NodeLocalState, message: number): boolean {
+    const answers = (this.#answers[local.number] ??= new Map());
+    let answer = answers.get(message);
+    if (answer === undefined) answers.set(message, (answer = this.#skips(local, message)));
+    return answer;
+  }
+
+  #skips(local: NodeLocalState, message: number): boolean {
+    if (this.#kept.has(message) || !this.#isIdle(local, message)) return false;
+    if (this.#skipped[local.number]?.has(message) !== true) this.#audit(local, message);
+    return true;
+  }
+
+  /** Records that the search took this step, and rechecks the skipped messages in the resulting state. */
+  follow(outcome: LocalOutcome): void {
+    const { from, next } = outcome;
+    if (next.life !== 'alive' || this.#followed[outcome.number] === true) return;
+    while (this.#followed.length < outcome.number) this.#followed.push(false);
+    this.#followed[outcome.number] = true;
+    for (const message of this.#skipped[from.number] ?? []) this.#audit(next, message);
+  }
+
+  #audit(first: NodeLocalState, message: number): void {
+    const open = [first];
+    for (
+      let local = open.pop();
+      local !== undefined && !this.#acting.has(message);
+      local = open.pop()
+    ) {
+      const skipped = (this.#skipped[local.number] ??= new Set());
+      if (skipped.has(message)) continue;
+      skipped.add(message);
+      this.audited += 1;
+      if (!this.#isIdle(local, message)) this.#acting.add(message);
+      for (const outcomes of local.steps.values())
+        for (const outcome of outcomes)
+          if (this.#followed[outcome.number] === true) open.push(outcome.next);
+    }
+  }
+
+  #isIdle(local: NodeLocalState, message: number): boolean {
+    return this.#nodes.step(local, message).every(isWithoutEffect);
+  }
+}
+
+function isWithoutEffect({
+  from,
+  next,
+  sends,
+  observations,
+  error,
+  diesAfter,
+}: LocalOutcome): boolean {
+  // Crashing during a step that has no effect is equivalent to crashing between steps.
+  if (diesAfter !== undefined) return true;
+  return next === from && sends.length === 0 && observations.length === 0 && error === undefined;
+}

@@ -1,0 +1,240 @@
+/** Evaluates the states that the model checker reaches, using the same checks as the simulator. */
+import type { Json } from '../../../core/json.ts';
+import type { Fact } from '../../../core/process.ts';
+import { joinWords } from '../../../core/wording.ts';
+import { stepValueText } from '../../../experiment/view/round-events.ts';
+import { VectorSet } from '../../../sim/explore/vector-set.ts';
+import { isTimed } from '../../../user-code/plan.ts';
+import type { ProtocolHistory } from '../checks/history.ts';
+import {
+  checkRequestsLinearizable,
+  contradictingRequests,
+  lastAnswered,
+  operationText,
+  type InvokedRequest,
+} from '../checks/linearizable.ts';
+import { requestText } from '../requests.ts';
+import type { ExploredHistory, Histories } from './histories.ts';
+import type { ExploredModel } from './model.ts';
+import type { LocalStateSpace } from './nodes.ts';
+import type { UserCheckRunner, UserCheckVerdict } from './user-check-runner.ts';
+import { isKilled, type Transition, type GlobalState } from './transitions.ts';
+import { toStoredState } from '../../../user-code/recorded-state.ts';
+import { unstartedNote } from '../checks/user-checks.ts';
+import { Realm } from '../../../user-code/realm.ts';
+
+const STATEFUL_CHECK_WARNING =
+  'An invariant or check keeps state between calls, but the checker calls it on states from many different runs. Store that data in node.state instead.';
+
+export class StateChecker {
+  readonly #model: ExploredModel;
+  readonly #nodes: LocalStateSpace;
+  readonly #histories: Histories;
+  readonly #own: UserCheckRunner;
+  /** Many states look identical to a check, so we only evaluate one of them. */
+  readonly #judgedStates = new VectorSet();
+  readonly #judgedHistories = new Set<ExploredHistory>();
+  readonly #judgedEnds = new VectorSet();
+  /** The verdicts of the user's checks for each entry in `#judgedEnds`. */
+  readonly #endVerdicts: (readonly UserCheckVerdict[])[] = [];
+  #hasSeenAnswer = false;
+  #hasSeenOperation = false;
+
+  constructor(
+    model: ExploredModel,
+    nodes: LocalStateSpace,
+    histories: Histories,
+    own: UserCheckRunner,
+  ) {
+    this.#model = model;
+    this.#nodes = nodes;
+    this.#histories = histories;
+    this.#own = own;
+  }
+
+  /** The number of distinct states, histories, and end states that were checked. */
+  get asked(): number {
+    return this.#judgedStates.size + this.#judgedHistories.size + this.#judgedEnds.size;
+  }
+
+  get checkNames(): readonly string[] {
+    const { plan, restarts } = this.#model;
+    const hasDecision = [...this.#judgedHistories].some((it) => it.hasDecided.includes(true));
+    return [
+      'no-errors',
+      ...(isTimed(plan) && plan.answerMs === undefined ? [] : ['termination']),
+      ...(restarts > 0 && hasDecision ? ['integrity'] : []),
+      ...(plan.asksRegisters ? ['linearizable'] : []),
+      ...[...this.#own.invariants, ...this.#own.checks].map(({ name }) => name),
+    ];
+  }
+
+  /** @param isComplete Whether the search was exhaustive. Only then can we say that something never happens. */
+  doubts(isComplete: boolean): readonly string[] {
+    const { requests, asksRegisters } = this.#model.plan;
+    const unseen = [
+      ...(requests.length > 0 && !this.#hasSeenAnswer
+        ? ['No request got a response in any run.']
+        : []),
+      ...(asksRegisters && this.#hasSeenAnswer && !this.#hasSeenOperation
+        ? ['No request succeeded in any run.']
+        : []),
+      ...[...this.#own.unseen]
+        .filter(({ name }) => !this.#own.doubts.has(name))
+        .map(({ name }) => `The condition "${name}" wasn't true in any run.`),
+    ];
+    return [
+      ...[...this.#own.doubts].map(([name, reason]) => `${name}: ${reason}`),
+      ...(this.#own.haveRemembered() ? [STATEFUL_CHECK_WARNING] : []),
+      ...(isComplete ? unseen : []),
+    ];
+  }
+
+  judgeTransition(transition: Transition): string | undefined {
+    if (transition.kind === 'loss' || transition.outcome.error === undefined) return undefined;
+    const { error, from } = transition.outcome;
+    return `no-errors: ${this.#nodes.idOf(from.node)} ${failureText(error)}`;
+  }
+
+  judgeState(cluster: GlobalState, isEnd: boolean): string | undefined {
+    const broken = this.#judgeInvariants(cluster) ?? this.#judgeHistory(cluster.history);
+    if (broken !== undefined || !isEnd) return broken;
+    const unfinished = this.#unfinishedIn(cluster);
+    if (unfinished !== undefined)
+      return `termination: Deadlock. No messages or timers are left, and ${unfinished}.`;
+    return this.#judgeEnds([cluster]);
+  }
+
+  /** Checks a set of states that a run can never leave. With `forMs` or `settleMs`, it can end in any of them. */
+  judgeTrap(worlds: readonly GlobalState[]): string | undefined {
+    // If we couldn't fully compare the states, they may only appear to repeat.
+    const { opaque, hiddenThis } = this.#nodes.digest;
+    if (
+      opaque.size + hiddenThis.size > 0 ||
+      Realm.of(this.#model.plan.code ?? '').addedGlobals().length > 0
+    )
+      return undefined;
+    const [unfinished] = worlds.slice(0, 1).map((cluster) => this.#unfinishedIn(cluster));
+    if (unfinished !== undefined)
+      return `termination: Livelock. The nodes loop forever from this point, and ${unfinished}.`;
+    const broken = this.#judgeEnds(worlds);
+    return broken && `${broken} The nodes loop forever from this point.`;
+  }
+
+  #judgeInvariants({ locals }: GlobalState): string | undefined {
+    if (this.#own.invariants.length === 0) return undefined;
+    if (!this.#judgedStates.isNew(locals.map(({ state }) => state))) return undefined;
+    const states = locals
+      .filter(({ state }) => state >= 0)
+      .map(({ node, state }) => ({
+        id: this.#nodes.idOf(node),
+        recorded: this.#nodes.snapshots.get(state),
+      }));
+    const broken = states.length === 0 ? undefined : this.#own.brokenInvariant(states);
+    if (broken === undefined) return undefined;
+    const unstarted = locals.filter(({ life }) => life === 'unborn');
+    return `${broken}${unstartedNote(unstarted.map(({ node }) => this.#nodes.idOf(node)))}`;
+  }
+
+  /** Runs the checks whose violations are permanent, which don't have to wait for the run to end. */
+  #judgeHistory(history: ExploredHistory): string | undefined {
+    if (this.#judgedHistories.has(history)) return undefined;
+    this.#judgedHistories.add(history);
+    const run = this.#histories.asRun(history);
+    const { ledger, plan } = run;
+    this.#hasSeenAnswer ||= ledger.requests.some(({ fate }) => fate === 'answered');
+    for (const id of plan.ids) {
+      const [first, changed] = [ledger.decisionOf(id), ledger.changedDecisionOf(id)];
+      if (changed !== undefined)
+        return `integrity: ${id} changed its decision from ${stepValueText(first?.value)} to ${stepValueText(changed.value)} after a restart.`;
+    }
+    if (!plan.asksRegisters) return undefined;
+    const { verdict } = checkRequestsLinearizable(run);
+    this.#hasSeenOperation ||=
+      verdict === 'pass' && ledger.requests.some(({ answer }) => answer !== undefined);
+    return verdict === 'fail' ? `linearizable: ${contradictionText(run)}` : undefined;
+  }
+
+  /** Describes unfinished work as a clause. As in the simulator, termination isn't required beyond f crashes. */
+  #unfinishedIn({ locals, history }: GlobalState): string | undefined {
+    const { plan } = this.#model;
+    const living = locals.filter(({ life }) => life !== 'dead');
+    if (locals.length - living.length > plan.f) return undefined;
+    const undecided = living.filter(({ node }) => history.hasDecided[node] !== true);
+    if (!isTimed(plan) && plan.until === 'decided') {
+      const ids = undecided.map(({ node }) => this.#nodes.idOf(node));
+      return ids.length === 0
+        ? undefined
+        : `${joinWords(ids)} never ${ids.length === 1 ? 'decides' : 'decide'}`;
+    }
+    if (isTimed(plan) && plan.answerMs === undefined) return undefined;
+    const [request] = living.flatMap(({ node }) => history.awaited[node] ?? []);
+    return (
+      request &&
+      `request ${request.id} to ${request.node} (${requestText(request)}) never gets a response`
+    );
+  }
+
+  /** A check only fails if it fails in every one of these possible end states. */
+  #judgeEnds(worlds: readonly GlobalState[]): string | undefined {
+    const { checks, unseen } = this.#own;
+    if (checks.length + unseen.size === 0) return undefined;
+    const ends = worlds.map((cluster) => this.#verdictsAt(cluster));
+    for (const [place, check] of checks.entries()) {
+      const objections = ends.flatMap((verdicts) => {
+        const verdict = verdicts[place];
+        return typeof verdict === 'object' ? [verdict.objection] : [];
+      });
+      if (objections.length === ends.length) return `${check.name}: ${objections[0]}`;
+      if (objections.length > 0)
+        this.#own.doubt(
+          check,
+          'The nodes never become quiescent, and the check only holds part of the time.',
+        );
+    }
+    return undefined;
+  }
+
+  #verdictsAt({ locals, history }: GlobalState): readonly UserCheckVerdict[] {
+    const dead = locals.map(isKilled);
+    const number = this.#judgedEnds.add([
+      history.number,
+      ...locals.map(({ finalState }) => finalState),
+      ...dead.map(Number),
+    ]);
+    const known = this.#endVerdicts[number];
+    if (known !== undefined) return known;
+    const run = this.#histories.asRun(history, dead);
+    for (const [place, node] of [...run.nodes.values()].entries()) {
+      const state = locals[place]?.finalState ?? -1;
+      node.view = state < 0 ? { state: null } : toStoredState(this.#nodes.snapshots.get(state), []);
+    }
+    return (this.#endVerdicts[number] = this.#own.judgeEnd(run));
+  }
+}
+
+const plain = (part: Json | undefined): string => (typeof part === 'string' ? part : '');
+
+function failureText({ text, where, on }: Fact): string {
+  return `threw an error${where ? ` at ${plain(where)}` : ''} (${plain(on)}): ${plain(text)}`;
+}
+
+const describe = (request: InvokedRequest): string =>
+  `${operationText(request)} on ${request.node}`;
+
+function contradictionText(run: ProtocolHistory): string {
+  const core = contradictingRequests(run);
+  const last = lastAnswered(core);
+  if (last === undefined) return 'No ordering of the requests is consistent with their responses.';
+  const others = core
+    .filter((request) => request !== last)
+    .map((request) => {
+      const isBefore = (request.answer?.at ?? Infinity) < last.from;
+      return `${describe(request)} (${isBefore ? 'completed earlier' : 'concurrent'})`;
+    });
+  const reason =
+    others.length === 0
+      ? 'No request had written that value.'
+      : `This contradicts ${joinWords(others)}.`;
+  return `${describe(last)}. ${reason}`;
+}

@@ -1,0 +1,239 @@
+/**
+ * Evaluates the user's invariants, checks, and `sometimes` conditions on explored states. They receive the same
+ * arguments as in the simulator, with getters that track which fields they read.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import { copyJson, type UnknownRecord } from '../../../core/json.ts';
+import { MemoryDigest } from '../../../user-code/memory-digest.ts';
+import { watchedPart } from '../../../user-code/plain-data.ts';
+import type { ProtocolPlan } from '../../../user-code/plan.ts';
+import { TimeLimitError } from '../../../user-code/timeouts.ts';
+import type { ProtocolHistory } from '../checks/history.ts';
+import {
+  CHECK_CONTEXT,
+  checkErrorOutcome,
+  conditionError,
+  guardFields,
+  parseViolation,
+  runOf,
+  userFunctionsIn,
+} from '../checks/user-checks.ts';
+import type { HangGuard } from './guard.ts';
+import type { Reading } from './model.ts';
+import { toSentence } from '../../../checkers/check.ts';
+import { CheckModule, type Reviver, type UserFunction } from '../../../user-code/check-module.ts';
+import type { RecordedState } from '../../../user-code/recorded-state.ts';
+import type { Access } from '../../../user-code/state-reviver.ts';
+
+interface NamedUserFunction {
+  readonly name: string;
+  readonly call: UserFunction;
+  readonly module: CheckModule;
+}
+
+type Argument = (revive: Reviver) => object;
+
+/** A check's result for one state: a violation message, `pass`, or `unknown`. */
+export type UserCheckVerdict = { readonly objection: string } | 'pass' | 'unknown';
+
+/** We only know the order of events, so a check must give the same result for very short and very long steps. */
+const STEP_MS = { short: 0.001, long: 1_000_000 };
+/** Intermediate lengths catch checks that test for a specific duration. Tried on failures and the first few passes. */
+const LADDER_MS = Array.from({ length: 150 }, (_, rung) => STEP_MS.short * 1.15 ** (rung + 1));
+const LADDERS_MAX = 20;
+
+export class UserCheckRunner {
+  readonly invariants: readonly NamedUserFunction[];
+  readonly checks: readonly NamedUserFunction[];
+  /** The `sometimes` conditions that haven't been true in any run yet. */
+  readonly unseen: Set<NamedUserFunction>;
+  /** The reason that a function was inconclusive for some state, keyed by function name. */
+  readonly doubts = new Map<string, string>();
+  readonly #plan: ProtocolPlan;
+  readonly #inputs: RecordedState;
+  readonly #guard: HangGuard;
+  readonly #onRead: (what: Reading) => void;
+  readonly #hanging = new Set<NamedUserFunction>();
+  /** Computes a digest of everything that the functions can retain between calls. */
+  readonly #memory: () => string;
+  readonly #firstMemory: string;
+  #haveRemembered = false;
+  #ladders = 0;
+  /** Tracks the special fields that the current call has read. */
+  #read: { times?: true; unknowable?: string } = {};
+
+  /** @param changed The top-level variables that handlers are known to change. */
+  constructor(
+    plan: ProtocolPlan,
+    guard: HangGuard,
+    onRead: (what: Reading) => void,
+    changed: readonly string[],
+  ) {
+    this.#plan = plan;
+    this.#inputs = { state: copyJson(plan.inputs) };
+    this.#guard = guard;
+    this.#onRead = onRead;
+    const modules = [plan.code, plan.checks]
+      .filter((code) => code !== undefined)
+      .map((code) => new CheckModule(code, plan.code, changed));
+    const functionsIn = (part: 'invariants' | 'checks' | 'sometimes'): NamedUserFunction[] =>
+      modules.flatMap((module) =>
+        userFunctionsIn(module.exported)[part].map(([name, call]) => ({ name, call, module })),
+      );
+    const digest = new MemoryDigest();
+    this.#memory = () => digest.of(modules.flatMap((module) => module.memory()));
+    this.#firstMemory = this.#memory();
+    this.invariants = functionsIn('invariants');
+    this.checks = functionsIn('checks');
+    this.unseen = new Set(functionsIn('sometimes'));
+  }
+
+  /** Returns the message from the first invariant that fails, if any. */
+  brokenInvariant(
+    states: readonly { readonly id: NodeId; readonly recorded: RecordedState }[],
+  ): string | undefined {
+    const { watch } = this.#plan;
+    const noteTime = (): number => this.#unknowable('at', 0);
+    for (const invariant of this.invariants) {
+      const moment = (revive: Reviver): object => ({
+        inputs: revive(this.#inputs),
+        nodes: states.map((each) => ({
+          id: each.id,
+          state: guardFields(watchedPart(revive(each.recorded), watch), watch, invariant.module),
+        })),
+        get at() {
+          return noteTime();
+        },
+      });
+      const verdict = this.#ask(invariant, moment, 'frozen');
+      if (typeof verdict === 'object') return `${invariant.name}: ${verdict.objection}`;
+    }
+    return undefined;
+  }
+
+  /** Evaluates the end state of a run, and returns one verdict for each entry in `checks`. */
+  judgeEnd(history: ProtocolHistory): readonly UserCheckVerdict[] {
+    for (const condition of this.unseen) {
+      if (!this.#isMet(condition, history)) continue;
+      this.unseen.delete(condition);
+      this.doubts.delete(condition.name);
+    }
+    return this.checks.map((check) => {
+      const verdict = this.#ask(check, this.#observed(history, STEP_MS.short));
+      if (this.#read.times !== true || verdict === 'unknown') return verdict;
+      const isThorough = verdict !== 'pass' || this.#ladders++ < LADDERS_MAX;
+      const isSame = (stepMs: number): boolean => {
+        const other = this.#ask(check, this.#observed(history, stepMs));
+        return other !== 'unknown' && (other === 'pass') === (verdict === 'pass');
+      };
+      if (isSame(STEP_MS.long) && (!isThorough || LADDER_MS.every(isSame))) return verdict;
+      return this.doubt(
+        check,
+        'The result depends on how long events take, but the model checker only knows their order.',
+      );
+    });
+  }
+
+  /** Whether a function has modified a variable that outlives the call, which makes its results unreliable. */
+  haveRemembered(): boolean {
+    return (this.#haveRemembered ||= this.#memory() !== this.#firstMemory);
+  }
+
+  /** Calls the checks once up front to learn what they read, which avoids restarting the search later. */
+  probe(history: ProtocolHistory): void {
+    for (const each of [...this.checks, ...this.unseen])
+      this.#ask(each, this.#observed(history, 1));
+    for (const each of [...this.checks, ...this.unseen])
+      if (!this.#hanging.has(each)) this.doubts.delete(each.name);
+  }
+
+  doubt({ name }: NamedUserFunction, reason: string): 'unknown' {
+    if (!this.doubts.has(name)) this.doubts.set(name, reason);
+    return 'unknown';
+  }
+
+  #ask(asked: NamedUserFunction, argument: Argument, access: Access = 'copy'): UserCheckVerdict {
+    if (this.#hanging.has(asked)) return 'unknown';
+    try {
+      const found = this.#call(asked, argument, access);
+      if (this.#hasReadUnknowable(asked)) return 'unknown';
+      const [first]: readonly unknown[] = found === true ? [] : [found ?? []].flat();
+      if (first === undefined) return 'pass';
+      if (this.haveRemembered()) return 'unknown';
+      if (found === false)
+        return { objection: 'The check returned false. Return a string to show a custom message.' };
+      return { objection: toSentence(parseViolation(first).text) };
+    } catch (error) {
+      if (error instanceof TimeLimitError) this.#hanging.add(asked);
+      return this.doubt(asked, checkErrorOutcome(error, asked.module.realm).detail);
+    }
+  }
+
+  #isMet(condition: NamedUserFunction, history: ProtocolHistory): boolean {
+    try {
+      const isMet = Object.values(STEP_MS).every(
+        (ms) => this.#call(condition, this.#observed(history, ms)) === true,
+      );
+      return !this.#hasReadUnknowable(condition) && isMet;
+    } catch (error) {
+      throw conditionError(condition.name, error, condition.module.realm);
+    }
+  }
+
+  #hasReadUnknowable(asked: NamedUserFunction): boolean {
+    const { unknowable } = this.#read;
+    if (unknowable !== undefined)
+      this.doubt(
+        asked,
+        `The function reads "${unknowable}", which the model checker doesn't track.`,
+      );
+    return unknowable !== undefined;
+  }
+
+  #call({ call, module }: NamedUserFunction, argument: Argument, access: Access = 'copy'): unknown {
+    this.#read = {};
+    return this.#guard.check(() =>
+      module.realm.run(CHECK_CONTEXT, () => module.call(call, argument, access)),
+    );
+  }
+
+  #observed(history: ProtocolHistory, stepMs: number): Argument {
+    return (revive) => this.#withReadTracking(runOf(history, revive), stepMs);
+  }
+
+  /** Adds getters for the fields that become part of the explored state only once a check has read them. */
+  #withReadTracking(copy: ReturnType<typeof runOf>, stepMs: number): object {
+    const watchTime = (item: UnknownRecord, field: string): void =>
+      watchField(item, field, (place) => {
+        this.#read.times = true;
+        this.#onRead('times');
+        return typeof place === 'number' ? Math.floor(place) * stepMs : place;
+      });
+    for (const fact of copy.facts) watchTime(fact, 'at');
+    for (const request of copy.requests)
+      for (const field of ['askedAt', 'answeredAt']) watchTime(request, field);
+    for (const field of ['traffic', 'faults'])
+      watchField(copy, field, (value) => this.#unknowable(field, value));
+    watchField(copy, 'facts', (facts) => {
+      this.#onRead('facts');
+      return facts;
+    });
+    return copy;
+  }
+
+  #unknowable<T>(field: string, standIn: T): T {
+    this.#read.unknowable = field;
+    return standIn;
+  }
+}
+
+/** Intercepts every read of a field with `read`, until the field is overwritten. */
+function watchField(object: UnknownRecord, field: string, read: (value: unknown) => unknown): void {
+  const { [field]: value } = object;
+  Object.defineProperty(object, field, {
+    get: () => read(value),
+    set(other: unknown) {
+      Object.defineProperty(object, field, { value: other, writable: true });
+    },
+  });
+}

@@ -1,0 +1,119 @@
+/**
+ * Detects crashed nodes and reports them to the supervisor. A node is considered dead if its launched process exits,
+ * its link stays down, or it stops responding to heartbeats (`heartbeat.ts`).
+ */
+import type { NodeId } from '../../core/ids.ts';
+import { describeProcessEnd, type ProcessEnd } from '../../runtime/launcher.ts';
+import { Heartbeat } from './heartbeat.ts';
+import type { RunContext } from './run-context.ts';
+import type { Supervisor } from '../supervisor.ts';
+import { type Death } from '../supervisor.ts';
+import type { FaultRunner } from '../fault-runner.ts';
+import type { NodeEntry } from './node-table.ts';
+
+/** How long a dead process's last messages can still be in flight, in ms. */
+const LAST_MESSAGES_MS = 200;
+
+/** How long a node's link can be down before the node is declared dead, in ms. */
+const LINK_LOST_MS = 2000;
+
+export class CrashDetector {
+  readonly heartbeat: Heartbeat;
+  readonly #run: RunContext;
+  readonly #faults: FaultRunner;
+  readonly #supervisor: Supervisor;
+
+  constructor(run: RunContext, faults: FaultRunner, supervisor: Supervisor) {
+    this.#run = run;
+    this.#faults = faults;
+    this.#supervisor = supervisor;
+    this.heartbeat = new Heartbeat({
+      clock: run.clock,
+      watched: () => run.nodes.idsIn('ready', 'running').filter((id) => !faults.isPaused(id)),
+      ping: (id) => run.port.ping(id, run.options.setup.runMs),
+      onSilent: (id, ms) => {
+        // A run with no fault limit ends at a set time, so an unresponsive node can't block it.
+        if (supervisor.monitor.budget.f < Infinity)
+          this.declareDead(id, `it didn't respond for ${ms} ms`);
+      },
+      onUnreachable: (id, forMs, isBack) =>
+        run.recorder.record({ kind: 'unreachable', id, forMs, isBack }),
+    });
+  }
+
+  async processEnded(id: NodeId, end: ProcessEnd): Promise<void> {
+    const entry = this.#run.nodes.get(id);
+    if (entry === undefined) return;
+    const { process } = entry;
+    process.hasExited = true;
+    this.#run.waits.recheck();
+    // Its last messages may still be in the socket. If its host was lost, the process may even still be running.
+    const timeoutMs = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_MESSAGES_MS;
+    await this.#run.waits.within(timeoutMs, () => !this.#run.port.isConnected(id));
+    const byItself = end.signal !== 'SIGKILL';
+    if (entry.process === process)
+      this.declareDead(id, `its process ended (${describeProcessEnd(end)})`, byItself);
+  }
+
+  /** Declares a node dead unless its lost connection comes back in time. */
+  async linkDown(id: NodeId): Promise<void> {
+    this.#run.waits.recheck();
+    const entry = this.#run.nodes.get(id);
+    // A manually started node can be started again while the master is still waiting for nodes to join.
+    const isReplaceable = this.#run.phase === 'joining' && !this.#run.port.launchesNodes;
+    if (entry === undefined || isReplaceable) return;
+    const { process } = entry;
+    const timeoutMs = entry.is('crashed') ? LAST_MESSAGES_MS : LINK_LOST_MS;
+    const isBack = (): boolean => this.#run.phase === 'over' || this.#run.port.isConnected(id);
+    const back = await this.#run.waits.within(timeoutMs, isBack);
+    if (!back && entry.process === process)
+      this.declareDead(id, `its link was down for ${timeoutMs} ms`);
+  }
+
+  /** Handles a node's planned crash. The node counts as dead from now on, even if its process is still running. */
+  crashed(entry: NodeEntry): void {
+    if (this.#run.phase !== 'over' && entry.fire('crash'))
+      this.#report(entry.id, { cause: 'it crashed as planned', planned: true, willRestart: false });
+  }
+
+  /** Handles a scheduled kill. If the node was already dead, no exit will follow, so the kill is reported here. */
+  killed(entry: NodeEntry): void {
+    const willRestart = entry.process.kill?.willRestart === true;
+    if (!entry.is('dead', 'crashed')) return;
+    this.#supervisor.died(entry.id, {
+      cause: 'it was killed by the fault schedule',
+      planned: true,
+      willRestart,
+    });
+    this.#run.waits.recheck();
+  }
+
+  /** @param byItself The process exited on its own rather than from SIGKILL, so the crash wasn't planned. */
+  declareDead(id: NodeId, cause: string, byItself = false): void {
+    const entry = this.#run.nodes.get(id);
+    const isReported = entry?.is('crashed') === true;
+    if (this.#run.phase === 'over' || entry?.fire('die') !== true) return;
+    this.#run.port.remove(id);
+    const { kill } = entry.process;
+    const planned = kill !== undefined && !byItself;
+    const willRestart = kill?.willRestart === true || this.#faults.willReturn(id);
+    if (!isReported) this.#report(id, { cause, planned, willRestart });
+    this.#run.waits.recheck();
+  }
+
+  #report(id: NodeId, death: Death): void {
+    const { waits, options, nodes } = this.#run;
+    this.#run.broadcast(
+      { kind: 'gone', id },
+      nodes.reachable.filter((other) => other !== id),
+    );
+    if (this.#run.startedAt === undefined) {
+      waits.abort(`${id} was lost before the experiment started: ${death.cause}`);
+    } else if (death.planned || !this.#run.isInterrupted) {
+      this.#supervisor.died(id, death);
+      const { overBudget } = this.#supervisor;
+      if (overBudget !== undefined && !options.allowOverBudget)
+        waits.abort(`${overBudget}: ${death.cause}`);
+    }
+  }
+}

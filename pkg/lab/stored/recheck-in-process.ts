@@ -1,0 +1,33 @@
+/** Rechecks a stored run with the current version, running any user code in this process. */
+import { pageOf } from '../page.ts';
+import type { Page } from '../../report/page.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
+import { exercisedReportOf, reportOf, summaryOf } from '../result.ts';
+import type { Metrics } from '../../experiment/search/kind-search.ts';
+import type { StoredRun } from './stored-run.ts';
+import type { Result } from '../../experiment/experiment.ts';
+
+/** Rechecks a run from its trace and rebuilds its result. */
+export function recheckInProcess(run: StoredRun): Result {
+  const { summary: _, ...stored } = run.result;
+  // Traces from earlier versions don't record everything that a run exercised.
+  const report =
+    stored.exercised === undefined
+      ? reportOf(run.setup(), run.records())
+      : exercisedReportOf(stored.config, run.setup(), run.records());
+  const result: Result = { ...stored, ...report };
+  return { summary: summaryOf(result), ...result };
+}
+
+/** Returns the data for the run's report. */
+export function pageInProcess(run: StoredRun): Page {
+  return pageOf(run.result, run.setup().plan, [...run.records()]);
+}
+
+/** Returns the metrics used to compare runs of this kind. */
+export function metricsInProcess(run: StoredRun): Metrics {
+  const setup = run.setup();
+  const reader = kindOf(setup.plan).search.createReader(setup);
+  for (const record of run.records()) reader.observe(record);
+  return reader.metrics();
+}

@@ -1,0 +1,40 @@
+/** Rechecks a stored run with the current version, even if its folder is untrusted. */
+import { worstOf } from '../../checkers/check.ts';
+import type { Metrics } from '../../experiment/search/kind-search.ts';
+import type { Page } from '../../report/page.ts';
+import { queryInIsolation, type IsolatedQuery } from './isolated.ts';
+import { metricsInProcess, recheckInProcess, pageInProcess } from './recheck-in-process.ts';
+import type { StoredRun } from './stored-run.ts';
+import type { Result } from '../../experiment/experiment.ts';
+
+/** Rechecks a run from its trace and rebuilds its result. */
+export function recheckStored(run: StoredRun): Result {
+  const result = answer(run, 'judge', recheckInProcess);
+  if (programOf(run) === undefined) return result;
+  // We don't rerun an external program, so keep the stored results of its checks.
+  const known = new Set(result.checks.map(({ name }) => name));
+  const checks = [...result.checks, ...run.result.checks.filter(({ name }) => !known.has(name))];
+  const { exercised } = run.result;
+  return { ...result, checks, verdict: worstOf(checks), ...(exercised && { exercised }) };
+}
+
+/** Returns the data for the run's report. */
+export function pageOfStored(run: StoredRun): Page {
+  return answer(run, 'page', pageInProcess);
+}
+
+/** Returns the metrics used to compare runs of this kind. */
+export function figuresOfStored(run: StoredRun): Metrics {
+  return answer(run, 'figures', metricsInProcess);
+}
+
+/** Calls `here` in this process, or in a sandboxed process if the run has user code. */
+function answer<T>(run: StoredRun, query: IsolatedQuery, here: (run: StoredRun) => T): T {
+  if (run.code.size === 0 && programOf(run) === undefined) return here(run);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the process returns the result of `here`
+  return queryInIsolation(query, run.folder) as T;
+}
+
+function programOf({ result: { config } }: StoredRun): readonly string[] | undefined {
+  return config.experiment === 'protocol' ? config.protocol.program : undefined;
+}

@@ -1,0 +1,399 @@
+/** Byzantine strategies for custom protocols. They work on any message, without knowing what it means. */
+import { millis, type Millis, type NodeId } from '../core/ids.ts';
+import { isArray, isRecord, type Json, type JsonObject } from '../core/json.ts';
+import { mapValues } from '../core/maps.ts';
+import type { Effect, Event, Process } from '../core/process.ts';
+import type { Random } from '../core/random.ts';
+import { HandlerProcess, type HandlerOptions } from './handler-process.ts';
+import { toSendable } from './limits.ts';
+import { toPlainData, userMessageOf } from './plain-data.ts';
+import type { ProtocolLiar, UserMessage } from './plan.ts';
+
+/** What each strategy does, for the documentation. */
+export const LIAR_DOCS: Readonly<Record<ProtocolLiar, string>> = {
+  equivocate:
+    'runs two honest copies of the node that have different inputs and see messages in different orders, and shows each copy to half of the peers',
+  forge:
+    'sends half of the peers forged messages, in which some fields are replaced with values seen in other messages',
+  silent: 'sends nothing',
+  omit: 'drops half of its messages',
+  replay: 'replaces half of its messages with earlier ones',
+  alter:
+    'changes the numbers, strings, and booleans in its messages, differently for each half of the peers',
+};
+
+type Send = Extract<Effect<UserMessage>, { kind: 'send' }>;
+
+/** Replaces one send from an honest process with any number of sends. */
+type Distort = (send: Send) => readonly Send[];
+
+/** Wraps an honest process, distorts its messages, and discards its trace records. */
+export class DistortingProcess implements Process<UserMessage> {
+  readonly #honest: Process<UserMessage>;
+  readonly #distort: Distort;
+  readonly #observe: (message: UserMessage) => void;
+  readonly #lies = new LieCounter();
+
+  constructor(
+    honest: Process<UserMessage>,
+    distort: Distort,
+    observe: (message: UserMessage) => void = () => undefined,
+  ) {
+    this.#honest = honest;
+    this.#distort = distort;
+    this.#observe = observe;
+  }
+
+  step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
+    if (event.kind === 'message') this.#observe(event.body);
+    return this.#honest.step(event, now).flatMap((effect): readonly Effect<UserMessage>[] => {
+      if (effect.kind === 'emit') return [];
+      if (effect.kind !== 'send') return [effect];
+      this.#lies.countExpected(effect);
+      const distorted = this.#distort(effect);
+      for (const send of distorted) this.#lies.countSent(send);
+      return distorted;
+    });
+  }
+
+  view(): JsonObject {
+    return this.#lies.view();
+  }
+}
+
+/** Implements the simple strategies. See `EquivocatingProcess` for `equivocate` and `Forger` for `forge`. */
+export function distortionOf(
+  strategy: Exclude<ProtocolLiar, 'equivocate' | 'forge'>,
+  ids: readonly NodeId[],
+  random: Random,
+): Distort {
+  switch (strategy) {
+    case 'silent':
+      return () => [];
+    case 'omit':
+      return (send) => (random.chance(0.5) ? [send] : []);
+    case 'replay': {
+      const sent: UserMessage[] = [];
+      return (send) => {
+        const old =
+          sent.length > 0 && random.chance(0.5) ? sent[random.integer(sent.length)] : undefined;
+        if (sent.length < REPLAYED_MAX) sent.push(send.body);
+        return [{ ...send, body: old ?? send.body }];
+      };
+    }
+    case 'alter':
+      return (send) => {
+        const by = ids.indexOf(send.to) % 2 === 0 ? 1 : -1;
+        return [{ ...send, body: userMessageOf(alter(send.body.body, by, ids)) }];
+      };
+  }
+}
+
+/** The maximum number of messages that `replay` remembers. */
+const REPLAYED_MAX = 100;
+
+/**
+ * Raises numbers for half of the peers and lowers them for the rest. Strings and booleans have few alternatives, so
+ * they change for only half of the peers. A node ID is replaced with another node's ID. We keep the message's `kind`,
+ * because receivers would otherwise ignore the message.
+ */
+function alter(value: Json, by: 1 | -1, ids: readonly NodeId[]): Json {
+  if (typeof value === 'number') return value + by * Math.max(1, Math.abs(value));
+  if (typeof value === 'boolean') return by === 1 ? value : !value;
+  if (typeof value === 'string') return by === 1 ? value : otherText(value, ids);
+  return mapParts(value, '', (part) => alter(part, by, ids));
+}
+
+function otherText(text: string, ids: readonly NodeId[]): string {
+  const place = ids.findIndex((id) => id === text);
+  return place < 0 ? `${text}*` : (ids[(place + 1) % ids.length] ?? text);
+}
+
+/** The maximum number of distinct values that `Forger` remembers for each path in a message. */
+const SEEN_MAX = 20;
+
+/**
+ * Replaces parts of messages with values seen at the same path in other messages, such as a vote for another candidate.
+ * Only half of the peers are deceived, and they always get the same replacement for a given value.
+ */
+export class Forger {
+  readonly #random: Random;
+  readonly #ids: readonly NodeId[];
+  /** The values seen so far, keyed by message kind and path. */
+  readonly #seen = new Map<string, Json[]>();
+  readonly #forged = new Map<string, Json>();
+
+  constructor(ids: readonly NodeId[], random: Random) {
+    this.#ids = ids;
+    this.#random = random;
+  }
+
+  readonly observe = ({ kind, body }: UserMessage): void => {
+    for (const [path, value] of partsOf(body, kind)) {
+      const known = this.#seen.get(path) ?? [];
+      const text = JSON.stringify(value);
+      if (known.length >= SEEN_MAX || known.some((one) => JSON.stringify(one) === text)) continue;
+      this.#seen.set(path, [...known, value]);
+    }
+  };
+
+  readonly distort: Distort = (send) => {
+    const { kind, body } = send.body;
+    this.observe(send.body);
+    // Half of the peers receive the original message.
+    if (this.#ids.indexOf(send.to) % 2 === 0) return [send];
+    return [{ ...send, body: userMessageOf(this.#forge(body, kind)) }];
+  };
+
+  #forge(value: Json, path: string): Json {
+    const key = `${path} ${JSON.stringify(value)}`;
+    const known = this.#forged.get(key);
+    if (known !== undefined) return known;
+    const others = (this.#seen.get(path) ?? []).filter(
+      (one) => JSON.stringify(one) !== JSON.stringify(value),
+    );
+    const other = others[this.#random.integer(Math.max(1, others.length))] ?? invent(value);
+    const forged =
+      other !== undefined && path.includes('.') && this.#random.chance(FORGED_SHARE)
+        ? other
+        : mapParts(value, path, (part, at) => this.#forge(part, at));
+    this.#forged.set(key, forged);
+    return forged;
+  }
+}
+
+/** Makes up a replacement when we haven't seen any other value. Returns undefined for types that it can't alter. */
+function invent(value: Json): Json | undefined {
+  if (typeof value === 'boolean') return !value;
+  if (typeof value === 'number') return value + 1;
+  return typeof value === 'string' ? `${value}*` : undefined;
+}
+
+/** The probability that a part is replaced. */
+const FORGED_SHARE = 0.25;
+
+/** Maps over a value's direct children, except for `kind`. All items in an array share one path. */
+function mapParts(value: Json, path: string, change: (part: Json, path: string) => Json): Json {
+  if (isArray(value)) return value.map((item) => change(item, `${path}.#`));
+  if (!isRecord(value)) return value;
+  return mapValues(value, (item, key) => (key === 'kind' ? item : change(item, `${path}.${key}`)));
+}
+
+/** Returns every part of a message, along with its path. */
+function partsOf(value: Json, path: string): readonly (readonly [string, Json])[] {
+  const parts: (readonly [string, Json])[] = [[path, value]];
+  mapParts(value, path, (part, at) => {
+    parts.push(...partsOf(part, at));
+    return part;
+  });
+  return parts;
+}
+
+/**
+ * Runs two honest processes under one ID. Peers at even indices hear from the first, and the rest hear from the second.
+ * The second process receives some messages late, after the next message of the same kind. This makes the two processes
+ * diverge even in protocols without inputs, while each one stays self-consistent.
+ */
+export class EquivocatingProcess implements Process<UserMessage> {
+  readonly #halves: readonly [Process<UserMessage>, Process<UserMessage>];
+  readonly #ids: readonly NodeId[];
+  readonly #random: Random;
+  readonly #lies = new LieCounter();
+  /** The messages that are held back from the second process, by kind. */
+  readonly #heldBack = new Map<string, Event<UserMessage>>();
+
+  constructor(
+    halves: readonly [Process<UserMessage>, Process<UserMessage>],
+    ids: readonly NodeId[],
+    random: Random,
+  ) {
+    this.#halves = halves;
+    this.#ids = ids;
+    this.#random = random;
+  }
+
+  step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
+    const [owner, timer = ''] = event.kind === 'timer' ? untag(event.timer) : [];
+    const untagged = event.kind === 'timer' ? { ...event, timer } : event;
+    const effects: Effect<UserMessage>[] = [];
+    for (const i of [0, 1] as const) {
+      if (owner !== undefined && owner !== COPY_TIMERS[i]) continue;
+      for (const each of i === 0 ? [untagged] : this.#reorder(untagged)) {
+        for (const effect of this.#halves[i].step(each, now)) {
+          if (effect.kind === 'send') effects.push(...this.#route(effect, i));
+          else if (effect.kind !== 'emit')
+            effects.push({ ...effect, timer: `${COPY_TIMERS[i]}${effect.timer}` });
+        }
+      }
+    }
+    return effects;
+  }
+
+  view(): JsonObject {
+    return this.#lies.view();
+  }
+
+  #route(send: Send, half: number): readonly Send[] {
+    const isDelivered = this.#ids.indexOf(send.to) % 2 === half;
+    // An honest node would have sent the first process's messages to the second process's peers too.
+    if (half === 0 && !isDelivered) this.#lies.countExpected(send);
+    if (half === 1 && isDelivered) this.#lies.countSent(send);
+    return isDelivered ? [send] : [];
+  }
+
+  #reorder(event: Event<UserMessage>): readonly Event<UserMessage>[] {
+    if (event.kind !== 'message') return [event];
+    const { kind } = event.body;
+    const late = this.#heldBack.get(kind);
+    if (late !== undefined) {
+      this.#heldBack.delete(kind);
+      return [event, late];
+    }
+    if (!this.#random.chance(LATE_SHARE)) return [event];
+    this.#heldBack.set(kind, event);
+    return [];
+  }
+}
+
+/** The probability that a message to the second process is held back. */
+const LATE_SHARE = 0.2;
+
+interface OwnLiarOptions extends Omit<HandlerOptions, 'saved' | 'extend'> {
+  readonly honest: Process<UserMessage>;
+}
+
+/** Runs a custom Byzantine strategy (`Liar` in `index.ts`) between an unsuspecting honest process and its peers. */
+export class CustomByzantineProcess implements Process<UserMessage> {
+  readonly #honest: Process<UserMessage>;
+  readonly #liar: HandlerProcess;
+  readonly #lies = new LieCounter();
+  /** Pending `sendLater` messages, keyed by timer name. */
+  readonly #delayed = new Map<string, Send>();
+  /** The delays of the messages that the strategy passed to `sendLater` in the current step. */
+  readonly #delays = new Map<UserMessage, Millis>();
+  #delayedCount = 0;
+
+  constructor({ honest, ...options }: OwnLiarOptions) {
+    this.#honest = honest;
+    this.#liar = new HandlerProcess({
+      ...options,
+      saved: undefined,
+      extend: (sendToPeer) => ({
+        sendLater: (ms: unknown, to: unknown, message: unknown) => {
+          // A negative delay is allowed. It means that the message is overdue, so it's sent immediately.
+          if (Number.isNaN(Number(ms))) {
+            throw new RangeError(
+              `node.sendLater(ms, to, message): ms must be a number, but got ${String(ms)}`,
+            );
+          }
+          const sent = toSendable(toPlainData(message, 'message'), options.plan.messageBytesMax);
+          sendToPeer('sendLater', to, sent);
+          this.#delays.set(sent, millis(Number(ms)));
+        },
+      }),
+    });
+  }
+
+  step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
+    if (event.kind === 'timer') {
+      const [owner, timer] = untag(event.timer);
+      const late = this.#delayed.get(event.timer);
+      this.#delayed.delete(event.timer);
+      if (late !== undefined) return this.#countSent(late);
+      if (owner === LIAR_TIMER) return this.#stepLiar({ kind: 'timer', timer }, now);
+      return this.#stepHonest({ kind: 'timer', timer }, now);
+    }
+    if (event.kind !== 'message')
+      return [...this.#stepLiar(event, now), ...this.#stepHonest(event, now)];
+    // Copy the message, because the strategy might modify it, and receivers share one object if the codec is skipped.
+    const body = { ...event.body, body: toPlainData(event.body.body, 'message') };
+    const liarEvent = handlerCall('message', [body.body, event.from]);
+    return [...this.#stepLiar(liarEvent, now), ...this.#stepHonest({ ...event, body }, now)];
+  }
+
+  view(): JsonObject {
+    return this.#lies.view();
+  }
+
+  /** Steps the honest process, and lets the strategy decide what happens to its messages. */
+  #stepHonest(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
+    return this.#honest.step(event, now).flatMap((effect): readonly Effect<UserMessage>[] => {
+      if (effect.kind === 'emit') return [];
+      if (effect.kind !== 'send') return [{ ...effect, timer: `${HONEST_TIMER}${effect.timer}` }];
+      this.#lies.countExpected(effect);
+      // Copy the message, because the strategy might modify it, and all sends in a broadcast share one body.
+      const message = toPlainData(effect.body.body, 'message');
+      return this.#stepLiar(handlerCall('send', [message, effect.to]), now);
+    });
+  }
+
+  #stepLiar(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
+    const late: Effect<UserMessage>[] = [];
+    const effects = this.#liar.step(event, now).flatMap((effect): Effect<UserMessage>[] => {
+      if (effect.kind === 'send') {
+        const afterMs = this.#delays.get(effect.body);
+        if (afterMs === undefined) return this.#countSent(effect);
+        const timer = `${DELAY_TIMER}${this.#delayedCount++}`;
+        this.#delayed.set(timer, effect);
+        late.push({ kind: 'setTimer', timer, afterMs });
+        return [];
+      }
+      if (effect.kind !== 'emit') return [{ ...effect, timer: `${LIAR_TIMER}${effect.timer}` }];
+      // Record only the strategy's errors and log lines.
+      return ['threw', 'log'].includes(effect.fact.kind) ? [effect] : [];
+    });
+    this.#delays.clear();
+    return [...effects, ...late];
+  }
+
+  #countSent(send: Send): Send[] {
+    this.#lies.countSent(send);
+    return [send];
+  }
+}
+
+/** A prefix identifies the owner of a timer. Failure reports show these names. */
+const [HONEST_TIMER, LIAR_TIMER, DELAY_TIMER] = ['protocol/', 'strategy/', 'delayed send/'];
+const COPY_TIMERS = ['copy 1/', 'copy 2/'] as const;
+
+function untag(timer: string): readonly [prefix: string, name: string] {
+  const end = timer.indexOf('/') + 1;
+  return [timer.slice(0, end), timer.slice(end)];
+}
+
+/** Builds the event that makes a `HandlerProcess` call the named handler. */
+function handlerCall(name: string, args: readonly Json[]): Event<UserMessage> {
+  return { kind: 'command', name, args: [...args] };
+}
+
+/**
+ * Counts false messages by comparing what a Byzantine node sends each peer with what an honest node would have sent.
+ * Order doesn't matter, so a message that's merely late doesn't count.
+ */
+class LieCounter {
+  /** For each receiver and message, the number of times it was expected minus the number of times it was sent. */
+  readonly #balance = new Map<string, number>();
+
+  countExpected(send: Send): void {
+    this.#count(send, 1);
+  }
+
+  countSent(send: Send): void {
+    this.#count(send, -1);
+  }
+
+  view(): { readonly lies: number } {
+    const balances = [...this.#balance.values()];
+    const missing = balances.reduce((sum, count) => sum + Math.max(0, count), 0);
+    const added = balances.reduce((sum, count) => sum + Math.max(0, -count), 0);
+    // An altered message shows up as both missing and added, but it should count only once.
+    return { lies: Math.max(missing, added) };
+  }
+
+  #count({ to, body }: Send, by: number): void {
+    const key = `${to} ${JSON.stringify(body.body)}`;
+    const count = (this.#balance.get(key) ?? 0) + by;
+    if (count === 0) this.#balance.delete(key);
+    else this.#balance.set(key, count);
+  }
+}

@@ -1,0 +1,221 @@
+/**
+ * The copy of a user's module that evaluates invariants, checks, measures, and `sometimes` conditions. It passes these
+ * functions the recorded node states, and ensures that no call can change what another call sees.
+ */
+import type { UnknownRecord } from '../core/json.ts';
+import { getOrInsert } from '../core/maps.ts';
+import { valuesByName } from './module-variables.ts';
+import { Realm, type ModuleInstance } from './realm.ts';
+import type { RecordedState } from './recorded-state.ts';
+import { isIdentical, takeSnapshot } from './state-recorder.ts';
+import { StateReviver, type Access } from './state-reviver.ts';
+import { asRecord } from '../wire/schema.ts';
+import { findCaptured, rootOf } from './hidden-variables.ts';
+import { hasDebugger } from './closures.ts';
+
+export type UserFunction = (argument: unknown) => unknown;
+
+/** Converts a recorded state to the value that's passed to user code. */
+export type Reviver = (recorded: RecordedState) => unknown;
+
+/** User code tried to read something that wasn't recorded. The message says what it was and how to fix the problem. */
+export class UnreadableError extends Error {}
+
+const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
+  frozen: 'copy',
+  copy: 'deep-copy',
+};
+
+const CHECK_SECTIONS = ['invariants', 'checks', 'measures', 'sometimes'];
+const FAILED_WRITE = /read.only|not extensible|Cannot (?:add|delete|define|redefine)/;
+
+/** Whether an error comes from a `#private` member or a `super` call in a Set or Map. Restored objects lack both. */
+export function needsInternals(error: unknown): boolean {
+  return /private member|Receiver must be|incompatible receiver/.test(String(error));
+}
+
+export class CheckModule {
+  readonly realm: Realm;
+  readonly exported: UnknownRecord;
+  readonly #instance: ModuleInstance;
+  readonly #reviver: StateReviver;
+  /** The functions that are known to write to their argument. */
+  readonly #access = new Map<UserFunction, Access>();
+  /** The captured variables that handlers changed. `#capturedBy` has the first of them that each function reads. */
+  readonly #captured: readonly string[];
+  readonly #capturedBy = new Map<UserFunction, string | undefined>();
+  /** Caches, for each function and constant, whether the function might compare a value to that constant. */
+  readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();
+  #judge: UserFunction | undefined;
+  /** Errors that the current call caught, but that wouldn't have occurred with the original state. */
+  #caught: unknown[] = [];
+  #isCalling = false;
+  #unreadable: UnreadableError | undefined;
+
+  /**
+   * @param code The module that defines the invariants and checks.
+   * @param protocol The module that the nodes ran, if any.
+   * @param changed The variables in `protocol` that its handlers changed. This copy still has their initial values.
+   */
+  constructor(code: string, protocol: string | undefined, changed: readonly string[]) {
+    this.realm = Realm.of(code);
+    const onRead = (name: string): void => {
+      if (!this.#isCalling) return;
+      this.refuse(
+        `${name} is a top-level variable that handlers change, and each node has its own copy. Keep it in node.state.`,
+      );
+    };
+    const stale = code === protocol ? changed : [];
+    // A hidden variable, such as `store.get<items>`, is reached through its root or by a closure that captures it.
+    this.#captured = stale.flatMap((name) => /<([^<>]+)>$/.exec(name)?.[1] ?? []);
+    const names = new Set(stale.map((name) => (name.endsWith('>') ? rootOf(name) : name)));
+    this.#instance = this.realm.instantiate({
+      names: [...names],
+      onRead,
+      onCatch: (error) => this.#noteCaught(error),
+    });
+    if (/\binstanceof (?:Set|Map)\b/.test(code)) hideArrayNature(this.realm);
+    this.exported = asRecord(this.#instance.exported, 'export default');
+    let declared: ReadonlyMap<string, unknown> | undefined;
+    const findDeclared = (): ReadonlyMap<string, unknown> => {
+      const own = valuesByName(this.#instance);
+      return protocol === undefined || protocol === code ? own : withSharedValues(protocol, own);
+    };
+    this.#reviver = new StateReviver({
+      declared: (name) =>
+        name.includes('<') && !hasDebugger()
+          ? this.refuse(
+              `The state refers to ${name}, which is inside a closure that can't be read here. Declare it at the top level of the file.`,
+            )
+          : (declared ??= findDeclared()).get(name),
+      isCompared: (name) => this.#isCompared(name),
+      builtIn: (name) => this.realm.builtIn(name),
+      refuse: (message) => this.refuse(message),
+    });
+  }
+
+  /** Returns everything that the functions can remember from one call to the next. */
+  memory(): readonly unknown[] {
+    return [this.exported, ...this.#instance.variables()];
+  }
+
+  /**
+   * Calls a function. If it throws a TypeError, it may have written to a read-only argument, so we retry with a copy.
+   * @param argument Builds the argument from recorded states.
+   * @throws {UnreadableError} even if the function catches it.
+   */
+  call(judge: UserFunction, argument: (revive: Reviver) => unknown, first: Access): unknown {
+    this.#judge = judge;
+    if (this.#captured.length > 0) this.#refuseCaptured(judge);
+    for (let access = this.#access.get(judge) ?? first; ;) {
+      const given = access;
+      try {
+        const result = this.#callOnce(
+          judge,
+          argument((recorded) => this.#reviver.revive(recorded, given)),
+        );
+        // Every write to a deep copy succeeds, so a failed write must be the function's own fault.
+        const caught = this.#caught.find((error) => given !== 'deep-copy' || needsInternals(error));
+        if (caught !== undefined) throw caught;
+        if (access !== first) this.#access.set(judge, access);
+        return result;
+      } catch (error) {
+        const next = NEXT_ACCESS[access];
+        if (next === undefined || !isTypeError(error)) throw error;
+        access = next;
+      }
+    }
+  }
+
+  refuse(message: string): never {
+    throw (this.#unreadable = new UnreadableError(message));
+  }
+
+  #noteCaught(error: unknown): void {
+    if (
+      this.#isCalling &&
+      isTypeError(error) &&
+      (needsInternals(error) || FAILED_WRITE.test(String(error)))
+    )
+      this.#caught.push(error);
+  }
+
+  /** Searches all the code that the current function could call, which is everything but the other check functions. */
+  #isCompared(name: string): boolean {
+    const known = getOrInsert(this.#compared, this.#judge, () => new Map());
+    return getOrInsert(known, name, () => {
+      const others = CHECK_SECTIONS.flatMap((part) => Object.values(Object(this.exported[part])));
+      const code = others.reduce<string>(
+        (rest, other) => rest.replace(String(other), ''),
+        this.#instance.code,
+      );
+      const word = `[\\w$.]*\\b${name
+        .match(/[\w$]+/g)
+        ?.findLast((part) => !/^\d/.test(part))
+        ?.replaceAll('$', '\\$')}`;
+      const comparison = new RegExp(
+        `[=!]= ${word}|${word}\\S* [=!]=|\\b(?:is|has|includes|indexOf)\\([^()]*${word}`,
+      );
+      return comparison.test(`${code}\n${String(this.#judge)}`);
+    });
+  }
+
+  #refuseCaptured(judge: UserFunction): void {
+    if (!this.#capturedBy.has(judge))
+      this.#capturedBy.set(judge, findCaptured(judge, this.#captured));
+    const name = this.#capturedBy.get(judge);
+    if (name !== undefined)
+      this.refuse(
+        `${name} is a variable that handlers change, and each node has its own copy. Keep it in node.state.`,
+      );
+  }
+
+  #callOnce(judge: UserFunction, argument: unknown): unknown {
+    this.#unreadable = undefined;
+    if (this.#caught.length > 0) this.#caught = [];
+    this.#isCalling = true;
+    try {
+      const result = judge(argument);
+      this.#throwIfUnreadable();
+      return result;
+    } finally {
+      this.#isCalling = false;
+    }
+  }
+
+  #throwIfUnreadable(): void {
+    if (this.#unreadable !== undefined) throw this.#unreadable;
+  }
+}
+
+/** Code that tests for Sets and Maps wasn't written for arrays, so `Array.isArray` must not accept their views. */
+function hideArrayNature(realm: Realm): void {
+  const classes = ['Set', 'Map'].map((name) => Object(realm.builtIn(name)));
+  Reflect.set(
+    Object(realm.builtIn('Array')),
+    'isArray',
+    (value: unknown) => Array.isArray(value) && !classes.some((Class) => value instanceof Class),
+  );
+}
+
+/** Compares names instead of using `instanceof`, because the error can come from either realm. */
+function isTypeError(error: unknown): boolean {
+  return Reflect.get(Object(error), 'name') === 'TypeError';
+}
+
+/** Returns the protocol's values. If a separate checks file imports the same class or constant, prefers that copy. */
+function withSharedValues(
+  protocol: string,
+  own: ReadonlyMap<string, unknown>,
+): ReadonlyMap<string, unknown> {
+  const values = valuesByName(Realm.of(protocol).instantiate());
+  for (const [name, value] of own)
+    if (values.has(name) && isIdentical(fingerprint(value), fingerprint(values.get(name))))
+      values.set(name, value);
+  return values;
+}
+
+function fingerprint(value: unknown): unknown {
+  if (typeof value === 'function' || typeof value === 'symbol') return value.toString();
+  return [String(Object(value).constructor), takeSnapshot(value)];
+}
