@@ -65,7 +65,7 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
   Reflect.set(globalThis, 'distribution', distribution);
   const server = await distribution.node.start();
   const { ip, port } = server.address;
-  process.stdout.write(`Listening on ${ip}:${port}\n`);
+  process.stdout.write(`Node listening on ${ip}:${port}\n`);
   await new Promise<void>((resolve) => {
     const end = (): void => server.close(resolve);
     void distribution.node.ended.then(resolve);

@@ -27,7 +27,7 @@ export function shardFrom(
   { seed, runs }: { readonly seed: number | undefined; readonly runs: number },
 ): Shard {
   if (jobs !== undefined && (!Number.isSafeInteger(jobs) || jobs < 1)) {
-    throw new UsageError('--jobs must be a positive integer, for example --jobs 4.');
+    throw new UsageError(`--jobs must be an integer of at least 1, but got ${jobs}.`);
   }
   if (seed === undefined && (text !== undefined || merge !== undefined)) {
     throw new UsageError(

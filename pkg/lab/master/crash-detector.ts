@@ -113,7 +113,7 @@ export class CrashDetector {
       this.#supervisor.died(id, death);
       const { overBudget } = this.#supervisor;
       if (overBudget !== undefined && !options.allowOverBudget)
-        waits.abort(`${overBudget}: ${death.cause}`);
+        waits.abort(death.planned ? overBudget : `${overBudget}: ${death.cause}`);
     }
   }
 }

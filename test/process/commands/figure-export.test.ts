@@ -33,9 +33,7 @@ describe('report --to svg', () => {
 
   it('writes one quantity in the size that is asked for, without title and background', async () => {
     const svg = await svgOf('sweep --y sent --width 85mm --height 55mm --no-title --no-background');
-    expect(svg)
-      .to.include('width="85mm" height="55mm"')
-      .and.include('>messages of the whole run</text>');
+    expect(svg).to.include('width="85mm" height="55mm"').and.include('>total messages sent</text>');
     expect(svg).not.to.match(/<rect|by rewire<\/text>/);
   });
 
@@ -65,7 +63,7 @@ describe('report --to svg', () => {
   it('draws the graph of a run', async () => {
     await command('run --config e.yaml --set sweep=null --out run');
     const svg = await svgOf('run --figure 3');
-    expect(svg).to.include('16 nodes and 32 pairs');
+    expect(svg).to.include('16 nodes and 32 links');
     expect(svg.match(/: heard it</g)).to.have.length(15);
   });
 

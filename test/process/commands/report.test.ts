@@ -28,9 +28,9 @@ describe('report.html', () => {
     return said;
   }
 
-  it('is named on the last line, and has the summary as its title', async () => {
+  it('is named in the footer, and has the summary as its title', async () => {
     const { stdout } = await run('named');
-    expectTold(stdout.trimEnd().split('\n').at(-1) ?? '', 'named/report.html');
+    expectTold(/^ +Report:.*/m.exec(stdout)?.[0] ?? '', 'named/report.html');
     const { summary }: { summary: string } = JSON.parse(
       readFileSync(bench.path('named', 'result.json'), 'utf8'),
     );

@@ -96,7 +96,7 @@ describe('node cmd/sim.js', () => {
   it('knows the checks of each kind, and who has a swarm', async () => {
     const refused: readonly (readonly [string, readonly string[], ...Fact[]])[] = [
       ['config.yaml', ['--check', 'terminaton'], didYouMean('termination')],
-      ['examples/gossip.yaml', ['--check', 'termination'], '--check termination', 'gossip'],
+      ['examples/gossip.yaml', ['--check', 'termination'], '--check', 'termination', 'gossip'],
       ['examples/clocks.yaml', ['--swarm'], '--swarm', 'agreement', 'clocks'],
     ];
     for (const [file, args, ...tells] of refused) {

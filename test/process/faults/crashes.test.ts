@@ -66,7 +66,7 @@ describe('over TCP', () => {
       expect(deaths).to.have.length(2);
       for (const death of deaths) {
         expect(death).to.include({ planned: true });
-        expectTold(JSON.stringify(death['cause']), 'by plan');
+        expectTold(JSON.stringify(death['cause']), 'as planned');
       }
     }
   });

@@ -119,7 +119,7 @@ describe('a node that somebody kills', () => {
     const result = await ending(run, 2);
 
     expect(result.verdict).to.equal('unknown');
-    expectTold(result.cause, 'n1', 'n2', 'n3', 3, 'f = 2', 'SIGKILL');
+    expectTold(result.cause, 'n1', 'n2', 'n3', 3, 'limit: 2', 'SIGKILL');
     expect(result.faults.map(({ kind }) => kind)).to.deep.equal(['killed', 'killed', 'killed']);
   });
 
@@ -135,7 +135,7 @@ describe('a node that somebody kills', () => {
     // for master.runMs, two minutes.
     const result = await ending(run, 2);
 
-    expectTold(result.cause, 'n3', 3, 'f = 2');
+    expectTold(result.cause, 'n3', 3, 'limit: 2');
     const kinds = result.faults.map(({ kind, node }) => `${node} ${kind}`);
     expect(kinds).to.deep.equal(['n1 crash', 'n2 crash', 'n3 killed']);
   });

@@ -81,7 +81,7 @@ describe('a tree without dist', () => {
     const env = { npm_config_offline: 'true', npm_config_cache: bench.path('empty') };
     const command = bench.lab('run', ['--help'], { top, env });
     expect(await command.end(3 * PATIENCE_MS)).to.deep.equal({ code: 2, signal: null });
-    expectTold(command.stderr, 'could not be installed', 'ENOTCACHED', 'Run npm ci');
+    expectTold(command.stderr, "Couldn't install", 'ENOTCACHED', 'Run npm ci');
     expect(command.stderr, 'no stack').to.not.match(/^\s+at /m);
     expect(readdirSync(top)).to.not.include('node_modules');
   });
@@ -92,7 +92,7 @@ describe('a tree without dist', () => {
       unlinkSync(join(top, 'cmd', name));
     const command = run(top, 'a');
     expect((await command.end()).code).to.equal(70);
-    expectTold(command.stderr, 'install the package again');
+    expectTold(command.stderr, 'Reinstall the package');
     expect(readdirSync(top)).to.not.include('node_modules');
   });
 

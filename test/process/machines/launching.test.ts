@@ -68,7 +68,7 @@ describe('launching', () => {
       'security.mode=auth',
     );
     expect(writtenMode()).to.equal('auth');
-    expectTold(stderr, 'not encrypted');
+    expectTold(stderr, "aren't encrypted");
   });
 
   it('removes the scripts of nodes that are gone, and no others', async () => {

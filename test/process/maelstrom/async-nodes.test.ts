@@ -25,10 +25,10 @@ const NODES: readonly (readonly [string, string, RegExp?])[] = [
   ['broadcast-with-retries.mjs', BROADCAST],
   ['kv-proxy.mjs', STORE],
   ['echo-catching-late.mjs', ECHO, /RpcError: key does not exist/],
-  ['ids-with-race.mjs', IDS, /gave the id "n\d-\d+" twice/],
+  ['ids-with-race.mjs', IDS, /generated the ID "n\d-\d+" twice/],
   ['counter-without-cas.mjs', COUNTER, /An update was lost in lin-kv/],
   ['broadcast-without-retries.mjs', BROADCAST, /The value \d+ was lost/],
-  ['kv-with-cache.mjs', STORE, /could only hold/],
+  ['kv-with-cache.mjs', STORE, /could only have been/],
 ];
 
 describe('a node that uses async and await', () => {

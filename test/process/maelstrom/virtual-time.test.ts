@@ -26,7 +26,7 @@ async function simulateFile(name: string, source: string, options: string) {
   writeFileSync(join(cwd, name), source, { mode: 0o755 });
   const args = shellWords(`test --engine sim --bin ${name} --seed 1 --out out ${options}`);
   const said = await call('maelstrom', args, { cwd });
-  return { ...said, cwd, problem: said.stdout.split(/What (?:went wrong|was odd):\n/)[1] ?? '' };
+  return { ...said, cwd, problem: said.stdout.split(/(?:What went wrong|Warnings):\n/)[1] ?? '' };
 }
 
 const BROADCAST = `
@@ -293,8 +293,7 @@ describe('the explanation of a typical mistake', () => {
       COUNTER,
     );
     const [, answer, newest] =
-      /final read, seq-kv answered .* with (\d+), while the newest value was (\d+)/.exec(problem) ??
-      [];
+      /final read, seq-kv returned (\d+) .*, but the latest value was (\d+)/.exec(problem) ?? [];
     expect(Number(answer), problem).to.be.below(Number(newest));
   });
 
@@ -310,8 +309,8 @@ describe('the explanation of a typical mistake', () => {
       '-w g-counter --node-count 3 --rate 100 --time-limit 5',
     );
     expect(problem)
-      .to.include('All nodes have this sum')
-      .and.not.match(/"sync" over|During a final read/);
+      .to.include('All nodes report this sum')
+      .and.not.match(/overwrote key "sync"|During a final read/);
   });
 
   it('names the messages that a partition has dropped', async () => {
@@ -327,8 +326,8 @@ describe('the explanation of a typical mistake', () => {
   });
 
   for (const [nodes, first, said] of [
-    [2, 0, /n\d and n\d both gave out that offset[^]*send ok[^]*send ok/],
-    [1, 1, /send on n0 gave the offset \d+, but poll on n0 gave[^]*poll ok/],
+    [2, 0, /n\d and n\d both assigned that offset[^]*send ok[^]*send ok/],
+    [1, 1, /send on n0 returned offset \d+, but a poll on n0 returned[^]*poll ok/],
   ] as const) {
     it(`quotes the operations that disagree about an offset, with ${nodes} nodes`, async () => {
       const { problem } = await simulate(

@@ -139,7 +139,7 @@ describe('the handout of the course', () => {
       cwd: bench.folder,
     });
     await node.said(/hi!/);
-    await node.said(/Listening on 127\.0\.0\.1:\d+/);
+    await node.said(/listening on 127\.0\.0\.1:\d+/);
     node.kill('SIGTERM');
     expect(await node.end(), node.transcript()).to.include({ code: 0 });
   });

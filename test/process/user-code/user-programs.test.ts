@@ -41,7 +41,7 @@ describe('a Python program', () => {
       'self.broadcast({"a": [2**63 + 1]})',
       'effects[0].message.a[0] is 9223372036854775809',
     ],
-    ['a second decision', 'self.decide(1); self.decide(2)', 'has decided already'],
+    ['a second decision', 'self.decide(1); self.decide(2)', 'has already decided'],
     ['an error in a library', 'statistics.mean([])', 'mine.py:5'],
   ] as const) {
     it(`fails for ${what}`, async () => {
@@ -73,7 +73,7 @@ describe('code of a user', () => {
     it(`is stopped in a loop ${where}`, async () => {
       const { stdout, stderr } = await lab(experimentWith(code), name, '--config', 'x.yaml');
       expect(stdout + stderr)
-        .to.include('loop without end')
+        .to.include('infinite loop')
         .and.to.include('mine.mjs:');
     });
   }
