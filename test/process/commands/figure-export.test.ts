@@ -64,7 +64,7 @@ describe('report --to svg', () => {
     await command('run --config e.yaml --set sweep=null --out run');
     const svg = await svgOf('run --figure 3');
     expect(svg).to.include('16 nodes and 32 links');
-    expect(svg.match(/: heard it</g)).to.have.length(15);
+    expect(svg.match(/: heard the rumor</g)).to.have.length(15);
   });
 
   for (const [options, hint] of [
