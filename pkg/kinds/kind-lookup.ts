@@ -1,6 +1,6 @@
 /**
- * Looks up an experiment's kind in the registry. The kinds themselves must not import this file, because it loads all
- * of them. To add a kind, follow the steps in docs/architecture.md.
+ * Looks up an experiment's kind in the registry. This file loads every kind, so the kinds themselves must not import
+ * it. To add a kind, follow the steps in docs/architecture.md.
  */
 import type { Kind } from '../experiment/kind.ts';
 import type { Metric } from '../experiment/search/kind-search.ts';
@@ -21,7 +21,7 @@ export const KIND_NAMES: readonly KindName[] = KIND_LIST.map(
   ([, { schema }]) => schema.shape.experiment.value,
 );
 
-/** Explains why a valid experiment is outside its fault model. Undefined if it isn't, or if the kind has no model. */
+/** Explains why a valid experiment is outside its fault model. Undefined if it's inside, or its kind has no model. */
 export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): string | undefined {
   return kindOf<K>(experiment).outsideModel?.(experiment);
 }

@@ -70,7 +70,7 @@ export function rankedByInput(plan: NodeInputs): readonly NodeId[] {
 
 /**
  * Splits the nodes into a low side and a high side by input.
- * @param highSide The size of the high side. By default, it has the nodes at or above the midpoint of the input range.
+ * @param highSide The size of the high side. By default, every node at or above the middle of the input range is high.
  */
 export function sidesOf(plan: NodeInputs, highSide?: number): Sides {
   const sorted = sortedInputs(plan);

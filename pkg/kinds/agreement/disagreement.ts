@@ -80,8 +80,8 @@ function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
   const rate = Math.max(rho ?? 0, rho !== undefined && last > before * STALLED ? 0 : last / before);
   const pace =
     rho === undefined
-      ? `the last round left ${percent(last / before)} of their spread`
-      : `each round leaves about ${percent(rho)} of their spread`;
+      ? `the last round left ${percent(last / before)} of the spread`
+      : `each round leaves about ${percent(rho)} of the spread`;
   // A value can take n rounds to cross a graph, and the spread shrinks unevenly, so we double the estimate.
   const more =
     2 * (plan.ids.length + Math.max(0, Math.log(toNumber(epsilon) / last) / Math.log(rate)));
@@ -134,12 +134,12 @@ function explainEquivocation(history: AgreementHistory): Disagreement | undefine
     sentence:
       `In the last round, ${names(plan.liars)} sent ${first} but ${second}. ` +
       (isOnlyLies
-        ? `All other messages were identical, so these values alone ${verb} the two groups apart (${end}).`
-        : `The two groups stayed apart (${end}).`),
+        ? `All other messages were identical, so these values alone ${verb} the two groups apart. The groups ended at ${end}.`
+        : `The two groups stayed apart and ended at ${end}.`),
   };
 }
 
-/** Whether all survivors used the same honest values, in which case only Byzantine messages can have split them. */
+/** Whether all survivors used the same honest values. If so, only Byzantine messages can have split the survivors. */
 function usedSameHonestValues({ plan, survivors }: AgreementHistory, round: number): boolean {
   // These rules may treat a node's own value differently from the others.
   if (ALGORITHMS[plan.model].onGraph === true || plan.rule === 'own') return false;

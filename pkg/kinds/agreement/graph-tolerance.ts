@@ -19,13 +19,13 @@ import type { RuleViolation } from '../../experiment/schema/rules/rule.ts';
 
 type Weakness = string | RuleViolation;
 
-/** Explains why the graph isn't known to tolerate its Byzantine nodes. Returns undefined if it tolerates them. */
+/** Explains why the graph isn't known to tolerate its Byzantine nodes. Returns undefined if it does tolerate them. */
 export function graphWeakness(experiment: AgreementExperiment): Weakness | undefined {
   const graph = agreementGraphOf(experiment);
   if (graph === undefined) return undefined;
   const { f, fPer } = experiment.agreement;
   if (fPer !== 'neighbourhood') {
-    // If no graph could tolerate this many faults, a different rule reports the error.
+    // If no graph could tolerate this many faults, a different validation rule reports the error.
     return graph.length <= 3 * f && !allFaultsSymmetric(experiment)
       ? undefined
       : totalWeakness(experiment, graph);
@@ -58,7 +58,7 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   const degree = leastInDegree(graph);
   const hints = [
     ...(degree <= 2 * f
-      ? [`Each node must receive from more than 2f neighbors, but one has only ${degree}`]
+      ? [`Each node must receive from more than 2f neighbors, but one node has only ${degree}`]
       : []),
     ...(symmetricFaultWeakness(graph, ids, f) === undefined ? [symmetricFaultHint(f)] : []),
   ];
@@ -126,14 +126,14 @@ function undecidedText(n: number, f: number, per = 'graph'): RuleViolation {
   const size = 2 * f + 1;
   const core = `${size} nodes that send to and receive from all others, as in {kind: core, size: ${size}}, or `;
   return {
-    text: `Murmuration can verify that a graph like this tolerates f = ${f} only for up to ${DECIDABLE_NODES_MAX} nodes, but this one has ${n}`,
+    text: `Murmuration can verify that a graph like this tolerates f = ${f} only for up to ${DECIDABLE_NODES_MAX} nodes, but this graph has ${n}`,
     fix:
       `A larger graph needs ${per === 'graph' ? core : ''}edges from each node to the next ${4 * f + 1} nodes, as in {kind: chord} ` +
       `with offsets 1 to ${4 * f + 1}`,
   };
 }
 
-/** Whether all f faulty nodes are Byzantine nodes with a symmetric strategy, and the rule can take advantage of it. */
+/** Whether all f faulty nodes are Byzantine with a symmetric strategy, and the rule can exploit that symmetry. */
 function allFaultsSymmetric(experiment: AgreementExperiment): boolean {
   const { liars } = experiment.faults;
   const { rule, f } = experiment.agreement;
@@ -143,7 +143,7 @@ function allFaultsSymmetric(experiment: AgreementExperiment): boolean {
   );
 }
 
-/** Describes two groups that Byzantine nodes can keep apart even if they send every node the same value. */
+/** Describes two groups that Byzantine nodes can keep apart even while sending every node the same value. */
 function describeSplit({ left, right, faulty }: Cut, ids: readonly NodeId[], r: number): string {
   const set = setFormatter(ids);
   return (

@@ -15,7 +15,10 @@ import type { Claim, Lens, LensFeature, Numbers } from '../../faults/lens.ts';
 
 type AgreementLens<V> = Lens<AgreementMessage, V>;
 
-/** Returns the lens for a model's messages. @param delphi The checkpoint layout for `async-delphi`. */
+/**
+ * Returns the lens for a model's messages.
+ * @param delphi The checkpoint layout for `async-delphi`.
+ */
 export function agreementLens<V>(
   model: Model,
   arithmetic: Arithmetic<V>,

@@ -17,7 +17,7 @@ export function goalSpread({ agreement }: AgreementExperiment): Rational {
   return targetSpread(agreement.arithmetic, epsilonOf(agreement));
 }
 
-/** Whether another rule already rejects the experiment, which makes counting its rounds pointless. */
+/** Whether another validation rule already rejects the experiment, so there's no point in counting its rounds. */
 export function isRefusedAnyway(experiment: AgreementExperiment): boolean {
   const { stop, outsideModel } = experiment.agreement;
   const setting = settingOf(experiment);

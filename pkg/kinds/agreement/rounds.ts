@@ -1,15 +1,15 @@
-/** Computes proven round counts. Validation, planning, and simulation testing all use this, so they can't disagree. */
+/** Computes proven round counts. Validation, planning, and simulation testing share this code, so they always agree. */
 import { fraction, max, type Rational } from '../../core/rational.ts';
 import { ROUNDS_LIMIT, type AgreementExperiment } from './schema.ts';
 import { inputSpread } from './numbers.ts';
 import { MODEL_SUPPORT } from './models/registry.ts';
 
-/** A generous bound on the spread that Byzantine nodes can fake, which inflates round estimates with `stop: local`. */
+/** A generous bound on the spread that Byzantine nodes can fake. A faked spread inflates `stop: local` estimates. */
 const FORGED_SPREAD_MAX = fraction(10n ** 10n);
 
 /**
  * Returns the number of rounds that's proven to bring `spread` within epsilon.
- * @param limit The highest round count to try. Delphi uses a formula, so its result can exceed this.
+ * @param limit The highest round count to try. Delphi uses a formula, so its result can exceed the limit.
  * @returns undefined if no round count within the limit is proven to be enough.
  */
 export function provenRounds(

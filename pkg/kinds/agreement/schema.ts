@@ -26,7 +26,6 @@ import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import { setDefault, valueAt } from '../../experiment/schema/problem.ts';
 import { matrixSchemas } from '../../experiment/schema/sections/table-reference.ts';
 
-/** The maximum value of `agreement.maxRounds`. */
 export const ROUNDS_LIMIT = 100_000;
 
 const mixCount = z
@@ -106,7 +105,7 @@ const agreementSchema = z
         'How a node averages the values that remain after it discards the extremes. `select` takes the mean of ' +
         'every kth value in sorted order, and converges faster as n grows relative to f. `midpoint` averages the ' +
         'lowest and highest values, which halves the spread. `mean` averages all the values. `median` may never ' +
-        "converge, and is included only to demonstrate that. `w-msr` and `iabc`, for `sync-graph`, average the node's " +
+        "converge, and is included only to demonstrate that failure. `w-msr` and `iabc`, for `sync-graph`, average the node's " +
         "own value with its neighbors' remaining values. `{file}` loads a custom rule.",
     }),
     topology: topologySchema,
@@ -138,7 +137,8 @@ const agreementSchema = z
           description: 'The maximum number of nodes that send the same false value to all nodes.',
         }),
         benign: mixCount.meta({
-          description: 'The maximum number of silent nodes, which all other nodes can detect.',
+          description:
+            'The maximum number of silent nodes. All other nodes can detect the silence.',
         }),
       })
       .optional()
@@ -156,7 +156,7 @@ const agreementSchema = z
         }),
         delta: positiveValueSchema.meta({
           description:
-            'An upper bound on the spread of the inputs. The number of rounds grows logarithmically with it.',
+            'An upper bound on the spread of the inputs. The number of rounds grows logarithmically with this bound.',
         }),
       })
       .optional()
@@ -173,7 +173,7 @@ const agreementSchema = z
           'When the nodes stop. With `master`, the master watches all values and tells the nodes when to decide, ' +
           "which is convenient but isn't a distributed protocol. With `rounds`, the round count is computed in " +
           'advance from the input spread and the proven factor. With `local`, each node estimates the round count ' +
-          'and halts on its own, which requires n > 3f in `async-crash`.',
+          'and halts on its own. In `async-crash`, `local` requires n > 3f.',
       }),
     maxRounds: z.int().min(1).max(ROUNDS_LIMIT).default(200).meta({
       description: "A node gives up if it hasn't decided after this many rounds.",

@@ -16,7 +16,7 @@ const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
   inNameOf: "messages don't name an origin and the transport authenticates the sender",
   isInitOrEcho: "it doesn't use reliable broadcast",
   report: "nodes don't report what they've delivered",
-  quote: "nodes don't quote each other's values, as they do in gradecast",
+  quote: "nodes don't quote each other's values the way gradecast nodes do",
 };
 
 /** Explains why a Byzantine strategy doesn't work with a model. Returns undefined if it does. */

@@ -47,8 +47,7 @@ export class UserRule {
   }
 
   /**
-   * Returns a copy with its own top-level variables. A rule can keep state, so each node in each run needs its own
-   * copy.
+   * Returns a copy with its own top-level variables. A rule can keep state, so every node needs a new copy per run.
    * @param exported The default export from a fresh evaluation of the module.
    */
   instantiate(
@@ -61,7 +60,10 @@ export class UserRule {
     return new UserRule(this.#code, this.#file, exported);
   }
 
-  /** Calls the rule. @throws {RuleError} if it doesn't return a finite number. */
+  /**
+   * Calls the rule.
+   * @throws {RuleError} if the rule doesn't return a finite number.
+   */
   readonly apply: OwnRule = (values, context) => {
     this.#lastArguments = [values, context];
     const rule = this.#rule;
@@ -95,7 +97,7 @@ export class UserRule {
   /** Builds the error for the last call, which timed out. */
   timeoutError(): RuleError {
     const [values, context] = this.#lastArguments ?? [];
-    // The profiler can't see into code that was optimized before it started, so we give it a fresh copy.
+    // The profiler can't see into code that was optimized before profiling started, so we profile a fresh copy.
     const realm = Realm.fresh(this.#code);
     const rule = loadRule(realm, this.#file);
     const where =
@@ -143,7 +145,7 @@ function isRule(found: unknown): found is OwnRule {
 
 function noRandom(): never {
   throw new Error(
-    "A rule can't use random numbers, because the integrity check must be able to reproduce its results",
+    "A rule can't use random numbers, because the integrity check must be able to reproduce the rule's results",
   );
 }
 

@@ -13,8 +13,9 @@ export function weightOf(written: ValueJson): Rational {
 }
 
 /**
- * An entry counts as 0 if it's within the rounding error of summing its row, as `1 - sum(others)` often is.
- * The result is cached, because validation and planning ask many times, and there may be a million entries.
+ * Treats an entry as 0 if it's no larger than the rounding error in its row's sum. An entry that was computed as
+ * `1 - sum(others)` often has such a tiny value when it should be 0. The result is cached, because validation and
+ * planning call this function many times, and the matrix may have a million entries.
  */
 export const exactMatrix = memoizeWeakly((matrix: WrittenMatrix): ExactMatrix =>
   matrix.map((row) => {
@@ -55,7 +56,7 @@ export function rescalingWarning(matrix: unknown, name: string): string | undefi
   const sums = least === most ? `${least}` : `between ${least} and ${most}`;
   const isColumnStochastic = rows.every((_, j) => sumsToOne(rows.map((row) => row[j] ?? 0)));
   const advice = isColumnStochastic
-    ? ' Its columns do sum to 1, so you may want its transpose: row i must hold the weights that node i uses.'
+    ? ' The columns do sum to 1, so you may need to transpose the matrix: row i must hold the weights that node i uses.'
     : '';
   return `Warning: the rows of ${name} sum to ${sums}, so each row was divided by its sum.${advice}`;
 }

@@ -27,7 +27,7 @@ export interface RequestOutcome extends PlannedRequest {
   /** When the request reached its node. */
   readonly askedAt: number | undefined;
   readonly answer: LedgerEntry | undefined;
-  /** When the node crashed without having responded. A response may still have arrived later. */
+  /** When the request's node crashed without having responded. A response may still have arrived later. */
   readonly lostAt: number | undefined;
   /** Whether a later response, which the client didn't receive, had a different value. */
   readonly isContradicted: boolean;
@@ -61,11 +61,11 @@ export class Ledger {
   readonly #backlogs = new Map<NodeId, Backlog>();
   readonly #resumed = new Set<NodeId>();
   readonly #resumedAfterDecision = new Set<NodeId>();
-  /** Cached because several checks read it after the last record. */
+  /** Cached because several checks read the requests after the last record. */
   #requests: readonly RequestOutcome[] | undefined;
   #clockErrorMs = CLOCK_ERROR_MS_MAX;
 
-  /** @param timeline The timeline for the same run. The caller is responsible for updating it. */
+  /** @param timeline The timeline for the same run. The caller is responsible for updating the timeline. */
   constructor({ requests, liars }: Pick<ProtocolPlan, 'requests' | 'liars'>, timeline: Timeline) {
     this.#timeline = timeline;
     this.#liars = liars;
@@ -73,7 +73,7 @@ export class Ledger {
     for (const { id, node } of requests) this.#backlogOf(node).unsent.add(id);
   }
 
-  /** Processes the next trace record. If this gives a request its first response, returns that request. */
+  /** Processes the next trace record. If the record is the first response to a request, returns that request. */
   observe(record: TraceRecord): PlannedRequest | undefined {
     const { node, at, kind } = record;
     this.#requests = undefined;
@@ -163,7 +163,7 @@ export class Ledger {
     if (account === undefined) return undefined;
     const { request } = account;
     account.askedAt = at;
-    // Another node's response can appear earlier in the trace, but one that really predates the request doesn't count.
+    // Another node's response can precede the request in the trace. We ignore it only if it really happened earlier.
     account.answers = account.answers.filter(
       (answer) => answer.node !== request.node && answer.at >= at - this.#clockErrorMs,
     );
@@ -192,7 +192,7 @@ export class Ledger {
 
   /**
    * Drops the requests lost in a restart: any that the old process received, and any that came due before the restart
-   * finished. A closed-loop client only loses its next request, which may have been in flight, and then continues.
+   * finished. A closed-loop client loses only its next request, which may have been in flight, and then moves on.
    */
   #dropBacklog(node: NodeId, since: number): void {
     const { unsent, open } = this.#backlogOf(node);

@@ -1,6 +1,6 @@
 /**
  * Plans a run of a custom protocol. Bundles and validates the user's files, and generates inputs, requests, and crashes
- * from the seed. The simulator runs all nodes locally, so in that case we also verify that an external program exists.
+ * from the seed. For a simulated run, all nodes are local, so we also verify that any external program exists.
  */
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';

@@ -28,7 +28,7 @@ export function planRequests({ requests, load }: Section, clients: Clients): Pla
   return [...given, ...drawn].map((request, id) => ({ id, ...request }));
 }
 
-/** Generates a fixed number of requests at independent, uniform times, so the gaps are roughly exponential. */
+/** Generates a fixed number of requests at independent, uniformly random times, so the gaps are roughly exponential. */
 function drawRequests(load: Load, { ids, random }: Clients): Omit<PlannedRequest, 'id'>[] {
   const requests: Omit<PlannedRequest, 'id'>[] = [];
   const senders = sendersOf(load, ids);

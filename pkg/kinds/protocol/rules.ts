@@ -147,7 +147,7 @@ export const PROTOCOL_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   ...commonScheduleRules,
 ];
 
-/** If the protocol would outlast the default `master.runMs`, extends that default by the protocol's duration. */
+/** If the protocol would outlast the default `master.runMs`, adds the protocol's duration to that default. */
 export function addDefaultRunMs(data: unknown): void {
   const forMs = valueAt(data, ['protocol', 'forMs']) ?? valueAt(data, ['protocol', 'settleMs']);
   if (typeof forMs === 'number' && forMs >= RUN_MS)

@@ -89,7 +89,7 @@ const protocolSchema = z
       .meta({
         description:
           'An external program to run instead of `file`, with its arguments, such as `[python3, ./maximum.py]`. ' +
-          'It can be in any language. It reads each event as a line of JSON and responds with a line of JSON. If you use multiple machines, it must have the same path on all of them.',
+          'The program can be in any language. It reads each event as a line of JSON and responds with a line of JSON. If you use multiple machines, the program must have the same path on all of them.',
       }),
     checks: z
       .string()
@@ -98,7 +98,7 @@ const protocolSchema = z
       .meta({
         description:
           'A JavaScript or TypeScript file that defines `checks`, `invariants`, `measures`, and `needs`, just as a ' +
-          'protocol does. They apply to any `file` or `program`, in addition to the checks that a `file` defines.',
+          'protocol does. These definitions apply to any `file` or `program`, in addition to the checks that a `file` defines.',
       }),
     settings: z.json().default({}).meta({
       title: 'any value',
@@ -121,7 +121,7 @@ const protocolSchema = z
     }),
     settleMs: millisSchema.gt(0).optional().meta({
       description:
-        'Ends the run this long after the last request, crash, restart, or healed fault. Use it instead of `forMs`.',
+        'Ends the run this long after the last request, crash, restart, or healed fault. Use this setting instead of `forMs`.',
       unit: 'ms',
     }),
     answerMs: millisSchema.gt(0).optional().meta({
@@ -144,7 +144,7 @@ const protocolSchema = z
     }),
     twice: z.boolean().default(true).meta({
       description:
-        'Detects nondeterminism by running two copies of each node with the same events and comparing them.',
+        'Detects nondeterminism by running two copies of each node with the same events and comparing their behavior.',
     }),
     requests: z
       .array(request)

@@ -83,7 +83,7 @@ function weightsIn(
   return input === undefined ? undefined : grid.weightsOf(input);
 }
 
-/** At most two distinct weights exist at a time, so a new weight must equal one of them or their midpoint. */
+/** At most two distinct weights exist at a time, so a new weight must equal one of the two or their midpoint. */
 function followsFrom(weight: Rational, held: readonly Rational[]): boolean {
   const distinct = [...new Map(held.map((value) => [toText(value), value])).values()];
   return distinct.some((a) => distinct.some((b) => compare(weight, rational.midpoint(a, b)) === 0));

@@ -30,7 +30,7 @@ export interface ModelSupport {
   /** Checks the messages that a node used to compute a value. */
   readonly judgeGathered: (audit: Audit, node: NodeHistory, fact: RoundFact) => void;
   readonly contraction: Contraction;
-  /** The number of rounds proven to bring `spread` within epsilon. Undefined if none up to `limit` is enough. */
+  /** The number of rounds proven to bring `spread` within epsilon. Undefined if `limit` rounds aren't enough. */
   readonly provenRounds: (
     experiment: AgreementExperiment,
     spread: Rational,

@@ -1,6 +1,6 @@
 /**
- * In `sync-graph`, a single round doesn't have to shrink the spread, but it must never widen it, even on a graph that
- * doesn't tolerate the faults. If the graph does tolerate them, each block of rounds shrinks it (see `graph-rate.ts`).
+ * In `sync-graph`, a single round doesn't have to shrink the spread, but must never widen it, even on a graph that
+ * doesn't tolerate the faults. On a graph that does, each block of rounds shrinks the spread (see `graph-rate.ts`).
  */
 import { pick } from '../../../core/random.ts';
 import {
@@ -64,7 +64,7 @@ export const syncGraphSupport: ModelSupport = {
     {
       doc:
         'In `sync-graph`, Murmuration must be able to verify that the graph [tolerates](theory.md#incomplete-graphs) ' +
-        "`agreement.f` Byzantine nodes. If the graph doesn't (`outsideModel: label`), `stop: rounds` runs for `agreement.maxRounds` rounds.",
+        "`agreement.f` Byzantine nodes. If the graph doesn't tolerate them (`outsideModel: label`), `stop: rounds` runs for `agreement.maxRounds` rounds.",
       reads: [
         'nodes',
         'agreement.rule',

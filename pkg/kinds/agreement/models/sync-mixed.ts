@@ -42,7 +42,7 @@ export const syncMixedSupport: ModelSupport = {
         if (liars === undefined) return;
         const { asymmetric, symmetric, benign } = faultMixOf(settingOf(experiment));
         const kind = LIARS[liars.strategy].symmetry ?? 'asymmetric';
-        // A weaker fault type can use the budget of a stronger one, because it can't do more harm.
+        // A weaker fault type can use the budget of a stronger type, because the weaker fault can't do more harm.
         const most = {
           asymmetric,
           symmetric: asymmetric + symmetric,
@@ -52,7 +52,7 @@ export const syncMixedSupport: ModelSupport = {
         if (count <= most) return;
         refuse.withoutValue(
           'faults.liars',
-          `${liars.strategy} faults are ${kind}, and agreement.mixed allows at most ${most} of those, but got ${count}.`,
+          `${liars.strategy} faults are ${kind}, and agreement.mixed allows at most ${most} of those, but the experiment has ${count}.`,
         );
       },
     },

@@ -26,7 +26,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
       'With `float`, epsilon must be at least n times the gap between the largest input and the next double. ' +
       'Otherwise, the nodes might never converge.',
     reads: ['nodes', 'agreement.arithmetic', 'agreement.epsilon'],
-    // The mean of two adjacent doubles rounds to one of them, and each node can add up to one such step of error.
+    // The mean of two adjacent doubles rounds to one of them, so each node can add an error as large as their gap.
     check(experiment, refuse) {
       const { arithmetic, epsilon } = experiment.agreement;
       if (arithmetic === 'rational' || typeof epsilon !== 'number') return;
@@ -37,7 +37,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
       refuse(
         'agreement.epsilon',
         `Doubles near the largest input (${largest}) are ${gap} apart, so the means of ${n} such values may ` +
-          `never get closer than ${n * gap}. Use a larger epsilon or set agreement.arithmetic=rational.`,
+          `never get closer to each other than ${n * gap}. Use a larger epsilon or set agreement.arithmetic=rational.`,
       );
     },
   },

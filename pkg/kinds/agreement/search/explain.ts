@@ -79,7 +79,7 @@ function explainExhaustion(history: AgreementHistory): string | undefined {
   ].join('');
 }
 
-/** Adds the values received by the two nodes that were farthest apart to the finding's detail. */
+/** Extends the finding's detail with the values that the two most distant nodes received. */
 function explainWidening(history: AgreementHistory, finding: Finding): string | undefined {
   const { detail, round: after } = finding;
   if (after === undefined) return undefined;
@@ -131,7 +131,7 @@ function compareHeard(
   round: number,
 ): string {
   const [left, right] = [heardFor(a, round), heardFor(b, round)];
-  if (left === undefined || right === undefined) return 'They still had their inputs.';
+  if (left === undefined || right === undefined) return 'Both nodes still had their inputs.';
   return (
     `For round ${round}, ${a.id} used ${listOf(left)}. ${b.id} used ${listOf(right)}` +
     `${describeDifference(history, left, right)}.`
@@ -145,7 +145,7 @@ function heardFor(node: NodeHistory, round: number): Heard | undefined {
   return heard === undefined || heard.length === 0 ? undefined : heard;
 }
 
-/** If a sender is listed more than once, it's the node itself, substituting its own value for missing ones. */
+/** A sender that's listed more than once is the receiving node, which substitutes its own value for missing values. */
 function listOf(heard: Heard): string {
   const times = new Map<string, number>();
   for (const [from] of heard) times.set(from, (times.get(from) ?? 0) + 1);
@@ -153,7 +153,7 @@ function listOf(heard: Heard): string {
     .toSorted(([x], [y]) => compareNodeIds(x, y))
     .map(([from, value]) => {
       const more = (times.get(from) ?? 1) - 1;
-      return `${quote(value)} from ${from}${more === 0 ? '' : ` (also substituted for ${more} missing)`}`;
+      return `${quote(value)} from ${from}${more === 0 ? '' : ` (also substituted for ${more} missing ${more === 1 ? 'value' : 'values'})`}`;
     })
     .join(', ');
 }

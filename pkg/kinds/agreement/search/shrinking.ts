@@ -24,7 +24,7 @@ const REDUCTIONS = [
 ];
 
 export function agreementShrinking(failing: AgreementConfig): Shrinking<'agreement'> {
-  // If the original experiment has too few rounds, the shrunk one is allowed to as well.
+  // If the original experiment has too few rounds, the shrunk experiment can have too few as well.
   if (hasTooFewRounds(failing)) return { reductions: [...REDUCTIONS, fewestRounds] };
   return { reductions: REDUCTIONS, admits: (config) => !hasTooFewRounds(config) };
 }
@@ -35,10 +35,10 @@ function hasTooFewRounds(config: AgreementExperiment): boolean {
   return promised !== undefined && promised >= config.agreement.maxRounds;
 }
 
-/** We try every size up to this many nodes, smallest first. Larger experiments shrink by removing nodes. */
+/** We try every size up to this node count, smallest first. Larger experiments shrink by removing nodes. */
 const SCOPE_MAX = 6;
 
-/** Enumerates node, fault, and crash counts, smallest first. Honest nodes with extreme inputs are kept first. */
+/** Enumerates node, fault, and crash counts, smallest first. Prefers to keep honest nodes with extreme inputs. */
 function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void> {
   const liars = byzantineIds(config);
   const crashing = (config.faults.plan ?? []).map(({ node }) => node);

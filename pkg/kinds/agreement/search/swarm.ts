@@ -160,8 +160,8 @@ interface ScheduleDraw {
 const ENTRIES_MAX = 5;
 
 /**
- * Generates schedule entries in experiment file format. Only safety matters while the faults are active. After they
- * heal, the run must terminate. The caller rejects entries that the model doesn't tolerate.
+ * Generates schedule entries in experiment file format. Only safety matters while the faults are active. After the
+ * faults heal, the run must terminate. The caller rejects entries that the model doesn't tolerate.
  */
 export function drawSchedule(draw: ScheduleDraw): readonly object[] {
   const { random, budget } = draw;

@@ -165,7 +165,7 @@ function valuesTitle(
   return `After ${count(near, 'round')}, ${isAll ? 'all values' : "the surviving nodes' values"} are within epsilon`;
 }
 
-/** Builds a band around the actual values whose width is the proven bound on the spread. */
+/** Builds a band around the actual values. The band's width is the proven bound on the spread. */
 function provenBand(
   history: AgreementHistory,
   rows: readonly RoundRow[],
@@ -251,7 +251,7 @@ function spreadFigure(history: AgreementHistory, rows: readonly RoundRow[]): Lin
     caption:
       'The spread is the difference between the highest and lowest values in a round, shown here on a log scale.' +
       (differs
-        ? ' It includes nodes that crashed later. A separate line shows the surviving nodes.'
+        ? ' The spread includes nodes that crashed later. A separate line shows the surviving nodes.'
         : '') +
       (bounds.includes(undefined) ? ' There is no proven bound for this run.' : ''),
     step: 'round',
@@ -285,7 +285,7 @@ function spreadTitle(rows: readonly RoundRow[], bounds: readonly (Rational | und
 /** With more rows than this, the figure is too hard to read at a glance. */
 const NODES_MAX = 12;
 
-/** Equal values are stacked, starting `FIRST` from the middle of the row and rising by `STEP` each time. */
+/** Equal values are stacked. The first is offset by `FIRST` from the middle of the row, and each next one by `STEP`. */
 const FIRST = -0.3;
 const STEP = 0.15;
 
@@ -330,7 +330,7 @@ function heardFigure(history: AgreementHistory): LinesFigure | undefined {
     kind: 'lines',
     title: `${namesOrCount(plan.liars)} ${liars} different values to the two groups`,
     caption:
-      'Each row shows the values that an honest node received in the last round, and the value that it computed.' +
+      'Each row shows the values that an honest node received in the last round, and the value that the node computed.' +
       (isOnlyLies === true
         ? ' Every row has the same dots. Only the Byzantine values differ.'
         : ''),

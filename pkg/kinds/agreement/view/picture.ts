@@ -19,7 +19,7 @@ export interface DrawOptions {
 
 /** The maximum number of rounds to show. We keep the first round and the most recent ones. */
 const ROWS_MAX = 11;
-/** The maximum height of the display. Lines that the rounds don't use show the most recent faults. */
+/** The maximum height of the display. Any lines left over after the rounds show the most recent faults. */
 const LINES_MAX = 20;
 const BAR_MAX = 44;
 const BAR_TITLE = 'Log scale';
@@ -43,7 +43,7 @@ interface Layout {
 
 /** Renders the whole display. This is a pure function of the progress so far. */
 export function drawProgress(progress: AgreementProgress, options: DrawOptions): string {
-  // Leave the last column empty, because some terminals wrap as soon as it's written.
+  // Leave the last column empty, because some terminals wrap as soon as that column is filled.
   const width = (options.columns || COLUMNS_UNKNOWN) - 1;
   const top = [
     ...heading(runHeading(options.config.name, headline(options.config, options.seed)), width).map(

@@ -1,4 +1,6 @@
-/** Computes the smallest difference that displayed values must show: epsilon, or the input spread if it's smaller. */
+/**
+ * Computes the smallest difference that displayed values must show, which is the lesser of epsilon and input spread.
+ */
 import { toNumber } from '../../../core/rational.ts';
 import type { ArithmeticName } from '../../../algorithms/agreement/arithmetic.ts';
 import { exactReader, spread, epsilonOf } from '../../../algorithms/agreement/spread.ts';

@@ -190,7 +190,7 @@ export class PlainLines {
     return fresh;
   }
 
-  /** Reports each round once no more nodes can reach it. */
+  /** Reports each round as soon as no more nodes can reach it. */
   #completeRounds(): string[] {
     const lines: string[] = [];
     for (;;) {

@@ -16,13 +16,13 @@ export const FLOATS = [0, 0.5, 0.999999];
 /** `FLOATS`, plus extra samples that we use to confirm that a random number is only timer jitter. */
 export const SAMPLES = [...FLOATS, 0.13, 0.27, 0.38, 0.62, 0.76, 0.88];
 
-/** A step stops branching after this many choices, so that a loop that retries until it gets lucky can end. */
+/** The maximum number of branching choices in a step. Without a limit, a random retry loop would never end. */
 const BRANCHING_MAX = 20;
 
 export class Choices implements Pick<Random, 'float' | 'integer'> {
   /** Whether a random float has affected anything besides a timer's duration. */
   hasDrawnFloats = false;
-  /** Whether some outcomes were skipped because a step had too many. */
+  /** Whether some outcomes were skipped because a step had too many to try. */
   isPartial = false;
   #script: readonly number[] = [];
   #made: Choice[] = [];

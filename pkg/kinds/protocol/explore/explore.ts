@@ -1,7 +1,7 @@
 /**
  * Model checks a custom protocol under its experiment's faults. A state contains everything that checks can see: each
  * node's local state (`nodes.ts`), the history so far (`histories.ts`), and the messages in flight (`transitions.ts`).
- * Data that user code hasn't read is omitted from the state. If the code does read it, the search restarts.
+ * Data that user code hasn't read is omitted from the state. If the code later reads that data, the search restarts.
  */
 import { LabError } from '../../../core/errors.ts';
 import { joinWords, ellipsize } from '../../../core/wording.ts';
@@ -23,7 +23,9 @@ import { growthOf } from './growth.ts';
 
 type Task = ExploreTask<'protocol'>;
 
-/** @throws {LabError} `ERR_EXPLORE` if the protocol is an external program, or expects requests but has none. */
+/**
+ * @throws {LabError} `ERR_EXPLORE` for an external program, or if the protocol expects requests and none are listed.
+ */
 export function exploreProtocol(task: Task): KindExploration {
   const { plan } = task.setup;
   if (plan.code === undefined) {
@@ -49,7 +51,7 @@ function* exploreAndLearn(task: Task, guard: HangGuard): KindExploration {
   }
 }
 
-/** @param reads Collects what user code reads. The result is invalid if it reads something the model omits. */
+/** @param reads Collects what user code reads. The result is invalid if the code reads something the model omits. */
 function* exploreModel(
   task: Task,
   model: ExploredModel,
@@ -108,7 +110,7 @@ function* exploreModel(
         ...doubtsAbout(model, nodes),
         model.crashes > model.plan.f &&
           judge.checkNames.includes('termination') &&
-          `Termination wasn't checked in runs with more crashes than protocol.f (${model.plan.f}). To check it, add --set protocol.f=${model.crashes}`,
+          `Termination wasn't checked in runs with more crashes than protocol.f (${model.plan.f}). To check those runs, add --set protocol.f=${model.crashes}`,
         ...doubtsAboutTimers(config, nodes, hasChecks),
         ...judge.doubts(found.complete && violation === undefined),
       ].filter((doubt) => doubt !== false),
@@ -158,7 +160,7 @@ function doubtsAbout(
       .addedGlobals()
       .map(
         (name) =>
-          `The protocol sets ${name}, which all nodes would share. Store it in node.state instead.`,
+          `The protocol sets ${name}, which all nodes would share. Store the value in node.state instead.`,
       ),
     realm.hasPromises &&
       "The protocol creates promises, and the checker can't detect unhandled rejections.",

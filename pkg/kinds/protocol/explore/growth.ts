@@ -1,4 +1,4 @@
-/** Diagnoses why a search hit its limit by finding the node with the most local states and what varies most. */
+/** Diagnoses why a search hit its limit. Finds the node with the most local states, and its most varied field. */
 import { itemAt } from '../../../core/item-at.ts';
 import { isRecord, type Json } from '../../../core/json.ts';
 import { count, formatInteger, joinWords } from '../../../core/wording.ts';
@@ -6,10 +6,12 @@ import type { Growth } from '../../../experiment/explore.ts';
 import { unescapeTimerName } from '../../../user-code/clients.ts';
 import type { NodeLocalState, LocalStateSpace } from './nodes.ts';
 
-/** Below this many local states per node, we blame the size of the search on interleavings instead. */
+/** If no node has this many local states, we attribute the size of the search to interleavings. */
 const FEW_STATES = 30;
 
-/** This many snapshots are enough to find the growing field, and are still quick to compare. */
+/**
+ * The maximum number of snapshots to compare. The limit keeps the comparison fast but still finds the growing field.
+ */
 const COMPARED_MAX = 50_000;
 
 export function growthOf(nodes: LocalStateSpace): Growth | undefined {
@@ -30,7 +32,7 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
   if (locals.length < FEW_STATES)
     return growth(
       undefined,
-      ', and no node has more, so the large state space comes from interleavings of messages and faults. Use fewer nodes, requests, or faults.',
+      ', and no other node has more, so the large state space comes from interleavings of messages and faults. Use fewer nodes, requests, or faults.',
     );
   const snapshots = [...new Set(locals.map(({ state }) => state))];
   const memories = new Set(locals.map(({ memory }) => memory)).size;
@@ -56,11 +58,11 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
   const { path, values } = mostVaried('state', states);
   return growth(
     path,
-    `, and ${path} takes ${formatInteger(values)} different values. If it can grow forever, put a limit on it.`,
+    `, and ${path} takes ${formatInteger(values)} different values. If that field can grow forever, put a limit on it.`,
   );
 }
 
-/** Finds the field with the most distinct values, and descends into a subfield if it accounts for most of them. */
+/** Finds the field with the most distinct values. Descends into a subfield that accounts for most of those values. */
 function mostVaried(
   path: string,
   all: readonly (Json | undefined)[],

@@ -13,7 +13,7 @@ export const CHANGED = 'changed:';
 export const ARROW = 'arrow:';
 
 /**
- * Something that the checker only tracks once user code turns out to use it. Handlers can read the `clock` and `up`.
+ * Something that the checker tracks only after it sees user code use that thing. Handlers can read `clock` and `up`.
  * Checks can read `facts`, and the `times` of requests, responses, and emitted events.
  */
 export type Reading =

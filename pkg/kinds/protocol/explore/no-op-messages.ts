@@ -1,7 +1,7 @@
 /**
- * Prunes the state space by treating a message as already delivered if it would have no effect, such as a late reply.
- * This is only sound if the message has no effect later either, so we also try it in every later state of the receiver.
- * If it does have an effect in one of them, we stop skipping that message and restart the search.
+ * Prunes the state space by treating a message with no effect, such as a late reply, as already delivered. Pruning is
+ * sound only if the message has no effect later either, so we also try the message in every later state of the
+ * receiver. If the message has an effect in one of those states, we stop skipping it and restart the search.
  */
 import type { NodeLocalState, LocalStateSpace, LocalOutcome } from './nodes.ts';
 
@@ -40,7 +40,7 @@ export class NoOpMessageFilter {
     for (const message of skipped) if (isNeeded(message)) this.#acting.add(message);
   }
 
-  /** Whether to skip the message. If so, also checks that it has no effect in the known later states. */
+  /** Whether to skip the message. A skipped message is also checked for effects in the known later states. */
   skips(local: NodeLocalState, message: number): boolean {
     const answers = (this.#answers[local.number] ??= new Map());
     let answer = answers.get(message);

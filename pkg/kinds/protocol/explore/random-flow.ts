@@ -1,7 +1,7 @@
 /**
- * Traces random floats through a bundle's source to show that they only affect timer durations. Sampling can't show
- * this, because it would miss a branch that's taken 1% of the time. The analysis relies on the bundler's formatting,
- * and it's conservative: it fails if a random float reaches any statement that it doesn't recognize.
+ * Traces random floats through a bundle's source to show that they only affect timer durations. Sampling isn't enough,
+ * because it would miss a branch that's taken 1% of the time. The analysis relies on the bundler's formatting, and is
+ * conservative: it fails if a random float reaches any unrecognized statement.
  */
 
 /** A name whose value depends on a random float, and the lines in which the name is in scope. */
@@ -46,7 +46,7 @@ export function usesRandomOnlyForTimers(code: string): boolean {
   return true;
 }
 
-/** Whether the random floats in an expression affect nothing but its value. */
+/** Whether the random floats in an expression affect nothing but the expression's value. */
 function hasNoEffects(expression: string, sources: readonly Source[]): boolean {
   const body = expression.replace(/^(?:\([^()]*\) => )+/, '');
   const isSource = (word: string): boolean => sources.some(({ name }) => name === word);
@@ -77,7 +77,7 @@ function splitTimerCall(
   return undefined;
 }
 
-/** Finds the variable that a line declares, or the function that it returns from. */
+/** Finds the variable that a line declares or, for a `return` line, the enclosing function. */
 function definitionAt(
   lines: readonly string[],
   index: number,

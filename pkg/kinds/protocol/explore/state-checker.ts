@@ -31,7 +31,7 @@ export class StateChecker {
   readonly #nodes: LocalStateSpace;
   readonly #histories: Histories;
   readonly #own: UserCheckRunner;
-  /** Many states look identical to a check, so we only evaluate one of them. */
+  /** Many states look identical to a check, so we evaluate only one state from each such group. */
   readonly #judgedStates = new VectorSet();
   readonly #judgedHistories = new Set<ExploredHistory>();
   readonly #judgedEnds = new VectorSet();
@@ -105,7 +105,7 @@ export class StateChecker {
     return this.#judgeEnds([cluster]);
   }
 
-  /** Checks a set of states that a run can never leave. With `forMs` or `settleMs`, it can end in any of them. */
+  /** Checks a set of states that a run can never leave. With `forMs` or `settleMs`, the run can end in any of them. */
   judgeTrap(worlds: readonly GlobalState[]): string | undefined {
     // If we couldn't fully compare the states, they may only appear to repeat.
     const { opaque, hiddenThis } = this.#nodes.digest;
@@ -136,7 +136,7 @@ export class StateChecker {
     return `${broken}${unstartedNote(unstarted.map(({ node }) => this.#nodes.idOf(node)))}`;
   }
 
-  /** Runs the checks whose violations are permanent, which don't have to wait for the run to end. */
+  /** Runs the checks whose violations are permanent. These checks don't have to wait for the run to end. */
   #judgeHistory(history: ExploredHistory): string | undefined {
     if (this.#judgedHistories.has(history)) return undefined;
     this.#judgedHistories.add(history);

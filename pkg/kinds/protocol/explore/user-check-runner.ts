@@ -1,6 +1,6 @@
 /**
- * Evaluates the user's invariants, checks, and `sometimes` conditions on explored states. They receive the same
- * arguments as in the simulator, with getters that track which fields they read.
+ * Evaluates the user's invariants, checks, and `sometimes` conditions on explored states. These functions receive the
+ * same arguments as in the simulator, except that getters track which fields each function reads.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { copyJson, type UnknownRecord } from '../../../core/json.ts';
@@ -38,7 +38,10 @@ export type UserCheckVerdict = { readonly objection: string } | 'pass' | 'unknow
 
 /** We only know the order of events, so a check must give the same result for very short and very long steps. */
 const STEP_MS = { short: 0.001, long: 1_000_000 };
-/** Intermediate lengths catch checks that test for a specific duration. Tried on failures and the first few passes. */
+/**
+ * Step durations between the two extremes, which catch checks that test for a specific duration. We try these durations
+ * whenever a check fails, and the first few times that a check passes.
+ */
 const LADDER_MS = Array.from({ length: 150 }, (_, rung) => STEP_MS.short * 1.15 ** (rung + 1));
 const LADDERS_MAX = 20;
 
@@ -139,7 +142,7 @@ export class UserCheckRunner {
     return (this.#haveRemembered ||= this.#memory() !== this.#firstMemory);
   }
 
-  /** Calls the checks once up front to learn what they read, which avoids restarting the search later. */
+  /** Calls the checks once up front to learn what they read, so that the search doesn't have to restart later. */
   probe(history: ProtocolHistory): void {
     for (const each of [...this.checks, ...this.unseen])
       this.#ask(each, this.#observed(history, 1));

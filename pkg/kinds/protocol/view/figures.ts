@@ -46,7 +46,7 @@ export function protocolFigures(
   return [...contradictionFigures(history), ...figuresOf(history, records)];
 }
 
-/** Shows the cause first, and only includes state and latency plots if they're relevant to the violation. */
+/** Shows the cause first. Includes state and latency plots only if they're relevant to the violation. */
 export function protocolFailureFigures(
   plan: ProtocolPlan,
   records: readonly TraceRecord[],

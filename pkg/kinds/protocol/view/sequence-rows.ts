@@ -99,7 +99,7 @@ export function sequenceSteps(
   });
 }
 
-/** Joins descriptions into one line. If it's too long, truncates the longest ones so that the rest stay visible. */
+/** Joins descriptions into one line. If the line is too long, truncates the longest descriptions so that all fit. */
 function briefLines(texts: readonly string[]): readonly string[] {
   const fits = (max: number): boolean =>
     texts.reduce((sum, { length }) => sum + Math.min(length, max) + 2, 0) <= BRIEF_CHARS_MAX;

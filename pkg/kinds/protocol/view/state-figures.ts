@@ -8,13 +8,13 @@ import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
 import { roundPageMs } from '../../../experiment/view/time-axis.ts';
 import type { ProtocolHistory, ProtocolNodeHistory } from '../checks/history.ts';
 
-/** More fields than this would be hard to compare. */
+/** The maximum number of fields to plot. More would be hard to compare. */
 const FIELDS_MAX = 4;
 
 /** A field with more distinct values than this isn't treated as categorical. */
 const CATEGORIES_MAX = 8;
 
-/** With up to this many nodes, each node gets its own color. */
+/** The largest cluster in which each node gets its own color. */
 const DISTINCT_MAX = 7;
 const POINTS_MAX = 1000;
 
@@ -98,7 +98,7 @@ function lanesFigure(
   for (const { state, fromMs, untilMs } of stretches) {
     totals.set(state, (totals.get(state) ?? 0) + untilMs - fromMs);
   }
-  // The most common state is the least interesting, so it goes last. The title describes the next most common one.
+  // The most common state is the least interesting, so it goes last. The title describes the second most common state.
   const [usual = '', ...others] = [...totals].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
   const states = [...others, usual];
   return {
