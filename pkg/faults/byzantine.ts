@@ -4,8 +4,8 @@
  *
  * In synchronous models, the node is a rushing adversary, because the strongest adversary sends last. It withholds its
  * messages for a round until it has heard from every honest node, or until the wrapped process moves on. In
- * asynchronous models, a node that waited for everyone would be too late to matter. It therefore sends immediately,
- * based on the latest values it has seen, unless the scheduler ensures that no node can finish a round without it.
+ * asynchronous models, a node that waited for everyone would be too late to matter. The node therefore sends at once,
+ * based on the latest values it has seen, unless the scheduler ensures that no other node can finish a round first.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { isSameJson, type JsonObject } from '../core/json.ts';
@@ -22,7 +22,7 @@ import type { Lens } from './lens.ts';
 /**
  * When a Byzantine node sends its messages for a round. With `at-once`, it doesn't wait. Otherwise, it waits to hear
  * from every honest node, for up to half of the round (`in-round`) or until the wrapped process is two rounds ahead
- * (`last`). If a node stays silent, it stops waiting for that node until the node sends again.
+ * (`last`). If an honest node stays silent, the Byzantine node stops waiting for it until it sends again.
  */
 export type SendTiming = 'at-once' | 'in-round' | 'last';
 

@@ -12,7 +12,7 @@ export class Knowledge<V> {
   /** Nodes that sent nothing in a completed step. We don't wait for them until they send again. */
   readonly #missing = new Set<NodeId>();
 
-  /** On a graph, the inputs of honest nodes that don't send to this node. It never learns their later values. */
+  /** On a graph, the inputs of honest nodes that don't send to this node. This node never learns their later values. */
   readonly unheard: ReadonlyMap<NodeId, V>;
 
   /** @param correct The honest nodes that send to this node. Byzantine nodes know which nodes are Byzantine. */
@@ -72,7 +72,9 @@ export class Knowledge<V> {
     return true;
   }
 
-  /** Ends a step. Nodes that sent nothing in it are treated as crashed: they're marked missing and lose their value. */
+  /**
+   * Ends a step. A node that sent nothing in the step is treated as crashed: we mark it missing and forget its value.
+   */
   markMissing(step: number): void {
     for (const id of this.#correct) {
       if (!this.#isBehind(id, step)) continue;

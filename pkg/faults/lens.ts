@@ -48,7 +48,7 @@ export interface Lens<M, V> {
   write(body: M, value: V): M;
   /** Returns a copy of the message with a different round. */
   atRound(body: M, round: number): M;
-  /** Returns a copy with the value replaced by arbitrary, possibly invalid content. Undefined removes the field. */
+  /** Returns a copy with the value replaced by `content`, which may be invalid. Passing undefined removes the field. */
   raw(body: M, content: unknown): M;
   /** Returns a message that announces a decision on `value`, to send in place of `body`. */
   halted?(body: M, value: V): M;

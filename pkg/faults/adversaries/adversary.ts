@@ -64,13 +64,19 @@ export interface ByzantineStrategy extends Documented {
   readonly kind: 'liar';
   /** Set if the strategy never sends a wrong value, which makes it an omission fault. */
   readonly truthful?: true;
-  /** Set if all nodes receive the same value (`symmetric`) or none (`benign`). Otherwise, values can differ. */
+  /**
+   * `symmetric` means that all nodes receive the same value, and `benign` that no node receives one. If unset, values
+   * can differ.
+   */
   readonly symmetry?: 'symmetric' | 'benign';
   /** Set if some nodes can receive a value while others receive nothing. */
   readonly partial?: true;
   /** The message feature that the protocol must support. */
   readonly needs?: LensFeature;
-  /** Set if the strategy needs fixed sides, from either a graph cut or a split of all nodes (even faulty) by input. */
+  /**
+   * Set if the strategy needs fixed sides. They come from a graph cut, or from splitting all nodes (including faulty
+   * ones) by input.
+   */
   readonly sides?: 'cut' | 'everyone';
   /** The scheduler to use with this strategy. */
   readonly scheduler?: SchedulerName;
@@ -88,7 +94,7 @@ export interface SchedulerContext {
 
 export interface Scheduler extends Documented {
   readonly kind: 'scheduler';
-  /** Set if Byzantine nodes are guaranteed to hear from every honest node before they have to send. */
+  /** Set if Byzantine nodes are guaranteed to hear from every honest node before sending their own messages. */
   readonly favoursLiars?: true;
   /** The message feature that the protocol must support. */
   readonly needs?: LensFeature;

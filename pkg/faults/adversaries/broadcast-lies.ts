@@ -37,9 +37,9 @@ export const witnessLies: ByzantineStrategy = {
 };
 
 /**
- * The only damage that a Byzantine node can do in gradecast: half of the honest nodes see its value with grade 1, while
- * the rest see grade 0 and count the value as 0. All Byzantine nodes do this together in round 0, which achieves a
- * factor of t / (n - 2t). After that, every honest node has detected them, so they have no further effect.
+ * Does the only damage that a Byzantine node can do in gradecast: half of the honest nodes see its value with grade 1,
+ * while the rest see grade 0 and count the value as 0. All Byzantine nodes do this together in round 0, which gives a
+ * contraction factor of t / (n - 2t). After that, every honest node has detected them, so they have no further effect.
  *
  * Each Byzantine node sends its value to only n - 2t honest nodes. The Byzantine nodes also echo the value to one of
  * those nodes, which has now seen it from n - t nodes and votes for it. Together with the Byzantine votes, that gives
@@ -77,9 +77,9 @@ function splitGrades<M, V>(context: AdversaryContext<M, V>): StrategyInstance<M>
 
 /**
  * Tries to make honest nodes see different values from the same Byzantine node, each with grade 2. In all three phases,
- * it tells each half that every Byzantine node sent the value that keeps that half in place. With n = 3t, half of the
- * honest nodes plus the Byzantine nodes add up to n - t, so the attack succeeds in every round. With one more node, it
- * has no effect.
+ * the node tells each half that every Byzantine node sent the value that keeps that half in place. With n = 3t, half of
+ * the honest nodes plus the Byzantine nodes add up to n - t, so the attack succeeds in every round. With n = 3t + 1,
+ * the attack has no effect.
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */

@@ -2,12 +2,12 @@
  * The worst-case crash pattern. In each round, some of the nodes with the lowest values crash after sending to almost
  * no one except the nodes that will crash in the next round. This passes a single outlier from round to round, so each
  * round contracts as little as possible: to c/n of the spread for `mean` (c crashes among n live nodes), and to half
- * for `midpoint`. It works for `select` because that rule always selects the lowest value but not the highest.
+ * for `midpoint`. The pattern also works for `select`, which always selects the lowest value but not the highest.
  *
  * The ladder reaches the proven bound in every round with (c, 0, 0, ...) or (1, 1, ..., 1) crashes per round, and with
  * any counts for `mean` and `midpoint`. The first nodes to crash must have input 0, and all other nodes must have input
- * 1. Sending to half of the nodes would reach the bound only in the first round, because the receivers would already
- * differ from the rest in the second.
+ * 1. If a crashing node sent to half of the nodes instead, only the first round would reach the bound, because by the
+ * second round, the receivers would already differ from the other nodes.
  */
 import type { CrashPoint } from '../../core/crash-point.ts';
 import { indexMapOf, type NodeId } from '../../core/ids.ts';

@@ -17,7 +17,7 @@ export const duplicateStuffing: ByzantineStrategy = {
   }),
 };
 
-/** How many rounds ahead `future-flood` sends, and a round number that no run ever reaches. */
+/** `future-flood` sends for this many rounds ahead, and also for a round that no run ever reaches. */
 const ROUNDS_AHEAD = 8;
 const UNREACHABLE_ROUND = Number.MAX_SAFE_INTEGER;
 
@@ -53,7 +53,7 @@ export const forgedSender: ByzantineStrategy = {
   }),
 };
 
-/** Sent in place of a value. Only the last five cause the receiver to close the link. */
+/** Invalid or unusual values to send. Only the last five cause the receiver to close the link. */
 const ODD_VALUES: readonly unknown[] = [
   Number.NaN,
   Infinity,

@@ -45,10 +45,10 @@ export const slowNode: Scheduler = {
  * the proven bound in every round if n - 2f inputs are 0 and the rest are 1.
  *
  * It delays every READY message for the broadcasts of the f highest nodes, so all nodes first deliver and report the
- * other n - f values. Those reports let the low side finish its round. It trims the f ones and f of the n - 2f zeros,
- * and stays at 0. Reports to the high side are delayed even longer. By the time they arrive, the high side has
- * delivered every value (n - 2f zeros and 2f ones), so it moves to 1/2. The next round repeats this with half the
- * spread.
+ * other n - f values. Those reports let the low side finish its round. The low side trims the f ones and f of the
+ * n - 2f zeros, and stays at 0. Reports to the high side are delayed even longer. By the time they arrive, the high
+ * side has delivered every value (n - 2f zeros and 2f ones), so it moves to 1/2. The next round repeats this pattern
+ * with half the spread.
  */
 export const coreSplit: Scheduler = {
   kind: 'scheduler',

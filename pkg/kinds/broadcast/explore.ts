@@ -61,7 +61,7 @@ export function* exploreBroadcast({
   return { ...found, covered, doubts };
 }
 
-/** Wraps a node and reads its values after every event. The model checker identifies its state by those values. */
+/** Wraps a node and reads its values after every event. The model checker uses those values as the node's state. */
 class ExploredNode implements Explorable<Envelope> {
   readonly #process: LoadedNode;
   /** The events that arrived before `start`. */

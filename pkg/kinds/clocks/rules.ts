@@ -146,7 +146,10 @@ function hasUnboundedDelays({ network: { delayMs } }: ClocksExperiment): boolean
   return typeof delayMs === 'object' && 'mean' in delayMs;
 }
 
-/** Returns the worst-case parameters, using the honest clocks' initial spread, or its upper bound if it's random. */
+/**
+ * Returns the worst-case parameters. They use the honest clocks' initial spread, or an upper bound on that spread if
+ * the offsets are random.
+ */
 function worstSetting(experiment: ClocksExperiment): ClockSetting {
   const { offsetsMs } = experiment.clocks;
   if ('uniform' in offsetsMs) {
@@ -158,7 +161,7 @@ function worstSetting(experiment: ClocksExperiment): ClockSetting {
   return clockSetting(experiment, Math.max(...honest) - Math.min(...honest));
 }
 
-/** Iterates to a fixed point, because a longer period allows more drift. Returns undefined if there isn't one. */
+/** Iterates to a fixed point, because a longer period allows more drift. Undefined if no period is long enough. */
 function shortestPeriod(setting: ClockSetting): number | undefined {
   let { periodMs } = setting;
   let needed = requiredPeriodMs(setting);

@@ -74,7 +74,7 @@ export function* exploreGossip({
   };
 }
 
-/** Wraps a node for the model checker. Its relevant state is the set of rumors it has, tracked from its events. */
+/** Wraps a node for the model checker. The node's state is the set of rumors it has, which we track from its events. */
 class ExploredNode implements Explorable<GossipNodeMessage> {
   readonly #process: Process<GossipNodeMessage>;
   readonly #knows = new Set<string>();

@@ -92,7 +92,7 @@ const stop = z
     z.literal('never'),
     z.strictObject({
       heard: z.int().min(2).max(1000).meta({
-        description: 'A node stops spreading a rumor once it has received it this many times.',
+        description: 'A node stops spreading a rumor after receiving the rumor this many times.',
       }),
     }),
     z.strictObject({
@@ -107,7 +107,7 @@ const stop = z
     z.strictObject({
       coin: z.int().min(1).max(1000).meta({
         description:
-          'Each time a node sends a rumor, it stops spreading it with probability 1/k (see `feedback`).',
+          'Each time a node sends a rumor, the node stops spreading that rumor with probability 1/k (see `feedback`).',
       }),
       feedback: z.boolean().default(true).meta({
         description: 'Only count a send if the recipient already knew the rumor.',
@@ -119,7 +119,7 @@ const stop = z
     title: 'never, {heard: k}, {counter: k}, or {coin: k}',
     description:
       'When a node stops spreading a rumor in the push, pull, and push-pull modes (Demers et al. 1987). ' +
-      'With `never`, it only stops after `roundsMax` rounds.',
+      'With `never`, a node stops only after `roundsMax` rounds.',
   });
 
 const userMode = z.strictObject({
@@ -164,7 +164,7 @@ const gossipSchema = z
       .optional()
       .meta({
         description:
-          'The maximum number of rounds that a node spreads a rumor in the push, pull, and push-pull modes. Default: ' +
+          'The maximum number of rounds for which a node spreads a rumor in the push, pull, and push-pull modes. Default: ' +
           '30, or unlimited with a `topology`.',
         unit: 'rounds',
       }),
@@ -264,7 +264,7 @@ const membershipSchema = z
       .optional()
       .meta({
         description:
-          'How long a node waits for a direct probe before asking other nodes to probe. It must be at most half ' +
+          'How long a node waits for a direct probe before asking other nodes to probe. This must be at most half ' +
           `of \`probeMs\`. Default: ${MEMBERSHIP_DEFAULTS.directMs}.`,
         unit: 'ms',
       }),

@@ -12,7 +12,7 @@ import { EARLY_SHARE } from './checks/graph-rounds.ts';
 /** A step function, sorted by step. Each value applies until the next entry. */
 type Steps = readonly (readonly [step: number, value: number])[];
 
-/** Every trace records at least the steps that `isSampledStep` picks with this density. */
+/** A sampling density for `isSampledStep`. Every trace records at least the steps that this density selects. */
 const STEPS_PER_DOUBLING = 32;
 
 export function gossipCurve(history: GossipHistory): RunCurve | undefined {

@@ -1,5 +1,5 @@
 /**
- * Loads a custom gossip mode, stores its code in the plan and the run folder, and checks that it didn't fail. The
+ * Loads a custom gossip mode, stores its code in the plan and the run folder, and checks that the mode didn't fail. The
  * process that runs the mode on each node is in `user-mode-process.ts`.
  */
 import { objectOf } from '../../checkers/record-fields.ts';

@@ -1,6 +1,6 @@
 /**
  * Determines exactly whether a point is in the convex hull of other points, and returns a proof either way: the weights
- * of a convex combination, or a half-space that contains all the other points but not this one.
+ * of a convex combination, or a half-space that contains the hull but not the point being tested.
  *
  * We run phase 1 of the simplex algorithm on sum w_j p_j = x, sum w_j = 1, w_j >= 0. If the sum of the artificial
  * variables can't reach 0, the dual solution gives the half-space (Farkas' lemma). Bland's pivot rule guarantees

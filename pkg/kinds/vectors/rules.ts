@@ -151,7 +151,7 @@ function inputDimension({ vectors: { inputs } }: VectorsExperiment): number {
   return 'uniform' in inputs ? inputs.uniform.dimension : (inputs[0]?.length ?? 0);
 }
 
-/** Returns the squared size of the inputs, or an upper bound on it if they're random. */
+/** Returns the squared size of the inputs. For random inputs, returns an upper bound. */
 function inputSizeSquared({ vectors: { inputs, rule } }: VectorsExperiment): Rational {
   if (!('uniform' in inputs)) {
     return VECTOR_RULES[rule].sizeSquared(parsePoints(inputs, inputs[0]?.length ?? 0));

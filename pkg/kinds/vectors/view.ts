@@ -131,7 +131,7 @@ function vectorsOutcome(result: VectorsResult, width: number): string[] {
   return titledLines(rows, width);
 }
 
-/** The smallest distance that printed coordinates must show: epsilon, or the input diameter if that's smaller. */
+/** The smallest distance that printed coordinates must resolve: the smaller of epsilon and the input diameter. */
 function visibleDistance(epsilon: ValueJson, [inputs]: readonly VectorRoundResult[]): number {
   return smallestDistance(toNumber(exactValue('rational', epsilon)), inputs?.diameter ?? 0);
 }

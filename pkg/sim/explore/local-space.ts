@@ -1,7 +1,7 @@
 /**
  * One process's local states, and the result of every event in each state. A step depends only on the process's own
- * state, so each (state, event) pair is computed once, no matter how many global states include it. To compute it, we
- * create a new process and replay a history that leads to the state.
+ * state, so each (state, event) pair is computed once, no matter how many global states include it. To compute a step,
+ * we create a new process and replay a history that leads to the state.
  *
  * A local state consists of the process's fingerprint and the records that later checks need. We verify, rather than
  * assume, that processes with equal states behave the same way: the first two histories that reach a state are both
@@ -44,7 +44,7 @@ export interface LocalSpaceOptions<M> {
   readonly make: () => Explorable<M>;
   /** Normalizes a record by sorting its lists, so that it doesn't depend on event order. */
   readonly canonical: (fact: Fact) => Json;
-  /** Returns the part of a record that's needed to check later records, or null if none of it is. */
+  /** Returns the part of a record that's needed to check later records, or null if no part is needed. */
   readonly lasting: (fact: Fact) => Json;
   readonly messages: Interner<ExploredMessage<M>>;
   readonly timers: TimerTable;
@@ -69,7 +69,7 @@ interface Entry {
   /** The event numbers of the timers that can fire next. */
   readonly firable: readonly number[];
   readonly past: History | undefined;
-  /** A second history that leads to this state, used to verify that both behave the same way. */
+  /** A second history that leads to this state, used to verify that both histories give the same behavior. */
   otherPast: History | undefined;
   readonly steps: Map<number, LocalStep>;
 }
@@ -115,7 +115,7 @@ export class LocalSpace<M> {
 
   /**
    * Verifies that a message with no effect in one state has no effect in any later state. The model checker relies on
-   * this when it treats those messages as delivered.
+   * this property when it treats such messages as delivered.
    * @returns the number of (state, message) pairs checked.
    */
   auditIdle(): number {

@@ -1,6 +1,6 @@
 /**
  * The core of the model checker. It visits each state of a transition system once, breadth first, so the first
- * counterexample that it finds is as short as possible. It then looks for traps, from which no end state is reachable.
+ * counterexample is as short as possible. It then looks for traps, which are sets of states that can't reach an end.
  *
  * Inspired by stateright's `checker/bfs.rs` and by Holzmann, The Spin Model Checker (2003).
  */

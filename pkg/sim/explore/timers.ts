@@ -14,7 +14,7 @@ type Change =
       readonly kind: 'setTimer';
       readonly timer: string;
       readonly afterMs: number;
-      /** With jitter, the duration ranges from `afterMs` to this. */ readonly latestMs?: number;
+      /** With jitter, the duration ranges from `afterMs` to this value. */ readonly latestMs?: number;
     }
   | { readonly kind: 'clearTimer'; readonly timer: string };
 
@@ -57,7 +57,7 @@ export class PendingTimers {
     return this.timers.flatMap(({ name }, i) => (this.#zoneAtFiring(i + 1) ? [name] : []));
   }
 
-  /** Returns the timers at the moment that `name` fires. They're unchanged if no such timer is pending. */
+  /** Returns the timers at the moment that `name` fires. If `name` isn't pending, the timers are unchanged. */
   firing(name: string): PendingTimers {
     const index = this.timers.findIndex((timer) => timer.name === name);
     const timer = this.timers[index];
@@ -90,7 +90,7 @@ export class PendingTimers {
     return new PendingTimers(this.timers, zone, this.now);
   }
 
-  /** Returns the same timers, with the clock moved forward to `ms` if it's behind. */
+  /** Returns the same timers, with the clock moved forward to `ms` if it reads less than that. */
   at(ms: number): PendingTimers {
     return new PendingTimers(this.timers, this.#zone, millis(Math.max(this.now, ms)));
   }
@@ -107,7 +107,7 @@ export class PendingTimers {
     return new PendingTimers(this.timers.toSpliced(index, 1), zone, this.now);
   }
 
-  /** Returns the zone when this timer fires, or undefined if it can't. Ties go to the timer that was set first. */
+  /** Returns the zone when this timer fires, or undefined if it can't fire next. Ties go to the timer set first. */
   #zoneAtFiring(index: number): Zone | undefined {
     const limit = (j: number): number => (j > 0 && j < index ? BELOW_ZERO : AT_MOST_ZERO);
     const row = (this.#zone[index] ?? []).map((bound, j) => Math.min(bound, limit(j)));

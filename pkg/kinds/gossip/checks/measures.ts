@@ -40,7 +40,7 @@ export interface RumorMeasures {
   readonly all: number;
   /** The run ended while a rumor was still spreading, so coverage and times are lower bounds. */
   readonly truncated?: true;
-  /** Payload messages per delivery (at least 1). Subtract 1 to get the relative message redundancy (Plumtree, 4.1). */
+  /** Payload messages per delivery (at least 1). Subtract 1 for the relative message redundancy (Plumtree, 4.1). */
   readonly payloadsPerDelivery: number | null;
   /** Control messages per delivery. */
   readonly controlPerDelivery: number | null;
@@ -51,8 +51,8 @@ export interface RumorMeasures {
   /** The time from the start of a rumor until its origin knew that all nodes had it. */
   readonly completeMs: DurationQuantiles | null;
   /**
-   * The exact prediction. It's available in fault-free runs for `spec`, for push, pull, and push-pull with no stop
-   * rule, and for push with a counter or coin stop rule as long as `roundsMax` doesn't stop it first.
+   * The exact prediction, which is available only in fault-free runs. It covers `spec`, the push, pull, and push-pull
+   * modes without a stop rule, and push with a counter or coin stop rule (unless `roundsMax` stops the nodes first).
    */
   readonly theory: RumorTheory | null;
   /** Only present if `topology` is set. */
@@ -72,7 +72,10 @@ export type RumorTheory =
 export interface MembershipMeasures {
   /** For each stopped node, how long the other nodes took to detect it. */
   readonly detectionMs: Readonly<Record<string, DurationQuantiles>>;
-  /** For each stopped node, how many others detected it and how many survivors didn't. Missing from older results. */
+  /**
+   * For each stopped node, how many nodes detected the failure and how many survivors didn't. Missing from older
+   * results.
+   */
   readonly noticed?: DetectionCounts;
   readonly falseSuspicions: number;
   readonly falseRemovals: number;
@@ -171,7 +174,7 @@ function rumorTheory(
   };
 }
 
-/** Whether nodes stay active for this many rounds of each rumor. They stop pulling if nothing new arrives in time. */
+/** Whether nodes stay active for `rounds` rounds of each rumor. Nodes stop pulling if nothing new arrives in time. */
 export function hasRoundsFor(
   { mode, publications, roundMs, roundsMax }: RumorsPlan,
   rounds: number,

@@ -14,10 +14,10 @@ import { getOrInsert } from '../../../core/maps.ts';
 /** A node that loses this fraction of its messages is indistinguishable from a crashed node. */
 const SEVERE_LOSS_SHARE = 0.5;
 
-/** How long after it ends a fault can still cause a suspicion or a removal. */
+/** How long a fault can still cause a suspicion or a removal after the fault has ended. */
 const FAULT_EFFECT_MS = 5000;
 
-/** The minimum time for a suspicion to expire when message loss prevents it from being refuted. */
+/** The minimum time for a suspicion to expire when message loss prevents the suspect from refuting it. */
 const UNREFUTED_MS = 1000;
 
 /** An upper bound on the number of sequential messages needed to detect a crash. */
@@ -49,7 +49,7 @@ export class MembershipFaults {
 
   /**
    * Whether a suspicion or removal was justified because either node was down or the network was partitioned. Any
-   * partition counts, because suspicions raised across it also spread to nodes that can reach the suspect.
+   * partition counts, because a suspicion that a partition causes also spreads to nodes that can reach the suspect.
    */
   justifies({ id, observer, at }: ViewChange): boolean {
     const away = this.#timeline.absences.filter((span) => span.id === id || span.id === observer);
@@ -79,7 +79,7 @@ export class MembershipFaults {
     return this.#timeline.wasDead(id, span) || this.#failsProbes(troubles, span);
   }
 
-  /** The maximum delay, in ms, that minor faults could have caused on a node. Infinity if it lost messages. */
+  /** The maximum delay, in ms, that minor faults could have caused on a node. Infinity if the node lost messages. */
   delayOf(id: NodeId, span: Span): number {
     const { links } = this.#timeline;
     const { loss, delayMs } = links.worstQuality(id, this.#ids, span);
@@ -91,7 +91,7 @@ export class MembershipFaults {
     return [...this.#timeline.pauses, ...this.#timeline.burns].filter((span) => span.id === id);
   }
 
-  /** Whether the faults that overlap this window add up to a probe timeout, including any time before the window. */
+  /** Whether the faults that overlap this window add up to a probe timeout. Fault time before the window counts too. */
   #failsProbes(faults: readonly Span[], window: Span): boolean {
     const touching = faults.filter((span) => overlaps(span, window));
     return coveredMs(touching, { from: 0, to: window.to }) >= this.#timeoutMs;

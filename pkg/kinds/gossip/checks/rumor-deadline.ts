@@ -1,4 +1,4 @@
-/** Computes the deadline for a rumor in `reliable` mode to reach every node and for its origin to confirm that. */
+/** Computes the deadline in `reliable` mode for a rumor to reach every node and for the origin to confirm delivery. */
 import { duration } from '../../../core/rounding.ts';
 import { RELIABLE_DEFAULTS } from '../../../algorithms/gossip/reliable/settings.ts';
 import { lackOfTimeExcuse, neededMs } from '../../../checkers/time-left.ts';

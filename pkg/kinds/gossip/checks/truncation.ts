@@ -1,4 +1,4 @@
-/** Detects whether a run ended while a rumor was still spreading, which makes its coverage and times too low. */
+/** Detects whether a run ended while a rumor was still spreading, in which case we underestimate coverage and times. */
 import type { GossipPlan } from '../../../algorithms/gossip/plan.ts';
 import type { Outcome } from '../../../checkers/check.ts';
 import { duration } from '../../../core/rounding.ts';
@@ -8,9 +8,9 @@ import { isRoundBased } from '../schema.ts';
 export interface FinalRumor {
   readonly startedAt: number;
   readonly lastHeardAt: number;
-  /** The live nodes that could still hear it. */
+  /** The number of live nodes that could still receive the rumor. */
   readonly reachable: number;
-  /** The live nodes that know it and haven't stopped spreading it. */
+  /** The number of live nodes that know the rumor and haven't stopped spreading it. */
   readonly telling: number;
 }
 
@@ -26,7 +26,8 @@ export function isTruncated({ plan, endsAt }: EndedRun, rumors: readonly FinalRu
   // With long delays, copies can still be in flight after every node has stopped.
   const endsWithLastStop = isRoundBased(mode) && 4 * delayMs < roundMs;
   return rumors.some(({ startedAt, lastHeardAt, reachable, telling }) => {
-    // A custom mode's pace is unknown, so we also consider a rumor finished once it's been idle as long as it spread.
+    // We don't know how fast a custom mode spreads rumors. We therefore also consider a rumor finished once it has been
+    // idle for as long as it spent spreading.
     const hasPace = typeof mode === 'object' && lastHeardAt > startedAt;
     const paceMs = hasPace ? lastHeardAt - startedAt + 2 * delayMs : Infinity;
     const isRecent = lastHeardAt + Math.min(spreading.pauseMs, paceMs) > endsAt;

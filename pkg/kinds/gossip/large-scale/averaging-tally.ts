@@ -35,12 +35,11 @@ export class AveragingTally {
     this.#results = new Float64Array(nodes).fill(Number.NaN);
   }
 
-  /** How many nodes have finished. */
   get ended(): number {
     return this.#ended;
   }
 
-  /** Makes this the last cycle. */
+  /** Makes `cycle` the last cycle. */
   conclude(cycle: number): void {
     this.#cycles = cycle;
   }

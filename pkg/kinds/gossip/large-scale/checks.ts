@@ -109,8 +109,8 @@ function coverageOutcome(history: LargeScaleHistory): Outcome {
 }
 
 /**
- * In `spec` mode, if k nodes end up knowing a rumor, we can treat it as a single step in which k senders informed just
- * k - 1 nodes. Because k isn't known in advance, we take a union bound over all its possible values.
+ * In `spec` mode, if k nodes end up knowing a rumor, we can treat the whole spread as one step in which k senders
+ * informed just k - 1 nodes. Because k isn't known in advance, we take a union bound over all possible values of k.
  */
 function reachTailBound(
   spreading: SpreadingModel,

@@ -9,7 +9,10 @@ import { invariant } from '../../../core/errors.ts';
 
 /** One hop or round of a rumor. */
 export interface StepFact extends Omit<LargeScaleFact<'spread'>, 'kind' | 'id'> {
-  /** The step number, starting at 0. Long runs on a graph merge steps into one record, which gets the last number. */
+  /**
+   * The step number, starting at 0. Long runs on a graph merge several steps into one record, numbered after its last
+   * step.
+   */
   readonly step: number;
   readonly at: number;
 }

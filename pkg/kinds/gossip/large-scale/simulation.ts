@@ -37,7 +37,7 @@ import { LargeScaleLinks } from './links.ts';
 import { averagersOf, spreadersOf } from './processes.ts';
 import { isRoundBased } from '../schema.ts';
 
-/** Only one in this many nodes acts at a time, up to `CONCURRENT_TURNS_MAX`, so that exchanges rarely overlap. */
+/** To keep exchanges from overlapping, only one in this many nodes acts at a time (at most `CONCURRENT_TURNS_MAX`). */
 const NODES_PER_CONCURRENT_TURN = 10_000;
 const CONCURRENT_TURNS_MAX = 64;
 
@@ -52,7 +52,7 @@ const SLICE_MS = 500;
 const PENDING_PER_NODE_MAX = 20;
 const PENDING_LIMIT_MIN = 5_000_000;
 
-/** User code gets one extra time limit per this many nodes, because garbage collection can take seconds. */
+/** The time limit for user code grows by 100% per this many nodes, because garbage collection can take seconds. */
 const NODES_PER_TIME_LIMIT = 250_000;
 
 export async function simulateLargeScale(
@@ -155,7 +155,7 @@ class LargeScaleSimulation {
       beforeTurns: flat && ((due, first, end) => prefetchRows(flat, due, first, end)),
       cycleMs: hasMillisecondSteps(plan) ? 1 : (rumors?.roundMs ?? averaging?.cycleMs ?? 1),
       ...(isOnGraph
-        ? // Shuffle the turns, because in node order a value could cross an entire line graph in one cycle.
+        ? // Shuffle the turns. If nodes acted in order, a value could cross an entire line graph in one cycle.
           { sparse: true, random: random.fork('turns') }
         : {
             together: Math.max(
@@ -163,7 +163,7 @@ class LargeScaleSimulation {
               Math.min(CONCURRENT_TURNS_MAX, Math.floor(nodes / NODES_PER_CONCURRENT_TURN)),
             ),
           }),
-      // Feedback in the middle of a round would make a node drop a rumor before it has responded to everyone.
+      // Feedback in the middle of a round would make a node drop a rumor before responding to everyone.
       inLockstep:
         rumors !== undefined &&
         rumors.mode !== 'push' &&

@@ -60,7 +60,7 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
             (isWeighted
               ? "The mean squared difference between each node's mass and its fair share (weight × mean), on a logarithmic scale. "
               : 'The variance of the estimates, on a logarithmic scale. ') +
-            'The prediction assumes many nodes, and small clusters converge faster.',
+            'The prediction assumes a large cluster. Small clusters converge faster.',
           step: 'cycle',
           y: { name: isWeighted ? 'mean square' : 'variance' },
           measured: squares,
@@ -71,8 +71,8 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
 }
 
 /**
- * Plots the imbalance per cycle on a graph. It doesn't shrink by a constant factor, because differences between
- * neighbors disappear quickly while differences between regions take longer.
+ * Plots the imbalance per cycle on a network topology. The imbalance doesn't shrink by a constant factor, because
+ * differences between neighbors disappear quickly while differences between regions last longer.
  */
 export function imbalanceFigure(
   history: AveragingRun,
@@ -91,7 +91,7 @@ export function imbalanceFigure(
     caption:
       "The mean squared difference between each node's mass and its fair share, on a logarithmic scale." +
       (shares.length > 1
-        ? ` The expected curve for this graph was computed for ${count(shares.length - 1, 'cycle')}.`
+        ? ` The expected curve for this topology was computed for ${count(shares.length - 1, 'cycle')}.`
         : ''),
     step: 'cycle',
     steps: cycles,

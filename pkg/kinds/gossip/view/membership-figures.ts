@@ -52,7 +52,7 @@ export function membershipFigures(history: GossipHistory): readonly Figure[] {
       kind: 'spans',
       title: titleOf(history),
       caption:
-        'Each block shows a node that was faulty or suspected, with faults shaded. Each row shows how another node ' +
+        'Each block shows a node that was faulty or suspected, with faults shaded. Each row shows how one observer ' +
         'saw it.' +
         (neverSuspected.length === 0
           ? ''
@@ -87,7 +87,7 @@ function beliefsOf(
   const beliefs = new Map<NodeId, Spans[number][]>();
   const place = places.get(observer) ?? -1;
   const deaths = bands.filter(({ role, nodes }) => role === 'dead' && nodes.includes(place));
-  /** An observer's view ends when it crashes. */
+  /** An observer's view ends when the observer crashes. */
   const lastsUntil = (from: number): number =>
     deaths.find((death) => death.from >= from)?.from ?? endMs;
   const open = new Map<NodeId, { readonly fromMs: number; readonly state: string }>();
