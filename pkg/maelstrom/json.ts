@@ -146,7 +146,7 @@ export function compareNumbers(a: Integer, b: Integer): number {
 
 /**
  * Whether the input has `UNSAFE_DIGITS_MIN` consecutive digits. We skip ahead to each index where such a run could end
- * and scan backward from there. A regular expression would read each digit several times, which is as slow as parsing.
+ * and scan backward. A regular expression would read each digit several times, making this test as slow as parsing.
  */
 function hasLongNumber(text: string): boolean {
   for (let end = UNSAFE_DIGITS_MIN - 1; end < text.length;) {

@@ -19,7 +19,7 @@ export const LIAR_DOCS: Readonly<Record<ProtocolLiar, string>> = {
   omit: 'drops half of its messages',
   replay: 'replaces half of its messages with earlier ones',
   alter:
-    'changes the numbers, strings, and booleans in its messages, differently for each half of the peers',
+    'changes the numbers, strings, and booleans in its messages, making different changes for each half of the peers',
 };
 
 type Send = Extract<Effect<UserMessage>, { kind: 'send' }>;
@@ -190,9 +190,9 @@ function partsOf(value: Json, path: string): readonly (readonly [string, Json])[
 }
 
 /**
- * Runs two honest processes under one ID. Peers at even indices hear from the first, and the rest hear from the second.
- * The second process receives some messages late, after the next message of the same kind. This makes the two processes
- * diverge even in protocols without inputs, while each one stays self-consistent.
+ * Runs two honest processes under one ID. Peers at even indices hear from the first process, and the other peers hear
+ * from the second. The second process receives some messages late, after the next message of the same kind. This delay
+ * makes the two processes diverge even in protocols without inputs, while each one stays self-consistent.
  */
 export class EquivocatingProcess implements Process<UserMessage> {
   readonly #halves: readonly [Process<UserMessage>, Process<UserMessage>];
@@ -235,7 +235,7 @@ export class EquivocatingProcess implements Process<UserMessage> {
 
   #route(send: Send, half: number): readonly Send[] {
     const isDelivered = this.#ids.indexOf(send.to) % 2 === half;
-    // An honest node would have sent the first process's messages to the second process's peers too.
+    // An honest node would have sent this message to every peer, including those that hear from the second process.
     if (half === 0 && !isDelivered) this.#lies.countExpected(send);
     if (half === 1 && isDelivered) this.#lies.countSent(send);
     return isDelivered ? [send] : [];
@@ -305,7 +305,7 @@ export class CustomByzantineProcess implements Process<UserMessage> {
     }
     if (event.kind !== 'message')
       return [...this.#stepLiar(event, now), ...this.#stepHonest(event, now)];
-    // Copy the message, because the strategy might modify it, and receivers share one object if the codec is skipped.
+    // Copy the message, because the strategy might modify it. When the codec is skipped, receivers share one object.
     const body = { ...event.body, body: toPlainData(event.body.body, 'message') };
     const liarEvent = handlerCall('message', [body.body, event.from]);
     return [...this.#stepLiar(liarEvent, now), ...this.#stepHonest({ ...event, body }, now)];

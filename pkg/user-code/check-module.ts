@@ -18,7 +18,7 @@ export type UserFunction = (argument: unknown) => unknown;
 /** Converts a recorded state to the value that's passed to user code. */
 export type Reviver = (recorded: RecordedState) => unknown;
 
-/** User code tried to read something that wasn't recorded. The message says what it was and how to fix the problem. */
+/** User code tried to read something that wasn't recorded. The message names the missing part and suggests a fix. */
 export class UnreadableError extends Error {}
 
 const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
@@ -29,7 +29,10 @@ const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
 const CHECK_SECTIONS = ['invariants', 'checks', 'measures', 'sometimes'];
 const FAILED_WRITE = /read.only|not extensible|Cannot (?:add|delete|define|redefine)/;
 
-/** Whether an error comes from a `#private` member or a `super` call in a Set or Map. Restored objects lack both. */
+/**
+ * Whether an error comes from accessing a `#private` member, or from a `super` call in a Set or Map subclass. Neither
+ * operation works on an object that was restored from a recorded state.
+ */
 export function needsInternals(error: unknown): boolean {
   return /private member|Receiver must be|incompatible receiver/.test(String(error));
 }
@@ -41,13 +44,13 @@ export class CheckModule {
   readonly #reviver: StateReviver;
   /** The functions that are known to write to their argument. */
   readonly #access = new Map<UserFunction, Access>();
-  /** The captured variables that handlers changed. `#capturedBy` has the first of them that each function reads. */
+  /** The captured variables that handlers changed. `#capturedBy` maps each function to the first one that it reads. */
   readonly #captured: readonly string[];
   readonly #capturedBy = new Map<UserFunction, string | undefined>();
   /** Caches, for each function and constant, whether the function might compare a value to that constant. */
   readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();
   #judge: UserFunction | undefined;
-  /** Errors that the current call caught, but that wouldn't have occurred with the original state. */
+  /** Errors that the current call caught and that wouldn't have occurred with the original state. */
   #caught: unknown[] = [];
   #isCalling = false;
   #unreadable: UnreadableError | undefined;
@@ -55,7 +58,7 @@ export class CheckModule {
   /**
    * @param code The module that defines the invariants and checks.
    * @param protocol The module that the nodes ran, if any.
-   * @param changed The variables in `protocol` that its handlers changed. This copy still has their initial values.
+   * @param changed The variables in `protocol` that its handlers changed. In this copy, they keep their initial values.
    */
   constructor(code: string, protocol: string | undefined, changed: readonly string[]) {
     this.realm = Realm.of(code);
@@ -66,7 +69,7 @@ export class CheckModule {
       );
     };
     const stale = code === protocol ? changed : [];
-    // A hidden variable, such as `store.get<items>`, is reached through its root or by a closure that captures it.
+    // Code reaches a hidden variable, such as `store.get<items>`, through its root (`store`) or through a closure.
     this.#captured = stale.flatMap((name) => /<([^<>]+)>$/.exec(name)?.[1] ?? []);
     const names = new Set(stale.map((name) => (name.endsWith('>') ? rootOf(name) : name)));
     this.#instance = this.realm.instantiate({
@@ -102,7 +105,7 @@ export class CheckModule {
   /**
    * Calls a function. If it throws a TypeError, it may have written to a read-only argument, so we retry with a copy.
    * @param argument Builds the argument from recorded states.
-   * @throws {UnreadableError} even if the function catches it.
+   * @throws {UnreadableError} even if the function catches that error.
    */
   call(judge: UserFunction, argument: (revive: Reviver) => unknown, first: Access): unknown {
     this.#judge = judge;
@@ -140,7 +143,7 @@ export class CheckModule {
       this.#caught.push(error);
   }
 
-  /** Searches all the code that the current function could call, which is everything but the other check functions. */
+  /** Whether the current function might compare a value to this constant. Searches all code but the other checks. */
   #isCompared(name: string): boolean {
     const known = getOrInsert(this.#compared, this.#judge, () => new Map());
     return getOrInsert(known, name, () => {
@@ -188,7 +191,7 @@ export class CheckModule {
   }
 }
 
-/** Code that tests for Sets and Maps wasn't written for arrays, so `Array.isArray` must not accept their views. */
+/** Makes `Array.isArray` reject Set and Map views, because code that tests for Sets and Maps doesn't expect arrays. */
 function hideArrayNature(realm: Realm): void {
   const classes = ['Set', 'Map'].map((name) => Object(realm.builtIn(name)));
   Reflect.set(
@@ -203,7 +206,7 @@ function isTypeError(error: unknown): boolean {
   return Reflect.get(Object(error), 'name') === 'TypeError';
 }
 
-/** Returns the protocol's values. If a separate checks file imports the same class or constant, prefers that copy. */
+/** Returns the protocol's values, preferring the checks file's copy of any class or constant that both files share. */
 function withSharedValues(
   protocol: string,
   own: ReadonlyMap<string, unknown>,

@@ -9,7 +9,7 @@ type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 /** The command that tells a node that another node responded to one of its clients. The argument is the request ID. */
 export const ANSWERED = 'answered';
 
-/** Tells a restarted node where its waiting clients should resume. The argument `{ids}` has one request ID each. */
+/** Tells a restarted node where its waiting clients should resume. The argument `{ids}` has a request ID per client. */
 export const RESUME_CLIENTS = 'go-on';
 
 const TIMER_PREFIX = 'request#';

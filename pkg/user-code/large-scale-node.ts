@@ -1,6 +1,6 @@
 /**
  * The `node` object in a large-scale simulation. All nodes share one set of methods, which act on the current node.
- * Each node gets its own object that inherits those methods, so anything that a handler stores on it stays private.
+ * Each node gets its own object that inherits those methods, so anything a handler stores on that object is private.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
@@ -52,7 +52,7 @@ export class LargeScaleNodes {
     return Object.create(this.#shared);
   }
 
-  /** Returns a virtual array of all nodes or all peers, because a million nodes can't each have their own copy. */
+  /** Returns a virtual array of all nodes or all peers, because a real array for each of a million nodes won't fit. */
   #view(name: 'ids' | 'peers'): readonly NodeId[] {
     const { cursor } = this;
     const length = name === 'ids' ? cursor.count : cursor.count - 1;

@@ -15,8 +15,8 @@ export interface PlannedRequest {
   readonly name: string;
   readonly args: Json;
   /**
-   * The client that issues this request after its previous request gets a response or `timeoutMs` elapses. If absent,
-   * the request doesn't wait for any other request.
+   * The client that issues this request. The client first waits until its previous request gets a response or
+   * `timeoutMs` elapses. If this field is absent, the request doesn't wait for any other request.
    */
   readonly client?: number;
 }
@@ -45,7 +45,7 @@ export interface ProtocolPlan {
   readonly forMs?: number;
   /** The run ends this long after the last request and the last fault. */
   readonly settleMs?: number;
-  /** Each request must get a response within this time after it arrives, or after the last fault ends. */
+  /** The time limit for a response, measured from when the request arrives or from when the last fault ends. */
   readonly answerMs?: number;
   /** What the run waits for if neither `forMs` nor `settleMs` is set. */
   readonly until: 'decided' | 'answered';
@@ -77,7 +77,7 @@ export function isTimed({ forMs, settleMs }: Pick<ProtocolPlan, 'forMs' | 'settl
   return forMs !== undefined || settleMs !== undefined;
 }
 
-/** Real clocks never show a time before 1970, so we start late enough that a backward jump stays after it. */
+/** Real clocks never show a time before 1970, so we start late enough that a backward jump can't go past 1970. */
 const JUMPING_CLOCK_START_MS = 1e12;
 
 /** Returns a node's wall-clock time when its monotonic clock reads `now`. */
@@ -94,7 +94,7 @@ export function timeOfDay(
   );
 }
 
-/** A message in a custom protocol. `kind` is used for traffic statistics, and comes from the body if it has one. */
+/** A message in a custom protocol. `kind` is used for traffic statistics. It comes from the body's `kind`, if any. */
 export interface UserMessage {
   readonly kind: string;
   readonly body: Json;

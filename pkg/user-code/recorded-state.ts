@@ -52,7 +52,7 @@ export function toStoredState(
   return { state, ...(types && { types }), ...(variables.length > 0 && { variables }) };
 }
 
-/** Malformed types aren't rejected here. They make the user's function throw, so its verdict is `unknown`. */
+/** Doesn't validate `types`. Malformed types make the user's function throw later, which gives an `unknown` verdict. */
 export function fromStoredState({
   state = null,
   types,

@@ -1,6 +1,6 @@
 /**
- * Records the successive states of one node. It runs after every event, so it remembers each object that it has seen
- * and compares references. An unchanged part costs no allocation, and its JSON is shared with the previous record.
+ * Records the successive states of one node. The recorder runs after every event, so to save time, it remembers each
+ * object and compares references. An unchanged part costs no allocation, and shares its JSON with the previous record.
  * Plain parts are frozen, so they can be passed to invariants without copying.
  */
 import { types as is } from 'node:util';
@@ -141,8 +141,8 @@ export class StateRecorder {
   }
 
   /**
-   * A fast path for unchanged primitives and plain objects, which make up most of a typical state. Before it returns
-   * false, it unmarks any objects that it marked, so that `#update` can visit them.
+   * A fast path for unchanged primitives and plain objects, which make up most of a typical state. Before returning
+   * false, this method unmarks any objects that it marked, so that `#update` can visit them.
    */
   #isUnchanged(slot: Slot, value: unknown, parent: Entry): boolean {
     if (!isSameValue(slot.value, value)) return false;
@@ -310,7 +310,7 @@ export class StateRecorder {
     return name === undefined ? type : { ...type, name };
   }
 
-  /** Members of a class that the module doesn't declare at its top level can't be restored, so they count as lost. */
+  /** If a class isn't declared at the module's top level, its members can't be restored, so they count as lost. */
   #classType(value: object): StateType {
     const kind = builtInClassOf(value);
     const lost = new Set<string | symbol>();
@@ -433,13 +433,13 @@ function itemsOf({ value, pairs }: Entry): readonly unknown[] {
 /** Returns a collection's enumerable keys, excluding its indices. */
 function fieldsOf(collection: object): readonly string[] {
   if (!isArray(collection)) return Object.keys(collection);
-  // Listing the keys turns each index into a string, which is slow. `includes` also finds holes.
+  // Avoid listing the keys, because turning each index into a string is slow. `includes(undefined)` also finds holes.
   const isDense = !collection.includes(undefined);
   if (isDense && Object.values(collection).length === collection.length) return NO_KEYS;
   return Object.keys(collection).filter((key) => String(Number(key) >>> 0) !== key);
 }
 
-/** Whether a value is an array or object literal, from any realm. `Array.prototype` is itself an array. */
+/** Whether a value is a plain array or object, from any realm. A plain array's prototype is itself an array. */
 function isPlain(value: object): boolean {
   const prototype = Reflect.getPrototypeOf(value);
   if (prototype === null) return false;
@@ -450,7 +450,7 @@ function isRoot(prototype: object): boolean {
   return Reflect.getPrototypeOf(prototype) === null;
 }
 
-/** The realm replaces `Date` with a subclass that reads the node's clock. */
+/** `Date` is matched by name, because the realm replaces it with a subclass that reads the node's clock. */
 function isBuiltInPrototype(prototype: object): boolean {
   const owner: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
   if (typeof owner !== 'function') return false;
@@ -459,7 +459,7 @@ function isBuiltInPrototype(prototype: object): boolean {
   );
 }
 
-/** Tests for deep equality. Key order matters, because an invariant can observe it in a loop or `JSON.stringify`. */
+/** Tests for deep equality. Key order matters, because an invariant can see the order in a loop or in JSON output. */
 export function isIdentical(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (isArray(a))

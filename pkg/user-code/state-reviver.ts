@@ -87,7 +87,7 @@ export class StateReviver {
     const value = this.#options.declared(name);
     if (typeof value !== 'object' || value === null) return value;
     if (is.isSet(value) || is.isMap(value)) {
-      // The real collection can't be read as an array, so only functions that need its identity get it.
+      // The real collection can't be read as an array, so we pass it only to functions that compare it by identity.
       revival.unfrozen += 1;
       if (!this.#options.isCompared(name)) return undefined;
     }
@@ -219,7 +219,7 @@ export class StateReviver {
   }
 }
 
-/** Follows one key in an alias path. Paths index Sets and Maps by position, so we convert real ones to arrays. */
+/** Follows one key in an alias path. Paths index Sets and Maps by position, so real Sets and Maps become arrays. */
 function partOf(value: unknown, key: string | number): unknown {
   const isCollection = typeof key === 'number' && (is.isSet(value) || is.isMap(value));
   return Reflect.get(isCollection ? [...value] : Object(value), key);

@@ -1,4 +1,4 @@
-/** Real-time limits on user code. They're mutable so that tests of code that hangs can shorten them. */
+/** Real-time limits on user code. They're mutable so that tests can shorten them when testing code that hangs. */
 export const userCodeTimeouts = {
   /** The limit for one protocol step or one call to an averaging rule. Both normally take less than a millisecond. */
   stepMs: 3000,

@@ -6,12 +6,12 @@
  * that arrive in the meantime go into the next write. The counter's value is the sum over all keys.
  *
  * Reads are the hard part. The store is only sequentially consistent, so it can return any past state that's no older
- * than what the client has already seen. However, a write brings the client up to the latest state, and it never reads
- * an older one after that. So a node writes its own key before it reads the others. Every write includes a unique
- * string, because the store is free to apply a no-op write to a past state.
+ * than what the client has already seen. However, a write brings the client up to the latest state, and the client
+ * never reads an older state after that. So a node writes its own key before it reads the other nodes' keys. Every
+ * write includes a unique string, because the store is free to apply a no-op write to a past state.
  *
- * A process might be replacing one that was killed, so it reads the node's key before writing it for the first time. To
- * make sure that this read is up to date, it first writes a different key.
+ * A process might be replacing a killed process, so it reads the node's key before its first write to that key. To
+ * make sure that this read is up to date, the process first writes a different key.
  *
  * Partitions don't affect services. If the store doesn't respond in time, the client gets an error.
  */

@@ -1,4 +1,4 @@
-/** Wraps a body for transport by a node's host, which adds the addresses and counts messages by `kind` (the type). */
+/** Wraps a body so that a node's host can send it. The host adds the addresses and counts messages by `kind` (type). */
 import { isPayload } from '../../algorithms/gossip/rumor.ts';
 import { isBody, type Body } from '../message.ts';
 import { isRecord } from '../../core/json.ts';

@@ -1,5 +1,5 @@
 /**
- * Combines a node with its host, for use in both real processes and virtual time. It handles `init` itself by creating
+ * Combines a node with its host, for use in both real processes and virtual time. This class handles `init` by creating
  * the `Node`, then passes all other messages to that node. Messages that arrive before `init` are buffered, because
  * other nodes might be initialized first.
  */

@@ -19,7 +19,7 @@ export class RpcError extends LabError {
   }
 }
 
-/** Converts a handler's exception to `malformed-request` if the request was invalid, or `crash` if unexpected. */
+/** Converts a handler's exception to `malformed-request` if the request was invalid, or to `crash` otherwise. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   // In virtual time, a program's errors come from another realm and fail `instanceof Error`.

@@ -51,7 +51,7 @@ function isLong(value: BigJson): value is readonly BigJson[] {
 
 /**
  * A completed read whose long result list is rebuilt on every access. The list isn't an own property, so object spread
- * and JSON serialization omit it. Use `opToJson` to include it.
+ * and JSON serialization omit it. Use `opToJson` to include the list.
  */
 class LongRead implements Op {
   readonly index: number;
@@ -85,7 +85,7 @@ const UINT32_MAX = 0xffff_ffff;
  * memory. A node usually appends to its set, so earlier responses are prefixes of later ones and can share one list.
  */
 class ReadStore {
-  /** For each node, the longest of its most recent responses that are all prefixes of one another. */
+  /** For each node, the list that its latest responses share. Each of those responses is a prefix of this list. */
   readonly #latest = new Map<string, BigJson[]>();
 
   /** Stores a value and returns a function that produces a fresh copy of it. */

@@ -79,7 +79,7 @@ function classOf({ error }: Op): string {
   return textOrJson(jsonListOf(error)[0] ?? error);
 }
 
-/** Functions that don't ever have to succeed, because the `kafka` workload uses them to disrupt clients. */
+/** Functions that are allowed to fail every time, because the `kafka` workload uses them to disrupt clients. */
 const MAY_ALL_FAIL = new Set(['crash', 'debug-topic-partitions']);
 
 /**

@@ -29,7 +29,7 @@ export interface TestOutcome {
   readonly results: CheckResult;
 }
 
-/** The most that a task's time can lag the real clock. This avoids a burst of operations after the machine stalls. */
+/** How far a task's time can lag behind the real clock. This limit prevents a burst of operations after a stall. */
 const LATE_MS = 10;
 
 /** The maximum and minimum wait between ticks. */

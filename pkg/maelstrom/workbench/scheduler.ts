@@ -39,7 +39,7 @@ export class TaskScheduler {
   }
 
   /**
-   * Runs every task that's due by `ms`. Each task sees the clock at its due time, but never earlier than `ms - lateMs`.
+   * Runs every task that's due by `ms`. Each task sees its own due time on the clock, or `ms - lateMs` if that's later.
    * This keeps overdue tasks from appearing to run on time after the machine stalls.
    */
   advance(ms: number, lateMs = Infinity): void {

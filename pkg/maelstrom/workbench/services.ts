@@ -21,7 +21,7 @@ export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchServ
 
 /**
  * Connects the services to a run's network. Service messages have the same latency as node messages.
- * @param onReply Called when a node sends a response to a service. Responding to it could start an endless loop.
+ * @param onReply Called when a node sends a response to a service. The service stays silent to avoid an endless loop.
  */
 export function startServices(
   network: Network,
@@ -45,7 +45,7 @@ export function startServices(
   }
 }
 
-/** Detects responses. Some libraries set `in_reply_to` on every message, so a known request type takes precedence. */
+/** Detects responses. A known request type never counts, because some libraries set `in_reply_to` on every message. */
 function isReply({ type, in_reply_to: id = null }: AnyBody): boolean {
   const name = typeof type === 'string' ? type : '';
   if (['read', 'write', 'cas', 'ts'].includes(name)) return false;

@@ -292,7 +292,7 @@ export class Session {
   }
 }
 
-/** Returns a function that calls `then` once it has been called `count` times. */
+/** Returns a function that has to be called `count` times before it calls `then`. */
 function afterCalls(count: number, then: () => void): () => void {
   let left = count;
   return () => {

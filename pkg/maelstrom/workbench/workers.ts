@@ -37,7 +37,7 @@ interface Worker {
   readonly node: string;
   process: number;
   busy: boolean;
-  /** Created for the first operation. Unless the client is reusable, it's replaced after an indefinite operation. */
+  /** Created on the worker's first operation, and replaced after an indefinite operation unless it's reusable. */
   client: { readonly rpc: RpcClient; readonly program: WorkloadClient } | undefined;
 }
 

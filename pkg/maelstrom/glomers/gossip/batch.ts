@@ -48,8 +48,8 @@ export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch 
       if (parsed === undefined) throw badShape(message, 'messages', 'gossip messages');
       return parsed;
     }),
-    // It's safe for the digest to cover any number of IDs, because the engine never enumerates its own IDs or the ones
-    // that it has received contiguously.
+    // It's safe for the digest to cover any number of IDs. The engine never iterates over the IDs of its own rumors, or
+    // over IDs that it has received without gaps.
     has: asIdSpans(has, 'has', Number.MAX_SAFE_INTEGER),
     round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_ROLES),
   };

@@ -6,11 +6,11 @@
  *
  * Rounds stay synchronized without a shared clock because all nodes receive the hub's batch at about the same time.
  * Each node then waits for `pauseMs` before sending its rumors, so the batches reach the hub together. When the first
- * batch arrives, the hub waits slightly longer than the rest usually take, then sends the result. On average, a value
- * waits for half a round and then takes two hops.
+ * batch arrives, the hub waits slightly longer than the other batches usually take to arrive, and then sends the
+ * result. On average, a value waits for half a round and then takes two hops.
  *
  * Every batch in a round carries its sender's digest, and nodes request any rumors they're missing. If a node sees that
- * the hub has fallen behind, it sends the hub a batch. An unresponsive hub is replaced (see `HubSelector`).
+ * the hub is missing rumors, the node sends the hub a batch. An unresponsive hub is replaced (see `HubSelector`).
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { DelayEstimate } from '../../../algorithms/gossip/reliable/delays.ts';
@@ -53,7 +53,7 @@ class HubRounds implements RumorForwarder {
   readonly #lateness: DelayEstimate;
   /** The nodes whose batches the hub will acknowledge with its next result. */
   readonly #collected = new Set<NodeId>();
-  /** Whether the current batch treats this node as the hub, in which case we must forward its rumors. */
+  /** Whether the current batch treats this node as the hub, in which case we must forward the batch's rumors. */
   #collecting = false;
   /** When the last batch from the hub arrived. */
   #hubBatchAt = -Infinity;
@@ -118,7 +118,7 @@ class HubRounds implements RumorForwarder {
     if (now - this.#roundBeganAt > gatherMs.maxMs) this.#roundBeganAt = now;
     else this.#lateness.sample(now - this.#roundBeganAt, now);
     this.#collected.add(from);
-    // Make an early node wait for the others. Otherwise, it would pull the hub out of sync with them.
+    // Make an early node wait for the other nodes. Otherwise, its batch would pull the hub out of sync with them.
     const inStep = now >= this.#spreadAt + IN_STEP_PAUSES * pauseMs;
     this.#scheduleSpread(inStep ? now + this.#lateness.waitMs(now) : this.#fallbackAt);
   }
@@ -203,8 +203,8 @@ class HubRounds implements RumorForwarder {
  *
  * No node is suspected until the hub times out. At that point, we suspect every node that's been silent since we sent
  * the unacknowledged batch. A node that's partitioned from the hub thus becomes its own hub and sends to all nodes. The
- * nodes that it can reach soon converge on whichever of them is listed first. Any message clears suspicion of its
- * sender.
+ * nodes on its side of the partition soon settle on the first of them in the list as their hub. We stop suspecting a
+ * node as soon as we receive any message from it.
  */
 class HubSelector {
   readonly #self: NodeId;

@@ -1,7 +1,7 @@
 /**
  * Detects laggards, which are peers that missed old rumors because of a partition. Anti-entropy would eventually find
  * them, but it checks only one peer at a time, whereas the digest in a laggard's batch reveals the gap immediately.
- * This node then sends its own digest, and the peer requests the missing rumors.
+ * This node then sends the laggard a digest, and the laggard requests the missing rumors.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { spansCover, type IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
@@ -21,7 +21,7 @@ interface DigestSnapshot {
 /** Tracks when we last sent our digest to a laggard. */
 interface Backoff {
   readonly sentAt: number;
-  /** The minimum wait before resending. It doubles each time, in case no node can supply the missing rumor anymore. */
+  /** The minimum wait before resending. It doubles each time, because the missing rumor may be lost permanently. */
   readonly delayMs: number;
 }
 

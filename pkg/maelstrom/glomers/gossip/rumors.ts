@@ -168,7 +168,8 @@ export class Rumors implements GossipOutbox {
 }
 
 /**
- * Converts a value to a gossip payload. Payloads can't hold large integers, so we send those values as JSON strings.
+ * Converts a value to a gossip payload. Payloads can't hold large integers, so a value that contains one is sent as a
+ * JSON string.
  */
 function pack(value: BigJson): Payload {
   return isPayload(value) && !isPacked(value) ? value : { json: jsonText(value) };

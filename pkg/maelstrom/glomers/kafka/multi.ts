@@ -101,7 +101,7 @@ function messagesOf(log: BigJson | undefined): readonly BigJson[] {
   return Array.isArray(log) ? log : [];
 }
 
-/** An update fails after this many consecutive conflicts, which is more than contention alone would cause. */
+/** The number of consecutive conflicts after which an update fails. Contention alone wouldn't cause this many. */
 const ATTEMPTS_MAX = 100;
 
 /**

@@ -1,8 +1,8 @@
 /**
  * Checks transactions that read and write registers. Each value is written only once per key. All we know about the
- * version order is that the initial nil comes first, and that a value read by a transaction precedes the value it then
- * writes. As a result, this checker finds fewer dependencies than the list checker and rarely detects G0. Source:
- * `elle.rw-register` with `wfr-keys`, as Maelstrom configures it.
+ * version order is that the initial nil comes first, and that if a transaction reads a value and then writes another,
+ * the value it read comes first. So this checker finds fewer dependencies than the list checker and rarely detects G0.
+ * Source: `elle.rw-register` with `wfr-keys`, as Maelstrom configures it.
  */
 import { getOrInsert } from '../../../core/maps.ts';
 import type { OperationHistory } from '../history.ts';
@@ -32,7 +32,7 @@ import { Numbering } from './numbering.ts';
 
 /**
  * The history is valid if it has no anomaly that the consistency models forbid. The result uses Elle's keys. Elle
- * allows reads of values that no transaction wrote, such as 0 for an unwritten key, so we report those in `warning`.
+ * allows reads of values that were never written, such as 0 for an unwritten key, so such reads only get a `warning`.
  */
 export function checkRwRegister(
   history: OperationHistory,
@@ -121,20 +121,20 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
     });
 }
 
-// The known version order for registers. The initial nil precedes every value, and a value that a transaction reads
-// precedes the value it then writes (writes follow reads). Source: `elle.rw-register`.
+// The known version order for registers. The initial nil precedes every value. If a transaction reads a value and then
+// writes another, the value it read comes first (writes follow reads). Source: `elle.rw-register`.
 
 /** The numbered values of one key (0 is nil) and each value's known immediate successors. */
 interface RegisterVersions {
   readonly key: BigJson;
   readonly values: readonly BigJson[];
-  /** For each value, the numbers of the values written by transactions that had read it. */
+  /** For each value, the numbers of the values that transactions wrote after reading that value. */
   readonly next: readonly ReadonlySet<number>[];
   /** Groups of values whose order forms a cycle. No dependencies can be inferred from such an order. */
   readonly cyclic: readonly (readonly BigJson[])[];
 }
 
-/** Returns the first read of each key that the transaction hadn't yet written. These observe other transactions. */
+/** Returns the first read of each key that the transaction hadn't yet written. Such reads see other transactions. */
 function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
   if (type !== 'ok') return [];
   const touched = new Set<ValueKey>();

@@ -47,8 +47,8 @@ export function checkSetFull(history: OperationHistory, options: SetFullOptions)
  * Processes operations one at a time in history order, so it doesn't have to store read results.
  *
  * A naive implementation compares every element with every read. Here, a read only touches the elements it returned.
- * Every read since an element was last seen must have omitted it, and a short stack gives the latest invocation among
- * the last k reads. A read therefore costs time proportional to its length, no matter how many elements it omits.
+ * Every read since an element was last seen must have omitted that element, and a short stack gives the latest
+ * invocation among those reads. A read thus takes time proportional to its length, however many elements it omits.
  */
 class SetFullChecker {
   readonly #options: SetFullOptions;

@@ -22,7 +22,7 @@ const ASSIGN_CHANCE = 1 / 64;
 const UNPOLLED_CHANCE = 1 / 3;
 /** The mean time between crashes for each client, in milliseconds. */
 const CRASH_EVERY_MS = 30_000;
-/** The time limit and polling interval for the final phase. It needs a limit because messages can be lost forever. */
+/** The time limit and polling interval for the final phase. Without a limit, a lost message would stall it forever. */
 const FINAL_MS = 10_000;
 const FINAL_POLL_EVERY_MS = 200;
 

@@ -16,9 +16,9 @@ interface TransactionOptions {
   readonly write: 'append' | 'w';
 }
 
-/** Each active key is this many times as likely to be chosen as the key before it in the list. */
+/** The probability of choosing an active key, relative to the previous key in the list. */
 const KEY_BASE = 2;
-/** Keys are chosen only from this many positions at the end of the list, to keep powers of `KEY_BASE` finite. */
+/** The number of positions at the end of the list that keys are chosen from. It keeps powers of `KEY_BASE` finite. */
 const POSITIONS_MAX = 1000;
 
 /** One step of a transaction. It writes `value`, or reads the key if `value` is undefined. */

@@ -1,8 +1,8 @@
 /**
  * The nemesis starts and stops faults during a run and chooses their partitions and target nodes. Faults are scheduled
- * independently. Each one starts along with the first operation, so nodes have to find each other on an already faulty
- * network. The time between a fault's starts and stops is uniformly distributed in [0, 2 * interval]. Source: Jepsen,
- * `nemesis/combined.clj`.
+ * independently. Each fault first starts at the same time as the first operation, so nodes have to find each other on
+ * an already faulty network. The time between a fault's starts and stops is uniformly distributed in [0, 2 * interval].
+ * Source: Jepsen, `nemesis/combined.clj`.
  */
 import type { BigJson } from '../../json.ts';
 import { type Random, pick } from '../../../core/random.ts';

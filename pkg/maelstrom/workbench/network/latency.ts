@@ -11,7 +11,7 @@ export interface Latency {
 }
 
 /**
- * Samples a message's latency in whole milliseconds. Messages to and from clients have no latency, because it would
+ * Samples a message's latency in whole milliseconds. Messages to and from clients aren't delayed, because that would
  * hide anomalies. `uniform` picks an integer in [0, 2 * mean). Unlike in Maelstrom, `exponential` accepts a mean of 0.
  */
 export function sampleLatency(latency: Latency, src: string, dest: string, random: Random): number {

@@ -2,11 +2,11 @@
  * Simulates the network between nodes, clients, and services, with latency, one-way and two-way partitions, loss, and
  * duplication. It's a state machine driven by the scheduler's clock. Source: Maelstrom's `net.clj`.
  *
- * As in Maelstrom, each recipient has a queue ordered by deadline and handles one message at a time. After dequeuing a
- * message, it drops the message if it's partitioned from the sender, and otherwise waits until the deadline to receive
- * it. This means that links aren't FIFO, and that a message dequeued before a partition starts still arrives. It also
- * means that a dequeued message blocks newer messages with earlier deadlines, even those from clients. We keep this
- * last quirk deliberately because it affects all published latency figures.
+ * As in Maelstrom, each recipient has a queue ordered by deadline and handles one message at a time. If the recipient
+ * is partitioned from the sender when it dequeues a message, the message is dropped. Otherwise, the message is received
+ * at its deadline. As a result, links aren't FIFO, and a message dequeued before a partition starts still arrives. A
+ * dequeued message also blocks newer messages with earlier deadlines, even those from clients. We keep this last quirk
+ * deliberately because it affects all published latency figures.
  */
 import type { Random } from '../../../core/random.ts';
 import type { AnyMessage } from '../../message.ts';
@@ -77,7 +77,7 @@ export class Network {
     return this.#endpoints.get(endpoint)?.queue.size ?? 0;
   }
 
-  /** Drops all messages to a crashed endpoint, including those in flight, until it's registered again. */
+  /** Drops all messages to a crashed endpoint, including those in flight, until the endpoint is registered again. */
   markDead(endpoint: string): void {
     const found = this.#endpoints.get(endpoint);
     if (found === undefined) return;

@@ -45,7 +45,7 @@ const LIST_MAX = { servers: 1000, clients: 50 };
 /** If a message's JSON is longer than this many characters, its long fields are omitted. */
 const TEXT_MAX = 200_000;
 
-/** The length limit for each field in an oversized message, and for the sender's name if it's still too long. */
+/** The length limit for each field in an oversized message. If that isn't enough, it applies to `src` too. */
 const FIELD_MAX = 1000;
 
 /** Returns a JSON excerpt of the message. `text` supplies the full JSON and isn't called if a list is truncated. */

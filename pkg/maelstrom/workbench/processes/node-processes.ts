@@ -22,7 +22,7 @@ export class NodeProcesses implements NodePort {
   readonly #processes = new Map<string, NodeProcess>();
   /** The open log file for each node. */
   readonly #files = new Map<string, number>();
-  /** Kills the nodes' process groups if the runner is killed. Their stdin would close, but they might ignore that. */
+  /** Kills the nodes' process groups if the runner is killed, because a node might not exit when its stdin closes. */
   readonly #watchdog = new Watchdog({ signal: 'KILL' });
   /** The nodes that have buffered messages waiting to be flushed. */
   readonly #pending = new Set<NodeProcess>();

@@ -1,5 +1,5 @@
 /**
- * Formats operations in Jepsen's history notation, which the commands in Maelstrom's guide search for. Transaction
+ * Formats operations in Jepsen's history notation, so that the search commands in Maelstrom's guide work. Transaction
  * steps and error names are printed as keywords, as in `[:r 9 nil]` and `:net-timeout`.
  */
 import { jsonText, type BigJson } from '../../json.ts';

@@ -64,7 +64,8 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
     {
       ...frame,
       title: `Latency ${windows}`,
-      caption: 'The 0.5 curve shows the median latency, and the 1 curve shows the maximum.',
+      caption:
+        'The curve for quantile 0.5 shows the median latency, and the curve for quantile 1 shows the maximum.',
       y: latency,
       series: quantileSeries(points, windowS),
     },

@@ -5,7 +5,7 @@ import type { TestSettings } from '../settings.ts';
 /** We warn if less than this fraction of the requested operations started. */
 const SHARE_MIN = 0.9;
 
-/** With fewer operations, random variation could explain the difference. */
+/** If fewer operations than this are expected, random variation could explain a shortfall. */
 const EXPECTED_MIN = 1000;
 
 const NS_PER_S = 1e9;

@@ -9,7 +9,7 @@ import { jsonListOf } from '../checkers/values.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 
 const TIMEOUT_MIN_MS = 1000;
-/** A client guesses the old value about one time in five, so it can't plausibly miss more often than this. */
+/** The most failed `cas` calls that chance can explain. A client guesses the old value about one time in five. */
 const MISSES_MAX = 100;
 
 export const linKvWorkload: Workload = {

@@ -51,8 +51,8 @@ export interface Workload {
   readonly doc: string;
   readonly rpcs: readonly RpcDefinition[];
   /**
-   * The operations that don't change any state, so a failure definitely had no effect. `never` means that clients don't
-   * interpret errors, so every error makes the operation indefinite.
+   * The operations that don't change any state, so they definitely have no effect when they fail. `never` means that
+   * clients don't interpret errors, so every error makes the operation indefinite.
    */
   readonly idempotent: readonly string[] | 'never';
   /** Whether a client can be reused after an indefinite operation. */

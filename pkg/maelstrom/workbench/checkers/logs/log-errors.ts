@@ -51,7 +51,8 @@ export function abortedAndGarbagePolls({ polls, findSend }: LogOps): {
 
 /**
  * Finds messages that were never polled even though a later message in the log was. If a message has several offsets,
- * we use the most lenient one: the first if it was polled, and the last when deciding whether it should have been.
+ * we use the most lenient one. That's the first offset for a message that was polled, and the last offset when
+ * deciding whether a message should have been polled.
  */
 export function lostWrites(
   ops: LogOps,

@@ -33,7 +33,7 @@ export function errorsWithinPolls({ polls }: LogOps, orders: Orders): OrderError
   return checker;
 }
 
-/** Finds ordering errors between consecutive polls by the same process. A newly assigned key starts over. */
+/** Finds ordering errors between consecutive polls by one process. A newly assigned key has no previous poll. */
 export function errorsBetweenPolls(
   history: OperationHistory,
   { polls }: LogOps,

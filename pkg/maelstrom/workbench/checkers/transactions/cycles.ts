@@ -226,7 +226,7 @@ function isComplete({ base, order }: CycleSpec, { rw, lastRw, ordered }: SearchS
   return base !== 'G2-item' || rw > 1;
 }
 
-/** Rejects paths that visit a node twice, because they're made of smaller cycles that may have other types. */
+/** Rejects any path that visits a node twice, because it consists of smaller cycles that may have other types. */
 function isSimple(steps: readonly CycleStep[]): boolean {
   return new Set(steps.map(({ from }) => from)).size === steps.length;
 }

@@ -119,7 +119,7 @@ export function isForbidden(anomaly: Anomaly, models: readonly string[]): boolea
     .some((model) => MODELS[model]?.forbids.some((family) => implied.has(family)));
 }
 
-/** Returns the weakest models that the anomalies violate, and the stronger models that they rule out as a result. */
+/** Returns the weakest models that the anomalies violate, and the stronger models that are ruled out as a result. */
 export function violatedModels(anomalies: readonly Anomaly[]): {
   readonly not: readonly string[];
   readonly alsoNot: readonly string[];

@@ -28,7 +28,7 @@ interface Findings {
   readonly graph: DependencyGraph;
   /** Explains why a data dependency orders the first transaction before the second. */
   readonly explain: (reason: EdgeReason, from: string, to: string) => string;
-  /** Whether an incomplete search makes the verdict `unknown`. In Maelstrom, it doesn't for registers. */
+  /** Whether an incomplete search makes the verdict `unknown`. This is false for registers, as in Maelstrom. */
   readonly unknownIfIncomplete: boolean;
 }
 
@@ -120,7 +120,7 @@ function linkProcesses(graph: DependencyGraph, transactions: readonly Transactio
 
 /**
  * Links each successful transaction to the transactions that started after it completed, omitting transitive edges.
- * When T completes, its predecessors leave the frontier because they can reach later transactions through T. This
+ * When a transaction T completes, its predecessors leave the frontier because T links them to later transactions. This
  * bounds each transaction's in-degree by the concurrency.
  */
 function linkRealtime(graph: DependencyGraph, transactions: readonly Transaction[]): void {
