@@ -67,7 +67,7 @@ export class FaultBudget {
     return nodes.filter(isFaulty).map(({ id }) => id);
   }
 
-  /** Returns the number that f limits: the total number of faulty nodes, or the most in any one neighborhood. */
+  /** Returns the count that f limits: all faulty nodes, or the largest number of faulty nodes in one neighborhood. */
   countAmong(nodes: readonly NodeFailures[]): number {
     const faulty = this.faultyAmong(nodes);
     const receivers = this.#receivers;

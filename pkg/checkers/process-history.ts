@@ -17,7 +17,7 @@ export class ProcessHistory {
   readonly severed = new Set<NodeId>();
   /** The state summary that the process reported when it exited. */
   view: JsonObject = {};
-  /** Describes events that occurred at an impossible point, such as after a decision or a crash. */
+  /** Describes events that occurred at an impossible time, such as after a decision or a crash. */
   readonly misplaced: string[] = [];
 
   constructor(id: NodeId) {
@@ -28,12 +28,12 @@ export class ProcessHistory {
     return this.crash !== undefined || this.gone !== undefined;
   }
 
-  /** The node was killed without warning, by the schedule or externally, so its last events and counts are lost. */
+  /** The schedule or something external killed the node without warning, so its last events and counts are lost. */
   get diedAbruptly(): boolean {
     return this.crash === undefined && this.gone !== undefined;
   }
 
-  /** Whether a crash wiped out some or all of the node's message counts, so that we don't know how much it sent. */
+  /** Whether a crash erased some or all of the node's message counts. If so, we don't know how much the node sent. */
   get uncounted(): boolean {
     if (this.counts.at(-1)?.isComplete === true) return false;
     return this.restarts > 0 || this.diedAbruptly || (this.dead && this.counts.length === 0);

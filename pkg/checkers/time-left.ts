@@ -1,12 +1,12 @@
 /**
  * Decides whether a missing event is a violation or the run simply ended too early. A protocol that resends lost
- * messages may need several attempts, so we allow enough attempts that they're very unlikely to all fail.
+ * messages may need several attempts, so we allow enough time that at least one is almost certain to succeed.
  */
 import { duration } from '../core/rounding.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
 
-/** A missing event is a violation only if a correct program would miss it with less than this probability per run. */
+/** A missing event is a violation only if a correct program's chance of missing it in a run is below this value. */
 export const FALSE_ALARM_PROBABILITY = 1e-6;
 
 /** How quickly a protocol produces an expected event. */

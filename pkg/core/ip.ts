@@ -13,7 +13,7 @@ export function isLoopback(ip: string): boolean {
   return ip === 'localhost' || ip === '::1' || (isIpv4(ip) && ip.startsWith('127.'));
 }
 
-/** Maps `localhost` to 127.0.0.1, even if the system prefers ::1. Other names can vary by machine, so they're kept. */
+/** Maps `localhost` to 127.0.0.1, even if the system prefers ::1. Other names vary by machine and are left as is. */
 export function resolveLocalhost(ip: string): string {
   return ip === 'localhost' ? '127.0.0.1' : ip;
 }

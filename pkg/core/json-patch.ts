@@ -5,7 +5,7 @@ export type Operation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: Json }
   | { readonly op: 'remove'; readonly path: string };
 
-/** Returns the operations that turn `before` into `after`. Subtrees that they share by reference are skipped. */
+/** Returns the operations that turn `before` into `after`. Skips subtrees that the two values share by reference. */
 export function diff(before: Json, after: Json, path = ''): readonly Operation[] {
   if (before === after) return [];
   if (isArray(before) && isArray(after)) return diffLists(before, after, path);
@@ -83,7 +83,7 @@ export function applyPatch(before: Json, patch: Json): Json | undefined {
   return root[''];
 }
 
-/** Returns a writable copy of the container at `key`, and stores it in `parent`. Each container is copied only once. */
+/** Replaces the container at `parent[key]` with a writable copy, and returns the copy. Nothing is copied twice. */
 function ownCopy(parent: Container, key: string, copies: Set<unknown>): Container | undefined {
   const child: unknown = Object.hasOwn(parent, key) ? Reflect.get(parent, key) : undefined;
   if (!isContainer(child)) return undefined;

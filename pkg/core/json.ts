@@ -32,7 +32,7 @@ export function isSameJson(a: unknown, b: unknown): boolean {
   );
 }
 
-/** A deep copy, several times faster than `structuredClone`. It keeps any `undefined` that the value contains. */
+/** Makes a deep copy several times faster than `structuredClone` does. Nested `undefined` values are preserved. */
 export function copyJson<T>(value: T): T;
 export function copyJson(value: unknown): unknown {
   if (isArray(value)) return value.map(copyJson);
@@ -42,7 +42,7 @@ export function copyJson(value: unknown): unknown {
   return copy;
 }
 
-/** Sets a field, even if it's named `__proto__`, where a plain assignment would change the prototype. */
+/** Sets a field, even one named `__proto__`. A plain assignment to that name would change the prototype. */
 export function setField<T>(object: Record<string, T>, key: string | number, value: T): void {
   if (key !== '__proto__') object[key] = value;
   else Object.defineProperties(object, Object.getOwnPropertyDescriptors({ [key]: value }));

@@ -1,11 +1,11 @@
 /** Splits streamed text into lines, regardless of chunk boundaries. */
 
-/** Receives a line without its `\n`, and its number, starting at 1. */
+/** Receives a line's text (without the `\n`) and its 1-based line number. */
 type LineHandler = (text: string, number: number) => void;
 
 interface LineLimit {
   readonly charactersMax: number;
-  /** Receives the start of a line as soon as it exceeds the limit. The rest of that line is dropped. */
+  /** Called with the start of a line as soon as the line exceeds the limit. The rest of the line is dropped. */
   readonly onTooLong: LineHandler;
 }
 

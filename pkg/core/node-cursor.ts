@@ -1,7 +1,7 @@
 /**
  * Lets a single process object simulate many nodes, one at a time. Per-node state is stored in columns (a struct of
- * arrays), and the `NodeCursor` selects the current row. Columns are contiguous in memory, whereas a million separate objects
- * would cause a cache miss for each nested object. A real node is the special case with one row.
+ * arrays), and the `NodeCursor` selects the current row. Columns are contiguous in memory. With a million separate
+ * objects, each nested object would cause a cache miss. A real node is the special case with one row.
  */
 import type { NodeId } from './ids.ts';
 

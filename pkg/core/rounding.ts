@@ -2,7 +2,7 @@
 import { fromText, toNumber } from './rational.ts';
 import { digitsFor } from './digits.ts';
 
-/** The maximum number of digits for a value that isn't compared with another. More wouldn't help the reader. */
+/** The maximum number of digits for a value that is shown on its own. More digits wouldn't help the reader. */
 const DIGITS_MAX = 5;
 
 /** Enough digits to identify any double. */
@@ -22,7 +22,7 @@ export function formatShort(value: number, digits = 4): string {
   const plain = String(rounded);
   if (size === 0 || (size >= 1e-5 && size < 1e6)) return plain;
   const scientific = rounded.toExponential().replace('e+', 'e');
-  // Zeros added as padding would look like significant digits.
+  // Use plain notation only if it needs no padding zeros, which would look like significant digits.
   const isKnown = size >= 1 && digits > Math.log10(size);
   return isKnown && plain.length < scientific.length ? plain : scientific;
 }
@@ -37,8 +37,8 @@ export function formatRoundedUp(value: number, digits = 2): string {
 }
 
 /**
- * Formats the number between `low` and `high` that has the fewest digits. It represents values that are too close
- * together to list, and is within `high - low` of each one. If `low` equals `high`, that value is rounded instead.
+ * Formats the number between `low` and `high` that has the fewest digits. This number stands in for values that are too
+ * close together to list, and is within `high - low` of each value. If `low` equals `high`, `low` is rounded instead.
  * @param resolution The smallest difference that must remain visible, such as epsilon.
  */
 export function shortestBetween(low: number, high: number, resolution = 0): string {

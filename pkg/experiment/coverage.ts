@@ -26,9 +26,9 @@ export interface Coverage extends FaultBounds {
   readonly ordered: boolean;
   /** Any message could be lost. */
   readonly loss: boolean;
-  /** The cap on identical in-flight messages from a node that resends. Absent if no node reached it. */
+  /** The cap on identical in-flight messages from a node that resends them. Absent if no node reached the cap. */
   readonly copies?: number;
-  /** The settings for which only one value, generated from the seed, was tried. */
+  /** The settings for which the model checker tried only one value, which was generated from the seed. */
   readonly drawn: readonly string[];
   readonly checks: readonly string[];
 }
@@ -77,8 +77,8 @@ export function drawnInputs(config: Experiment): readonly string[] {
 }
 
 /**
- * Returns a sentence for each fault in the experiment that the model checker didn't try. A nonzero bound set by the
- * user limits the number of faults, but doesn't count as leaving them out.
+ * Returns a sentence for each fault in the experiment that the model checker didn't try. If the user set a nonzero
+ * bound for a fault type, the faults beyond that bound aren't reported as left out.
  */
 export function faultsLeftOut(
   config: Experiment,

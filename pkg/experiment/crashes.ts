@@ -11,7 +11,7 @@ import { listedOrDrawnCrashes } from './plan.ts';
 import { honestCount, kindSetting, byzantineIds, nodeIds } from './schema/nodes.ts';
 import { affectedNodes, killEntries } from './schema/schedule-entry.ts';
 
-/** Returns how many nodes `faults.random` can crash, given that no node is killed twice and an honest one survives. */
+/** Returns how many nodes `faults.random` can crash. No node is killed twice, and one honest node must survive. */
 export function roomForCrashes(experiment: Experiment): number {
   if (experiment.experiment !== 'protocol') return 0;
   const planned = experiment.faults.plan?.map(({ node }) => node);
@@ -26,7 +26,7 @@ export function roomForCrashes(experiment: Experiment): number {
   return Math.max(0, Math.min(spare, honest - dead - 1, honest - sizeOf(kills)));
 }
 
-/** Returns the crashes triggered by send counts: `faults.plan`, or random ones that fit alongside this schedule. */
+/** Returns the crashes triggered by send counts: `faults.plan`, or random crashes within the remaining budget. */
 export function sendCountCrashes(
   schedule: readonly ScheduledFault[],
   experiment: Experiment,

@@ -1,4 +1,4 @@
-/** Types for experiments, plans, and results. Each kind declares its own, so this file doesn't import any kind. */
+/** Types for experiments, plans, and results. Each kind declares its own types, so this file imports no kinds. */
 import type { ValueJson } from '../algorithms/agreement/arithmetic.ts';
 import type { Json } from '../core/json.ts';
 import type { PointJson } from '../algorithms/vectors/point.ts';

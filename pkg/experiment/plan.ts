@@ -25,7 +25,7 @@ export interface RunSetup<P extends ExperimentPlan = ExperimentPlan> {
   readonly trace: TraceLevel;
   /** How long the nodes have to connect to each other. */
   readonly joinMs: number;
-  /** A node exits on its own this long after `joinMs`, no matter what happens to the master. */
+  /** A node exits on its own this long after `joinMs` has elapsed, no matter what happens to the master. */
   readonly runMs: number;
 }
 
@@ -36,7 +36,7 @@ export interface RunSetup<P extends ExperimentPlan = ExperimentPlan> {
 export interface RunPlan<P extends ExperimentPlan = ExperimentPlan> {
   readonly config: ExperimentConfig;
   readonly setup: RunSetup<P>;
-  /** The nodes' addresses, in file order. In a large-scale simulation, both this and `schedule` are empty. */
+  /** The nodes' addresses, in file order. In a large-scale simulation, `nodes` and `schedule` are both empty. */
   readonly nodes: readonly NodePlace[];
   /** The faults to inject during the run, one per `faults.schedule` entry. */
   readonly schedule: readonly ScheduledFault[];
@@ -46,7 +46,7 @@ export interface RunPlan<P extends ExperimentPlan = ExperimentPlan> {
 export interface PlanContext extends Pick<RunPlan, 'nodes' | 'schedule'> {
   /** The run's root stream. */
   readonly random: Random;
-  /** Node or link faults can lose messages, so nodes have to request them again. */
+  /** Whether node or link faults can lose messages. If so, nodes have to request missing messages again. */
   readonly canLose: boolean;
 }
 

@@ -25,7 +25,7 @@ type TimeTrigger = Extract<Trigger, { readonly kind: 'time' }>;
 /** The minimum fault duration. */
 const SHORTEST_MS = 1;
 
-/** The narrowest window that a run's faults can be clustered in, as a fraction of `forMs`. */
+/** The length of the narrowest window in which a run's faults can be clustered, as a fraction of `forMs`. */
 const BURST_SHARE_MIN = 0.03;
 
 /** The probability that a restart happens right after each activity. The remaining restarts happen at a fixed time. */
@@ -36,7 +36,7 @@ const ACTIVITY_SHARES: readonly (readonly [NodeActivity, number])[] = [
   ['answer', 0.15],
 ];
 
-/** The fraction of splits that wait for a node to emit an event, which is how users mark moments like elections. */
+/** The fraction of splits that wait for a node to emit an event. Users emit events to mark, say, an election. */
 const WAITING_SHARE = 0.8;
 
 /** How long a fault waits for an activity before it starts anyway. */
@@ -52,7 +52,7 @@ interface Window {
 
 /**
  * @param named The entries of `faults.schedule`.
- * @param lengthMs The minimum run duration without these faults, or Infinity if the run waits for them.
+ * @param lengthMs The minimum run duration without the random faults, or Infinity if the run waits for those faults.
  */
 export function drawFaults(
   experiment: Experiment,
@@ -93,7 +93,7 @@ export function drawFaults(
   const restartable = honest.filter((id) => !doomed.has(id));
   const faultyMax = Math.max(1, kindSetting(experiment, 'f') ?? 1);
   const minority = Math.max(1, Math.floor((nodeCount(experiment) - 1) / 2));
-  // Some seeds cluster all faults in a short window, because a bug may need several of them during a single election.
+  // Some seeds cluster all faults in a short window, because a bug may need several faults during a single election.
   const burst = random.fork('random:burst');
   const width = forMs * BURST_SHARE_MIN ** burst.float();
   const beginsAt = fromMs + burst.float() * (forMs - width);
@@ -189,7 +189,7 @@ function windowOf({ fromMs, forMs }: RandomFaults, lengthMs: number): Window {
 }
 
 /**
- * One type of fault can mask a bug that needs another, so `all` picks a random subset of fault types for each seed
+ * One fault type can mask a bug that needs a different type, so `all` picks a random subset of the types for each seed
  * (Groce et al., "Swarm Testing", 2012). Explicit counts always apply.
  */
 function countsOfSeed(requested: RandomFaults, random: Random): (kind: CountedFault) => number {

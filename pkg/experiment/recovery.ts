@@ -4,9 +4,9 @@ import type { Disturbance, Timeline } from '../trace/timeline.ts';
 
 /** How long a protocol can take to recover from a fault. */
 interface RecoveryTimes {
-  /** The time after a crash, pause, or partition ends. If it never ends, the time counts from its start. */
+  /** The recovery time after a crash, pause, or partition ends. For a permanent fault, it counts from the start. */
   readonly outageMs: number;
-  /** The time after a node overload or a lossy or slow link recovers. No deadline expires while such a fault lasts. */
+  /** The recovery time after an overload, message loss, or delay ends. No deadline expires during such a fault. */
   readonly impairmentMs: number;
 }
 

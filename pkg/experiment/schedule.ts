@@ -64,8 +64,8 @@ export function resolveSchedule(
 }
 
 /**
- * Returns the nodes that a schedule crashes, restarts, or permanently pauses or partitions. Like Byzantine nodes, they
- * count against f, which leaves room for fewer random crashes.
+ * Returns the nodes that a schedule crashes, restarts, or permanently pauses or partitions. Like Byzantine nodes, these
+ * nodes count against f, so they reduce the number of random crashes that are allowed.
  */
 export function faultyNodesOf(schedule: readonly ScheduledFault[]): ReadonlySet<NodeId> {
   return new Set(
@@ -87,7 +87,7 @@ export function withChosenNodes<E extends { readonly nodes: unknown }>(
   });
 }
 
-/** Whether a schedule can lose messages, so that nodes have to request them again. */
+/** Whether a schedule can lose messages. If so, nodes have to request missing messages again. */
 export function canLoseMessages(schedule: readonly ScheduledFault[]): boolean {
   return schedule.some(({ action }) => losesMessages(action));
 }

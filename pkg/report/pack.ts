@@ -1,7 +1,8 @@
 /**
  * Encodes a page in a binary format that compresses well: the JSON length, the JSON, and then the message columns.
  * Each column is stored in byte planes (all the low bytes first), so that similar bytes are adjacent. Times are in
- * hundredths of a millisecond. Send times are relative to the previous send, and receive times to the send time.
+ * hundredths of a millisecond. Each send time is relative to the previous send time, and each receive time is relative
+ * to the same message's send time.
  */
 import type { MessageFate, Figure, MessageColumns, MessagesFigure, Page } from './page.ts';
 

@@ -92,7 +92,10 @@ export const MASTER_FACTS = declareFacts({
     runMs: optional(asNumber),
     /** The schedule entries that started but didn't affect any message or delay any event. */
     idleFaults: optional(list(natural, Infinity)),
-    /** The `network` settings that affected no messages. `cut` covers a large-scale simulation's unrecorded cuts. */
+    /**
+     * The `network` settings that affected no messages. `cut` stands for the cuts in a large-scale simulation, which
+     * aren't recorded individually.
+     */
     idleNetwork: optional(list(oneOf(...NETWORK_FAULTS, 'cut'), Infinity)),
   },
 });
@@ -106,7 +109,7 @@ const peerCounts = that(
 );
 
 export const HOST_FACTS = declareFacts({
-  /** A planned crash. `view` can be ahead of the node's events, because a step completes before its first send. */
+  /** A planned crash. `view` can be newer than the node's events, because a step finishes before it sends anything. */
   crash: { afterSends: natural, view: optional(anyObject) },
   /** The link to a peer was closed permanently. */
   severed: { peer: asNodeId, code: optional(anyText) },

@@ -15,7 +15,7 @@ export function exists(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** Creates a folder and its parents. We avoid Node's recursive `mkdir`, which loops forever in places like /proc. */
+/** Creates a folder and its parents. We avoid Node's recursive `mkdir`, which loops forever on paths such as /proc. */
 export function makeFolder(path: string): void {
   if (exists(path)) return;
   const parent = dirname(path);
@@ -30,7 +30,7 @@ export function makeFolder(path: string): void {
 
 /**
  * Creates a folder that no other run uses, even if several start at the same time.
- * @returns its path, with a numeric suffix if the requested path is taken.
+ * @returns the folder's path, which has a numeric suffix if the requested path is taken.
  */
 export function makeFreshFolder(path: string): string {
   makeFolder(dirname(path));
@@ -46,7 +46,7 @@ export function makeFreshFolder(path: string): string {
 }
 
 /**
- * Creates or updates a symbolic link to a folder. It's atomic, because other processes may be updating the same link.
+ * Atomically creates or updates a symbolic link to a folder, because other processes may be updating the same link.
  * The link is only a convenience, so if the file system can't create it, we just remove any stale link.
  * @throws {Error} if the path exists and isn't a symbolic link.
  */

@@ -133,7 +133,7 @@ function worstLink(
   );
 }
 
-/** Picks one node per distinct set of faults, because a thousand nodes have a million mostly equivalent links. */
+/** Picks one node per distinct set of faults. A thousand nodes have a million links, but most links behave alike. */
 function distinctNodes(ids: readonly NodeId[], faults: readonly LinkFault[]): readonly NodeId[] {
   const named = faults.map(({ nodes }) => new Set(nodes));
   return [...new Map(ids.map((id) => [named.map((set) => set.has(id)).join(), id])).values()];

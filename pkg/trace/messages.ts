@@ -10,7 +10,7 @@ import { HOST_FACTS, MESSAGE_FACTS } from './facts.ts';
 import { Timeline } from './timeline.ts';
 import { WHOLE_RUN } from './spans.ts';
 
-/** `lost` means that an endpoint crashed or had a link closed. `open` means still in flight when the run ended. */
+/** `lost`: an endpoint crashed or had a link closed. `open`: the message was still in flight when the run ended. */
 type Fate = 'received' | 'dropped' | 'lost' | 'open';
 
 /** One copy of a message. There can be several if a fault duplicates it. */
@@ -116,7 +116,7 @@ export function withoutMessages(records: readonly TraceRecord[]): readonly Trace
   return records.flatMap(recordFilter(({ kind }) => MESSAGE_FACTS.has(kind)));
 }
 
-/** Stores an item for each copy whose matching `send` or `receive` record has not been read yet. */
+/** Stores an item for each message copy until we read the copy's matching `send` or `receive` record. */
 export class UnmatchedCopies<T> {
   readonly #items = new Map<string, T[]>();
 

@@ -41,7 +41,7 @@ export function coveredMs(spans: readonly Span[], window: Span): number {
  * Extends a deadline to allow for faults. A fault extends it only if the fault starts before the deadline passes, so
  * anything that was already late stays late.
  * @param due The deadline without faults.
- * @param faults One span per fault, from its start to the extended deadline that it allows.
+ * @param faults One span per fault. Each span runs from the start of the fault to the deadline that the fault allows.
  */
 export function postponedDeadline(due: number, faults: readonly Span[]): number {
   return faults

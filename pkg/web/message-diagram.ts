@@ -128,7 +128,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#setFilter({ node });
   }
 
-  /** The message type and lost message filters are only shown if they'd have an effect. */
+  /** Shows the filters for message type and for lost messages, but only if they'd have an effect. */
   #renderFilters(): void {
     const { nodes, messages } = this.#figure;
     const kinds = [...new Set(messages.texts.map(kindOfMessageText))];
@@ -187,7 +187,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     });
     const overview = this.#overview.element;
     overview.classList.add('overview');
-    // The diagram's keyboard controls do the same, so screen readers can skip the overview.
+    // The diagram's keyboard controls can do everything that the overview does, so screen readers can skip it.
     overview.setAttribute('aria-hidden', 'true');
     const centre = (event: PointerEvent): void => {
       const { left, right } = this.#box;
@@ -213,7 +213,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     return Math.min(1, Math.max(0, (x - left) / (right - left)));
   }
 
-  /** Toggles the node filter and returns true if the pointer is on a row label. */
+  /** If the pointer is on a row label, toggles the node filter and returns true. */
   #selectRowAt(event: PointerEvent): boolean {
     const { left, top } = this.#diagram.element.getBoundingClientRect();
     if (event.clientX - left > this.#box.left - 4) return false;

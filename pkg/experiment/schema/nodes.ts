@@ -1,4 +1,4 @@
-/** Accessors for an experiment's nodes that work with both forms of the `nodes` section. */
+/** Accessors for an experiment's nodes. They work whether the `nodes` section is a list or a count. */
 import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
 import { type NodeId, nodeId } from '../../core/ids.ts';
 import { valueAt } from './problem.ts';
@@ -75,7 +75,7 @@ export function isLargeScale(experiment: Pick<Experiment, 'nodes' | 'trace'>): b
   return nodeCount(experiment) > NODES_MAX || experiment.trace.level === 'sums';
 }
 
-/** Sets the trace level, unless it's `sums`, which uses a different simulator and so would give a different run. */
+/** Sets the trace level. Keeps `sums`, because any other level uses a different simulator and gives another run. */
 export function withTrace<E extends Pick<Experiment, 'trace'>>(
   experiment: E,
   level: 'facts' | 'full',

@@ -60,7 +60,7 @@ export function oneWayEdgeOf(topology: TopologyConfig, nodes: WithNodes): string
   return undefined;
 }
 
-/** Builds a topology's graph. Returns undefined if it's complete, depends on the run's seed, or can't be built. */
+/** Builds a topology's graph. Returns undefined if the graph is complete, depends on the run's seed, or is invalid. */
 export function fixedGraphOf(topology: TopologyConfig, nodes: WithNodes): Graph | undefined {
   const spec = topologySpec(topology, nodes, 1);
   const isDrawn =

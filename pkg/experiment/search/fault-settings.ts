@@ -17,7 +17,7 @@ export function addRandom(config: Pick<CommonExperiment, 'faults'>, kind: Counte
   return `--set faults.random.${isLeftOut ? kind : 'all'}=5`;
 }
 
-/** Returns the hint for a fault that makes one more node faulty. If f leaves no room, it suggests raising f instead. */
+/** Returns the hint for a fault that makes one more node faulty. If f leaves no room, the hint is to raise f. */
 export function addFaulty(config: Experiment, setting: string): string {
   const faulty =
     byzantineIds(config).length + (config.faults.plan?.length ?? 0) + scheduledCrashes(config);

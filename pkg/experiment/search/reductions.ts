@@ -88,7 +88,7 @@ function* earlierCrashes<C extends CommonExperiment>(config: C): Generator<C, vo
   }
 }
 
-/** Removes half of the nodes, then a quarter, and so on down to one. Tries each result with the same or a smaller f. */
+/** Removes half the nodes, then a quarter, and so on down to a single node. Also tries each result with a lower f. */
 function* fewerNodes<C extends CommonExperiment>(config: C): Generator<C, void> {
   const ids = nodeIds(config);
   const f = kindSetting(config, 'f') ?? 0;
@@ -110,7 +110,7 @@ function* smallerF<C extends CommonExperiment>(config: C): Generator<C, void> {
   for (let f = 0; f < current; f++) yield restrictToNodes(config, keep, f);
 }
 
-/** Removes all schedule entries, then half of them, then a quarter, and so on down to one. */
+/** Tries removing all schedule entries, then half of them, then a quarter, and so on down to a single entry. */
 function* fewerEntries<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (let size = schedule.length; size >= 1; size = Math.floor(size / 2)) {

@@ -18,7 +18,7 @@ export interface ExportShape {
   readonly unsupported?: readonly string[];
 }
 
-/** Caches exports, because a search plans thousands of runs and each evaluation needs a thread for its time limit. */
+/** Caches exports. A search plans thousands of runs, and each evaluation needs a thread to enforce its time limit. */
 const evaluated = new WeakMap<Realm, Readonly<Record<string, unknown>>>();
 
 /**
@@ -45,7 +45,7 @@ export function exportsOf(
   const inherited = [...known, ...(shape.unsupported ?? [])].filter((name) => name in parts);
   const names = [...new Set([...Object.keys(parts), ...inherited])];
   for (const name of names) {
-    // Unknown exports are allowed, because handlers may use them, unless they look like a misspelled known one.
+    // Unknown exports are allowed because handlers may use them. We only reject likely misspellings of known exports.
     const intended = known.includes(name) ? undefined : intendedName(name, known);
     if (intended !== undefined && !names.includes(intended)) {
       throw protocolError(`${file}: "${name}" is never called. Did you mean "${intended}"?`);

@@ -41,7 +41,7 @@ export function declineFigure(decline: DeclineOptions): LinesFigure {
   };
 }
 
-/** Keeps only the first of any trailing zeros. A logarithmic axis can't show zero, so it's drawn below the scale. */
+/** Drops all trailing zeros except the first. A logarithmic axis can't show zero, so zero is drawn below the axis. */
 function pointsOf(
   values: readonly (number | undefined)[],
   steps?: readonly number[],

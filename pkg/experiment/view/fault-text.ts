@@ -29,7 +29,7 @@ const FAULT_WORDS: Readonly<Record<ActionKind, readonly [begins: string, ends: s
   delay: ['receiving messages late', 'receiving messages on time again'],
 };
 
-/** For more nodes than this, we show a count instead of names. */
+/** If there are more nodes than this, we show a count instead of names. */
 const NAMES_MAX = 6;
 
 /**
@@ -56,7 +56,7 @@ export function faultText(record: TraceRecord, timeline: Timeline): string | und
   return withTimestamp(record, `${who} ${nodes.length === 1 ? 'is' : 'are'} ${text}`);
 }
 
-/** Whether the start or end of a fault makes a difference to a node, given the other faults that affect it. */
+/** Whether the start or end of a fault makes a difference to a node, given the other faults on that node. */
 function changesNode(
   kind: ActionKind,
   begins: boolean,

@@ -5,7 +5,7 @@ import type { GraphFigure } from '../../report/page.ts';
 import { layoutOf } from '../../algorithms/topology/layout.ts';
 import type { TopologySpec } from '../../algorithms/topology/spec.ts';
 
-/** More edges would blur into a gray disk. */
+/** The maximum number of edges to draw. Any more would blur into a gray disk. */
 const EDGES_MAX = 1000;
 
 const STATES = {

@@ -1,6 +1,6 @@
 /** Samples items for figures that would be unreadable with all of them. */
 
-/** More curves would blur together. */
+/** The maximum number of curves in a figure. Any more would blur together. */
 export const CURVES_MAX = 200;
 
 /** Returns up to `max` evenly spaced items in their original order, including the first and the last. */

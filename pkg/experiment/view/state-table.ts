@@ -12,7 +12,7 @@ type Field = readonly [path: string, values: readonly (Json | undefined)[]];
 const NODES_MAX = 9;
 const CHARS_MAX = 300;
 
-/** A terminal shows this many characters of a cell. Longer values are split up if they differ between nodes. */
+/** How many characters of a cell a terminal shows. Longer values are split up if they differ between nodes. */
 export const STATE_CELL_CHARS = 36;
 
 /** The maximum number of rows for the differences within one field. */
@@ -57,7 +57,7 @@ function cellsOf(field: Field, format: Format): readonly string[] {
   ];
 }
 
-/** Splits a long field into the parts that differ. Conflicting values come before values that some nodes just lack. */
+/** Splits a long field into the parts that differ. Conflicts come first, followed by parts that some nodes lack. */
 function differencesIn(field: Field, format: Format): readonly Field[] {
   const values = field[1].filter((value) => value !== undefined);
   const isLong = values.some((value) => format(value).length > STATE_CELL_CHARS);

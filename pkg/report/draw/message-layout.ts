@@ -38,8 +38,8 @@ export interface MessageLayout {
 }
 
 /**
- * Limits the number of lines, because too many blur together and are slow to draw. Significant and dropped messages
- * share one limit, and all other messages share another.
+ * Limits the number of lines, because too many lines blur together and are slow to draw. The limit applies separately
+ * to two groups: messages that are significant or dropped, and all other messages.
  */
 const LINES_MAX = 2500;
 

@@ -23,7 +23,7 @@ export function overviewDrawing(
   const counts = sendHistogram(messages, Math.ceil((right - left) / BAR_PX), endMs);
   const most = Math.max(1, ...counts);
   const bars = counts.flatMap((count, bar) => {
-    // The square root keeps a bar with one message visible next to a bar with thousands.
+    // Scale by the square root, so that a bar for one message is still visible next to a bar for thousands.
     const height = Math.max(1.5, (HEIGHT_PX - 10) * Math.sqrt(count / most));
     return count === 0 ? [] : [`M${px(left + bar * BAR_PX)} ${HEIGHT_PX - 4}v${px(-height)}`];
   });

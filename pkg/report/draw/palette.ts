@@ -1,5 +1,5 @@
 /**
- * The colors for pages and figures, named by purpose. Color is always backed up by a shape, dash pattern, or label.
+ * The colors for pages and figures, named by purpose. Color is always paired with a shape, dash pattern, or label.
  * The blue, orange, and bluish green are distinguishable with every type of color blindness.
  */
 const COLOURS = {

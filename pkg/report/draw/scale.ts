@@ -43,7 +43,7 @@ export function domainLength({ values: [from, until] }: Scale): number {
   return Math.abs(until - from);
 }
 
-/** Axes spanning up to this many decades always get ticks at 2 and 5. Longer axes only get them if they fit. */
+/** Axes that span up to this many decades always get ticks at 2 and 5. Longer axes get those ticks if they fit. */
 const DECADES_FEW = 2;
 
 /** Absorbs rounding errors at exact powers of ten. */

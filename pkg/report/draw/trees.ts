@@ -1,4 +1,4 @@
-/** Draws a rumor's propagation tree, with one row per node in the order the nodes received it. */
+/** Draws a rumor's propagation tree, with one row per node, in the order in which the nodes received the rumor. */
 import { px } from '../markup.ts';
 import type { TreesFigure } from '../page.ts';
 import { X_AXIS_PX, xAxisSvg } from './axes.ts';
@@ -49,7 +49,7 @@ export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: numbe
       const text =
         row === 0
           ? `${nameOf(node)} started the rumor`
-          : `${nameOf(node)} received it from ${nameOf(from)} after ${timeText(afterMs, unit)}`;
+          : `${nameOf(node)} received the rumor from ${nameOf(from)} after ${timeText(afterMs, unit)}`;
       const shape = row === 0 ? 'diamond' : 'dot';
       const name = hasLabels ? labelSvg(nameOf(node), [at[0] + 9, at[1] + 4], { ink: INK }) : '';
       const size = Math.min(row === 0 ? 6 : 4.5, Math.max(1.5, rowPx / 3));

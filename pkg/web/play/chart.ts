@@ -2,7 +2,7 @@
 import type { Curve, Stage } from '../../lab/play/stage.ts';
 import type { Figure, LinesFigure, Role, Series } from '../../report/page.ts';
 
-/** With more nodes than this, their curves are drawn faintly. */
+/** If there are more nodes than this, the curves are drawn faintly. */
 const DISTINCT_CURVES_MAX = 25;
 
 export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFigure {
@@ -10,7 +10,7 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFig
   const messages = figures.find((figure) => figure.kind === 'messages');
   const own = figures.find((figure) => figure.kind === 'lines' && figure.x.unit === 'ms');
   const isEmpty = curves === undefined && seriesOf(nodes, endMs).length === 0;
-  // A custom protocol can have arbitrary state, so use the figure it provides.
+  // A custom protocol can have arbitrary state, so use the protocol's own figure.
   if (isEmpty && own?.kind === 'lines') return own;
   return {
     kind: 'lines',

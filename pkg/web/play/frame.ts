@@ -13,7 +13,7 @@ export interface PlayerFrame {
   readonly atMs: number;
   /** Messages stay on screen for at least this much simulated time, so that fast messages are visible. */
   readonly minVisibleMs: number;
-  /** Set if the run fails, so that its decisions aren't drawn in the success color. */
+  /** Set if the run fails, so that the nodes' decisions aren't drawn in the success color. */
   readonly hasFailed?: boolean;
   /** The node to highlight because it's taking the current step. */
   readonly node?: string | undefined;
@@ -21,18 +21,18 @@ export interface PlayerFrame {
 
 export type ScreenPoint = readonly [x: number, y: number];
 
-/** Any more messages would blur into a gray disk. Significant messages take priority. */
+/** The most messages to draw, because more would blur into a gray disk. Significant messages take priority. */
 const MESSAGES_MAX = 250;
 
 /** Messages are only labeled with their values if there are at most this many nodes. */
 const MESSAGE_LABEL_NODES_MAX = 9;
 
-/** Labels appear once a message has traveled this fraction of the way. Any earlier, a broadcast's labels overlap. */
+/** A label appears once its message has traveled this fraction of the way, so a broadcast's labels don't overlap. */
 const LABEL_FROM_SHARE = 0.25;
 
 /**
  * Draws each in-flight message as a marker with a trail back to its sender.
- * @param clearPx The node radius. Messages travel from edge to edge so that the nodes don't hide their values.
+ * @param clearPx The node radius. Messages stay outside the circles so that the nodes don't hide the message labels.
  */
 export function inFlightSvg(
   { nodes, messages }: MessagesFigure,

@@ -17,7 +17,7 @@ import {
   type ScreenPoint,
 } from './frame.ts';
 
-/** Any more edges would blur into a gray disk and be slow to draw. */
+/** The maximum number of edges to draw. Any more would blur into a gray disk and slow down drawing. */
 const EDGES_MAX = 2000;
 
 const RADIUS_MAX_PX = 14;
@@ -93,7 +93,7 @@ function nodeStyleOf(
     : { text: `estimate ${held.text}`, fill };
 }
 
-/** Returns blue for values below the mean and orange for values above. The square root keeps small errors visible. */
+/** Returns blue for values below the mean and orange for those above. Square-root scaling makes small errors show. */
 function divergingColour(
   value: number,
   { low, mean, high }: NonNullable<GraphStage['inputs']>,

@@ -23,7 +23,7 @@ const NEXT_KEYS: ReadonlySet<string> = new Set([
 ]);
 const BACK_KEYS: ReadonlySet<string> = new Set(['ArrowLeft', 'ArrowUp', 'PageUp', 'Backspace']);
 
-/** Shows only messages to the first node, for clarity. Omits any still in flight at the end, which would look lost. */
+/** For clarity, keeps only messages to the first node. Omits those in flight at the end, which would look lost. */
 const messagesToFirstNode = memoizeWeakly((figure: MessagesFigure): MessagesFigure => {
   const { messages } = figure;
   const kept = messages.fate.flatMap((fate, i) =>
@@ -99,7 +99,9 @@ export class GuidedTour {
   #startedAt = 0;
   #textToTry: string | undefined;
 
-  /** @param onClose Called when the tour closes, with the experiment that the user wants to try, if any. */
+  /**
+   * @param onClose Called when the tour closes. If the user wants to try an experiment, it's passed as the argument.
+   */
   constructor(onClose: (tried?: string) => void) {
     this.#next.classList.add('main');
     this.#dialog.addEventListener('close', () => onClose(this.#textToTry));

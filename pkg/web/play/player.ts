@@ -52,7 +52,7 @@ export class Player {
     return this.#atMs;
   }
 
-  /** The minimum amount of simulated time that a brief event stays on screen. */
+  /** The minimum simulated time for which a brief event stays on screen. */
   get minVisibleMs(): number {
     return this.#endMs / 60;
   }

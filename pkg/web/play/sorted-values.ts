@@ -32,7 +32,7 @@ export function sortedValues(
   });
   const all = [{ value: input?.value ?? 0, isLie: false }, ...received];
   const highest = Math.max(...all.map(({ value }) => value));
-  // Break ties by placing forged values closest to the ends.
+  // When values are equal, put the forged ones closer to the ends of the list.
   const side = ({ value, isLie }: (typeof all)[number]): number =>
     isLie ? (value === highest ? 1 : -1) : 0;
   const values = all

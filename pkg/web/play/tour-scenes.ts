@@ -33,15 +33,15 @@ export const STORY: readonly StoryScene[] = [
   },
   {
     change: 'New: 2 nodes crash',
-    sentence: 'Two nodes crash mid-broadcast, so some of the others miss their values.',
-    outcome: 'It takes longer, but the other five agree on VALUE.',
+    sentence: 'Two nodes crash mid-broadcast, so their values reach only some of the others.',
+    outcome: 'Agreement takes longer, but the other five nodes agree on VALUE.',
     isGood: true,
     faults: 'plan: [{ node: n6, afterSends: 3 }, { node: n7, afterSends: 9 }]',
   },
   {
     change: 'New: 2 Byzantine nodes',
     sentence: 'Now those two nodes are Byzantine instead. Each claims its value is one billion.',
-    outcome: 'The others believe them and agree on VALUE.',
+    outcome: 'The honest nodes believe the claim and agree on VALUE.',
     isGood: false,
     byzantine: 0,
     faults: EXTREME_VALUES,
@@ -66,7 +66,8 @@ export const STORY: readonly StoryScene[] = [
   {
     change: 'New: equivocation',
     sentence: 'The Byzantine nodes now send a low value to n1 and a high value to n4.',
-    outcome: "The values that n1 and n4 keep don't overlap. They stay at VALUE and OTHER forever.",
+    outcome:
+      "The values that n1 and n4 keep don't overlap. The two nodes stay at VALUE and OTHER forever.",
     isGood: false,
     inputs: SIX,
     byzantine: 2,

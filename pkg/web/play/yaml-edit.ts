@@ -1,6 +1,6 @@
 /**
  * Changes individual values in a YAML document while preserving the user's formatting. We use the `yaml` package to
- * find positions, but avoid writing with it because that reformats the whole document.
+ * find positions. We avoid using it to write YAML, because it reformats the whole document.
  */
 import {
   isCollection,

@@ -11,7 +11,7 @@ export const networkRules: readonly ConfigRule[] = [
       if (engine === 'sim' || network.clockDrift === 0) return;
       refuse(
         'network.clockDrift',
-        'Only simulated clocks can drift. Use engine: sim, or set it to 0.',
+        'Only simulated clocks can drift. Use engine: sim, or set the drift to 0.',
       );
     },
   },

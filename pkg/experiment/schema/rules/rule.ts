@@ -1,6 +1,6 @@
 /**
- * Validation rules that span several settings. The user can choose to break a rule that's one of the fault model's
- * assumptions, in which case the result is labeled with the assumptions that were violated.
+ * Validation rules that span several settings. Some rules are assumptions of the fault model, and the user can choose
+ * to break those rules. The result is then labeled with the assumptions that were violated.
  */
 import { capitalize } from '../../../core/wording.ts';
 import type { Experiment } from '../../experiment.ts';
@@ -22,7 +22,7 @@ export interface ConfigRule<E = Experiment> {
 
 /** A problem with a setting, for callers that need the description and the fix separately. */
 export interface RuleViolation extends Pick<Problem, 'code'> {
-  /** What's wrong. A run outside its fault model is labeled with this, without the fix. */
+  /** What's wrong, without the fix. This text also labels a run that is outside its fault model. */
   readonly text: string;
   readonly fix?: string | undefined;
 }

@@ -25,7 +25,7 @@ import { type TopologyConfig, edgeOf } from '../sections/topology.ts';
 import { WINDOW_MS } from '../sections/random-faults.ts';
 import { LISTED_MAX } from '../sections/schedule.ts';
 
-/** The limit on churn events, which must all fit in the schedule that's saved in the run folder. */
+/** The maximum number of churn events. They must all fit in the schedule that's saved in the run folder. */
 const CHURN_MAX = 700;
 
 const SCHEDULE = 'faults.schedule';
@@ -165,7 +165,7 @@ export const commonScheduleRules: readonly ConfigRule[] = [
           continue;
         }
         const size = selectionSize(nodes, experiment);
-        // An earlier rule reports entries that select too many nodes regardless of other crashes.
+        // An earlier rule already reports any entry that selects more nodes than there are honest nodes.
         if (size > left && size <= honest) {
           refuse(
             [...path, 'nodes'],
@@ -185,7 +185,7 @@ export function scheduleEntries({
   return faults.schedule.map((entry, i) => [entry, ['faults', 'schedule', i]]);
 }
 
-/** For experiment kinds without rounds, decisions, or f, checks that every entry uses `atMs` and none selects `f`. */
+/** Checks that every entry uses `atMs` and that none selects `f` nodes. For kinds without rounds, decisions, or f. */
 export function checkTimedSchedule(experiment: Experiment, refuse: Reject): void {
   const kind = experiment.experiment;
   for (const [entry, path] of scheduleEntries(experiment)) {
@@ -253,7 +253,7 @@ function topologiesOf(experiment: Experiment): readonly TopologyConfig[] {
   );
 }
 
-/** Rejects edges that aren't in any of the graphs in either direction, because cutting them wouldn't test anything. */
+/** Rejects edges that no graph contains in either direction, because cutting such an edge wouldn't test anything. */
 function checkCutEdges(
   path: Path,
   edges: readonly string[],

@@ -30,8 +30,8 @@ export const twoFacedSchema = z
   .optional()
   .meta({
     description:
-      'Byzantine nodes. They count toward f. They report a later time to nodes that are ahead and an earlier ' +
-      'time to the rest, so that neither group corrects its clocks.',
+      'Byzantine nodes. They count toward f. They report a later time to nodes whose clocks are ahead and an earlier ' +
+      'time to the other nodes, so that neither group corrects its clocks.',
   });
 
 /** Byzantine nodes in vector agreement experiments. */
@@ -108,7 +108,7 @@ export const highSideSchema = z
   .meta({
     description:
       'Some strategies split the honest nodes into two groups. This is the size of the upper group, which has the ' +
-      'largest inputs. Default: the nodes at or above the midpoint of the input range. In that case, Byzantine ' +
+      'largest inputs. By default, the upper group is the nodes at or above the midpoint of the input range, and Byzantine ' +
       "nodes choose new groups every round unless there's a scheduler.",
     unit: 'nodes',
   });

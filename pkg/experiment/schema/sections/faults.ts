@@ -33,7 +33,7 @@ const crash = z
         title: 'a list with the number of crashes in each round, such as [1, 1, 2]',
         description:
           'The number of nodes that crash in each round, starting at round 0. Nodes with the lowest inputs crash ' +
-          'first, after sending only to the nodes that will crash in the next round. This does the most harm when ' +
+          'first, after sending only to the nodes that will crash in the next round. This pattern does the most harm when ' +
           'the nodes that crash in round 0 have input 0 and all other nodes have input 1.',
       }),
   })

@@ -127,7 +127,7 @@ export const agreementNetworkSchema = links
       .default(200)
       .meta({
         description:
-          'How long a node waits without progress before it requests missing messages again. It applies if `loss` is above 0, or if ' +
+          'How long a node waits without progress before it requests missing messages again. This setting applies if `loss` is above 0, or if ' +
           '`faults.schedule` has a loss or partition. A smaller value recovers sooner but sends more messages.',
         unit: 'ms',
       }),
@@ -143,7 +143,7 @@ export const networkSchema = links
       .default(false)
       .meta({
         description:
-          'Whether each link delivers messages in order, like a TCP connection. If so, a slow message holds up the ones ' +
+          'Whether each link delivers messages in order, like a TCP connection. If so, a slow message holds up the messages ' +
           'behind it, and `reorder` only delays messages.',
       }),
   })

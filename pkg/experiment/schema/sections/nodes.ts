@@ -64,7 +64,7 @@ const counted = z.strictObject({
   ip: ip.meta({
     description:
       'The address that every node listens on. With 0.0.0.0, each node listens on all interfaces, and its peers ' +
-      'reach it at the address that it used to connect to the master.',
+      'connect to the address from which the node contacted the master.',
   }),
   hosts: z
     .array(hostNameSchema)
@@ -74,7 +74,7 @@ const counted = z.strictObject({
     .meta({
       description:
         'The machines to run nodes on, assigned round-robin. With [alpha, beta], n1 and n3 run on alpha. Use ' +
-        '`run --launch` to say how to reach them. See [running on multiple machines](several-machines.md).',
+        '`run --launch` to say how to reach the machines. See [running on multiple machines](several-machines.md).',
     }),
   ports: z
     .string()
@@ -102,8 +102,8 @@ const listed = z.strictObject({
   }),
   host: hostNameSchema.optional().meta({
     description:
-      "The machine that this node runs on, as in `nodes.hosts`. Default: the master's machine. Other nodes reach it at " +
-      '`ip` or, if `ip` is omitted, at the address that its machine used to connect to the master.',
+      "The machine that this node runs on, as in `nodes.hosts`. Default: the master's machine. Other nodes reach this node at " +
+      '`ip`. If `ip` is omitted, they use the address from which its machine connected to the master.',
   }),
   port: portSchema.default(0).meta({
     description:

@@ -11,11 +11,11 @@ const times = z.int().min(0).max(100).optional();
 const common = z.strictObject({
   all: times.meta({
     description:
-      'The default for each of the fault counts below, which otherwise default to 0. Each seed omits some of the fault types.',
+      'The default for each of the fault counts below. Without this setting, the counts default to 0. Each seed omits some of the fault types.',
   }),
   restarts: times.meta({
     description:
-      'How many times nodes are killed and restarted. In custom protocols, this usually happens right after a node sends or saves something.',
+      'How many times nodes are killed and restarted. In custom protocols, a node is usually killed right after it sends or saves something.',
   }),
   partitions: times.meta({
     description: 'How many times a minority is partitioned from the rest.',
@@ -41,7 +41,7 @@ const common = z.strictObject({
     .gt(0)
     .optional()
     .meta({
-      description: `The length of the window in which faults occur. Default: ${WINDOW_MS} ms, or until the run would end without these faults, whichever is sooner. Finding that time means simulating a short run twice, so setting this speeds up simulation testing.`,
+      description: `The length of the window in which faults occur. Default: ${WINDOW_MS} ms, or until the run would end without these faults, whichever is sooner. To find out when a short run would end, Murmuration has to simulate it twice, so setting this value speeds up simulation testing.`,
       unit: 'ms',
     }),
   lastMs: millisSchema

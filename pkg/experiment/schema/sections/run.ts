@@ -58,7 +58,7 @@ export const masterSchema = z
     }),
     runMs: millisSchema.gt(0).default(RUN_MS).meta({
       description:
-        "The time limit for the run. If it doesn't finish in time, it ends as `unknown`.",
+        "The time limit for the run. A run that doesn't finish in time ends as `unknown`.",
       unit: 'ms',
     }),
   })

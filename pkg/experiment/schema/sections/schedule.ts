@@ -30,7 +30,7 @@ const nodes = z
       '`all`. For `cut`, `loss`, `duplicate`, `reorder`, and `delay`, the default is `all`.',
   });
 
-/** An entry must have exactly one trigger. A validation rule enforces that, and `oneTrigger` tells editors about it. */
+/** An entry must have exactly one trigger. A validation rule enforces this, and `oneTrigger` informs text editors. */
 const trigger = {
   atMs: millisSchema.optional().meta({
     description: 'Starts the fault this long after the run starts.',
@@ -51,15 +51,15 @@ const after = z
   .optional()
   .meta({
     description:
-      'For `restart`, waits for one of the affected nodes to act, and then kills it before it can do anything else. The action can be ' +
+      'For `restart`, waits for one of the affected nodes to act, and then kills that node before it can do anything else. The action can be ' +
       'sending a message (`send`), sending a different type of message than the previous one (`turn`), saving a ' +
       "value (`save`), or responding to a client (`answer`). Over TCP, the restart doesn't wait.",
   });
 
 const latestMs = millisSchema.optional().meta({
   description:
-    "The time at which a fault that's waiting for `after` starts anyway. Default: 1 s after `atMs`, but no more than " +
-    '`forMs` after it for a `split`. By default, a `restart` waits indefinitely unless `protocol.settleMs` is set.',
+    "The time at which a fault that's waiting for `after` starts anyway. Default: 1 s after `atMs`, or `atMs` + `forMs` " +
+    'for a `split` if that is sooner. By default, a `restart` waits indefinitely unless `protocol.settleMs` is set.',
   unit: 'ms',
 });
 
@@ -70,7 +70,7 @@ const forMs = millisSchema
   .optional()
   .meta({
     description:
-      'How long the fault lasts. Default: until the end of the run. In that case, the run waits until `master.runMs` for ' +
+      'How long the fault lasts. Default: until the end of the run. With the default, the run waits until `master.runMs` for ' +
       "paused or partitioned nodes, because they haven't crashed. A `crash` doesn't take `forMs`.",
     unit: 'ms',
   });
@@ -110,7 +110,8 @@ const restart = entry(
     after,
     latestMs,
     forMs: millisSchema.gt(0).meta({
-      description: 'For `restart`, how long the nodes stay down. Over TCP, startup time is extra.',
+      description:
+        'For `restart`, how long the nodes stay down. Over TCP, they also need time to start up again.',
       unit: 'ms',
     }),
   },
@@ -161,7 +162,7 @@ const cut = entry('cut', "`cut` drops all messages on some of the nodes' edges."
   edges: z.union([shareSchema, z.array(edgeSchema).min(1).max(LISTED_MAX)]).meta({
     title: 'a fraction from 0 to 1, or a list of edges such as ["n1 <> n2"]',
     description:
-      'For `cut`, either the fraction of edges to cut at random, or a list of edges. Use `n1 <> n2` for both directions and `n1 > n2` for one.',
+      'For `cut`, either the fraction of edges to cut at random, or a list of edges. Use `n1 <> n2` to cut both directions and `n1 > n2` to cut one direction.',
   }),
   ...onLinks,
 });
@@ -215,6 +216,6 @@ export const scheduleSchema = z
     description:
       'Faults that start at a given time, in a given round, or once nodes have decided. Each entry needs exactly ' +
       'one of `atMs`, `atRound`, or `whenDecided`. The effects of overlapping faults add up. A node can be killed ' +
-      'more than once, and the last fault that killed it determines whether it restarts. A restarted process ' +
+      'more than once, and the last fault that killed the node determines whether the node restarts. A restarted process ' +
       "doesn't inherit a `pause` or `burn` from the old one.",
   });

@@ -32,7 +32,7 @@ export const sweepSchema = z
       .default(false)
       .meta({
         description:
-          "Skips any combinations that aren't valid experiments, and lists them with the reason. Otherwise, one " +
+          "Skips any combinations that aren't valid experiments, and lists them with the reason. Without this setting, one " +
           'invalid combination stops the whole sweep.',
       }),
   })
@@ -43,6 +43,6 @@ export const sweepSchema = z
       "Runs the experiment with every combination of the given values. Each key is a setting's path, and its value is a list " +
       '(`nodes.count: [4, 8, 16]`) or a range (`agreement.f: {from: 0, to: 3, step: 1}`). Every combination must be a ' +
       'valid experiment, unless you set `skipInvalid`. To vary `nodes.count`, either use `{uniform: {min, max}}` inputs ' +
-      'or vary both together: `nodes: [{count: 2, inputs: [0, 1]}, ...]`. The results are shown in a table and ' +
+      'or vary the count and inputs together: `nodes: [{count: 2, inputs: [0, 1]}, ...]`. The results are shown in a table and ' +
       '[saved to files](sweeps.md). To run without the sweep, use `--set sweep=null`.',
   });

@@ -51,7 +51,7 @@ export function directedEdges(texts: readonly string[]): readonly (readonly [Nod
 /** The maximum number of edges in a list. */
 const EDGES_MAX = 100_000;
 
-/** Builds the `topology` value for these edges, whose endpoints are indexes into `ids`. */
+/** Builds the `topology` value for a list of edges. Each endpoint is an index into `ids`. */
 export function edgesField(
   edges: readonly { readonly from: number; readonly to: number; readonly both: boolean }[],
   ids: readonly string[],

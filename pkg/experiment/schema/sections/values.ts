@@ -74,7 +74,7 @@ function isPositive(text: string): boolean {
   return value !== undefined && rational.compare(value, ZERO) > 0;
 }
 
-/** A string of only digits and dots must be a valid IPv4 address, and one with colons must be a valid IPv6 address. */
+/** A string of digits and dots must be a valid IPv4 address. A string with colons must be a valid IPv6 address. */
 function isHost(text: string): boolean {
   return /^[\d.]+$/.test(text) || text.includes(':') ? isIp(text) : true;
 }
