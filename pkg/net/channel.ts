@@ -1,4 +1,4 @@
-/** A host's transport. It's one numbered channel on the links that all hosts in a process share. */
+/** A host's transport: one numbered channel. All hosts in a process share the same links to their peers. */
 import { LabError, errorText, invariant } from '../core/errors.ts';
 import { millis } from '../core/ids.ts';
 import type { Millis, NodeId } from '../core/ids.ts';

@@ -24,7 +24,7 @@ export class CongestionMonitor {
     this.#events = events;
   }
 
-  /** Congestion starts above `congestedBytes` and ends at half of that, so that the state does not flap. */
+  /** Congestion starts above `congestedBytes` and ends at half that size, so that the state doesn't flap. */
   get active(): boolean {
     return this.#active;
   }

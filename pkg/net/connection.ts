@@ -1,5 +1,5 @@
 /**
- * A single TCP connection, split into frames. It's unauthenticated and subject to the handshake limits until
+ * A single TCP connection, split into frames. The connection is unauthenticated, and the handshake limits apply, until
  * `establish` hands it to a link. Socket errors are reported only through the `closed` handler.
  */
 import type { Socket } from 'node:net';

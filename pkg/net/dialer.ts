@@ -30,10 +30,12 @@ const TRANSIENT_REFUSALS: readonly string[] = [
 /** Errors that TLS reports before our handshake starts. Retrying wouldn't help. */
 const PERMANENT_ERRORS: readonly string[] = ['ERR_WRONG_SECRET', 'ERR_WRONG_MODE'];
 
-/** The connect timeout per resolved address. It starts at the Node.js default and grows after an abandoned attempt. */
+/**
+ * The connect timeout for each resolved address. Starts at the Node.js default and grows after an attempt times out.
+ */
 const ATTEMPT_MS = { first: 250, factor: 4, max: 16_000 };
 
-/** If the reply to our hello isn't a valid frame, it didn't come from Murmuration. */
+/** If the reply to our hello isn't a valid frame, the reply came from a program other than Murmuration. */
 function explainForeignReply(error: LabError, { ip, port }: Address): LabError {
   if (error.code !== 'ERR_FRAME_TOO_BIG' && error.code !== 'ERR_BAD_FRAME') return error;
   return new LabError(
@@ -81,8 +83,8 @@ export class PeerDialer {
   }
 
   /**
-   * Whether an attempt is in progress, or succeeded so recently that the peer may not know yet. In that window, both
-   * sides may have dialed simultaneously. After that, a peer that dials us must have lost the connection.
+   * Whether an attempt is in progress, or succeeded so recently that the peer may not know yet. During that window, an
+   * incoming connection can mean that both sides dialed at once. Later, it means that the peer lost the connection.
    */
   get isDialing(): boolean {
     if (this.#attempt !== undefined) return true;

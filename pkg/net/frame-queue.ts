@@ -10,7 +10,7 @@ import { LENGTH_BYTES } from '../wire/frame.ts';
 const CHUNK_BYTES_MIN = 4096;
 const CHUNK_BYTES_MAX = 65_536;
 
-/** How many empty chunks to keep for reuse. This matches the queue size of one congested link. */
+/** How many empty chunks to keep for reuse. Together, they can hold the queue of one congested link. */
 const SPARE_CHUNKS_MAX = 16;
 
 /** Consecutive frames stored in `bytes[start, end)` and numbered `first + 1` through `last`. */
@@ -124,8 +124,8 @@ function recycle(chunk: Chunk): void {
 }
 
 /**
- * Empties a chunk in place. It's safe to reuse the memory because all of its frames have been dropped, which means that
- * the peer has them and no socket is still writing them.
+ * Empties a chunk in place. Reusing the memory is safe because all of the chunk's frames have been dropped, which means
+ * that the peer has those frames and no socket is still writing them.
  */
 function resetChunk(chunk: Chunk): void {
   chunk.start = 0;

@@ -1,6 +1,6 @@
 /**
- * The handshake, in which two processes prove to each other that they know the run's secret. Neither accepts any other
- * data until it completes. This module doesn't use sockets or clocks.
+ * The handshake, in which two processes prove to each other that they know the run's secret. Neither process accepts
+ * any other data until the handshake completes. This module doesn't use sockets or clocks.
  *
  * | Step | Frame     | Fields                                                              |
  * | ---- | --------- | ------------------------------------------------------------------- |
@@ -73,7 +73,7 @@ export interface AuthenticatedPeer {
   readonly received: number;
 }
 
-/** Rejects an authenticated peer. Unlike with other errors, the message is sent to the peer. */
+/** Rejects an authenticated peer. This is the only kind of error whose message is sent to the peer. */
 export class ExplainedRefusal extends LabError {}
 
 /** The process that responded belongs to the run, but isn't the one we dialed. */
@@ -157,13 +157,13 @@ export class AcceptorHandshake {
   #dialer: Party | undefined;
   #announced: LinkPosition = { session: '', received: 0, acked: 0 };
 
-  /** @param isOwnSession Whether a session belongs to this process, which can dial itself through another address. */
+  /** @param isOwnSession Whether a session belongs to this process. A process can dial itself at another address. */
   constructor(self: ProcessIdentity, isOwnSession: (session: string) => boolean) {
     this.#self = self;
     this.#isOwnSession = isOwnSession;
   }
 
-  /** The link state that was reported in the welcome. It must still be current when the proof arrives. */
+  /** The link state that was reported in the welcome. This state must still be current when the proof arrives. */
   get announced(): LinkPosition {
     return this.#announced;
   }
@@ -234,8 +234,8 @@ export class AcceptorHandshake {
 }
 
 /**
- * Encodes the payload of a `refuse` frame. To avoid leaking details to unauthenticated peers, it contains only the
- * error code, unless the error is an `ExplainedRefusal`.
+ * Encodes the payload of a `refuse` frame. To avoid leaking details to unauthenticated peers, the payload contains only
+ * the error code, unless the error is an `ExplainedRefusal`.
  */
 export function encodeRefusal(error: LabError): Uint8Array {
   const { code, message } = error;

@@ -9,7 +9,7 @@ import { CHANNELS_MAX, FRAME, HOLD_BYTES } from './frames.ts';
 import { FrameQueue, frameEnd } from './frame-queue.ts';
 import type { MeshLimits } from './limits.ts';
 
-/** Acknowledge after this fraction of the queue limit, so that delivered frames don't fill the sender's queue. */
+/** The fraction of the queue limit that triggers an ack, so that delivered frames don't fill the sender's queue. */
 const ACK_QUEUE_SHARE = 1 / 4;
 
 /** An encoded body in `buffer[start, end)`. It's only valid during the call. */

@@ -3,7 +3,7 @@
 export interface MeshLimits {
   /** The maximum size of a frame in bytes, including its type and payload. */
   readonly frameBytesMax: number;
-  /** A link becomes congested when more bytes than this are queued, and recovers at half of that. */
+  /** A link becomes congested when its queue exceeds this many bytes, and recovers when the queue is half that size. */
   readonly congestedBytes: number;
   /** A link fails when more bytes than this are queued, on either side. */
   readonly queueBytesMax: number;
@@ -12,7 +12,7 @@ export interface MeshLimits {
    * transport. Instead, `send` rejects any message that doesn't fit in the queue, and stalls are reported as events.
    */
   readonly isolatesPeers: boolean;
-  /** A congested link stalls after this long without progress. Unless `isolatesPeers` is set, it then fails. */
+  /** A congested link stalls after this long without progress. A stalled link fails unless `isolatesPeers` is set. */
   readonly stallMs: number;
   /** An acknowledgment is due after this many bytes, or a quarter of `queueBytesMax` if that's less. */
   readonly ackBytes: number;
@@ -32,8 +32,8 @@ export interface MeshLimits {
   /** How long an incoming connection has to authenticate. The timeout is doubled if the peer has sent a frame. */
   readonly handshakeMs: number;
   /**
-   * How long a dialer waits for a peer to respond. It's longer than `handshakeMs` because giving up on a busy peer only
-   * adds to its load: the peer would have to process both the old connection and the new one.
+   * How long a dialer waits for a peer to respond. This is longer than `handshakeMs` because redialing only adds to a
+   * busy peer's load: the peer would have to process both the old connection and the new one.
    */
   readonly dialMs: number;
   /** The maximum number of unauthenticated connections. If it's exceeded, the oldest one is closed. */

@@ -142,8 +142,8 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   }
 
   /**
-   * Schedules a single `setImmediate` for all links. It runs after this turn's I/O events and before the process waits
-   * for new ones, so all messages sent while reading from many sockets are batched by link.
+   * Schedules a single `setImmediate` for all links. The callback runs after this turn's I/O events and before the
+   * process waits for more I/O, so all messages sent while reading from many sockets are batched by link.
    */
   #schedule(): void {
     if (this.#scheduled) return;

@@ -44,7 +44,7 @@ export async function openServer({
   });
 }
 
-/** Returns the host to listen on. Loads modules lazily, because most nodes have an IP address and must start fast. */
+/** Returns the host to listen on. Modules load lazily, because most nodes use an IP address and must start quickly. */
 async function resolveListenHost(ip: string): Promise<string> {
   if (isIp(ip) || ip === 'localhost') return resolveLocalhost(ip);
   // Avoid `import()`, which fails on Node.js 20 in a script that was loaded from the code cache.

@@ -63,8 +63,8 @@ export interface MeshOptions {
   /** See `sockets.ts`. `off` is only allowed on loopback addresses. Default: `auth`. */
   readonly security?: { readonly mode: SecurityMode };
   /**
-   * How to treat a process that has a known peer's ID but a different session. `refuse` always rejects it, and `accept`
-   * admits it once the known peer has disconnected. Default: `refuse`.
+   * How to treat a process that has a known peer's ID but a different session. `refuse` always rejects the new process,
+   * and `accept` admits the new process once the known peer has disconnected. Default: `refuse`.
    */
   readonly successors?: 'refuse' | 'accept';
   readonly limits?: Partial<MeshLimits>;
@@ -74,7 +74,7 @@ export interface MeshOptions {
   readonly events?: MeshEvents;
 }
 
-/** A peer that this process dials, or that dials it. */
+/** A peer to connect to. Either this process or the peer does the dialing. */
 export type PeerOptions =
   | { readonly id: NodeId; readonly dial: false }
   | {
@@ -83,8 +83,9 @@ export type PeerOptions =
       readonly ip: string;
       readonly port: number;
       /**
-       * Set if this process replaces a crashed one, which the peer may not know yet. If the peer rejects our ID as a
-       * duplicate, we dial again.
+       * Set if this process replaces a crashed process. The peer may not know about the crash yet, so if it rejects our
+       * ID
+       * as a duplicate, we dial again.
        */
       readonly succeeding?: boolean;
     };

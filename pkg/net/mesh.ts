@@ -49,7 +49,7 @@ const HARMLESS_ERRORS: readonly string[] = [
   'ECONNRESET',
 ];
 
-/** A replacement process retries on these codes, because the peer may still be connected to its predecessor. */
+/** A replacement process retries on these codes, because the peer may still be connected to the old process. */
 const SUCCESSOR_REFUSALS: readonly string[] = ['ERR_DUPLICATE_ID'];
 
 export class Mesh {
@@ -168,7 +168,7 @@ export class Mesh {
 
   /**
    * Removes a crashed peer, dropping both queued and future messages to it. The peer isn't dialed or accepted unless
-   * it's added again. That starts a new link, on which the peer sees this process as a new one.
+   * it's added again. Adding it again starts a new link, on which the peer treats this process as a new process.
    * @param expectSuccessor Whether another process will replace the peer. If the replacement connects too early, it
    *   gets a transient rejection.
    */
@@ -202,7 +202,7 @@ export class Mesh {
     this.#sessions.successors = on ? 'accept' : 'refuse';
   }
 
-  /** While a stall is expected, up to `queueBytesMax` can queue up for the peer without congesting the link. */
+  /** While a stall is expected, the peer's queue can grow to `queueBytesMax` without congesting the link. */
   expectStall(id: NodeId, isExpected: boolean): void {
     this.#table.links.get(id)?.expectStall(isExpected);
   }
@@ -296,7 +296,7 @@ export class Mesh {
     this.#table.defer(() => this.#events.peerDown?.(peer, error));
   }
 
-  /** Handles a permanent failure to reach a peer under this ID. */
+  /** Handles a permanent failure to reach the peer whose ID is `to`. */
   #dialerGaveUp(to: NodeId, error: LabError): void {
     const link = this.#sessions.ensureLink(to);
     const { otherAnswered } = this.#events;

@@ -108,7 +108,7 @@ export class Sessions {
     }
     if (link.error !== undefined) throw new LabError(link.error.code, link.error.message);
     if (link.acceptsSession(session)) return link;
-    // The first process may have lost power. If so, the probe closes its connection before the next attempt.
+    // The first process may have lost power. If so, the probe closes the dead connection before the second redials.
     link.probe();
     const state = link.connected ? 'is connected' : 'was last connected';
     throw new ExplainedRefusal(

@@ -1,7 +1,8 @@
 /**
  * TLS without certificates, using a pre-shared key that both sides derive from the secret. We use TLS 1.2 because
  * Node.js supports ECDHE with pre-shared keys in that version. ECDHE provides forward secrecy, so a leaked secret can't
- * decrypt recorded traffic. Session tickets would defeat that, so they're disabled. Renegotiation is disabled too.
+ * decrypt recorded traffic. Session tickets are disabled because they would defeat forward secrecy. Renegotiation is
+ * disabled too.
  */
 import { constants, hkdfSync } from 'node:crypto';
 import { TLSSocket, connect, createSecureContext } from 'node:tls';

@@ -5,7 +5,7 @@ import type { Clock } from '../host/transport.ts';
 /** The maximum timer delay. Node.js fires a timer immediately if its delay is any longer. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** Cached because the getter is slow and every message needs the time. */
+/** Cached because the `timeOrigin` getter is slow and we read the time for every message. */
 const ORIGIN_MS = performance.timeOrigin;
 
 export class WallClock implements Clock {

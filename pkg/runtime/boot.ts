@@ -11,7 +11,7 @@ import { TcpNode, serverOf } from './tcp-node.ts';
 /** How often a node checks whether the process that started it is alive. */
 const ORPHAN_CHECK_MS = 1000;
 
-/** An additional role for a node. It's created before the node starts listening, and started afterward. */
+/** An additional role for a node. The extension is created before the node starts listening, and started afterward. */
 export interface NodeExtension {
   begin(): void;
   /** Shuts down the node because its parent process has exited. */

@@ -17,7 +17,10 @@ export interface DistributionConfig extends NodeInfo {
   readonly security?: {
     /** Default: `auth` on loopback addresses, and `tls` otherwise. `off` is only allowed on loopback addresses. */
     readonly mode?: SecurityMode;
-    /** Whether functions can be sent as source code. Default: true, except in `off` mode, which forbids it. */
+    /**
+     * Whether functions can be sent as source code. Default: true, except in `off` mode, where sending code is
+     * forbidden.
+     */
     readonly shippedCode?: boolean;
   };
   /** The default call timeout, in milliseconds. Default: 5,000. */

@@ -11,7 +11,7 @@ import { isRecord, tryParseJson, type UnknownRecord } from '../core/json.ts';
 export interface ProcessEnd {
   /** The exit code, or null if the process didn't exit on its own. */
   readonly code: number | null;
-  /** The signal that killed it. */
+  /** The signal that killed the process. */
   readonly signal: string | null;
   /** The error at the end of the process's log, or '' if there isn't one. */
   readonly lastWords: string;
@@ -41,7 +41,9 @@ const watchdog = new Watchdog({ signal: 'KILL', graceS: 3 });
 /** All running children of this process, across all launchers. */
 const living = new Set<ChildProcess>();
 
-/** Signals a child. Skips one that failed to start and has no PID, or Node.js would signal our own process group. */
+/**
+ * Signals a child, unless it has no PID because it failed to start. Node.js would then signal our own process group.
+ */
 function signalChild(child: ChildProcess, name: Signal): boolean {
   return child.pid !== undefined && child.kill(name);
 }
@@ -170,8 +172,8 @@ function forwardStderr(child: ChildProcess): () => string {
 }
 
 /**
- * Returns the last error in a process's log. If the process failed without logging an error, we log its exit code,
- * which also reveals whether the log is writable.
+ * Returns the last error in a process's log. If the process failed without logging an error, we log the exit code.
+ * That write also reveals whether the log is writable.
  */
 export function readLastError(logFile: string, code: number | null): string {
   try {
@@ -186,7 +188,9 @@ export function readLastError(logFile: string, code: number | null): string {
   }
 }
 
-/** Extracts the final error from the last log entry, or from Node.js's own output if the last line isn't an entry. */
+/**
+ * Extracts the error from the last log entry. If the last line isn't a log entry, uses what Node.js printed instead.
+ */
 function lastError(log: string): string {
   const line = log.trimEnd().split('\n').at(-1) ?? '';
   // The node's program may write lines that aren't log entries.

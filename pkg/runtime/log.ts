@@ -16,7 +16,7 @@ export type Log = (
 
 /**
  * Creates a log that writes to a stream and skips `debug` lines.
- * @param source The process name, or a function that returns it if it isn't known yet (as with port 0).
+ * @param source The process name. If the name isn't known yet (as with port 0), pass a function that returns it.
  */
 export function streamLog(
   source: string | (() => string),

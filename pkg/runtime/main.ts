@@ -26,7 +26,7 @@ export async function runSpawnedNode(
     process.exitCode = 64;
     return;
   }
-  // Ignore Ctrl-C. The parent receives it too, and decides when this node stops.
+  // Ignore Ctrl-C. The parent also receives the signal, and decides when this node stops.
   process.on('SIGINT', () => undefined);
   // Keep running if logging fails, for example because the disk is full or the reader has exited.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);

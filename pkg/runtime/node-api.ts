@@ -1,6 +1,6 @@
 /**
- * A node's API, built entirely on its services. Code shipped from another node accesses it as `distribution`, which
- * has a property for each of this node's groups.
+ * A node's API, built entirely on its services. Code shipped from another node accesses the API as `distribution`,
+ * which has a property for each of this node's groups.
  */
 import { type NodeInfo, nidOf, sidOf } from '../services/node-info.ts';
 import type { NodeServices } from '../services/node-services.ts';

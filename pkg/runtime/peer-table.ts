@@ -114,7 +114,9 @@ export class PeerTable {
     };
   }
 
-  /** Queues calls in case the peer is replaced. Supervised nodes don't, because they reconnect to the same process. */
+  /**
+   * Queues calls in case the peer is replaced. Supervised nodes skip this, because they reconnect to the same process.
+   */
   #queueCalls(id: NodeId): void {
     if (!this.#options.supervised) this.transport.peerDown(id);
   }
@@ -128,8 +130,8 @@ export class PeerTable {
   }
 
   /**
-   * Handles reaching a node that was started under a different address than the one we dialed. We reconnect using its
-   * real ID, because we may already have a connection to it.
+   * Handles a peer that was started under a different address than the one we dialed. We reconnect using the peer's
+   * real ID, because we may already have a connection under that ID.
    */
   #otherAnswered(called: NodeId, answered: NodeId, unsent: readonly unknown[]): void {
     const address = this.#dialled.get(called);

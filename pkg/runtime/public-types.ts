@@ -1,6 +1,6 @@
 /**
  * The casts that give services their public types. Services are built from method tables, so the compiler can't check
- * them against `api.ts`. A test compares the two instead.
+ * the services against `api.ts`. A test does that check instead.
  */
 import type { GroupServices, LocalServices } from '../services/api.ts';
 import type { Callable } from '../wire/values/callable.ts';

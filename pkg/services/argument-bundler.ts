@@ -1,6 +1,6 @@
 /**
  * Bundles a call's arguments with the code that they need on another node. A service needs its class's methods. A group
- * needs the templates that the program added on this node, because other nodes may not have them.
+ * needs the templates that the program added on this node, because other nodes may not have those templates.
  */
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
@@ -31,8 +31,8 @@ export class ArgumentBundler {
 
   /**
    * Copies inherited methods onto the object, because serialization would drop them.
-   * @throws {LabError} `ERR_UNENCODABLE` if a method doesn't work outside its class, or any error from `pack`. If the
-   *   service has function properties of its own, such methods are skipped instead.
+   * @throws {LabError} any error from `pack`, or `ERR_UNENCODABLE` if a method doesn't work outside its class. If the
+   *   service has function properties of its own, methods that can't be sent are skipped without an error.
    */
   #withMethods(service: unknown): unknown {
     if (Object.prototype.toString.call(service) !== '[object Object]') return service;

@@ -2,8 +2,8 @@
  * Times out pending calls, using a single timer.
  *
  * If the timer fires late, this node was too busy to read its messages, so responses may already be waiting. The calls
- * then get a grace period as long as the delay. If the grace period also ends late, it's renewed, but only for calls to
- * peers that responded during it.
+ * then get a grace period that lasts as long as the timer was late. If the grace period also ends late, it's renewed,
+ * but only for calls to peers that responded during that period.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { PendingCalls } from './pending-calls.ts';
@@ -11,7 +11,7 @@ import type { Timers } from './timers.ts';
 
 const TIMER = 'deadlines';
 
-/** The maximum length of one grace period, and the total time after which it's no longer renewed. */
+/** The maximum length of one grace period, and the maximum total grace time for a call. */
 const GRACE_MS_MAX = 1000;
 const GRACE_MS_TOTAL = 60_000;
 
@@ -36,7 +36,7 @@ export class CallDeadlines {
     if (deadline < this.#armedFor) this.#arm(deadline);
   }
 
-  /** Leaves the timer running, because one unnecessary check is cheaper than resetting it on every response. */
+  /** Leaves the timer running, because one unnecessary check is cheaper than resetting the timer on every response. */
   answerArrived(from: NodeId): void {
     this.#answering?.add(from);
   }

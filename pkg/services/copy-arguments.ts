@@ -1,4 +1,4 @@
-/** Copies arguments at call time. A method runs in a later step, and the caller may have changed them by then. */
+/** Copies arguments at call time, because the caller may change them before the method runs in a later step. */
 import { isPlainObject } from '../wire/values/plain.ts';
 import type { ArgumentBundler } from './argument-bundler.ts';
 import type { Method } from './method.ts';

@@ -10,7 +10,7 @@ const WINDOW_SIZE = 1024;
 
 /**
  * The maximum number of processes to track per peer. Late frames from a crashed process can still arrive, so we can't
- * tell which of two processes is newer. Each one gets its own window.
+ * tell which of two processes is newer. Each process gets its own window.
  */
 const PROCESSES_MAX = 8;
 
@@ -29,7 +29,7 @@ export class DuplicateFilter {
     return window.accept(id);
   }
 
-  /** Whether this process has made calls and hasn't been forgotten since. */
+  /** Whether the given process has made calls and hasn't been forgotten since. */
   knows(from: NodeId, epoch: number): boolean {
     return this.#peers.get(from)?.has(epoch) === true;
   }

@@ -2,7 +2,7 @@
 import { millis, type Millis } from '../core/ids.ts';
 import { badShape } from '../wire/schema.ts';
 
-/** The maximum timer delay. Node.js fires timers with a longer delay immediately. */
+/** The maximum timer delay. Node.js fires a timer immediately if its delay is any longer. */
 const DURATION_MS_MAX = 2 ** 31 - 1;
 
 /** @throws {LabError} `ERR_BAD_SHAPE`. */

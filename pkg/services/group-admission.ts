@@ -32,8 +32,9 @@ export class GroupAdmission {
   }
 
   /**
-   * Starts a node and adds it to the group on the new node, this node, and every member. If any of them knows a
-   * different node with the same short ID, the new node is stopped. Members that don't respond learn about it later.
+   * Starts a node and adds it to the group, as seen by the new node, this node, and every member. If any of those nodes
+   * knows a different node with the same short ID, the new node is stopped. Members that don't respond learn about the
+   * new node later.
    */
   spawn(config: unknown, reply: Reply): void {
     const { gid, groups, spawner, process } = this.#context;

@@ -65,7 +65,7 @@ export function groupGossip(context: GroupContext): Methods {
   };
 }
 
-/** The maximum number of times to send an update. It's resent only if the machines' clocks are skewed. */
+/** The maximum number of times to send an update. An update is resent only if the machines' clocks are skewed. */
 const UPDATE_ATTEMPTS_MAX = 3;
 
 /** Creates group methods that call the method of the same name on each member. */
@@ -98,7 +98,7 @@ interface UpdateRequest {
 }
 
 /**
- * Sends an update to every node in a group, and logs it for any that miss it. See `update-log.ts`.
+ * Sends an update to every node in a group, and logs the update in case a node misses it. See `update-log.ts`.
  * @throws {LabError} the same errors as `callAll`.
  */
 export function broadcastUpdate(

@@ -1,4 +1,4 @@
-/** The state that a node keeps about each peer, and its transitions. `roster.ts` acts on this state. */
+/** The state that a node keeps about each peer, and how that state changes. `roster.ts` acts on this state. */
 import type { MemberState } from '../algorithms/membership/claims.ts';
 import type { NodeInfo } from './node-info.ts';
 
@@ -6,7 +6,7 @@ import type { NodeInfo } from './node-info.ts';
 export interface KnownNode {
   readonly node: NodeInfo;
   /**
-   * - `pending`: we need to join this peer if it's in `all`.
+   * - `pending`: we need to join this peer if the peer is in `all`.
    * - `joined`: the membership protocol knows the peer, or the peer will contact us.
    * - `unanswered`: the peer left earlier, and hasn't responded since we tried to join it again.
    */

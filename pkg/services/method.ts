@@ -86,7 +86,7 @@ export function asResponseError(error: unknown): unknown {
   return error ? asError(error) : null;
 }
 
-/** Runs a built-in method. If it throws, for example on invalid arguments, the error becomes its response. */
+/** Runs a built-in method. If the method throws, for example on invalid arguments, the error becomes the response. */
 export function runMethod(
   method: Method,
   args: readonly unknown[],

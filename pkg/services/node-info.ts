@@ -61,7 +61,9 @@ export function addressText({ ip, port }: NodeInfo): string {
   return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
-/** Returns the address that a node binds to: `listen` (such as 0.0.0.0) if it's an IP address, and otherwise `ip`. */
+/**
+ * Returns the address that a node binds to. This is `listen` if that's an IP address (such as 0.0.0.0), or else `ip`.
+ */
 export function listenIpOf({ ip, listen }: NodeInfo): string {
   return typeof listen === 'string' && isIp(listen) ? listen : ip;
 }

@@ -1,4 +1,4 @@
-/** Tracks calls that are waiting for a response. Each settles exactly once, by a response, timeout, or lost peer. */
+/** Tracks calls that await a response. Each call settles once: on a response, a timeout, or the loss of the peer. */
 import { LabError } from '../core/errors.ts';
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { getOrInsert } from '../core/maps.ts';

@@ -6,8 +6,8 @@ import type { KeyOf, NodeInfo } from './node-info.ts';
 const ADDRESSES_MAX = 16_384;
 
 /**
- * Epochs tell processes apart, and membership's incarnations put them in order. Clocks do neither, because a machine
- * can boot with an earlier time.
+ * Epochs tell processes apart, and membership incarnations put processes in order. We can't use clocks for either
+ * purpose, because a machine's clock can go backward when it reboots.
  */
 export interface Generation {
   readonly epoch: number;

@@ -37,8 +37,8 @@ export class Routes {
   }
 
   /**
-   * Returns the service that handles a call. If a user service shadows a built-in one but lacks the method, this falls
-   * back to the built-in service, because other nodes depend on its methods.
+   * Returns the service that handles a call. If a user service shadows a built-in service but lacks the method, the
+   * built-in service handles the call, because other nodes depend on the built-in methods.
    * @throws {LabError} `ERR_NO_SERVICE`.
    */
   serviceFor({ service: name, method }: CallTarget): Service {
@@ -58,7 +58,7 @@ export class Routes {
   }
 
   /**
-   * Removes a service. If it shadowed a built-in service, that one becomes visible again and can also be removed.
+   * Removes a service. Any built-in service that it shadowed becomes visible again, and can be removed in turn.
    * @returns the removed service, or undefined if there was none.
    * @throws {LabError} `ERR_RESERVED`.
    */

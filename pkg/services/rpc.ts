@@ -14,12 +14,12 @@ import type { Callable } from '../wire/values/callable.ts';
 import { callUserFunction } from './user-functions.ts';
 
 /**
- * The internal method that runs a function by number. Nodes also use it to report that they've booted, so user code
- * can't replace it. `rpc` is the same service under a public name.
+ * The internal method that runs a function by number. Nodes also use this method to report that they've booted, so
+ * user code isn't allowed to replace it. `rpc` is the same service under a public name.
  */
 export const INTERNAL_RPC: CallTarget = { service: 'rpc of the node', method: 'call' };
 
-/** The size of each epoch's range of function numbers. Multiplying it by an epoch still gives a safe integer. */
+/** The size of each epoch's range of function numbers. This size times any epoch is still a safe integer. */
 const NUMBERS_PER_EPOCH = 2 ** 20;
 
 interface RpcOptions {
@@ -51,7 +51,7 @@ export class Rpc {
     this.#lastNumber = this.#base;
   }
 
-  /** Creates the service that receives calls. If `isPublic`, it also accepts function numbers counted from 1. */
+  /** Creates the service that receives calls. The public service also accepts function numbers that start from 1. */
   service(isPublic: boolean): Methods {
     return {
       call: ([given, args], reply) => {
@@ -65,7 +65,7 @@ export class Rpc {
   }
 
   /**
-   * Returns a stub that runs `fn` on this node, no matter where it's called. Once the stub has been called or
+   * Returns a stub that runs `fn` on this node, no matter where the stub is called. Once the stub has been called or
    * serialized, it's retained for the life of the node. Until then, it can be garbage collected.
    */
   create(fn: Callable): Callable {
@@ -106,7 +106,7 @@ export class Rpc {
       : this.#createStub(owner, number);
   }
 
-  /** @param onUse Called whenever the stub is called or serialized, which is before any node can call it by number. */
+  /** @param onUse Called whenever the stub is called or serialized. No node can call the stub by number before then. */
   #createStub(node: NodeInfo, rpc: number, onUse: () => void = () => undefined): Callable {
     const { send, toApi, snapshot } = this.#options;
     const relay: Method = (args, reply) => send(node, args, reply);
@@ -127,7 +127,7 @@ export class Rpc {
     if (entry !== undefined) return entry;
     throw new LabError(
       'ERR_NO_RPC',
-      `This node has no RPC function number ${number % NUMBERS_PER_EPOCH}. It may have belonged to an earlier process at this address.`,
+      `This node has no RPC function number ${number % NUMBERS_PER_EPOCH}. The function may have belonged to an earlier process at this address.`,
     );
   }
 }

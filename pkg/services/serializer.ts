@@ -24,7 +24,8 @@ export class Serializer {
 
   /**
    * Serializes arguments immediately, so that they can be sent later.
-   * @returns an array that caches the outcome. Passing it to `pack` returns that result or throws that error.
+   * @returns an array that caches the serialized data or the error. Passing the array to `pack` returns the cached
+   *   data or throws the cached error.
    */
   snapshot(args: readonly unknown[]): readonly unknown[] {
     return new ArgumentSnapshot(
@@ -34,9 +35,9 @@ export class Serializer {
   }
 
   /**
-   * Serializes a value. The result shares no memory with the value, so the caller can safely modify it afterward.
-   * @throws {LabError} if the value can't be serialized. If it contains code that isn't allowed, the message names the
-   *   option that would allow it.
+   * Serializes a value. The result shares no memory with the value, so the caller can safely modify the value later.
+   * @throws {LabError} if the value can't be serialized. If the value contains code that isn't allowed, the message
+   *   names the option that would allow the code.
    */
   pack(value: unknown): unknown {
     if (value instanceof ArgumentSnapshot) return value.packed();

@@ -1,7 +1,7 @@
 /**
  * Tracks members that are unresponsive but not known to have crashed. A process that is busy computing looks the same
- * as one that has hung, and long computations are normal. So these members stay in their groups until they've been
- * silent for a long time. Any message from them counts as a sign of life.
+ * as one that has hung, and long computations are normal. So unresponsive members stay in their groups until they've
+ * been silent for a long time. Any message from such a member counts as a sign of life.
  */
 import { millis, type NodeId } from '../core/ids.ts';
 import { setBounded } from '../core/maps.ts';

@@ -98,7 +98,7 @@ export class Spawner {
   }
 
   /**
-   * Waits until the address is free. An earlier node may still be running or shutting down there. Even after it
+   * Waits until the address is free. An earlier node may still be running or shutting down there. Even after that node
    * responds to `status.stop`, it holds the port until all its messages are sent.
    */
   #awaitVacancy(request: SpawnRequest, deadline: number, reply: Reply, enqueue: () => void): void {

@@ -6,7 +6,7 @@
  * - Gossip is kept for as long as the protocol would repair it.
  * - Membership and agreement messages are dropped, because those protocols retransmit.
  *
- * Responses go straight to the link, because there can't be more of them than the calls that the peer already made.
+ * Responses go straight to the link, because their number is bounded by the calls that the peer has already made.
  */
 import { LabError } from '../core/errors.ts';
 import { millis, type Millis, type NodeId } from '../core/ids.ts';

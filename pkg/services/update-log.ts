@@ -5,13 +5,14 @@
  * carries the update's stamp in its `note` field.
  *
  * The last writer wins: updates take effect in timestamp order, regardless of when they arrive. A timestamp is the
- * wall-clock time, raised if necessary to exceed every timestamp that the author has seen. If a member reports a newer
- * update that is in the future according to the author's clock, the clocks are skewed, and the author resends its
- * update with a higher timestamp.
+ * wall-clock time, raised if necessary to exceed every timestamp that the author has seen. A member may report a newer
+ * update whose timestamp is in the future according to the author's clock. That means that the clocks are skewed, so
+ * the author resends its own update with a higher timestamp.
  *
- * A node misses updates if it's declared dead after a long silence, loses its connection, or restarts. When it comes
- * back, the author of each update sends it a summary. If the author is gone, every node that has the update sends one.
- * The node then requests the updates that it's missing. The log sends no messages while nothing is changing.
+ * A node misses updates if it's declared dead after a long silence, loses its connection, or restarts. When the node
+ * comes back, it gets a summary of each update from that update's author. If the author is gone, every node that has
+ * the update sends a summary. The returning node then requests the updates that it's missing. The log sends no messages
+ * while nothing is changing.
  */
 import { errorCode } from '../core/errors.ts';
 import { millis } from '../core/ids.ts';
@@ -39,12 +40,12 @@ import {
 } from './group-update.ts';
 import type { UnknownRecord } from '../core/json.ts';
 
-/** To break ties, each process adds a random fraction of a millisecond to its timestamps, out of this many choices. */
+/** The number of tie-breaker values. Each process adds a random fraction of a millisecond to its timestamps. */
 const TIE_BREAKERS = 4096;
 
 /**
- * How long a node has to respond to a summary, and how many times to send it. A single long timeout would prevent a
- * hung node from being declared dead. See `silent-members.ts`.
+ * How long a node has to respond to a summary, and how many times to send the summary. A single long timeout would
+ * prevent a hung node from being declared dead. See `silent-members.ts`.
  */
 const SYNC_TIMEOUT_MS = millis(5000);
 const SYNC_ATTEMPTS_MAX = 12;
@@ -53,7 +54,7 @@ const SYNC_ATTEMPTS_MAX = 12;
 const PULL_PEERS_MAX = 3;
 const PULL_TIMEOUT_MS = millis(300);
 
-/** How long a previously unreachable node waits for more updates before it offers its own to a new member. */
+/** How long a previously unreachable node waits to receive more updates before offering updates to a new member. */
 const OFFER_DELAY_MS = millis(1000);
 
 /** How many members send summaries as a backup, even when an update's author appears to be alive. */
@@ -88,7 +89,8 @@ export class UpdateLog implements UpdateObserver {
   /**
    * The methods that other nodes call. `compare` takes summaries and returns the subjects that this node is missing,
    * and `hand` delivers those updates. `newer` takes summaries and returns the updates that the caller is missing.
-   * With `quick`, it returns `true` instead if they don't fit in one batch. With `first`, it returns the first batch.
+   * In `quick` mode, `newer` returns `true` instead if the updates don't fit in one batch. In `first` mode, it returns
+   * only the first batch.
    */
   get service(): Methods {
     return {
@@ -140,12 +142,14 @@ export class UpdateLog implements UpdateObserver {
     this.#recordApplied({ gid, by, at, name, sid, service, method, args });
   }
 
-  /** Stores an update that was just applied. Reapplies any newer updates that arrived earlier, so that they win. */
+  /**
+   * Stores an update that was just applied. Then reapplies any newer updates that arrived first, so the newest wins.
+   */
   #recordApplied(update: GroupUpdate): void {
     for (const newer of this.#newerThan(update, update)) this.#apply(newer);
     this.#store(update);
     const { service, method, at } = update;
-    // If the member was added before this process started, we couldn't have helped to bootstrap it anyway.
+    // If the member was added before this process started, we couldn't have helped to bootstrap the member anyway.
     const isLate = at > this.#startedAt && this.#ports.wallMs() - at > PULL_TIMEOUT_MS;
     if (service === 'groups' && method === 'add' && isLate) this.#offerSoon(update);
   }
@@ -161,8 +165,8 @@ export class UpdateLog implements UpdateObserver {
 
   /**
    * Whether an update must be resent with a higher timestamp. That's the case if a peer reported a newer update that
-   * is in the future according to our clock, which means that the clocks are skewed. Any other newer update really
-   * was made later, so it wins.
+   * is in the future according to our clock, which means that the clocks are skewed. If the reported update isn't in
+   * the future, it really was made later, so it wins.
    */
   needsResend(service: string, stamp: UpdateStamp): boolean {
     const isLast = this.#updates.get(subjectOf({ ...stamp, service }))?.at === stamp.at;
@@ -184,7 +188,7 @@ export class UpdateLog implements UpdateObserver {
     this.#push(node, this.#updatesToPush(node), ignoreResponse);
   }
 
-  /** Readmits a node that has come back or restarted. It rejoins its groups once it has their updates. */
+  /** Readmits a node that has come back or restarted. The node rejoins its groups once it has the groups' updates. */
   readmit(node: NodeInfo): void {
     this.#push(node, this.#updatesToPush(node), this.#restoreAfterSync(node, ignoreResponse));
   }
@@ -265,9 +269,9 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Offers this node's updates to a new member that it learned about late. This node must have been unreachable
-   * while the member was bootstrapped, so it may have updates that no other node has. Updates by the node that added
-   * the member are skipped. The offer is delayed because more updates may still be in flight to this node.
+   * Offers this node's updates to a new member that this node learned about late. This node must have been unreachable
+   * while the member was bootstrapped, so this node may have updates that no other node has. Updates by the node that
+   * added the member are skipped. The offer is delayed because more updates may still be in flight to this node.
    */
   #offerSoon({ name: gid, sid, by }: UpdateStamp): void {
     this.#process.setTimer(`offer:${gid} ${sid}`, OFFER_DELAY_MS, () => {
@@ -290,7 +294,7 @@ export class UpdateLog implements UpdateObserver {
     );
   }
 
-  /** Sends a node summaries of these updates, followed by any updates that it's missing. */
+  /** Sends summaries of the given updates to a node, and then sends the updates that the node is missing. */
   #push(
     node: NodeInfo,
     updates: readonly GroupUpdate[],
@@ -315,7 +319,7 @@ export class UpdateLog implements UpdateObserver {
     });
   }
 
-  /** @param lost The members to mark as lost once the node has received their groups. */
+  /** @param lost The members for `node` to mark as lost once it has received the groups that they belong to. */
   #hand(
     node: NodeInfo,
     [batch, ...rest]: ReturnType<typeof inBatches>,
@@ -337,8 +341,8 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Returns the updates that this node is responsible for sending to `node`: its own updates, updates whose authors are
-   * gone, and all updates for groups in which it's a backup sender.
+   * Returns the updates that this node is responsible for sending to `node`: updates that this node authored, updates
+   * whose authors are gone, and all updates for groups in which this node is a backup sender.
    */
   #updatesToPush(node: NodeInfo): readonly GroupUpdate[] {
     const ports = this.#ports;
@@ -391,7 +395,7 @@ export class UpdateLog implements UpdateObserver {
     return known.some((update) => (update?.at ?? -1) >= summary.at);
   }
 
-  /** Applies an update that this node requested from a peer, unless it has already arrived some other way. */
+  /** Applies an update that this node requested from a peer, unless the update has already arrived some other way. */
   #applyMissed(update: GroupUpdate): void {
     if (this.#isKnown(update)) return;
     const isFirst = !this.#updates.has(subjectOf(update));

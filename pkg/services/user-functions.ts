@@ -64,7 +64,7 @@ function hasNoParameters(fn: Callable): boolean {
 }
 
 /**
- * Whether a function might call the callback that follows its `count` arguments. We assume that it does if it declares
+ * Whether a function might call the callback that follows its `count` arguments. We assume so if the function declares
  * and uses a parameter in that position. Such a function can return anything, such as a `setTimeout` handle.
  */
 function usesCallback(fn: Callable, count: number): boolean {

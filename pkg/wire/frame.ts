@@ -1,6 +1,6 @@
 /**
  * Splits a byte stream into frames. Each frame has a 4-byte big-endian length, a type byte, and a payload. The length
- * covers the type and the payload, so it's at least 1.
+ * covers the type and the payload, so the length is at least 1.
  *
  * This module doesn't use sockets or interpret payloads. `net` passes in the bytes that it reads from a socket.
  */
@@ -37,7 +37,7 @@ export function writeHeader(
  * Splits one connection's byte stream into frames, regardless of chunk boundaries.
  *
  * A frame that fits entirely within a chunk is delivered in place. Only a partial frame at the end of a chunk is
- * copied. Its buffer grows as bytes arrive, and is never sized from the length that the peer claims.
+ * copied. The buffer for that copy grows as bytes arrive, and is never sized from the length that the peer claims.
  */
 export class FrameDecoder {
   #limit: number;

@@ -1,7 +1,7 @@
 /**
- * The agent runs on a remote host, where it starts nodes, signals them, and reports how they exited. When its stdin
- * closes, it kills its nodes and removes its temporary folder. If the agent itself is killed, a watchdog does this
- * cleanup instead.
+ * The agent runs on a remote host, where it starts nodes, signals them, and reports how they exited. When the agent's
+ * stdin closes, the agent kills its nodes and removes its temporary folder. If the agent itself is killed, a watchdog
+ * does this cleanup instead.
  */
 import {
   accessSync,

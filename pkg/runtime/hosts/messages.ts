@@ -24,7 +24,7 @@ export type ToAgent =
       readonly kind: 'start';
       /** The number that identifies the process in later messages. */
       readonly child: number;
-      /** Whether output is written to a log and sent periodically. If not, it goes straight to stderr. */
+      /** Whether output is written to a log and sent periodically. If false, output goes straight to stderr. */
       readonly logged: boolean;
       readonly invitation: Invitation;
     }

@@ -2,9 +2,9 @@
  * The state of one agreement instance's exchange with one other member.
  *
  * A node drops entries for an agreement that its program hasn't started yet, so the sender keeps every message body
- * that its algorithm has sent. The first entry sets `want`, which requests everything the peer has for this node. No
- * more bodies are sent until the peer responds. Bodies are numbered so that each reaches the algorithm once and in
- * order, and repeating the request recovers lost ones.
+ * that the algorithm has sent. The first entry sets `want`, which requests everything the peer has for this node. No
+ * more bodies are sent until the peer responds. Bodies are numbered so that each body reaches the algorithm once and in
+ * order. Repeating the request recovers any lost bodies.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Coordinates, InstanceEntry } from './message.ts';

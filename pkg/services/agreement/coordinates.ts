@@ -28,7 +28,9 @@ interface RoundsPort {
 
 type Algorithm = Pick<AgreementPlan, 'model' | 'rule' | 'stop' | 'rounds'>;
 
-/** Enough for any values that the settings allow, because every round at least halves the spread. */
+/**
+ * This many rounds are enough for any values that the settings allow, because each round at least halves the spread.
+ */
 const ROUNDS_MAX = 64;
 
 export class CoordinateRounds {

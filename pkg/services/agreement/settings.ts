@@ -70,7 +70,7 @@ export function needsRange({ n, f, tolerate }: AgreeSettings): boolean {
   return n <= MEMBERS_PER_FAULT[tolerate].withoutRange * f;
 }
 
-/** A member can safely adopt the median of this many decisions, because it's bounded by honest decisions. */
+/** How many decisions a member needs to safely adopt their median. The median then lies between honest decisions. */
 export function adoptionQuorum({ f, tolerate }: AgreeSettings): number {
   return tolerate === 'lies' ? 2 * f + 1 : 1;
 }
@@ -95,7 +95,7 @@ function demandMembers(settings: AgreeSettings): void {
   if (n >= needed) return;
   const hint =
     range === undefined
-      ? ` You only need ${least * f + 1} if you specify the range of the values, such as range: [0, 100].`
+      ? ` You only need ${least * f + 1} members if you specify the range of the values, such as range: [0, 100].`
       : '';
   throw new LabError(
     'ERR_TOO_FEW',

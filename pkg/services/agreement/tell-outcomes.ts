@@ -9,7 +9,9 @@ import type { Reply } from '../method.ts';
 const OUTCOMES_MAX = 16_384;
 
 export class TellOutcomes {
-  /** For each instance key, holds whichever arrived first: the method's outcome or the caller's request for it. */
+  /**
+   * For each instance key, holds whichever arrived first: the method's outcome or the caller's request for the outcome.
+   */
   readonly #waiting = new Map<string, { readonly error: unknown } | { readonly asker: Reply }>();
 
   end(key: string, error: unknown): void {

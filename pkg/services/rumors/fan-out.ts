@@ -28,15 +28,15 @@ export interface GossipFanOut {
 const LN_CONSTANT = { min: -10, max: 100 };
 
 /**
- * In groups up to this size, the origin sends a rumor directly to every other node. It gets a receipt from each of
- * them anyway, and a single hop is the fastest and cheapest route as long as one process can send that many messages
- * quickly.
+ * In groups up to this size, the origin sends a rumor directly to every other node. The origin gets a receipt from
+ * every node anyway. A single hop is the fastest and cheapest route, as long as one process can quickly send a message
+ * to each node.
  */
 const DIRECT_MAX = 64;
 
 /**
- * `spec` uses the fan-out from the course handout. With ln n + 3, the reliable protocol reaches every node without
- * repair 95% of the time (exp(-e^-3)), even before its tree is built.
+ * `spec` uses the fan-out from the course handout. With a fan-out of ln n + 3, the reliable protocol reaches every node
+ * without repair 95% of the time (exp(-e^-3)), even before its broadcast tree is built.
  */
 const DEFAULT_POLICIES: Readonly<Record<GroupGossipMode, FanOutPolicy>> = {
   spec: { kind: 'fixed', peers: 3 },
@@ -119,7 +119,7 @@ export class GroupFanOut {
     this.#cached = this.#compute();
   }
 
-  /** If `subset` throws while we're forwarding a rumor, there's no caller to notify, so we just don't forward it. */
+  /** If `subset` throws while we're forwarding a rumor, there's no caller to notify, so the rumor isn't forwarded. */
   get peers(): number {
     try {
       this.#cached ??= this.#compute();

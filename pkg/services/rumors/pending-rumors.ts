@@ -60,7 +60,8 @@ export class PendingRumors {
 
   /**
    * Records that a peer is unreachable.
-   * @param isFinal Whether to stop waiting for its receipt too, because there's no failure detector to declare it dead.
+   * @param isFinal Whether to also stop waiting for the peer's receipt. Set if there's no failure detector to declare
+   *   the peer dead.
    */
   peerLost(peer: NodeId, reason: string, isFinal: boolean): void {
     this.#forEach(({ direct, all }) => {

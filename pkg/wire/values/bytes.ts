@@ -39,7 +39,7 @@ export function packBytes(value: object): Json | undefined {
 }
 
 function classNameOf(value: Bytes): string | undefined {
-  // A Buffer is also a Uint8Array, so it's tested first.
+  // A Buffer is also a Uint8Array, so test for Buffer first.
   if (Buffer.isBuffer(value)) return 'Buffer';
   return [ArrayBuffer, ...VIEWS].find((Class) => value instanceof Class)?.name;
 }

@@ -12,7 +12,7 @@ import { ROOT_PATH, unencodableError, type ValuePath } from './value-path.ts';
 import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 
-/** A shared object is written once per reference, so without a limit the output could double at every level. */
+/** Caps the output size. A shared object is written once per reference, so the output could double at every level. */
 const PARTS_MAX = 1_000_000;
 
 /**

@@ -14,13 +14,13 @@ import { packText } from './primitives.ts';
 import { badValueError, codeRefusedError, unencodableError, type ValuePath } from './value-path.ts';
 import { findNative, nameOfNative, type ModulePort } from './native-functions.ts';
 
-/** How this process compiles the functions that it receives, and describes those that it sends. */
+/** Controls how this process compiles the functions that it receives and describes the functions that it sends. */
 export interface CodePort {
   /** Turns source into a function. */
   readonly compile: (source: string) => Callable;
   /**
    * Looks up Node.js built-in modules (`process.getBuiltinModule`), so that their functions can be sent by name.
-   * Without it, only functions on global objects are sent by name.
+   * Without this lookup, only functions on global objects are sent by name.
    */
   readonly modules?: ModulePort;
   /** Whether to assume sloppy mode when a function's mode can't be detected. Default: assume strict mode. */
@@ -76,8 +76,8 @@ export function packFunction(fn: Callable, port: FunctionPort | undefined, path:
 }
 
 /**
- * Among functions declared with `function`, only sloppy ones have a readable `caller`. Arrow functions and methods
- * never have one, so their mode cannot be detected.
+ * Among functions declared with `function`, only sloppy-mode functions have a readable `caller` property. Arrow
+ * functions and methods never have that property, so their mode can't be detected.
  */
 function isSloppy(fn: Callable, { sloppy = false }: FunctionPort): boolean {
   return hasCaller(fn) || (sloppy && !Object.hasOwn(fn, 'prototype'));

@@ -38,13 +38,13 @@ const MODULES = [
   ['events', 'fs', 'fs/promises', 'http', 'http2', 'https', 'net', 'os', 'path', 'perf_hooks'],
   ['querystring', 'readline', 'stream', 'stream/promises', 'string_decoder', 'timers'],
   ['timers/promises', 'tls', 'url', 'util', 'v8', 'vm', 'worker_threads', 'zlib'],
-  // Test runners replace the global `console`, so index the module too.
+  // Test runners replace the global `console`, so index the `console` module too.
   ['console'],
 ].flat();
 
 const MODULE_PREFIX = 'node:';
 
-/** `Array.prototype.map` is two levels below its global. */
+/** How deep to search below each global. For example, `Array.prototype.map` is two levels below `Array`. */
 const DEPTH_MAX = 2;
 
 /** A two-way index of the functions in the globals or in one module. */

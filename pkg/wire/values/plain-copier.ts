@@ -1,12 +1,12 @@
 /**
- * Copies a value while checking whether it's already plain. Most values are, and need no further work. If a value
- * isn't, we keep the properties read so far so that each one is read only once, because a getter can have side effects
- * or return a different value each time.
+ * Copies a value while checking whether it's already plain. Most values are plain and need no further work. If a value
+ * isn't plain, we keep the properties read so far. Each property must be read only once, because a getter can have side
+ * effects or return a different value each time.
  */
 import { type Json, isArray } from '../../core/json.ts';
 import { LEVELS_MAX, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';
 
-/** Up to this many objects, searching an array is faster than building a set. */
+/** The maximum number of objects for which searching an array is faster than building a set. */
 const LINEAR_SEARCH_MAX = 16;
 
 /** Whether a value is already plain, meaning that nothing in it is rich, shared, or nested too deeply. */
@@ -47,7 +47,9 @@ export class PlainCopier {
     return this.#plain;
   }
 
-  /** Returns the value itself if it is not plain, so the enclosing copy holds the original. */
+  /**
+   * Returns a copy of the value. A value that isn't plain is returned as is, so the enclosing copy holds the original.
+   */
   #copyOf(value: unknown, level: number): unknown {
     if (typeof value !== 'object' || value === null) {
       return isPlainPrimitive(value) ? value : this.#giveUp(value);

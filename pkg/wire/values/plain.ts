@@ -38,7 +38,7 @@ export function isPlainPrimitive(value: unknown): value is Json {
   return typeof value === 'boolean' || value === null;
 }
 
-/** Rejects keys that codecs mishandle. They rename `__proto__`, call `toJSON`, and strip a long key's leading BOM. */
+/** Rejects keys that codecs mishandle. Codecs rename `__proto__`, call `toJSON`, and strip a long key's leading BOM. */
 export function isPlainKey(key: string): boolean {
   if (key === MARKER_KEY || key === '__proto__' || key === 'toJSON') return false;
   return key.charCodeAt(0) !== BYTE_ORDER_MARK && key.isWellFormed();

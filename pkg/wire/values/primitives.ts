@@ -24,7 +24,7 @@ export function packPrimitive(value: unknown, path: ValuePath): Json {
   throw unencodableError(path, `A ${typeof value} can't be serialized`);
 }
 
-/** UTF-8 can't represent a lone surrogate, so a string that contains one is JSON-encoded to escape it. */
+/** UTF-8 can't represent a lone surrogate, so we escape lone surrogates by JSON-encoding the string. */
 export function packText(text: string): Json {
   return text.isWellFormed() ? text : makeMarker('text', JSON.stringify(text));
 }

@@ -2,8 +2,8 @@
  * Converts untrusted plain data back to rich values. This is the inverse of `packCopy`.
  *
  * Data without markers is returned as is. Memory is allocated only for the data actually received, never for a size
- * that the sender claims, and no functions are called except the port's. Containers are created empty and filled in
- * later, so that table entries can refer to each other.
+ * that the sender claims. Only the functions in `FunctionPort` are ever called. Containers are created empty and filled
+ * in later, so that table entries can refer to each other.
  */
 import { unpackBytes } from './bytes.ts';
 import { createEmptyError, setErrorProperty } from './errors.ts';
@@ -43,7 +43,7 @@ function isPrimitive(plain: unknown): boolean {
   return type === 'string' || type === 'number' || type === 'boolean' || plain === null;
 }
 
-/** A newly created value. If it is a container, it is empty until `fill` is called. */
+/** A newly created value. A container stays empty until `fill` is called. */
 interface Shell {
   readonly value: unknown;
   readonly fill?: () => void;
