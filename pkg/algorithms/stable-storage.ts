@@ -1,7 +1,7 @@
 /**
  * The state that a node must keep across a crash: anything that a custom protocol saved, and the node's values in an
- * agreement run. This lets a restarted node send the same value for each round as it did before, so a restart is no
- * worse than a slow network.
+ * agreement run. This state lets a restarted node send the same value for each round as it did before, so a restart is
+ * no worse than a slow network.
  *
  * Without this state, a restarted node could send two different values for the same round. Its peers would see that as
  * a Byzantine fault, which the crash models don't tolerate. We don't keep received values, because nothing that the

@@ -4,7 +4,8 @@
  *
  * In round r, every node knows a bound d_r on the distance between honest values. A received value is acceptable if at
  * least n - t received values, including itself, are within d_r of it. Missing and unacceptable values are replaced
- * with the mean of the acceptable values. The next value is the mean of all n values, which equals that same mean.
+ * with the mean of the acceptable values. The next value is the mean of all n values, which therefore equals the mean
+ * of the acceptable values.
  *
  * Convergence: if n > 3t, then d_(r+1) = (2t / n) d_r. Any two honest nodes p and q receive the same honest values and
  * accept them all. Let x and y be the values that Byzantine node j sent to p and q (or their replacements).
@@ -18,9 +19,9 @@
  * If `a` Byzantine nodes fall under the first two cases and `b` under the third, then n e <= 2 a d_r + b e. So
  * e <= 2 a d_r / (n - b), which is largest when a = t and b = 0, giving e <= (2t / n) d_r. The spread before round r is
  * therefore at most (2t / n)^r d_0. This bound is attained in every round if the Byzantine nodes stay on both sides of
- * a cluster of n - 2t correct values while the other t correct values are on one side of it (see
- * `faults/adversaries/value-lies.ts`). However, the algorithm only bounds the spread by d_r, so a round that starts
- * with a smaller spread can widen it.
+ * a cluster of n - 2t correct values while the other t correct values are on one side of the cluster (see
+ * `faults/adversaries/value-lies.ts`). However, the algorithm only guarantees that the spread is at most d_r, so a
+ * round that starts with a smaller spread can increase the spread.
  *
  * Validity is weaker than in other algorithms. An acceptable Byzantine value is within d_r of honest values, but can be
  * outside their range. A mean of at least n - t + a values, of which a <= t are Byzantine, leaves the range of round r

@@ -9,7 +9,7 @@ import type { Arithmetic } from './arithmetic.ts';
 import { reduce } from './multiset.ts';
 import type { NeighbourRuleName } from './plan.ts';
 
-/** Determines which of its neighbors' values a node includes in the mean. */
+/** Determines which neighbor values a node includes in its mean. */
 interface NeighbourRule {
   readonly name: NeighbourRuleName;
   /** Describes the rule in help text and generated docs. */
@@ -42,7 +42,7 @@ export const NEIGHBOUR_RULES: Readonly<Record<NeighbourRuleName, NeighbourRule>>
     name: 'iabc',
     summary:
       "the mean of the node's own value and its neighbors' values, dropping the neighbors' f lowest and f highest",
-    // If the graph violates the IABC condition, a node might receive 2f values or fewer. It then drops them all.
+    // If the graph violates the IABC condition, a node might receive 2f values or fewer. The node then drops them all.
     keep: (_, __, others, f) => reduce(others, Math.min(f, Math.ceil(others.length / 2))),
   },
 });

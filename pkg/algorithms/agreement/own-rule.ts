@@ -31,9 +31,9 @@ export type OwnRule = (values: readonly number[], context: RuleContext) => numbe
 
 /**
  * Computes the next value using a custom rule. If rounding error alone puts the result outside the range of the
- * averaged values, we clamp it to that range. For example, with doubles, the mean of 0.1, 0.1, and 0.1 is greater than
- * 0.1. The arguments and the result are never -0, because the sign would otherwise depend on the order of 0 and -0,
- * which compare as equal.
+ * averaged values, we clamp the result to that range. For example, with doubles, the mean of 0.1, 0.1, and 0.1 is
+ * greater than 0.1. The arguments and the result are never -0, because the sign would otherwise depend on the order of
+ * 0 and -0, which compare as equal.
  *
  * @param arithmetic Must be `float`, whose values are also numbers in JSON.
  */

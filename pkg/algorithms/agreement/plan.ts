@@ -24,7 +24,7 @@ type BuiltInRule = AverageName | NeighbourRuleName;
 /** `own` means a custom rule (see `own-rule.ts`). */
 export type RuleName = BuiltInRule | 'own';
 
-/** How a run stops: when the master (an oracle) says so, after a fixed number of rounds, or by local estimates. */
+/** How a run stops: when the master (an oracle) says so, after a fixed number of rounds, or by each node's estimate. */
 export type StopKind = 'master' | 'rounds' | 'local';
 
 /** Each model is described in the `models` folder. */
@@ -99,7 +99,7 @@ export interface AgreementPlan {
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
   /**
    * For an incomplete graph that tolerates f Byzantine nodes, the number of rounds it takes one group of honest nodes
-   * to propagate to the other, however they're split into two groups (see `algorithms/topology/propagation.ts`).
+   * to propagate to the other, for any split into two groups (see `algorithms/topology/propagation.ts`).
    */
   readonly propagation?: number;
   /**
@@ -141,13 +141,13 @@ export interface AgreementPlan {
   readonly resendMs?: Millis;
   /** The Byzantine nodes. */
   readonly liars: readonly NodeId[];
-  /** The nodes that crash, and how many messages each one sends first. */
+  /** The nodes that crash, and how many messages each one sends before crashing. */
   readonly crashes: readonly CrashPoint[];
   /** If the experiment deliberately runs outside the fault model, this says why. No guarantees apply. */
   readonly outsideModel?: string;
 }
 
-/** Determines which nodes exchange values: either all of them, or only neighbors in the plan's graph. */
+/** Determines which nodes exchange values: either all nodes, or only neighbors in the plan's graph. */
 type PlanTopology = Pick<AgreementPlan, 'ids' | 'speaksTo'>;
 
 /** Returns the nodes that `self` sends its values to. */

@@ -41,7 +41,7 @@ export interface RoundBound {
   readonly apartMs: number;
   /** The bound e on the error in an estimate of a correct clock. */
   readonly errorMs: number;
-  /** The maximum skew between two correct clocks, from when the first clock reaches T^r until it reaches T^(r+1). */
+  /** The maximum skew between two correct clocks, measured while the leading clock goes from T^r to T^(r+1). */
   readonly skewMs: number;
   /** How much the round's real duration can differ from the period, for both the first clock and the last. */
   readonly rateMs: number;
@@ -72,8 +72,8 @@ export function roundBounds(setting: ClockSetting, rounds: number): readonly Rou
 }
 
 /**
- * Returns the steady-state bounds, which don't depend on the initial clock values. They're `Infinity` if the clocks
- * drift faster than they can be corrected.
+ * Returns the steady-state bounds, which don't depend on the initial clock values. The bounds are `Infinity` if the
+ * clocks drift faster than they can be corrected.
  */
 export function steadyBound(setting: ClockSetting): RoundBound {
   return boundOf(setting, steadyBeta(setting));

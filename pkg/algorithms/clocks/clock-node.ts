@@ -6,7 +6,8 @@
  * duration W. A message from a perfectly synchronized clock would arrive at T^r plus the mean of the known delay
  * bounds, so the difference from that time estimates how far ahead the sender's clock is. The estimate for the node's
  * own clock is 0, and a missing message is treated as arriving at the end of the wait. The node drops the f lowest and
- * f highest of the n estimates and adds the midpoint of the rest to its correction. It stops when its clock reads T^R.
+ * f highest of the n estimates and adds the midpoint of the rest to its correction. The node stops when its clock reads
+ * T^R.
  *
  * The node emits `clock` when it starts, then `round` {round} and `adjust` {round, by, heard: [[node, estimate], ...]}.
  * Each event includes `local` (the hardware clock) and `value` (the logical clock after the event), in milliseconds.
@@ -146,7 +147,7 @@ export function faultTolerantMidpoint(estimates: readonly number[], f: number): 
   return (lowest + highest) / 2;
 }
 
-/** Announces that the sender's clock has just reached the start of `round`. What matters is when it arrives. */
+/** Announces that the sender's clock has just reached the start of `round`. What matters is the arrival time. */
 const clockMessage = messages({ tick: { round: asInteger } });
 export type ClockMessage = TypeOf<typeof clockMessage>;
 export const parseClockMessage = tryParse(clockMessage);

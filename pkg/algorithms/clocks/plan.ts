@@ -9,13 +9,13 @@ export interface ClocksPlan extends ClockSetting {
   readonly ids: readonly NodeId[];
   /** How many milliseconds each node's logical clock starts ahead of its hardware clock, keyed by ID. */
   readonly inputs: Readonly<Record<string, number>>;
-  /** The number of times R that the clocks are corrected. */
+  /** R, the number of times that the clocks are corrected. */
   readonly rounds: number;
   /** The clock time T^0 when round 0 starts, which is one period after the highest initial clock reading. */
   readonly firstMs: number;
   /** The time W that a node spends collecting a round's messages, as measured by its own clock. */
   readonly waitMs: number;
-  /** The two-faced (Byzantine) nodes. Together with the nodes that crash, there are at most f. */
+  /** The two-faced (Byzantine) nodes. At most f nodes in total are two-faced or crash. */
   readonly liars: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
   /** If the experiment deliberately runs outside the fault model, this says why. */

@@ -15,7 +15,9 @@ const [EARLY_TIMER, LATE_TIMER] = ['early', 'late'];
 export class TwoFacedClock implements Process<ClockMessage> {
   readonly #honest: ClockNode;
   readonly #plan: ClocksPlan;
-  /** How early or late to send ticks. This is the maximum skew between correct clocks, so they're still accepted. */
+  /**
+   * How early or late to send ticks. We use the maximum skew between correct clocks, so the ticks are still accepted.
+   */
   readonly #leadMs: number;
   /** The peers, sorted from furthest ahead to furthest behind. */
   #ranked: readonly NodeId[];

@@ -1,5 +1,5 @@
 /**
- * Detects when a rumor has died out, meaning that no node that is still spreading it can reach a live, uninformed node.
+ * Detects when a rumor has died out, meaning that the nodes still spreading it can't reach any live, uninformed node.
  * Without this check, a run with an unreachable node would never end.
  */
 
@@ -28,7 +28,7 @@ export class RumorFrontier {
     for (const node of nodes) this.#nodes.push(node);
   }
 
-  /** Once a node has no audience left, it never gets one back, so the total cost over a run is O(edges). */
+  /** A node that has lost its audience never regains one, so the total cost over a run is O(edges). */
   get isOver(): boolean {
     if (!this.#options.hasUninformed()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {

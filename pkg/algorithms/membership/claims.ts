@@ -4,12 +4,12 @@
  *
  * Claims about a member are totally ordered, first by incarnation and then by alive < suspect < dead < left. Merging
  * two claims keeps the later one (their join), so duplicated or reordered claims are harmless and views never regress.
- * Only the member itself can raise its incarnation, and it raises it above every claim it has received about itself.
- * See A. Das, I. Gupta, A. Motivala 2002, "SWIM", section 4.2. In SWIM, a confirmed failure overrides every
- * incarnation, so a process can never rejoin under the same name. Here, it can.
+ * Only the member itself can raise its incarnation. It picks an incarnation that's higher than the one in any claim
+ * that it has received about itself. See A. Das, I. Gupta, A. Motivala 2002, "SWIM", section 4.2. In SWIM, a confirmed
+ * failure overrides every incarnation, so a process can never rejoin under the same name. Our protocol lets it rejoin.
  *
  * There is one exception to the merge rule: a node never declares a live member dead based only on another node's
- * report. Instead, it marks the member as a suspect and gives it until the local suspicion timeout to refute the claim.
+ * report. Instead, the member becomes a suspect and has until the local suspicion timeout to refute the claim.
  */
 
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
@@ -21,8 +21,8 @@ export interface MemberClaim {
 }
 
 /**
- * How to react to a claim: disseminate it because it's new, correct the sender because its view is stale in a way that
- * matters, or do nothing.
+ * How to react to a claim: disseminate the claim because it's new, correct the sender because the sender's view is
+ * stale in a way that matters, or do nothing.
  */
 export type ClaimReaction = 'pass on' | 'correct' | 'nothing';
 
@@ -40,7 +40,7 @@ export function isLiving({ state }: MemberClaim): boolean {
 
 /**
  * Merges a received claim about another member with the `known` claim, if there is one. A `dead` claim is recorded even
- * for an unknown member, because otherwise a stale update could resurrect it.
+ * for an unknown member, because otherwise a stale update could resurrect the member.
  */
 export function applyClaim(
   known: MemberClaim | undefined,
@@ -54,9 +54,10 @@ export function applyClaim(
 }
 
 /**
- * Handles a claim about this node. If the claim says that the node isn't alive in its current incarnation, or has a
- * higher incarnation, the node refutes it by moving to an even higher one. This applies to claims in any state, so a
- * process that restarts with a lower incarnation moves past its predecessor. A node that has left doesn't react.
+ * Handles a claim about this node. If the claim says that the node isn't alive in its current incarnation, or if the
+ * claim has a higher incarnation, the node refutes the claim by moving to an even higher incarnation. This rule applies
+ * to claims in any state, so a process that restarts with a lower incarnation moves past its predecessor. A node that
+ * has left doesn't react.
  */
 export function applyClaimAboutSelf(
   own: MemberClaim,

@@ -3,8 +3,8 @@
  * multiplied by (score + 1), so an unhealthy node is slower to suspect others.
  *
  * Source: A. Dadgar, J. Phillips, J. Currey 2018, "Lifeguard: Local Health Awareness for More Accurate Failure
- * Detection", section IV.A. As in memberlist, if a probe fails but every helper sent a nack, that counts against the
- * target rather than this node. We also penalize late timers, which a process can detect on its own event loop.
+ * Detection", section IV.A. As in memberlist, if a probe fails but every helper sent a nack, the failure counts against
+ * the target rather than this node. We also penalize late timers, which a process can detect on its own event loop.
  */
 import type { MembershipEffects } from './effects.ts';
 import type { MembershipSettings } from './settings.ts';

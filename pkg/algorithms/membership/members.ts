@@ -61,8 +61,8 @@ export class MemberTable {
 
   /**
    * A 32-bit checksum of the live members and their incarnations, so nodes with the same view get the same value.
-   * Suspects count as alive, so a suspicion that is still spreading doesn't affect it. Dead members are excluded,
-   * because each node forgets them at a different time.
+   * Suspects count as alive, so a suspicion that is still spreading doesn't affect the checksum. Dead members are
+   * excluded, because each node forgets them at a different time.
    */
   get checksum(): number {
     return this.#checksum >>> 0;
@@ -98,7 +98,7 @@ export class MemberTable {
 
   /**
    * Picks up to `count` other members at random, preferring contacts and using suspects last. Non-contacts need a new
-   * connection, and if every node looked for helpers at the same time, connection setup would overload them.
+   * connection, and if every node looked for helpers at the same time, connection setup would overload the nodes.
    */
   sample(count: number, random: Random, except?: NodeId): readonly NodeId[] {
     const contacts = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));

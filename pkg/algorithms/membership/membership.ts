@@ -3,7 +3,7 @@
  * Process Group Membership Protocol") with the Lifeguard extensions (A. Dadgar, J. Phillips, J. Currey 2018). Peers are
  * trusted, so the protocol isn't Byzantine fault tolerant. The nodes' views are eventually consistent.
  *
- * Watching for closed connections isn't enough, because a hung process or a partitioned machine leaves them open.
+ * Watching for closed connections isn't enough, because connections to a hung process or partitioned machine stay open.
  * All-to-all heartbeats would take n^2 messages to provide the same information.
  *
  * The protocol is a single process built from small components. `Prober` detects failures, `MembershipView` applies
@@ -21,7 +21,7 @@
  * | Event     | Fields                               | Meaning                                                      |
  * | --------- | ------------------------------------ | ------------------------------------------------------------ |
  * | `member`  | `id`, `state`, `incarnation`, `info` | This node's view of another member changed                   |
- * | `refuted` | `incarnation`                        | This node refuted a claim about itself with this incarnation |
+ * | `refuted` | `incarnation`                        | This node moved to this incarnation to refute a claim        |
  * | `health`  | `score`                              | This node's health score changed                             |
  *
  * `state` is `alive`, `suspect`, `dead`, or `left`. Incarnation 0 means that the member hasn't sent a message yet. A
@@ -64,8 +64,8 @@ interface MembershipOptions {
   readonly info: JsonObject;
   /**
    * This process's incarnation, from 1 to `INCARNATION_MAX`. It should be higher than that of any earlier process with
-   * the same name, so callers use wall-clock time in ms over TCP, and virtual time + 1 in the simulator. If it's too
-   * low, the node finds out from the first member that remembers the earlier process, and raises it.
+   * the same name, so callers use wall-clock time in ms over TCP, and virtual time + 1 in the simulator. If the
+   * incarnation is too low, the node raises it after hearing from the first member that remembers the earlier process.
    */
   readonly incarnation: number;
   readonly random: Random;
@@ -173,7 +173,7 @@ export class Membership implements Process<MembershipMessage> {
       if (this.#view.applyUpdate(update)) corrections.push(update.id);
     }
     if (this.#members.living.has(from)) this.#view.markContact(from, isNew);
-    // If the sender restarted with a lower incarnation, tell it so that it can move past its predecessor.
+    // If the sender restarted with a lower incarnation, tell the sender, so that it can move past its predecessor.
     const known = this.#members.get(from);
     if (known !== undefined && known.incarnation > body.me.incarnation) corrections.push(from);
     switch (body.kind) {

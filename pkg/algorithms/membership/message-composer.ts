@@ -1,4 +1,4 @@
-/** Builds and sends messages. Each has a header, this node's own status, and piggybacked updates about others. */
+/** Builds and sends messages. Each message has a header, this node's status, and updates about other members. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Member } from './members.ts';
 import {
@@ -18,8 +18,8 @@ export class MessageComposer {
   }
 
   /**
-   * Sends a message. If there is a claim against the receiver, it goes first so that the receiver can refute it right
-   * away (Lifeguard's buddy system). It's followed by corrections to the receiver's view, and then by queued updates.
+   * Sends a message. Any claim against the receiver goes first, so that the receiver can refute it right away
+   * (Lifeguard's buddy system). Corrections to the receiver's view come next, followed by queued updates.
    * @param corrections The members for which the receiver has stale information.
    */
   send(to: NodeId, header: MessageHeader, corrections: readonly NodeId[] = []): void {

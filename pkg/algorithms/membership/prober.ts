@@ -1,7 +1,8 @@
 /**
- * The failure detector. It pings one member per protocol period. If there is no response within `directMs`, it asks
- * helpers to ping the member too. If there is still no response by the end of the period, it suspects the member (SWIM,
- * section 3.1). When a member's connection closes, the member is checked immediately with one ping and no helpers.
+ * The failure detector. It pings one member per protocol period. If there is no response within `directMs`, the
+ * detector asks helpers to ping the member too. If there is still no response by the end of the period, the detector
+ * suspects the member (SWIM, section 3.1). When a member's connection closes, the member is checked immediately with
+ * one ping and no helpers.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { MembershipView } from './view.ts';
@@ -13,7 +14,7 @@ import type { MembershipContext } from './context.ts';
 export const PERIOD_TIMER = 'period';
 /** Fires if the target doesn't respond to the direct ping in time. */
 export const DIRECT_TIMER = 'direct';
-/** The prefix for check timers, which is followed by the member's ID. */
+/** The prefix for check timer names. The member's ID follows the prefix. */
 export const CHECK_TIMER = 'check:';
 
 interface ProberParts extends MembershipContext {
@@ -196,8 +197,8 @@ class Probe {
   /**
    * The local health penalty for a failed probe. It's one point if there were no helpers, or one point per helper if
    * none of them responded. Even one response shows that this node is healthy, and suggests that the silent helpers
-   * have failed too. Lifeguard (section IV.A) always counts silent helpers, but if half of the members hang at the same
-   * time, that slows down the rest just when they're needed most.
+   * have failed too. Lifeguard (section IV.A) always counts silent helpers. But if half of the members hang at the same
+   * time, that rule slows down the healthy members just when they're needed most.
    */
   get healthPenalty(): number {
     if (this.helpers.size === 0) return 1;

@@ -1,13 +1,13 @@
 /**
- * Runs indirect probes on behalf of other nodes. This node pings the target and forwards its response. If the target
- * doesn't respond in time, this node sends a nack, so that the requester knows that its own network is working
- * (Lifeguard, section IV.A). Only the latest `RELAYS_MAX` requests are kept.
+ * Runs indirect probes on behalf of other nodes. This node pings the target and forwards the target's response. If the
+ * target doesn't respond in time, this node sends a nack, which tells the requester that the requester's network is
+ * working (Lifeguard, section IV.A). Only the latest `RELAYS_MAX` requests are kept.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { MessageComposer } from './message-composer.ts';
 import type { MembershipContext } from './context.ts';
 
-/** The prefix for indirect probe timers, which is followed by the ping's sequence number. */
+/** The prefix for indirect probe timer names. The ping's sequence number follows the prefix. */
 export const NACK_TIMER = 'nack:';
 const RELAYS_MAX = 512;
 
@@ -43,7 +43,7 @@ export class Relays {
     effects.setTimer(NACK_TIMER + ping, settings.directMs * settings.nackShare);
   }
 
-  /** Forwards a pong if its ping was sent for another node. */
+  /** Forwards a pong if the matching ping was sent on behalf of another node. */
   receivePong(from: NodeId, ping: number): void {
     const relay = this.#relays.get(ping);
     if (relay === undefined || relay.target !== from) return;

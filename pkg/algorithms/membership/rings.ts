@@ -17,8 +17,8 @@ const FACTORS = Array.from({ length: RINGS }, (_, ring) => (hashedFloat(ring, 0,
 
 /**
  * @param others All members except `self`.
- * @returns up to ten members for `self` to monitor, in no particular order. If there are ten or fewer, it monitors
- *   all of them. O(others).
+ * @returns up to ten members for `self` to monitor, in no particular order. If there are ten or fewer other members,
+ *   `self` monitors all of them. O(others).
  */
 export function watchedBy(self: NodeId, others: ReadonlySet<NodeId>): readonly NodeId[] {
   if (others.size <= RINGS) return [...others];

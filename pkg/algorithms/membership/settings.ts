@@ -5,19 +5,19 @@ export const INTRODUCTIONS_MAX = 256;
 
 export interface MembershipSettings {
   /**
-   * The protocol period for a healthy node. Each probe costs two messages, and shortening the period speeds up crash
-   * detection by about 1.6 times the reduction. Must be at least twice `directMs`.
+   * The protocol period for a healthy node. Each probe costs two messages. Shortening the period by 1 ms speeds up
+   * crash detection by about 1.6 ms. Must be at least twice `directMs`.
    */
   readonly probeMs: number;
   /**
-   * The timeout for a direct ping, after which helpers probe the target for the rest of the period. It must exceed the
-   * round-trip time between busy processes, or every probe will cost eight extra messages.
+   * The timeout for a direct ping, after which helpers probe the target for the rest of the period. The timeout must
+   * exceed the round-trip time between busy processes, or every probe will cost eight extra messages.
    */
   readonly directMs: number;
   /**
-   * The multiplier for `probeMs` and `directMs` when probing a member that hasn't sent this node a message yet. It
-   * allows for connection setup, which is slow when many nodes start together. Use 1 if all nodes are already
-   * connected.
+   * The multiplier for `probeMs` and `directMs` when probing a member that hasn't sent this node a message yet. The
+   * extra time allows for connection setup, which is slow when many nodes start together. Use 1 if all nodes are
+   * already connected.
    */
   readonly firstContactFactor: number;
   /**
@@ -31,19 +31,21 @@ export interface MembershipSettings {
    */
   readonly nackShare: number;
   /**
-   * The minimum time before a suspect is declared dead. It's multiplied by log10(members) if that exceeds 1. Allow
-   * several periods, because the member has to learn of the suspicion and its refutation has to spread.
+   * The minimum time before a suspect is declared dead. The time is multiplied by max(1, log10(members)). Allow several
+   * periods, because the member has to learn of the suspicion and the member's refutation has to spread.
    */
   readonly suspicionMinMs: number;
-  /** An unconfirmed suspicion lasts this many times the minimum, which limits the harm from one unhealthy node. */
+  /**
+   * An unconfirmed suspicion lasts this multiple of the minimum time, which limits the harm from one unhealthy node.
+   */
   readonly suspicionFactor: number;
   /** The number of additional accusers needed to reduce the suspicion timeout to its minimum. */
   readonly confirmations: number;
   /** The worst possible health score. Timeouts are multiplied by (score + 1), so 0 gives plain SWIM. */
   readonly healthMax: number;
   /**
-   * Events that are handled more than this late count against the node's local health. This should be less than
-   * `directMs` and greater than the typical timer delay.
+   * If an event is handled more than this many ms late, it counts against the node's local health. This threshold
+   * should be less than `directMs` and greater than the typical timer delay.
    */
   readonly lagMs: number;
   /**
@@ -52,10 +54,10 @@ export interface MembershipSettings {
    */
   readonly retransmit: number;
   /**
-   * When a member's state changes, the update is pushed to this many peers without waiting for the next probe, and they
-   * forward it if it's new to them. When a member joins, the node that it contacted notifies all of its own contacts,
-   * and the update is forwarded to twice this many peers. With 0, updates are only piggybacked on probes, which can
-   * delay them by up to half a second.
+   * When a member's state changes, the update is pushed to this many peers without waiting for the next probe. Those
+   * peers forward the update if it's new to them. When a member joins through a node, that node notifies all of its own
+   * contacts, and the update is forwarded to twice this many peers. With a value of 0, updates are only piggybacked on
+   * probes, so an update can be delayed by up to half a second.
    */
   readonly pushPeers: number;
   /**
@@ -64,8 +66,8 @@ export interface MembershipSettings {
    */
   readonly pushMs: number;
   /**
-   * The maximum number of updates per message, up to 120. Each update is about 100 bytes. Lower values are slower when
-   * many members join or leave together. For example, 100 joins take 0.5 s with a value of 64, and 3.6 s with 16.
+   * The maximum number of updates per message, up to 120. Each update is about 100 bytes. A lower limit is slower when
+   * many members join or leave together. For example, 100 joins take 0.5 s with a limit of 64, and 3.6 s with 16.
    */
   readonly updatesMax: number;
   /** The minimum time between full view exchanges that are triggered by an unexplained checksum mismatch. */

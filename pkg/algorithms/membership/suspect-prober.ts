@@ -36,8 +36,8 @@ export class SuspectProber {
 
   /**
    * Pings the suspects that are among this node's contacts. Any other suspect would have to accept a new connection
-   * from every node that probes it, so those suspicions are sent to a single member instead. That member corrects this
-   * node if it has newer information.
+   * from every node that probes it. So instead of pinging those suspects, this node reports its suspicions to a single
+   * random member, which responds with a correction if it has newer information.
    */
   probeSuspects(): void {
     const { members, suspicions, composer, prober, random } = this.#parts;

@@ -1,6 +1,6 @@
 /**
- * Tracks a suspected member's accusers and its deadline to refute. The more nodes that suspect it independently, the
- * sooner it's declared dead:
+ * Tracks a suspected member's accusers and its deadline for refuting the suspicion. The more nodes that independently
+ * suspect the member, the sooner the member is declared dead. The timeout is:
  *
  *     max(min, max - (max - min) * log(C + 1) / log(K + 1))
  *

@@ -19,18 +19,18 @@ import type { MembershipContext } from './context.ts';
 
 /** The timer that pushes changes without waiting for a probe. */
 export const PUSH_TIMER = 'push';
-/** The prefix for suspicion timers, which is followed by the member's ID. */
+/** The prefix for suspicion timer names. The member's ID follows the prefix. */
 export const SUSPICION_TIMER = 'suspect:';
 
 /**
  * A push is delayed by at least this many ms per queued update. When many members join and every node has updates for
- * every other node, this gives them time to keep up.
+ * every other node, the delay gives the nodes time to keep up.
  */
 const PUSH_MS_EACH = 2;
 
 /**
- * Join updates go to `PUSH_CONTACTS` * `pushPeers` contacts. They need a larger fan-out because a contact knows fewer
- * members than a peer chosen from the whole group does.
+ * Join updates go to `PUSH_CONTACTS` * `pushPeers` contacts. These updates need a larger fan-out because a contact
+ * knows fewer members than a peer chosen from the whole group does.
  */
 const PUSH_CONTACTS = 2;
 
@@ -44,7 +44,7 @@ export class MembershipView {
   #joined: NodeId[] = [];
   /** New members that contacted this node directly, so other nodes might not know about them yet. */
   #newcomers: NodeId[] = [];
-  /** Whether there are updates other than joins. Only those updates justify opening new connections. */
+  /** Whether there are updates other than joins. A join alone doesn't justify opening new connections. */
   #urgent = false;
   /** The number of times that this node has refuted a claim about itself. */
   refutations = 0;

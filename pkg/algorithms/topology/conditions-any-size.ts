@@ -1,6 +1,6 @@
 /**
  * Decides whether a graph of any size tolerates f Byzantine nodes, as defined by `iabcCut` with threshold f + 1. These
- * shortcuts don't cover every graph. The rest need the exhaustive search in `conditions.ts`.
+ * shortcuts don't cover every graph. The remaining graphs need the exhaustive search in `conditions.ts`.
  *
  * A group is closed if each of its nodes has at most f in-neighbors outside the group, not counting the faulty nodes F.
  * The graph tolerates f Byzantine nodes if and only if no choice of F leaves two disjoint, nonempty closed groups. Each
@@ -26,8 +26,9 @@ export function cutAtAnySize(graph: Graph, f: number): Cut | 'none' | undefined 
 
 /**
  * Whether each node sends to the next 4f + 1 nodes around a circle, regardless of any other edges. If each node sends
- * to the next k, the graph is ceil(k/2)-robust (Usevitch and Panagou 2017), so this graph is (2f + 1)-robust. It's
- * still (f + 1)-robust after removing any set that has at most f in-neighbors of each other node (LeBlanc et al. 2013).
+ * to the next k nodes, the graph is ceil(k/2)-robust (Usevitch and Panagou 2017), so this graph is (2f + 1)-robust. The
+ * graph is still (f + 1)-robust after removing any set of nodes that contains at most f of each remaining node's
+ * in-neighbors (LeBlanc et al. 2013).
  */
 export function isRobustCirculant(graph: Graph, f: number): boolean {
   const [n, reach] = [graph.length, 4 * f + 1];
@@ -38,8 +39,9 @@ export function isRobustCirculant(graph: Graph, f: number): boolean {
 }
 
 /**
- * A node with at most 2f in-neighbors forms a closed group by itself if f of them are faulty (or all of them, if it has
- * fewer than f). The remaining nodes also form a closed group, because they have at most one outside in-neighbor.
+ * A node with at most 2f in-neighbors forms a closed group by itself if f of those in-neighbors are faulty (or all of
+ * them, if there are fewer than f). The remaining nodes also form a closed group, because each of them has at most one
+ * in-neighbor outside that group.
  */
 function cutAround(node: number, senders: Graph, f: number): Cut {
   const heard = senders[node] ?? [];
@@ -54,7 +56,7 @@ function cutAround(node: number, senders: Graph, f: number): Cut {
 
 /**
  * Each node in a closed group has at least `least` in-neighbors, of which at most f are faulty and at most f are
- * outside the group. So a closed group has at least least - 2f + 1 nodes, and two groups must fit within n - f nodes.
+ * outside the group. So a closed group has `least` - 2f + 1 nodes or more, and two groups must fit within n - f nodes.
  */
 function isDense(least: number, n: number, f: number): boolean {
   return 2 * (least - 2 * f + 1) > n - f;
@@ -79,9 +81,9 @@ function hubCount(graph: Graph, senders: Graph): number {
  * Without faults, a group is closed if it has no incoming edges. Two disjoint closed groups exist unless some node can
  * reach all the others (Charron-Bost, Függer, Nowak 2015 call such a graph rooted).
  *
- * We visit the nodes in order and mark everything that each one reaches. Take the last node that was unmarked when we
- * visited it. It can reach every node that can reach it, so those nodes form one group. The nodes that it can't reach
- * form the other.
+ * We visit the nodes in order and mark everything that each one reaches. Let v be the last node that was unmarked when
+ * we visited it. Every node that can reach v is also reachable from v, so those nodes form one group. The nodes that v
+ * can't reach form the other group.
  */
 function cutWithoutFaults(graph: Graph): Cut | undefined {
   const nodes = [...graph.keys()];

@@ -69,7 +69,7 @@ export function robustness(graph: Graph): number {
   return r;
 }
 
-/** Tries every set of `faulty` nodes until it finds a cut. Uses smaller sets if needed to leave two nodes. */
+/** Tries every set of `faulty` nodes until it finds a cut. Uses smaller sets if fewer than two nodes would remain. */
 function findCut(
   graph: Graph,
   threshold: number,
@@ -166,7 +166,7 @@ class SeparationSearch {
 
   /**
    * Returns a lower bound on the size of a closed subset with a nonexempt member, or Infinity if there's no such
-   * subset. The subset must contain all but threshold - 1 of that member's in-neighbors.
+   * subset. The subset must contain all but threshold - 1 of the nonexempt member's in-neighbors.
    */
   #leastSize(set: number): number {
     let least = Infinity;

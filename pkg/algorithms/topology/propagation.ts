@@ -1,7 +1,7 @@
 /**
  * Measures how fast information spreads through a graph with faulty nodes. Start with a set A of honest nodes, and in
- * each round, add every honest node that has more than f in-neighbors in the set. A propagates to the other honest
- * nodes if the set eventually includes them all. If the graph tolerates f Byzantine nodes, then for any two
+ * each round, add every honest node that has more than f in-neighbors in the set. We say that A propagates to the other
+ * honest nodes if the set eventually includes them all. If the graph tolerates f Byzantine nodes, then for any two
  * complementary sets, one propagates to the other.
  *
  * Source: Vaidya, Tseng, Liang 2012, definitions 2 and 3, lemma 2.
@@ -15,8 +15,8 @@ import { inNeighbours, type Graph, leastInDegree } from './graph.ts';
  * Byzantine nodes and all splits of the honest nodes into two groups. The graph must tolerate f Byzantine nodes.
  *
  * The result is exact for graphs that are small enough to search. For larger graphs, it's n - f - 1, which is always
- * enough because the propagating group has at least f + 1 nodes and gains at least one per round. For a complete graph,
- * it's 1, because one of the groups has more than f nodes.
+ * enough because the propagating group has at least f + 1 nodes and gains at least one node per round. For a complete
+ * graph, the result is 1, because one of the groups has more than f nodes.
  */
 export function propagationRounds(graph: Graph, f: number): number {
   const n = graph.length;

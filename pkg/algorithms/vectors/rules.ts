@@ -36,7 +36,7 @@ export interface VectorRule {
   readonly snaps: boolean;
   /** The strongest validity condition that the rule guarantees. */
   readonly validity: VectorValidity;
-  /** The square of the size measure that the rule shrinks. It's never less than the squared diameter. */
+  /** The square of the measure of size that the rule shrinks. The result is never less than the squared diameter. */
   readonly sizeSquared: (points: readonly Point[]) => Rational;
   /** The worst-case contraction of `sizeSquared` in a non-split round, where every two nodes share a sender. */
   readonly factorSquared: Rational;
@@ -117,10 +117,11 @@ export const VECTOR_RULES = {
    *
    * Proof: by Radon's theorem, every safe point is in the convex hull of the honest points. Any two nodes each receive
    * n - 1 points, including their own, so they have n - 2 senders in common. Of those, n - 3 are honest and sent the
-   * same point to both. If n > d + 4, that's at least d + 2 points, from which both nodes compute the same safe point.
-   * The `mid-extremes` proof only needs a common point and for all points to be within the honest diameter D, so it
-   * gives sqrt(6/7) D. Snapping to a grid with step g changes the distance between two points by at most
-   * g sqrt(d) <= 2 g. With g <= epsilon / 256, the result is at most the larger of sqrt(7/8) D and epsilon.
+   * same point to both nodes. If n > d + 4, that's at least d + 2 points, from which both nodes compute the same safe
+   * point. The `mid-extremes` proof only requires that the nodes share a point and that all points are within the
+   * honest diameter D, so that proof gives sqrt(6/7) D. Snapping to a grid with step g changes the distance between two
+   * points by at most g sqrt(d) <= 2 g. With g <= epsilon / 256, the result is at most the larger of sqrt(7/8) D and
+   * epsilon.
    *
    * This resilience condition is for plain messages, like n > 5f in one dimension. With reliable broadcast,
    * n > (d + 2) f would be enough. Source: Mendes, Herlihy 2013; Vaidya, Garg 2013. The derivation above is our own.

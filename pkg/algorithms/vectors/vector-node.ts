@@ -1,5 +1,5 @@
 /**
- * Asynchronous approximate agreement on points in R^d. Up to f nodes can crash, or be Byzantine if the rule allows it.
+ * Asynchronous approximate agreement on points in R^d. Up to f nodes can crash or, if the rule allows, be Byzantine.
  *
  * In round r, a node broadcasts its point, waits for points from n - f nodes (including itself), and applies the rule
  * to get its next point (see `rules.ts`). If n > 2f, any two sets of n - f nodes overlap, so every round is non-split,

@@ -3,8 +3,8 @@
  * sufficient to reach epsilon. For the number of rounds that's necessary, see `lower-bound.ts`.
  *
  * We count rounds by repeated exact multiplication because logarithms are inexact. For a ratio of 125 and a factor of
- * 1/5, logarithms give 4 instead of 3. For 6^20 + 1 and 1/6, they give 20 instead of 21, which would end the run too
- * early.
+ * 1/5, logarithms give 4 rounds instead of 3. For a ratio of 6^20 + 1 and a factor of 1/6, they give 20 rounds instead
+ * of 21, which would end the run too early.
  */
 
 import { supportsRule } from '../models/algorithm.ts';
@@ -21,8 +21,8 @@ import { spread } from '../spread.ts';
  * adversary behavior that the model allows. Every factor is tight, and the tests use exhaustive search to find an
  * adversary that attains it.
  *
- * For sync-crash, this is the worst single round of a run with f crashes. The run as a whole converges faster (see
- * `worstCaseSpread`). For a custom rule, this is the factor that the rule claims.
+ * For sync-crash, the factor describes the worst single round of a run with f crashes. The run as a whole converges
+ * faster (see `worstCaseSpread`). For a custom rule, we return the factor that the rule claims.
  *
  * @returns 0 if there are no faults and all nodes therefore see the same values. Returns undefined if the spread might
  * not shrink (a factor of 1), the algorithm doesn't support the rule, or the setting is outside the fault model.
@@ -40,7 +40,7 @@ export function provenFactor(setting: AgreementSetting): Rational | undefined {
 /**
  * Computes a node's estimate H under `stop: local` (Dolev, Lynch, Pinter, Stark, Weihl 1986). The integrity check uses
  * this function too. H is the number of rounds after round 0 needed to reduce the spread of the received values to
- * epsilon. Byzantine nodes could inflate H without limit, so it's capped at `maxRounds - 1`. The cap is safe because
+ * epsilon. Byzantine nodes could inflate H without limit, so H is capped at `maxRounds - 1`. The cap is safe because
  * validation ensures that `maxRounds` is enough for the inputs (see `kinds/agreement/rules/numbers.ts`).
  */
 export function estimateRounds<V>(

@@ -4,9 +4,10 @@
  *
  * Proof: split the range [low, high] at its midpoint. Within l rounds, the nodes above the midpoint propagate to the
  * nodes below it, or vice versa (see `algorithms/topology/propagation.ts`). Assume the former. A node above the
- * midpoint gives its own value a weight of at least alpha. A node that receives f + 1 values of at least x keeps one
- * of them with that weight, because it drops only f values on that side. Every other value it keeps is at least low.
- * So after l rounds, every node exceeds low by at least alpha^l times half the range, and high hasn't increased.
+ * midpoint gives its own value a weight of at least alpha. A node that receives f + 1 values of at least x drops only f
+ * values on that side, so it keeps one of them, also with a weight of at least alpha. Every other value that it keeps
+ * is at least low. So after l rounds, every node exceeds low by at least alpha^l times half the range, and high hasn't
+ * increased.
  *
  * Source: Vaidya, Tseng, Liang 2012, lemma 5 and theorem 3, for IABC. The same argument applies to W-MSR, which
  * averages more values. The bound is usually far from tight, but it proves termination and limits the length of a run.
@@ -35,7 +36,7 @@ export function provenGraphRate(plan: GraphPlan): GraphRate | undefined {
 
 /**
  * Returns the number of rounds guaranteed to reduce `spread` to `epsilon`, or undefined if that exceeds `maxRounds`.
- * Exact powers of a factor near 1 have many digits, so we use binary search to compute as few of them as possible.
+ * Exact powers of a factor near 1 have many digits, so we use binary search to compute as few powers as possible.
  */
 export function roundsAtRate(
   { rounds, factor }: GraphRate,

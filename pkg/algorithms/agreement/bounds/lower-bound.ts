@@ -1,6 +1,6 @@
 /**
  * A lower bound that applies to every algorithm: the fraction of the input spread that some adversary can preserve
- * after R rounds, no matter what the nodes compute. It's printed next to the measured value and the proven upper bound.
+ * after R rounds, no matter what the nodes compute. We print this bound next to the measured value and the upper bound.
  *
  * Source: Abraham and Stern 2026, "A Lower Bound for Approximate Agreement with Send Omissions"
  * (decentralizedthoughts.github.io), which proves, with explicit constants, the results in sections 7 and 8 of

@@ -18,10 +18,12 @@ export const RATE_NODES_MAX = 200;
 const SQUARINGS = 26;
 const SHARE_MAX = 1e100;
 
-/** We only report a rate if a relative change of `share` in the entries moves it by at most `tolerance`. */
+/**
+ * We only report a rate if a relative change of `share` in the matrix entries changes the rate by at most `tolerance`.
+ */
 const PERTURBATION = { share: 1e-13, tolerance: 5e-5 };
 
-/** For each node, lists the nodes whose values it gives a positive weight. */
+/** For each node, lists the nodes whose values have a positive weight in that node's row. */
 function senderGraphOf(matrix: Matrix): Graph {
   return matrix.map((row) => indicesBelow(row.length).filter((j) => itemAt(row, j) > 0));
 }
@@ -38,7 +40,8 @@ function distancesFrom(first: number, graph: Graph): ReadonlyMap<number, number>
 /** Finds a strongly connected component with no incoming edges. Maps each member to its distance from one root. */
 function rootsOf(heard: Graph): ReadonlyMap<number, number> {
   const speaks = inNeighbours(heard);
-  // Find the last node that no earlier node influences. Any node that influences it must be in its own component.
+  // Find the last node that no earlier node influences. Any node that influences this root must be in the same
+  // component.
   const influenced = new Set<number>();
   let root = 0;
   for (const node of heard.keys()) {
@@ -101,7 +104,7 @@ export function convergenceRate(matrix: Matrix, influence: Float64Array): number
   );
   const rates = [...parts.values()].map((nodes) => {
     const block = nodes.map((i) => Float64Array.from(nodes, (j) => itemAt(itemAt(matrix, i), j)));
-    // Only the root component has eigenvalue 1, and subtracting p removes it. p is 0 at all other nodes.
+    // Only the root component has eigenvalue 1, and subtracting p removes that eigenvalue. p is 0 at all other nodes.
     const shares = nodes.map((node) => itemAt(influence, node));
     const minus = (entry: (i: number, j: number) => number): Matrix =>
       block.map((row, i) => row.map((_, j) => entry(i, j)));

@@ -1,4 +1,4 @@
-/** How many faults each model tolerates. A run with more is rejected or labeled as outside the fault model. */
+/** How many faults each model tolerates. A run with more faults is rejected or labeled as outside the fault model. */
 
 import { ALGORITHMS } from '../models/registry.ts';
 import type { Model, AgreementSetting, StopKind, AgreementPlan } from '../plan.ts';

@@ -24,7 +24,7 @@ interface NodeView extends BitCounts {
   readonly own: number;
 }
 
-/** One assignment of inputs to the surviving correct nodes, with every view that any of them could end up with. */
+/** One assignment of inputs to the surviving correct nodes, with every view that any of those nodes could have. */
 interface Scenario extends BitCounts {
   /** The inputs of the nodes that crash in the round. */
   readonly dying?: BitCounts;
@@ -150,7 +150,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
     })),
   'sync-byzantine': byzantineScenarios,
   'sync-mixed': byzantineScenarios,
-  // If only some nodes give a Byzantine node's value a grade, the rest use 0 instead.
+  // If only some nodes give a grade to a Byzantine node's value, the other nodes use 0 in place of that value.
   'sync-gradecast': byzantineScenarios,
   // A faulty node might reach only some of its peers, but its values are valid and it must still reach agreement.
   'sync-omission': (n, f) =>

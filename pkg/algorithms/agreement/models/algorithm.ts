@@ -2,7 +2,7 @@
  * Describes an algorithm: which faults it tolerates, what a node waits for and trims, and what it guarantees. The
  * descriptions are defined in `synchronous.ts` and `asynchronous.ts` and listed in `registry.ts`. They're used by
  * validation, the checks, the docs, and `--list algorithms`. The implementations are in `protocol.ts`, so code that
- * only needs the descriptions doesn't have to load them.
+ * only needs the descriptions doesn't have to load the implementations.
  */
 import type { Model, RuleName, AgreementSetting, StopKind } from '../plan.ts';
 import type { Rational } from '../../../core/rational.ts';
@@ -44,7 +44,7 @@ export interface Algorithm {
   quorum(setting: AgreementSetting): number;
   /**
    * How many values a node must use to compute its next value, and whether its own value must be one of them.
-   * @param senders The number of other nodes that send to this node. On an incomplete graph, it can be less than n - 1.
+   * @param senders The number of other nodes that send to this node, which can be below n - 1 on an incomplete graph.
    */
   valuesUsed(
     setting: AgreementSetting,
@@ -52,7 +52,7 @@ export interface Algorithm {
   ): { readonly least: number; readonly most: number; readonly own: boolean };
   /** How to handle a value that's missing when a round ends: leave it out, use the node's own value, or use 0. */
   readonly missing: 'left out' | 'own' | 'zero';
-  /** Set if any two nodes receive identical values from n - f common senders, even Byzantine ones. */
+  /** Set if any two nodes receive identical values from n - f common senders, even if some senders are Byzantine. */
   readonly commonCore?: true;
   /**
    * The number of values to drop from each end.
@@ -80,7 +80,7 @@ export interface Algorithm {
   readonly differsWithoutFaults?: true;
   /**
    * Set if the only guarantee is that the spread after R rounds is at most `factor`^R times the input spread. A round
-   * that starts with a smaller spread can widen it.
+   * that starts with a spread below this bound can increase the spread.
    */
   readonly boundsWholeRunOnly?: true;
   /**

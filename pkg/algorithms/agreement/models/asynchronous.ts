@@ -19,8 +19,8 @@ export const asyncCrash: Algorithm = {
   retransmits: true,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
-  // `local` trims f from each end of as few as n - f values, so the remaining n - 3f must be positive. Trimming fewer
-  // isn't enough, because two nodes can each miss a different set of f values.
+  // `local` trims f values from each end of a list that can be as short as n - f, so n - 3f must be positive.
+  // Trimming fewer values isn't enough, because two nodes can each miss a different set of f values.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 2),
   valuesUsed: ({ n, f }) => ({ least: n - f, most: n - f, own: true }),
   trim: ({ f }, estimating) => (estimating ? f : 0),
@@ -34,7 +34,7 @@ export const asyncCrash: Algorithm = {
     caveats: [
       'Message delays alone can produce the worst-case factor, even if no node crashes.',
       'With n = 2f, the two halves of the cluster might never hear from each other.',
-      '`stop: local` requires n > 3f, because round 0 drops the f lowest and f highest of only n - f values.',
+      '`stop: local` requires n > 3f, because in round 0, a node has only n - f values and drops the f lowest and f highest.',
     ],
   },
 };

@@ -12,8 +12,9 @@ import { HALF, ONE, ZERO, fraction, max, type Rational } from '../../../core/rat
  * - mean: differing/kept.
  * - select: 1/c(kept, differing), because only one of the selected values differs.
  * - midpoint: 1/2, because the nodes have at least one value in common.
- * - median: 1, or 1/2 if `kept` is even and one value differs. In that case, the number of values above any threshold
- *   differs by at most 1, but it takes a difference of 2 to move both middle values across the threshold.
+ * - median: 1, except that the factor is 1/2 if `kept` is even and one value differs. In that case, the two nodes'
+ *   counts of values above any threshold differ by at most 1, but it takes a difference of 2 to move both middle values
+ *   across the threshold.
  * - neighbor rules: 1.
  */
 export function steadyFactor(rule: RuleName, kept: number, differing: number): Rational {
@@ -71,9 +72,10 @@ const CRASH_FACTORS: Readonly<Record<AverageName, CrashFactor>> = {
  *
  * Proof: it suffices to consider the values 0 and 1. A node with z zeros among m values selects ceil(m/f) values, of
  * which ceil(z/f) are zeros. Since c <= f, two nodes differ by at most one in each count. So their means differ by
- * (p+1)/q - p/q, or by (p+1)/q - p/(q+1) if the node with fewer zeros has the longer list. The latter is at most
- * 2/(q+1), at p = q - 1. It requires one node to receive a 0 from one crashing node, and the other to receive a 1 from
- * more than r crashing nodes. When r = 0, a node that receives a 0 from any crashing node already selects q + 1 values.
+ * (p+1)/q - p/q, or by (p+1)/q - p/(q+1) if the node with fewer zeros has the longer list. The second difference is at
+ * most 2/(q+1), at p = q - 1. That case requires one node to receive a 0 from one crashing node, and the other node to
+ * receive a 1 from more than r crashing nodes. When r = 0, a node that receives a 0 from any crashing node already
+ * selects q + 1 values.
  *
  * Exhaustive search confirms that the factor is attained in every setting with up to 16 nodes and f up to 7.
  */
@@ -98,8 +100,8 @@ export function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
 
 /**
  * Implements `Algorithm.runRatios` for sync-crash. The ratio for R rounds is the maximum product of `crashRoundFactor`
- * over all ways to distribute f crashes among the rounds. For every rule, it's 0 once R >= f + 1. The upper bound
- * follows by induction on the rounds. We check that it's tight by enumerating all runs with up to 5 nodes.
+ * over all ways to distribute f crashes among the rounds. For every rule, the ratio is 0 once R >= f + 1. The upper
+ * bound follows by induction on the rounds. We check that it's tight by enumerating all runs with up to 5 nodes.
  *
  * This uses dynamic programming over the number of remaining crashes. With `left` crashes remaining, n - f + left nodes
  * are alive. A crash-free round makes the ratio 0, so we only consider rounds with crashes. Each ratio takes O(f^2)
@@ -132,7 +134,7 @@ function unreducedProduct(a: Rational, b: Rational): Rational {
 
 /**
  * Implements `Algorithm.runRatios` for sync-gradecast. If t_r Byzantine nodes equivocate in round r, the spread is
- * multiplied by t_r / (n - 2t). Each of the t nodes can do this only once, so the spread is 0 after t + 1 rounds.
+ * multiplied by t_r / (n - 2t). Each of the t nodes can equivocate only once, so the spread is 0 after t + 1 rounds.
  */
 export function* gradecastRatios({ n, f }: AgreementSetting): Generator<Rational, void> {
   const kept = BigInt(n - 2 * f);

@@ -20,8 +20,8 @@ export const syncCrash: Algorithm = {
   tolerates: 'crashes',
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
-  // `local` would work with n > 2f if a node with m values trimmed only the f - (n - m) values that its peers might
-  // still miss. Instead, round 0 trims f (see `Algorithm.trim`), which is simpler but requires more nodes.
+  // `local` would work with n > 2f if a node with m values trimmed only f - (n - m) values, the number that its peers
+  // might still miss. Instead, round 0 trims f values (see `Algorithm.trim`), which is simpler but requires more nodes.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 1),
   valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
@@ -72,7 +72,7 @@ export const syncOmission: Algorithm = {
     messages: 'n (n - 1)',
     caveats: [
       'Every round can hit the worst case, because a node can crash only once but can omit messages repeatedly.',
-      '`mean` and `midpoint` only require n > f. Every node receives the values of all correct nodes, so two means differ by at most f/n of the spread, and two midpoints by at most half of it. The other rules require n > 2f.',
+      '`mean` and `midpoint` only require n > f. Every node receives the values of all correct nodes, so two means differ by at most f/n of the spread, and two midpoints differ by at most half of the spread. The other rules require n > 2f.',
     ],
   },
 };
@@ -118,8 +118,8 @@ export const syncByzantine: Algorithm = {
 /**
  * Synchronous rounds with three kinds of faults. Asymmetric nodes send different values to different peers, symmetric
  * nodes send the same wrong value to every peer, and benign nodes fail in a way that every peer can detect (here, by
- * sending nothing). Knowing the number of each kind lets us tolerate more faults than if we assumed they were all
- * asymmetric.
+ * sending nothing). Knowing the number of each kind lets us tolerate more faults than if we assumed that every fault
+ * was asymmetric.
  *
  * Source: Kieckhafer and Azadmanesh 1994, IEEE TPDS 5(1).
  */
@@ -147,12 +147,12 @@ export const syncMixed: Algorithm = {
     caveats: [
       'A single extra asymmetric node is enough to break the guarantee.',
       "All Byzantine nodes in a run use the same strategy, so you can't combine two kinds of Byzantine faults in one run.",
-      'Murmuration rejects other faults because `select` might not converge. These are crashes partway through a broadcast, and messages that only some nodes receive (`omit`, `own-side`) or can parse (`malformed`).',
+      'Murmuration rejects other faults because `select` might not converge. The rejected faults are crashes partway through a broadcast, messages that only some nodes receive (`omit`, `own-side`), and messages that only some nodes can parse (`malformed`).',
     ],
   },
 };
 
-/** Returns the number of faults of each kind. If the setting doesn't specify, all f are treated as asymmetric. */
+/** Returns the number of faults of each kind. If the setting has no breakdown, all f faults count as asymmetric. */
 export function faultMixOf({ f, mixed }: AgreementSetting): FaultMix {
   return mixed ?? { asymmetric: f, symmetric: 0, benign: 0 };
 }
@@ -203,11 +203,11 @@ export const syncFca: Algorithm = {
   messagesPerRound: allToAll,
   page: {
     update:
-      "Every node knows a bound d on the spread. Initially, d is the spread of the honest inputs, which the master provides, and each round multiplies it by 2f/n. A value is acceptable if it's within d of n - f received values. Each node takes the mean of the acceptable values.",
+      "Every node knows a bound d on the spread. Initially, d is the spread of the honest inputs, which the master provides. Each round multiplies d by 2f/n. A value is acceptable if it's within d of n - f received values. Each node takes the mean of the acceptable values.",
     messages: 'n (n - 1)',
     caveats: [
       'Values can leave the range of honest inputs by up to f/(n - 2f) times the spread of those inputs.',
-      'After R rounds, the spread is at most (2f/n)^R times the initial spread. If the spread is far below this bound, a single round can increase it.',
+      'After R rounds, the spread is at most (2f/n)^R times the initial spread. If the spread is far below this bound, a single round can increase the spread.',
     ],
   },
 };
@@ -223,7 +223,7 @@ export const syncGradecast: Algorithm = {
   rules: ['mean'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
-  // There's one value per graded node. Whether a node was correctly left out depends on which nodes were silent.
+  // There's one value per graded node. Whether it was correct to leave a node out depends on which nodes were silent.
   valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'zero',
   trim: ({ f }) => f,

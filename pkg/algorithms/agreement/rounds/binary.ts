@@ -111,10 +111,10 @@ interface Support<V> {
  *   0 and 1, the values in round r are two adjacent multiples of 2^-r.
  * - The round terminates. At least t + 1 of the 2t + 1 or more correct nodes hold the same value, so every correct node
  *   echoes that value and sends an ECHO2 for some value. If those ECHO2s all match, the round ends. Otherwise, a and b
- *   each have n - t ECHOs at some node, and n - 2t > t of those came from correct nodes. So every correct node echoes
- *   both values, and the round ends with both.
+ *   each have n - t ECHOs at some node, and n - 2t > t of those ECHOs came from correct nodes. So every correct node
+ *   echoes both values, and the round ends with both values.
  *
- * The factor is 1/2 even without Byzantine nodes, because a quorum of n can be reached in either of the two ways.
+ * The factor is 1/2 even without Byzantine nodes, because a round with a quorum of n can still end in either way.
  */
 export class EchoRound<V> {
   readonly #self: NodeId;
@@ -155,7 +155,7 @@ export class EchoRound<V> {
   /**
    * Processes a peer's vote and returns the votes that this node casts in response. Votes that arrive before this node
    * starts the round are buffered.
-   * @returns undefined if the vote is a duplicate or the sender has already cast the maximum number of this kind.
+   * @returns undefined if the vote is a duplicate or the sender has reached its limit for this kind of vote.
    */
   receive(from: NodeId, { kind, value }: EchoVote<V>): readonly EchoVote<V>[] | undefined {
     const limit = kind === 'echo' ? ECHOES_MAX : 1;

@@ -8,17 +8,17 @@
  *
  * Suppose the honest inputs are in [m, M] with d = M - m <= Delta, and let l* be the first level with rho_l >= d.
  * - On level l* and above, all honest nodes support a common checkpoint, namely the first one above m. By the validity
- *   of binary agreement, its weight stays 1. So levels above l* contribute nothing, and the weights of the levels up to
- *   l* sum to at least 1/2 (the sum along a path from 0 to 1 exceeds the integral of w dw).
+ *   of binary agreement, that checkpoint's weight stays 1. So levels above l* contribute nothing, and the weights of
+ *   the levels up to l* sum to at least 1/2 (the sum along a path from 0 to 1 exceeds the integral of w dw).
  * - Validity holds in every round. On levels below l*, any checkpoint with nonzero weight is less than rho_l < d from
  *   an input. On level l*, the only other such checkpoints are adjacent to the one with weight 1, so x_l leaves the
  *   range by at most rho_l / 2, and either rho_l < 2 d or l* = 0. So the output is in [m - a, M + a], where
  *   a = max(rho_0, d).
  * - Agreement: after R rounds, weights differ by at most e = 2^-R. Let K be the number of checkpoints with nonzero
- *   weight on a level, and let D be the distance from the first to the last. Relative to their center, w_l x_l changes
- *   by at most K e D, and the other two factors by 3 e D / 2 each. This gives (K + 3) D e for each level up to l*, and
- *   twice that after dividing by the sum of the weights. On levels below l*, K <= 2n and D <= 3 d. On level l*, K <= 3
- *   and D <= 5 d (or 3 rho_0 if l* = 0).
+ *   weight on a level, and let D be the distance from the first such checkpoint to the last. Relative to the center of
+ *   those checkpoints, w_l x_l changes by at most K e D, and the other two factors change by at most 3 e D / 2 each.
+ *   This gives (K + 3) D e for each level up to l*, and twice that after dividing by the sum of the weights. On levels
+ *   below l*, K <= 2n and D <= 3 d. On level l*, K <= 3 and D <= 5 d (or 3 rho_0 if l* = 0).
  *
  * The authors' implementation uses n for K, Delta for D, and R = ceil(log2(2 Delta (n + 3) L / epsilon)). Our bound can
  * be up to 6 (L + 1) / L <= 12 times as large on levels below l*, and up to 30 (L + 1) / ((n + 3) L) <= 15 times as

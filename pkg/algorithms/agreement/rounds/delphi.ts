@@ -39,7 +39,7 @@ const bundleFields = {
   round: asInteger,
   /** The checkpoints, each with the weight that the sender votes for. */
   values: list(pair(aCheckpoint, aValue), CHECKPOINTS_MAX),
-  /** If present, the message also votes for weight 0 on all checkpoints except these. */
+  /** If present, the message also votes for weight 0 on every checkpoint that isn't in this list. */
   restBut: optional(list(aCheckpoint, CHECKPOINTS_MAX)),
 };
 
@@ -132,17 +132,17 @@ type Votes = readonly EchoVote<Rational>[];
 
 /**
  * Runs one round of binary agreement on the weights of all checkpoints in parallel. There are infinitely many
- * checkpoints, but almost all of them have weight 0 at every node, so those share a single state (`#rest`). The first
- * time a node mentions a checkpoint, the checkpoint gets its own copy of the shared state, because every earlier
- * message about the shared state also applied to it. Each checkpoint therefore goes through exactly the steps of an
- * `EchoRound`, and has the same guarantees as if it had its own messages.
+ * checkpoints, but almost all of them have weight 0 at every node, so those checkpoints share a single state (`#rest`).
+ * The first time a node mentions a checkpoint, the checkpoint gets its own copy of the shared state, because every
+ * earlier message about the shared state also applied to that checkpoint. Each checkpoint therefore goes through
+ * exactly the steps of an `EchoRound`, and has the same guarantees as if it had its own messages.
  *
  * One message carries ECHO or ECHO2 votes for many checkpoints. Messages can be reordered, so a vote on the shared
  * state explicitly lists the checkpoints that it excludes.
  *
  * Memory use is bounded. An honest node only echoes checkpoints that some honest node supports, and apart from the
  * shared state, it only sends an ECHO2 for checkpoints that appeared in an ECHO. If a node mentions more checkpoints
- * than that allows, we ignore the message.
+ * than an honest node could, we ignore the message.
  */
 export class BundleRound {
   readonly #rest: EchoRound<Rational>;

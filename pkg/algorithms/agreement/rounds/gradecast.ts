@@ -9,8 +9,8 @@
  *
  * A value gets grade 2 if it has n - t votes, or grade 1 if it has t + 1 votes. If one correct node gives a value grade
  * 2, every correct node gives that value at least grade 1. So if a Byzantine node makes correct nodes disagree, they
- * all give it a grade below 2 and ignore it from then on. Each Byzantine node can therefore disrupt only one round. A
- * node's next value is the trimmed mean of the graded values, with 0 substituted for ungraded values.
+ * all give its value a grade below 2 and ignore that node from then on. Each Byzantine node can therefore disrupt only
+ * one round. A node's next value is the trimmed mean of the graded values, with 0 substituted for ungraded values.
  *
  * All n gradecasts in a phase are batched together, so an iteration takes 3 n (n - 1) messages.
  *
@@ -33,7 +33,7 @@ import { RoundProcess, type RoundProtocol } from './round-process.ts';
 import { aValue, valueOfRound } from './value-message.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** A node, and the value that the sender attributes to it. */
+/** A node, and the value that the message's sender attributes to that node. */
 const quote = pair(asNodeId, aValue);
 type Quote = TypeOf<typeof quote>;
 
@@ -42,8 +42,8 @@ const QUOTES_MAX = 10_000;
 const quoteFields = { round: asInteger, quotes: list(quote, QUOTES_MAX) };
 
 /**
- * `cast` carries the sender's value, `heard` relays the casts that it received, and `vote` lists the values that
- * n - t nodes received.
+ * `cast` carries the sender's value, `heard` relays the casts that the sender received, and `vote` lists the values
+ * that n - t nodes received.
  */
 const gradecastMessage = messages({ cast: valueOfRound, heard: quoteFields, vote: quoteFields });
 export type GradecastMessage = TypeOf<typeof gradecastMessage>;
@@ -195,7 +195,9 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     return tally;
   }
 
-  /** Returns each origin's most reported value if it has `atLeast` reports. Skips origins known to be faulty. */
+  /**
+   * Returns each origin's most reported value if that value has `atLeast` reports. Skips origins known to be faulty.
+   */
   #quotesWithSupport(tally: GradecastTally<V>, atLeast: number): readonly Quote[] {
     const quotes: Quote[] = [];
     for (const id of this.plan.ids) {

@@ -8,8 +8,8 @@
  *
  * Each node uses one `ReliableBroadcast` for the whole run, and the caller is responsible for sending the messages. A
  * broadcast is identified by its origin and round, and a correct origin starts one broadcast per round. We store at
- * most n broadcasts for each of `maxRounds` rounds, each with one echo and one ready per node. Once a broadcast is
- * delivered, its state is replaced with a marker.
+ * most n broadcasts for each of `maxRounds` rounds, and each broadcast holds one echo and one ready per node. Once a
+ * broadcast is delivered, its state is replaced with a marker.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { getOrInsert } from '../../../core/maps.ts';
@@ -18,7 +18,7 @@ import { getOrInsert } from '../../../core/maps.ts';
 export interface BroadcastStep<V> {
   /**
    * `init` carries the value from its origin. `echo` means that the sender received this value from the origin. `ready`
-   * means that the sender knows enough nodes have echoed it.
+   * means that the sender knows that enough nodes have echoed the value.
    */
   readonly kind: 'init' | 'echo' | 'ready';
   readonly origin: NodeId;

@@ -2,9 +2,9 @@
  * Messages for the algorithms in which each node simply broadcasts its value.
  *
  * - `value` carries the sender's value at the start of `round`. It's broadcast when that round starts.
- * - `halted` means that the sender has decided, and carries its value for `round` and all later rounds. It's broadcast
- *   once, under `stop: local`.
- * - `again` carries the sender's value for `round` and asks the recipient to resend its own value. It's only sent on a
+ * - `halted` means that the sender has decided. The message carries the sender's value for `round` and all later
+ *   rounds, and is broadcast once, under `stop: local`.
+ * - `again` carries the sender's value for `round` and asks for the recipient's value in return. It's only sent on a
  *   lossy network or after a restart.
  *
  * All three are idempotent, because each sender counts only once per round.

@@ -4,7 +4,7 @@
  * complete.
  *
  * When a node halts based on its own estimate, it announces its final value once. Its peers then use that value in
- * place of the messages that it no longer sends.
+ * place of the messages that the halted node no longer sends.
  */
 
 import { type Millis, type NodeId, compareNodeIds, millis, idSetOf } from '../../../core/ids.ts';
@@ -104,8 +104,8 @@ const RESEND_TIMER = 'resend';
 
 /**
  * Asynchronous rounds. A round completes as soon as the node has n - f values, including its own. Timers are only used
- * on a lossy network (`plan.resendMs`), where a node that isn't making progress requests the missing values again. This
- * turns a fair-lossy link into a reliable link.
+ * on a lossy network (`plan.resendMs`), where a node that isn't making progress requests the missing values again.
+ * These retries turn a fair-lossy link into a reliable link.
  */
 export class AsyncValueProcess<V> extends ValueProcess<V> {
   protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
@@ -153,8 +153,8 @@ const DEADLINE_TIMER = 'deadline';
  * `roundMs` covers the longest delay plus the skew between start times.
  *
  * In a synchronous model, silence proves that a peer is faulty. So once a peer misses a deadline, the node stops
- * waiting for it, but still uses any of its values that arrive in time. On a lossy network, silence proves nothing, so
- * nodes wait for every peer in every round.
+ * waiting for that peer, but still uses any of the peer's values that arrive in time. On a lossy network, silence
+ * proves nothing, so nodes wait for every peer in every round.
  *
  * With Byzantine faults, a node replaces each missing value with its own (the "default" value in Dolev et al. 1986), so
  * the rule always gets one value per sender plus the node's own value.

@@ -3,9 +3,9 @@
  *
  * In round h, a node sends its value by reliable broadcast, which prevents Byzantine nodes from equivocating. Once it
  * has delivered n - t values, it reports who sent them. Node j becomes a witness for node i once i has delivered every
- * value that j reported. The round ends when the node has n - t witnesses, and it uses all the values delivered so far.
- * Any two correct nodes share a correct witness, so they share at least n - t values. That's why the range halves with
- * only n > 3t, whereas plain messages require n > 5t.
+ * value that j reported. Node i's round ends when i has n - t witnesses, and i then uses all the values delivered so
+ * far. Any two correct nodes share a correct witness, so they share at least n - t values. That's why the range halves
+ * with only n > 3t, whereas plain messages require n > 5t.
  *
  * A node that has decided still participates in slower nodes' broadcasts.
  *

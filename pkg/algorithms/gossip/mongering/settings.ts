@@ -12,18 +12,18 @@ import type { GossipOptions } from '../gossip.ts';
 export type MongeringMode = 'push' | 'pull' | 'push-pull';
 
 /**
- * Determines when a node stops spreading a rumor. With `counter`, it stops after k strikes. With `coin`, it stops with
- * probability 1/k after each strike. In both cases, k is a positive integer. With `feedback`, a send counts as a strike
- * if the peer replies that it already knew the rumor. Without feedback (the blind variant), every send is a strike.
- * Strikes only take effect after the rumor has been sent to all of the round's peers.
+ * Determines when a node stops spreading a rumor. With `counter`, the node stops after k strikes. With `coin`, it stops
+ * with probability 1/k after each strike. In both cases, k is a positive integer. With `feedback`, a send counts as a
+ * strike if the peer replies that it already knew the rumor. Without feedback (the blind variant), every send is a
+ * strike. Strikes only take effect after the rumor has been sent to all of the round's peers.
  *
- * Pull with a counter and feedback counts strikes per round, because many peers can pull in the same round. A round
+ * With pull, a counter, and feedback, strikes are counted per round, because many peers can pull in one round. A round
  * counts as one strike if every peer that pulled already knew the rumor. Otherwise, the counter is reset (Demers et
  * al., note to table 3).
  */
 export type StopRule =
   | { readonly kind: 'never' }
-  /** Stops in the round after the rumor is received for the kth time, counting the first. k must be at least 2. */
+  /** Stops in the round after the rumor's kth arrival, where the first arrival counts too. k must be at least 2. */
   | { readonly kind: 'heard'; readonly k: number }
   | { readonly kind: 'counter'; readonly k: number; readonly feedback: boolean }
   | { readonly kind: 'coin'; readonly k: number; readonly feedback: boolean };

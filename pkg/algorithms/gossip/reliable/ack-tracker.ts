@@ -2,11 +2,11 @@
  * Tracks which peers haven't acknowledged the origin's rumors, and decides when to request their acks.
  *
  * The origin only requests acks once a rumor is old enough: at least `askMs` plus the control delay, and at least three
- * times the typical time for half of the acks to arrive. It also waits for a lull in incoming acks, so that it doesn't
- * interfere with a broadcast in progress. A single request covers all of a peer's outstanding acks, and is retried with
- * exponential backoff from `askMs` up to `askMsMax`. The backoff resets when the peer sends any ack, and also when it
- * requests a rumor, because the response could be lost. This repairs losses quickly while keeping the cost of a hung
- * peer low. At most `asksMax` peers are contacted at a time.
+ * times the typical time for half of the acks to arrive. The origin also waits for a lull in incoming acks, to avoid
+ * interfering with a broadcast in progress. A single request covers all of a peer's outstanding acks, and is retried
+ * with exponential backoff from `askMs` up to `askMsMax`. The backoff resets when the peer sends any ack. It also
+ * resets when the peer requests a rumor, because the response could be lost. This policy repairs losses quickly while
+ * keeping the cost of a hung peer low. At most `asksMax` peers are contacted at a time.
  *
  * Once a rumor's acks have been requested, their delay is measured from the first request. Otherwise, rumors that only
  * arrive after a request would push back the next request, and the timeout would keep growing.

@@ -50,7 +50,8 @@ export class Acknowledgement {
 
   /**
    * Queues an ack to the root of a received rumor. For a direct rumor, the announcement doubles as the ack. If the root
-   * is unknown and isn't the sender, the sender could have made it up, so we wait for the root to request an ack.
+   * is unknown and isn't the sender, the sender could have invented that root, so we wait for the root to request an
+   * ack.
    */
   queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
     const { effects, peers, settings } = this.#context;
@@ -81,7 +82,7 @@ export class Acknowledgement {
     }
   }
 
-  /** Called when a peer requests rumors, which shows that it is alive. */
+  /** Called when a peer requests rumors, which shows that the peer is alive. */
   markAlive(from: NodeId): void {
     this.#tracker.markAlive(from, this.#context.effects.now);
   }

@@ -2,10 +2,10 @@
  * Anti-entropy: each node periodically compares its stored rumors with a random peer's. This recovers rumors that the
  * trees and announcements missed, for example because the origin crashed mid-broadcast or the network was partitioned.
  *
- * The node starts by sending a checksum. If the peer's checksum matches, it doesn't respond. Otherwise, it responds
- * with a digest of its store, from which the node learns what it's missing and announces what the peer is missing.
- * Payloads are then requested in the same way as after any other announcement. This avoids sending a payload for a
- * rumor that is still in flight, or that one side expired slightly earlier than the other.
+ * The node starts by sending a checksum. If the checksums match, the peer doesn't respond. Otherwise, the peer responds
+ * with a digest of its store. The node uses the digest to learn what it's missing, and announces what the peer is
+ * missing. Payloads are then requested in the same way as after any other announcement. This avoids sending a payload
+ * for a rumor that is still in flight, or that expired slightly earlier on one side than on the other.
  *
  * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", section 1.3
  * (checksums, then exchange).

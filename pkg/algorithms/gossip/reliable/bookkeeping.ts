@@ -2,9 +2,9 @@
  * Does the bookkeeping for a rumor that has been forwarded or delivered: stores it, schedules announcements and acks,
  * and processes any piggybacked IDs.
  *
- * For a rumor that this node forwards, this happens immediately. If the root sends the rumor directly to every node,
- * nothing depends on the bookkeeping, so it's batched. Batching helps because a mostly idle process has cold caches:
- * the first of eight rumors takes as long as the rest combined (85 us versus 10 us each, measured with 10 processes).
+ * If this node forwards the rumor, the bookkeeping happens immediately. If the root sends the rumor directly to every
+ * node, nothing depends on the bookkeeping, so we batch it. Batching helps because a mostly idle process has cold
+ * caches. In a test with 10 processes, the first of eight rumors took 85 us, and the rest took 10 us each.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorId } from '../rumor.ts';
@@ -50,7 +50,7 @@ export class Bookkeeping {
     this.#parts = parts;
   }
 
-  /** Queues a rumor. It's processed by the next call to `flush`, or when the `lazy` timer fires at the latest. */
+  /** Queues a rumor. It's processed by the next call to `flush` or, at the latest, when the `lazy` timer fires. */
   enqueue(arrival: Arrival): void {
     this.#waiting.push(arrival);
     if (arrival.rumor.direct && this.#waiting.length < BATCH_MAX) {
@@ -74,7 +74,9 @@ export class Bookkeeping {
     return waiting?.rumor ?? this.#context.store.get(id);
   }
 
-  /** Processes a peer's list of IDs. They serve as acks for this node's rumors, and as announcements for the rest. */
+  /**
+   * Processes a peer's list of IDs. IDs of this node's own rumors serve as acks, and the rest serve as announcements.
+   */
   receiveIds(from: NodeId, ids: readonly IdSpan[]): void {
     if (ids.length === 0) return;
     this.#parts.repair.receiveAnnouncement(from, ids);

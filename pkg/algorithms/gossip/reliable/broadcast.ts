@@ -63,7 +63,7 @@ export class TreeBroadcast {
     if (this.#recordPush(this.#treeOf(rumor), from, true)) this.#prune(rumor.name.origin, from);
   }
 
-  /** Counts a duplicate pushed by a peer, and prunes the peer after `pruneThreshold` of them. */
+  /** Counts a duplicate pushed by a peer, and prunes the peer after `pruneThreshold` duplicates. */
   onDuplicatePush(origin: string, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
     // Peers never need to push this node's own rumors, or rumors from a root whose tree has been evicted.
@@ -82,7 +82,7 @@ export class TreeBroadcast {
     this.#treeOf(rumor).addChild(child, settings.childrenMax);
   }
 
-  /** Called when this node asks a peer to be its parent in the tree of `origin`. */
+  /** Called when this node asks a peer to become this node's parent in the tree of `origin`. */
   onGraftSent(origin: string, peer: NodeId): void {
     this.#trees.get(origin)?.resetPusher(peer);
   }
@@ -105,7 +105,7 @@ export class TreeBroadcast {
   #treeOf({ name: { origin }, root }: StoredRumor): BroadcastTree {
     const { peers } = this.#context;
     let tree = this.#trees.get(origin);
-    // If all of a root's children have left, pick new ones. Otherwise, no node would push its rumors.
+    // If all of a root's children have left, pick new children. Otherwise, no node would push the root's rumors.
     if (tree === undefined || (root === peers.self && tree.children.length === 0)) {
       tree = new BroadcastTree(peers.draw(peers.fanOut, [root]));
       this.#trees.add(origin, tree);
@@ -165,8 +165,8 @@ export class BroadcastTree {
   }
 
   /**
-   * Records that a peer has pushed a fresh rumor or a duplicate. The sender of a fresh rumor becomes the parent,
-   * unless a `prune` is still in flight to it, which could leave this node without a parent.
+   * Records that a peer has pushed a fresh rumor or a duplicate. The sender of a fresh rumor becomes the parent, unless
+   * a `prune` is still in flight to that sender. Adopting such a sender could leave this node without a parent.
    * @returns whether to prune the peer. The caller must then send the `prune`.
    */
   recordPush(
@@ -187,7 +187,7 @@ export class BroadcastTree {
     return shouldPrune;
   }
 
-  /** Clears a peer's duplicate count and prune status. Called when this node asks the peer to become its parent. */
+  /** Clears a peer's duplicate count and prune status. Called when this node asks the peer to become the parent. */
   resetPusher(peer: NodeId): void {
     this.#pushers?.delete(peer);
   }

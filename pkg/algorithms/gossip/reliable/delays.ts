@@ -29,7 +29,7 @@ export class DelayEstimate {
 
   /**
    * The timeout starts at `minMs` and stays between `minMs` and `maxMs`. If `halvedMs` is set, the estimate is halved
-   * each time that long passes without a sample.
+   * for every `halvedMs` that passes without a sample.
    */
   constructor({ minMs, maxMs, halvedMs = Infinity }: DelayBounds) {
     this.#minMs = minMs;
@@ -63,8 +63,8 @@ export class DelayEstimate {
 const MEDIAN_STEP = 1.25;
 
 /**
- * A running estimate of a median, clamped to a range. A sample above the estimate raises it by a fixed factor, and a
- * sample below it lowers it by the same factor, so even extreme outliers have little effect unless they persist.
+ * A running estimate of a median, clamped to a range. A high sample multiplies the estimate by a fixed factor, and a
+ * low sample divides it by the same factor, so even extreme outliers have little effect unless they persist.
  *
  * Source: Q. Ma, S. Muthukrishnan, M. Sandler 2013, "Frugal streaming for estimating quantiles". Our steps are
  * proportional to the estimate, because delays range from milliseconds to seconds.

@@ -1,7 +1,7 @@
 /**
  * A compact encoding for sets of rumor IDs. For each origin, it stores the first and last counter of each consecutive
- * run. ID lists are always sent in this form, with one entry per origin. This isn't validated, so if a peer sends
- * several entries for the same origin, some of them might be ignored.
+ * run. ID lists are always sent in this form, with one entry per origin. The parser doesn't enforce that, so if a peer
+ * sends several entries for the same origin, some of the entries might be ignored.
  */
 import { badShape, asArray } from '../../../wire/schema.ts';
 import { COUNTER_MAX, isOrigin, type ParsedRumorId } from '../rumor.ts';
@@ -13,7 +13,7 @@ export interface IdSpan {
   readonly runs: readonly number[];
 }
 
-/** The maximum number of IDs in one message, which also bounds the cost of processing it. */
+/** The maximum number of IDs in one message. This limit also bounds the cost of processing a message. */
 export const IDS_MAX = 65_536;
 
 /** @param names Can be in any order and contain duplicates. O(k log k). */
@@ -66,7 +66,7 @@ function runsCover(whole: readonly number[], part: readonly number[]): boolean {
 }
 
 /**
- * Parses an incoming ID list. Every rumor carries one, so for speed, each entry is validated by a single function.
+ * Parses an incoming ID list. Every rumor carries such a list, so for speed, a single function validates each entry.
  * @param idsMax Callers that don't iterate over individual IDs can allow more than `IDS_MAX`.
  * @throws {LabError} `ERR_BAD_SHAPE` if the list is malformed or has more than `idsMax` IDs.
  */

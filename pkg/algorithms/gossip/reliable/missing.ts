@@ -2,11 +2,11 @@
  * Tracks rumors that have been announced but not yet received, and decides when to request (graft) each one and from
  * which peer.
  *
- * An announcement can arrive before its payload, so a node waits before it contacts the first announcer. It waits for
- * `graftMs` or the recent lag between announcements and payloads, whichever is longer. It then waits for the response
- * for `graftAgainMs` or the recent response time, whichever is longer. After that, it tries the announcers round-robin
- * until the rumor passes the horizon, doubling the timeout after every second request. At most `graftsMax` requests
- * can be in flight. Additional requests are deferred, and their payloads usually arrive in the meantime.
+ * An announcement can arrive before its payload, so a node waits before it contacts the first announcer. This wait is
+ * `graftMs` or the recent lag between announcements and payloads, whichever is longer. The timeout for the response is
+ * `graftAgainMs` or the recent response time, whichever is longer. After that, the node tries the announcers
+ * round-robin until the rumor passes the horizon, doubling the timeout after every two requests. At most `graftsMax`
+ * requests can be in flight. Additional requests are deferred, and their payloads usually arrive in the meantime.
  *
  * The two timers come from Plumtree (see `broadcast.ts`), section 3.8. Ours also adapt to measured delays, within
  * bounds. With fixed timers, every node requests every rumor when a tree is slow (riak_core, issue 371).
@@ -54,8 +54,8 @@ const DOUBLINGS_MAX = 4;
 
 /**
  * Delays measured under load soon become stale, so each estimate is halved after this many ms without a sample. The
- * payload lag decays more slowly, because on a slow network with infrequent rumors, a premature request wastes a
- * payload.
+ * estimate of the payload lag decays more slowly, because on a slow network with infrequent rumors, a premature request
+ * wastes a payload.
  */
 const [LAG_HALF_LIFE_MS, REPLY_HALF_LIFE_MS] = [10_000, 1000];
 
@@ -127,7 +127,7 @@ export class MissingRumors {
     rumor.slackMs = Math.max(rumor.slackMs, slackMs);
     rumor.adopt &&= !offered;
     // A rumor that was offered or already requested won't be pushed to us, so don't wait for its payload. The peer has
-    // just announced it, so also skip the backoff that applies to unresponsive peers.
+    // just announced the rumor, so also skip the backoff that applies to unresponsive peers.
     const skipsLag = offered || rumor.tries > 0;
     const dueAt = skipsLag
       ? rumor.requestedAt + this.#replyDelay.waitMs(now) + rumor.slackMs
@@ -210,7 +210,7 @@ export class MissingRumors {
   }
 }
 
-/** Appends an announcer if there is room. With `first`, prepends it instead, dropping the last one if necessary. */
+/** Appends an announcer if there is room. With `first`, prepends it instead and drops the last announcer if needed. */
 function withAnnouncer(
   announcers: readonly NodeId[],
   { by, first }: { readonly by: NodeId; readonly first: boolean },

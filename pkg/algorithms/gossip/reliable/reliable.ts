@@ -1,21 +1,21 @@
 /**
  * Reliable gossip, the protocol behind `gossip.send`. A rumor reaches every node that isn't partitioned from the
- * others, and the origin finds out when it has.
+ * others, and the origin finds out once the rumor has reached them all.
  *
  * 1. Payloads are pushed along a per-root broadcast tree (`broadcast.ts`). If the root's fan-out covers every node, it
- *    sends the payload to all of them directly. Large payloads are offered before they're sent.
- * 2. Each node announces the rumors that it has received to a few random peers, which request any that they're missing
- *    (`repair.ts`).
+ *    sends the payload to every node directly. Large payloads are offered before they're sent.
+ * 2. Each node announces its received rumors to a few random peers, and those peers request any rumors that they're
+ *    missing (`repair.ts`).
  * 3. Each node acknowledges rumors to their origin, and the origin requests acks from silent nodes
  *    (`acknowledgement.ts`). In groups where every node broadcasts directly, most announcements and acks are
  *    piggybacked on payloads (`ControlDelay`).
  * 4. Each node periodically compares its stored rumors with a random peer's (`anti-entropy.ts`).
  *
- * Acks go straight to the origin, which has to handle one message per node. If they were aggregated along the tree, a
+ * Acks go straight to the origin, which has to handle one message per node. If acks were aggregated along the tree, a
  * node crash would lose the acks for a whole subtree.
  *
  * Any one of mechanisms 2, 3, and 4 is enough to get a rumor to every node. They differ in speed, cost, and which nodes
- * must be alive. Rumors older than the horizon are discarded (`store.ts`). Once there are none left, the node runs no
+ * must be alive. Rumors older than the horizon are discarded (`store.ts`). Once a node has no rumors left, it runs no
  * timers and sends no messages.
  */
 import { invariant } from '../../../core/errors.ts';
@@ -53,7 +53,7 @@ export interface ReliableOptions extends GossipOptions {
   readonly settings?: Partial<ReliableSettings>;
   /** Fixed routes for payloads, to use instead of broadcast trees. */
   readonly routes?: RumorRoutes;
-  /** Limits the peers that a node contacts, for when each pair of nodes needs a connection. Defaults to all peers. */
+  /** Limits the peers that a node contacts, which helps if each pair needs a connection. Defaults to all peers. */
   readonly overlay?: Overlay | undefined;
 }
 

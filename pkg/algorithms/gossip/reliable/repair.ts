@@ -2,7 +2,7 @@
  * Repairs gaps in the broadcast by announcing received rumors, requesting missing ones, and responding to requests.
  *
  * Each announcement goes to a new set of random peers, so a node that isn't in a root's tree still hears about that
- * root's rumors. Requesting one of them (a graft) gives the node a parent in the tree.
+ * root's rumors. Requesting one of those rumors (a graft) gives the node a parent in the tree.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { rumorId, type RumorId, type ParsedRumorId } from '../rumor.ts';
@@ -12,7 +12,7 @@ import { MissingRumors, type Announcement } from './missing.ts';
 import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 
-/** Timeouts for large payloads grow by 1 ms per this many bytes, which assumes a bandwidth of 10 MB/s. */
+/** Timeouts for large payloads grow by 1 ms for every `BYTES_PER_MS` bytes, assuming a bandwidth of 10 MB/s. */
 const BYTES_PER_MS = 10_000;
 
 export class Repair {
@@ -58,7 +58,7 @@ export class Repair {
    */
   scheduleAnnouncement(direct: boolean): void {
     const { effects, controlDelay, peers, settings } = this.#context;
-    // A direct rumor never moves up an announcement that is already scheduled.
+    // A direct rumor never causes an announcement that is already scheduled to be sent earlier.
     if (direct && effects.isSet('lazy')) return;
     const { ackMs, lazyMs } = settings;
     effects.wakeAfter(

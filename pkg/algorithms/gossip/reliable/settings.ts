@@ -1,7 +1,7 @@
 /**
  * Settings for reliable gossip. The defaults are tuned for a single machine or a local network, where a message takes
- * a few milliseconds. On slower networks, the timeouts for payloads, responses, and acks adapt to measured delays. That
- * takes a few dozen rumors, and until then, each delivery costs two or three copies of the payload.
+ * a few milliseconds. On slower networks, the timeouts for payloads, responses, and acks adapt to measured delays.
+ * Adapting takes a few dozen rumors, and until then, each delivery costs two or three copies of the payload.
  */
 import { IDS_MAX } from './id-spans.ts';
 
@@ -12,8 +12,10 @@ export interface ReliableSettings {
    */
   readonly eagerBytesMax: number;
   /**
-   * A peer is pruned after it has pushed this many duplicates from the same root. With 1, the first rumor locks in the
-   * tree, even if it's a bad one. Higher values produce better trees, but cost that many extra copies.
+   * A peer is pruned after it has pushed this many duplicates from the same root. With a threshold of 1, the first
+   * rumor
+   * locks in the tree, even if the tree is bad. Higher thresholds produce better trees, but cost that many extra
+   * copies.
    */
   readonly pruneThreshold: number;
   /**
@@ -31,13 +33,14 @@ export interface ReliableSettings {
   /** The number of random peers that receive each announcement. Set to 0 to disable announcements. */
   readonly lazyPeers: number;
   /**
-   * The minimum time in ms to wait for an announced rumor's payload before requesting it. This should exceed the lag
-   * between announcements and payloads, or payloads will arrive twice. The actual timeout grows with the measured lag.
+   * The minimum time in ms to wait for an announced rumor's payload before requesting it. Set this above the lag
+   * between
+   * announcements and payloads, or payloads will arrive twice. The actual timeout grows with the measured lag.
    */
   readonly graftMs: number;
   /**
-   * The minimum time to wait for a response before trying the next announcer. The timeout doubles after every second
-   * request, up to 4 times.
+   * The minimum time to wait for a response before trying the next announcer. The timeout doubles after every two
+   * requests, for at most 4 doublings.
    */
   readonly graftAgainMs: number;
   /** The upper limit for both graft timeouts. */
@@ -57,8 +60,8 @@ export interface ReliableSettings {
   readonly receipts: boolean;
   /**
    * Control messages about direct rumors are delayed by `paceMs` * participants * rumors in the last second, up to
-   * `paceMsMax` ms. This lets most of them piggyback on one of this node's own rumors. Higher values send fewer
-   * messages, but delay acks and repairs by the same amount.
+   * `paceMsMax` ms. The delay lets most of those messages piggyback on one of this node's own rumors. Higher values
+   * send fewer messages, but delay acks and repairs by the same amount.
    */
   readonly paceMs: number;
   readonly paceMsMax: number;

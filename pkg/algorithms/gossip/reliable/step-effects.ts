@@ -7,7 +7,7 @@ import type { GossipFact } from '../facts.ts';
 /** The protocol's timers. At most one instance of each runs at a time. */
 type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
 
-/** If a timer fires slightly early, it's reset for this long rather than for 0 ms. */
+/** If a timer fires slightly early, it's set again with this delay rather than a delay of 0 ms. */
 const TIMER_MIN_MS = 1;
 
 /** The timers that trigger requests for missing data. */
@@ -45,7 +45,7 @@ export class StepEffects {
     return this.#dueAt.has(timer);
   }
 
-  /** Sets a timer, unless it's already due to fire by then. */
+  /** Sets a timer to fire at `at`, unless it's already due to fire by then. */
   wakeAt(timer: TimerName, at: number): void {
     if ((this.#dueAt.get(timer) ?? Infinity) <= at) return;
     this.#dueAt.set(timer, at);

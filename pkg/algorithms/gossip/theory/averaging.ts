@@ -1,7 +1,7 @@
 /**
  * Convergence rates for gossip averaging (`averaging/averaging.ts`), assuming that every node always participates and
  * no messages are lost. The rate is the expected factor by which the sum of squares of (mass - weight * mean) shrinks
- * per cycle. It is exact in the limit of many nodes, and the true factor is smaller when there are few.
+ * per cycle. The rate is exact in the limit of many nodes, and the true factor is smaller when there are few nodes.
  *
  * - Push-pull: E(2^-(1 + Poisson(1))) = 1 / (2 sqrt e) (M. Jelasity et al. 2005, section 3).
  * - Pairwise: each exchange removes a fraction 1/(n - 1), so 1/e remains after n exchanges (S. Boyd et al. 2006).

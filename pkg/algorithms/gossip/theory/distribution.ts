@@ -22,9 +22,9 @@ export function quantileOf(distribution: Probabilities, share: number): number {
 
 /**
  * Returns an upper bound on the probability that the sum of `times` independent samples is at least as far from its
- * mean as `sum`, in the same direction. This is the Chernoff bound: the minimum over t of M(t)^times e^(-t sum), where
- * M(t) is the mean of e^(t value). It holds for any distribution, however skewed. Source: H. Chernoff 1952, "A measure
- * of asymptotic efficiency for tests of a hypothesis based on the sum of observations".
+ * mean as `sum` is, in the same direction. We use the Chernoff bound: the minimum over t of M(t)^times e^(-t sum),
+ * where M(t) is the mean of e^(t value). The bound holds for any distribution, however skewed. Source: H. Chernoff
+ * 1952, "A measure of asymptotic efficiency for tests of a hypothesis based on the sum of observations".
  */
 export function tailBound(distribution: Probabilities, times: number, sum: number): number {
   const target = sum / times;
@@ -33,7 +33,7 @@ export function tailBound(distribution: Probabilities, times: number, sum: numbe
   // Allow for rounding error. The probabilities don't add up to exactly 1, so the mean isn't exact either.
   if (target < least - 1e-9 || target > most + 1e-9) return 0;
   const logAt = (t: number): number => times * logMoment(distribution, values, { t, target });
-  // The function is convex in t. Its minimum is at a negative t if the sum is below the mean, and positive otherwise.
+  // The function is convex in t. Its minimum is at t < 0 if the sum is below the mean, and at t > 0 otherwise.
   let [low, high] = target < meanOf(distribution) ? [-TILT_MAX, 0] : [0, TILT_MAX];
   for (let step = 0; step < 100; step++) {
     const [left, right] = [low + (high - low) / 3, high - (high - low) / 3];

@@ -44,7 +44,7 @@ interface RoundState {
   readonly isCut: (from: number, to: number) => boolean;
   /**
    * A per-node cache that `expectationOf` fills in. An entry is 1 if the node has no uninformed neighbors and can be
-   * skipped. This is only valid if rounds are evaluated in order and no node ever becomes uninformed again.
+   * skipped. The cache is only valid if rounds are evaluated in order and no node ever becomes uninformed again.
    */
   readonly surrounded?: Uint8Array | undefined;
 }

@@ -45,10 +45,10 @@ export function hearingProbability(
 
 /**
  * Returns an upper bound on the probability that a step deviates from its mean at least as far as `heard` does, in the
- * same direction. When one node receives the rumor, the others become less likely to, so the Chernoff bound for
- * independent nodes still holds (D. Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While
- * only a few nodes are spreading the rumor, applying the same bound to the messages gives a tighter result, because we
- * know lower and upper limits on the probability that a message informs a new node.
+ * same direction. When one node receives the rumor, the others become less likely to receive it, so the Chernoff bound
+ * for independent nodes still holds (D. Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence").
+ * While only a few nodes are spreading the rumor, applying the same bound to the messages gives a tighter result,
+ * because we know lower and upper limits on the probability that a message informs a new node.
  */
 export function stepTailBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
   const { mode, n, fanOut, loss } = spreading;
@@ -76,7 +76,7 @@ function divergenceTerm(share: number, probability: number): number {
   return share <= 0 ? 0 : share * Math.log(share / probability);
 }
 
-/** A step, along with the number of nodes that first received the rumor in it. */
+/** A step, along with the number of nodes that first received the rumor during that step. */
 export interface MeasuredStep extends GrowthStep {
   readonly heard: number;
 }
@@ -132,7 +132,7 @@ const SUPERCRITICAL_MIN = 50;
 
 /**
  * Returns the expected reach of `spec` among the live nodes. We assume that a rumor either dies out in its first hops,
- * like a branching process, or grows as expected. Returns undefined if neither this nor the exact model applies.
+ * like a branching process, or grows as expected. Returns undefined if neither that model nor the exact model applies.
  */
 export function expectedReachOf(
   spreading: SpreadingModel,
@@ -153,7 +153,7 @@ export function expectedReachOf(
   };
 }
 
-/** Large enough that a rumor's first rounds behave the same as in any larger network. */
+/** A network size at which a rumor's first rounds behave the same as in any larger network. */
 const CALIBRATION_NODES = 256;
 
 /**

@@ -4,8 +4,8 @@
  *
  * The order in which informed nodes send doesn't affect the final result, so we let them send one at a time. When c
  * nodes are informed, the next sender picks `fanOut` of the other n - 1 nodes, of which n - c are uninformed. The
- * number of uninformed nodes that it picks is hypergeometric, and each of them receives the rumor with probability
- * 1 - loss. The process ends once every informed node has sent the rumor.
+ * number of uninformed nodes that the sender picks is hypergeometric, and each of those nodes receives the rumor with
+ * probability 1 - loss. The process ends once every informed node has sent the rumor.
  *
  * The ordering argument is from D. Ludwig 1975, "Final size distribution for epidemics". For large n, see
  * A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale systems".

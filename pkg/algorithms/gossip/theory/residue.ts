@@ -5,7 +5,7 @@
  * Each message goes to one of the other n - 1 nodes. Whether it informs a new node depends on how many nodes are
  * informed, but not on the sender. The state is therefore the number c of informed nodes and the total remaining
  * interest. For a counter, that's the total number of strikes that the nodes have left. For a coin, it's the number of
- * nodes that are still sending. The order of sends doesn't matter, so neither do rounds or delays.
+ * nodes that are still sending. The order of sends doesn't matter, so rounds and delays don't matter either.
  *
  * For large n, each informed node takes k strikes on average. So (1 - s) n nodes send (k + 1)(1 - s) n messages, and
  * the residue is s = e^{-(k+1)(1-s)}, which is 20% for k = 1 and 6% for k = 2.
