@@ -15,6 +15,6 @@ if (describesNode && !('nodeConfig' in globalThis)) {
   void import('./launch.js').then(({ launch }) => launch('node'));
 } else {
   require('./stamp.cjs').ensureBuilt(join(__filename, '../../dist/lib/course.cjs'));
-  // Don't start automatically under Jest, because a node that no test started would keep Jest from exiting.
+  // Don't start automatically under Jest, because the tests wouldn't stop the node and Jest would never exit.
   module.exports = require('../dist/lib/course.cjs').bootGlobal(!isJest);
 }

@@ -38,7 +38,7 @@ const INSTALL_MS_MAX = 600_000;
 
 /**
  * Installs all dependencies, unless the given sections of `package.json` are already installed. The install is atomic,
- * so killing the command doesn't leave a partial one behind. The caller must hold the lock.
+ * so killing the command doesn't leave a partial install behind. The caller must hold the lock.
  * @param {readonly ('dependencies' | 'devDependencies')[]} sections
  */
 export function installOnce(sections) {

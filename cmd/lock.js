@@ -24,8 +24,8 @@ const OWNER = `${process.pid}@${HOST}`;
 const POLL_MS = 100;
 
 /**
- * A process ID isn't enough to detect a crash, because IDs are reused and hosts can share a clone. So the owner also
- * appends to its file every second, and loses the lock if the file doesn't grow for this many polls.
+ * A process ID isn't enough to detect a crash, because IDs are reused and hosts can share a clone. So the lock's owner
+ * also appends to its file every second. The owner loses the lock if the file doesn't grow for this many polls.
  */
 const SILENT_POLLS_MAX = 100;
 

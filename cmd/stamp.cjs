@@ -21,7 +21,7 @@ const DIGEST_CACHE = join(TOP, 'dist/lib/sources.cache');
 /** The files outside `pkg/` that affect the build. */
 const SETTINGS = ['cmd/build.js', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
-/** Some file systems round timestamps to 2 s, so a file newer than this can change without getting a new timestamp. */
+/** Some file systems round timestamps to 2 s, so a recently modified file can change again and keep its timestamp. */
 const TIME_RESOLUTION_MS = 2000;
 
 /** The exit code of a command that didn't run because the build failed. */
@@ -74,8 +74,8 @@ function readOrEmpty(file) {
 }
 
 /**
- * Hashes the contents of the sources. That's too slow for every command, so the digest is cached until the metadata
- * changes.
+ * Hashes the contents of the sources. Hashing is too slow to repeat for every command, so the digest is cached until
+ * the metadata changes.
  * @param {Sources} sources
  */
 function digestOf({ paths, metadata, isSettled }) {
@@ -100,7 +100,7 @@ function isUpToDate() {
 
 /**
  * Marks the build as stale. Call this before a build reads any source.
- * @returns {() => void} a function to call after the build succeeds. It writes a stamp for the sources as they are now.
+ * @returns {() => void} a function to call after the build succeeds. It stamps the sources as of the build's start.
  */
 function startStamp() {
   rmSync(STAMP, { force: true });
@@ -117,7 +117,7 @@ function startStamp() {
  * @param {string} file The built file that the caller needs.
  */
 function ensureBuilt(file) {
-  // A running command passes this variable to the processes that it starts, so they never rebuild during a run.
+  // A running command passes this variable to its child processes, so that they never rebuild during a run.
   if (process.env['MURMURATION_BUILT'] === TOP) return;
   const update = join(TOP, 'cmd/update.js');
   const isClone = existsSync(update) && existsSync(join(TOP, 'pkg'));

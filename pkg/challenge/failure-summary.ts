@@ -40,8 +40,9 @@ const HEAVY_FACTOR = 20;
 const SHRINKING = { triesMax: 100, seconds: 15 };
 
 /**
- * Shrinks a failed run and describes it. To stay fair, the shrunk run keeps the task's node count, doesn't slow down
- * any more nodes, and doesn't fail the reference solution. Returns undefined if the failure can't be reproduced.
+ * Shrinks a failed run and describes it. To be fair to the student, the shrunk run keeps the task's node count and
+ * doesn't slow down any additional nodes. The reference solution must also pass it. Returns undefined if the failure
+ * can't be reproduced.
  */
 export async function summarizeFailure(
   challenge: Challenge,
@@ -106,7 +107,7 @@ function regionsOf({ network: { delayMs } }: ExperimentConfig) {
   return typeof delayMs === 'object' && 'regions' in delayMs ? delayMs : undefined;
 }
 
-/** We mention a link if its delay is at least this many times that of the fastest link. */
+/** We mention a link if it's at least this many times slower than the fastest link. */
 const SLOW_FACTOR = 10;
 
 /** Describes the slow links, for example `Messages between n3 and the others take about 27 s.` */
@@ -171,7 +172,7 @@ interface SummaryStep {
   readonly event: string;
   /** The node's actions, in order. An action that has `to` is a send. */
   readonly actions: { readonly kind: string; readonly text: string; readonly to?: Recipient[] }[];
-  /** Whether this step is a fault or a decision. We keep these when we omit the middle of a run. */
+  /** Whether this step is a fault or a decision. We keep such steps when we omit the middle of a run. */
   isLandmark: boolean;
   /** The size of the largest message sent in this step, in characters. */
   largest: number;
@@ -281,7 +282,7 @@ function lineOf({ event, actions }: SummaryStep, nodes: number): string {
   return truncate([event, ...texts].join('; '), 200);
 }
 
-/** Returns a message formatter. If every message has the same single field, it omits the field name. */
+/** Returns a message formatter. If every message has the same single field, the formatter omits the field name. */
 function messageFormat(records: readonly TraceRecord[]): (record: TraceRecord) => string {
   const sent = records.filter(({ kind }) => kind === 'send' || kind === 'drop');
   const [field = '', other] = new Set(

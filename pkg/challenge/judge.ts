@@ -69,7 +69,7 @@ export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<ScenarioRe
   }
 }
 
-/** Plans every scenario without the student's program, so that errors in the challenge aren't blamed on the student. */
+/** Plans every scenario without the student's program, so that the student isn't blamed for a challenge's errors. */
 export function validateChallenge(challenge: Challenge): void {
   for (const world of Object.keys(challenge.worlds)) {
     try {
@@ -203,7 +203,7 @@ function codeOf(program: string): object {
     : { program: commandOf(program) };
 }
 
-/** Runs Python programs through our `murmuration.py`, so that a student's file can't shadow it or a standard module. */
+/** Runs Python programs through our `murmuration.py`, so student files can't shadow that module or a standard one. */
 function commandOf(program: string): readonly string[] {
   const path = resolve(program);
   if (languageOf(path) !== 'python') return [path];

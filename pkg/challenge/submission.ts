@@ -37,7 +37,7 @@ export const CLUTTER =
 
 const BYTES_MAX = 20 * 2 ** 20;
 const FILES_MAX = 1000;
-/** We read the whole zip file into memory, even though we skip most of a large one (such as `node_modules`). */
+/** We read the whole zip file into memory, even though we skip bulky contents such as `node_modules`. */
 const ARCHIVE_BYTES_MAX = 256 * 2 ** 20;
 
 /** @returns undefined if the file isn't a program that Murmuration can run. */
@@ -46,7 +46,7 @@ export function languageOf(file: string): Language | undefined {
   if (named !== undefined) return named;
   const text = sourceOf(file);
   const found = SIGNATURES.find(([pattern]) => pattern.test(text))?.[1];
-  // The executable bit isn't enough, because every file copied from Windows or a USB drive has it set.
+  // The executable bit isn't enough, because it's set on every file that's copied from Windows or a USB drive.
   const isProgram =
     isExecutable(file) &&
     (text.startsWith('#!') || statSync(file).size > BYTES_MAX || text.includes('\0'));
@@ -221,7 +221,7 @@ function unpack(archive: string, folder: string): string {
   return folder;
 }
 
-/** Reads a file. For a large file, it reads only the first few bytes, which are enough to identify the file type. */
+/** Reads a file. For a large file, reads only the first few bytes, which are enough to identify the file type. */
 export function sourceOf(file: string): string {
   if (statSync(file).size <= BYTES_MAX) return readFileSync(file, 'latin1');
   const [descriptor, head] = [openSync(file, 'r'), Buffer.alloc(4)];

@@ -44,7 +44,7 @@ import { flagOption, numberOption, stringOption } from './option-types.ts';
 const WIDTH = 79;
 
 export const main = defineCommand('challenge', async (argv, script) => {
-  // `--hint` without a number shows one hint more than the default.
+  // Without a number, `--hint` shows one more hint than the default.
   const typed = argv.map((arg, i) =>
     arg === '--hint' && !/^-?\d+$/.test(argv[i + 1] ?? '') ? '--hint=2' : arg,
   );

@@ -10,13 +10,14 @@ import { createCourseUtil } from './course/util.ts';
 type StartCallback = (serverOrError: unknown) => void;
 
 /**
- * Matches the source of a function whose first parameter is `server`. Some 2025 tests call the export as the 2026 tests
- * do, but still expect `start` to pass them the server. The parameter name is the only way to tell them apart.
+ * Matches the source of a function whose first parameter is `server`. Some 2025 tests call the export the same way as
+ * the 2026 tests, but still expect `start` to pass them the server. Only the callback's parameter name distinguishes
+ * those 2025 tests from the 2026 tests.
  */
 const TAKES_SERVER = /^(?:[^(=]*\(\s*|async\s+)?server\b/;
 
 /**
- * Creates the global `distribution` object. It can also be called with a configuration, and then returns itself.
+ * Creates the global `distribution` object. Calling the object with a configuration returns the same object.
  * @param startsItself Whether the node starts listening without a call to `node.start`.
  */
 export function bootGlobal(startsItself: boolean): object {
@@ -72,10 +73,10 @@ export function bootGlobal(startsItself: boolean): object {
   return distribution;
 }
 
-/** Wraps `call` in a proxy that looks up properties in `own`, then in `base()`, whose groups can change over time. */
+/** Wraps `call` in a proxy that looks up properties in `own`, then in `base()`. The groups in `base()` can change. */
 function overlay(call: () => object, base: () => object, own: object): object {
   const holderOf = (key: string | symbol): object => (Object.hasOwn(own, key) ? own : base());
-  // `console.log` inspects the proxy's target, so without this it would show only a function.
+  // `console.log` inspects the proxy's target, so without a custom inspector it would show only a function.
   Object.assign(call, { [inspect.custom]: base });
   return new Proxy(call, {
     get: (_, key): unknown => Reflect.get(holderOf(key), key),

@@ -33,7 +33,7 @@ export const main = defineCommand('grade', async (argv, script) => {
     .option('out', stringOption('Write grades.csv and grades.json to this folder'))
     .group(['out', 'seed', 'limit'], 'Options:')
     .usage(
-      '$0 NAME submissions/*\n\nGrade submissions to challenge NAME. Each scenario passed earns one point.',
+      '$0 NAME submissions/*\n\nGrade submissions to challenge NAME. Each scenario that passes earns one point.',
     )
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;

@@ -9,7 +9,6 @@ export interface NewFile {
   readonly text: string;
 }
 
-/** The starter template for each file extension. */
 const TEMPLATES: Readonly<Record<string, 'start.mjs' | 'start.ts' | 'start.py'>> = {
   '.mjs': 'start.mjs',
   '.js': 'start.mjs',

@@ -6,7 +6,7 @@ import { errorText } from '../core/errors.ts';
 const OPENERS: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer.exe' };
 const DEFAULT_OPENER = 'xdg-open';
 
-/** How long to wait for the opener to fail. On success, it can keep running for as long as the browser does. */
+/** How long to wait for the opener to fail. A successful opener can keep running until the browser exits. */
 const OPENER_TIMEOUT_MS = 2000;
 
 /** Launches the browser in the background, without a shell. If the launch fails, returns the reason. */

@@ -13,8 +13,8 @@ export interface PageServer {
 }
 
 /**
- * Listens on the loopback address. Requests for any other host name are rejected to prevent DNS rebinding, in which
- * another site points its own name at this machine to read the pages.
+ * Listens on the loopback address. Requests for any other host name are rejected to prevent DNS rebinding, an attack
+ * in which another site points its own name at this machine so that it can read the pages.
  * @param port 0 selects any free port.
  * @throws {LabError} `ERR_PORT_TAKEN`, or `ERR_LISTEN` if listening fails for any other reason.
  */

@@ -16,7 +16,7 @@ const REPEATABLE = new Set(['_', 'set', 'merge', 'node', 'n', 'only', 'label']);
 
 /** Creates a parser that throws a `UsageError` instead of exiting the process. */
 export function createParser(argv: readonly string[], script: string, positionalsMax = 0): Argv {
-  // Report a missing option only if nothing else is wrong, because the user may have just mistyped it.
+  // Report a missing option only if nothing else is wrong, because the user may have just mistyped its name.
   let missing: string | undefined;
   const instance: Argv = yargs([...argv]);
   return (
@@ -68,7 +68,7 @@ export class UnknownArgumentError extends UsageError {
   }
 }
 
-/** Converts a yargs error to a `UsageError` with a suggestion. yargs reports errors only as text, so we parse it. */
+/** Converts a yargs error to a `UsageError` with a suggestion. We parse the message, since yargs reports only text. */
 function usageErrorOf(message: string, instance: Argv): UsageError {
   const { key, choices } = optionsOf(instance);
   const [, unknown] = /^Unknown arguments?: ([^,]+)/.exec(message) ?? [];

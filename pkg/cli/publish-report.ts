@@ -36,7 +36,7 @@ export async function openReport(path: string): Promise<void> {
   }
 }
 
-/** Writes the report and returns its path. On error, it warns and returns undefined so that the run doesn't fail. */
+/** Writes the report and returns its path. On error, warns and returns undefined so that the run doesn't fail. */
 export async function tryWriteReport(
   folder: string,
   makePage: MakePage,

@@ -33,7 +33,7 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
   const out = json ? process.stderr : process.stdout;
   const interrupt = listenForInterrupt();
   const live = ui ? await LiveView.open(config, seed) : undefined;
-  // Announce before creating the progress view, because its redraws would erase the URL.
+  // Print the URL before creating the progress view, because the view's redraws would erase the URL.
   await live?.announce({ out, open, signal: interrupt.signal });
   const view = createProgressView({ config, seed, out, quiet });
   const log = openMasterLog(folder);

@@ -22,7 +22,7 @@ import { EXIT } from './exit-codes.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { flagOption, stringOption } from './option-types.ts';
 
-/** These go in the epilogue because `.example()` would wrap each command to fit next to its description. */
+/** The examples go in the epilogue because `.example()` would wrap each command to fit next to its description. */
 const EXAMPLES = `Examples:
   Reproduce a run's inputs and faults:
     $0 --config config.yaml --seed 7

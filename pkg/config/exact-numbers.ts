@@ -1,11 +1,11 @@
 /**
  * Handles numbers that have more digits than a double can hold. Rounding is fine for times and probabilities, but an
- * experiment that uses exact arithmetic needs the values as written, so it keeps them as strings.
+ * experiment that uses exact arithmetic needs the values as written, so such an experiment keeps them as strings.
  */
 import { type Document, visit } from 'yaml';
 import { rational } from '../algorithms/agreement/arithmetic.ts';
 
-/** A number that differs from the nearest double. `parse.ts` picks one of the two forms, depending on the setting. */
+/** A number that no double represents exactly. `parse.ts` rounds it or keeps its text, depending on the setting. */
 export class LongNumber {
   readonly rounded: number;
   readonly text: string;
@@ -16,7 +16,7 @@ export class LongNumber {
   }
 }
 
-/** Replaces each number in a YAML document that had to be rounded with a `LongNumber`. */
+/** Finds the numbers in a YAML document that had to be rounded, and replaces each with a `LongNumber`. */
 export function markLongNumbers(document: Document): void {
   visit(document, {
     Scalar: (key, scalar) => {

@@ -1,4 +1,4 @@
-/** Converts paths to user code. They're relative to the experiment file on disk, and absolute in memory. */
+/** Converts the paths of user code files, which are relative in an experiment file and absolute in memory. */
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ExperimentConfig, KindName } from '../experiment/experiment.ts';
@@ -27,8 +27,8 @@ export function withAbsolutePaths<K extends KindName>(
 }
 
 /**
- * The inverse of `withAbsolutePaths`. Relative paths let an experiment file find its code wherever the two are checked
- * out. Installed programs, such as `/usr/bin/python3`, keep their absolute paths.
+ * The inverse of `withAbsolutePaths`. Relative paths let an experiment file find its code no matter where the project
+ * is checked out. Installed programs, such as `/usr/bin/python3`, keep their absolute paths.
  */
 export function withRelativePaths<K extends KindName>(
   config: ExperimentConfig<K>,

@@ -46,8 +46,8 @@ function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
 }
 
 /**
- * Guesses which branch of a union the user intended. It must have the right type and, for a mapping, the most keys in
- * common with the value. Returns undefined if no branch fits.
+ * Guesses which branch of a union the user intended. The branch must have the right type. For a mapping, it must also
+ * share the most keys with the value. Returns undefined if no branch fits.
  */
 function intendedBranch(
   alternatives: readonly (readonly Issue[])[],

@@ -107,9 +107,9 @@ export function rangeText(node: SchemaNode): string {
   return ` that is ${low} and at most ${high}`;
 }
 
-/** Returns the branches of a union. Any other schema node is its own only branch. */
+/** Returns the branches of a union. For any other schema node, returns a list containing just that node. */
 export function branches(node: SchemaNode): readonly SchemaNode[] {
-  // A mapping can also use `oneOf` to say which keys go together, but that doesn't make it a union.
+  // A mapping can also use `oneOf` to say which keys go together, but such a mapping isn't a union.
   return node.anyOf ?? (node.properties === undefined ? node.oneOf : undefined) ?? [node];
 }
 

@@ -1,7 +1,7 @@
 /** Suggests corrections for mistyped names. */
 import { closest, distance } from 'fastest-levenshtein';
 
-/** Returns `; did you mean ...?` if a name is within two edits (or a third of its length), and '' otherwise. */
+/** Returns `; did you mean ...?` if a known name is within two edits (or a third of the typed length), or else ''. */
 export function suggest(name: string, names: readonly string[], prefix = ''): string {
   if (names.length === 0) return '';
   const typed = name.toLowerCase();

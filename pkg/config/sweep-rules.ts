@@ -1,4 +1,4 @@
-/** Validates the paths that a sweep varies. Results are labeled with the swept values, so each must take effect. */
+/** Validates the paths that a sweep varies. Each swept value must take effect, because it labels the results. */
 import { isUnder, pathText, type Path, type Problem } from '../experiment/schema/problem.ts';
 import { axesOf } from './combinations.ts';
 import { parsePath } from './overrides.ts';
@@ -32,7 +32,7 @@ export function sweptPathProblems(experiment: Experiment): readonly Problem[] {
   return [...pathProblems(experiment), ...kindProblems(experiment), ...seedProblems(experiment)];
 }
 
-/** A sweep can't mix experiment kinds, because each kind has its own metrics and so its own columns. */
+/** A sweep can't mix experiment kinds, because each kind has its own metrics and would need its own columns. */
 function kindProblems(experiment: Experiment): readonly Problem[] {
   return axesOf(experiment).flatMap(({ name, values }) => {
     if (name !== 'experiment' || values.every((kind) => kind === experiment.experiment)) return [];

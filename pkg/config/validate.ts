@@ -1,7 +1,7 @@
 /**
- * Turns plain data into a typed experiment, or lists all of its problems. It checks the schema, and then the rules that
- * span several settings. Breaking a rule normally rejects the experiment. The exception is the fault model's
- * assumptions, which the user can choose to violate (`agreement.outsideModel: label`). The result is then labeled.
+ * Turns plain data into a typed experiment, or lists all of its problems. We check the schema first, and then the rules
+ * that span several settings. An experiment that breaks a rule is normally rejected. However, the user can choose to
+ * violate the fault model's assumptions (`agreement.outsideModel: label`), in which case the result is labeled.
  */
 import * as z from 'zod';
 import {
@@ -92,7 +92,7 @@ function sweepProblems(experiment: Experiment): readonly Problem[] {
     .filter(({ problems }) => problems !== '');
   const someRun = broken.length < combinations.length;
   if (someRun && experiment.sweep.skipInvalid) return [];
-  // Report each problem once, along with the first combination that has it.
+  // Report each problem once, along with the first combination that it affects.
   const shown = [...new Set(broken.map(({ problems }) => problems))]
     .slice(0, BROKEN_SHOWN_MAX)
     .flatMap((text) => broken.find(({ problems }) => problems === text) ?? [])

@@ -81,7 +81,7 @@ function placeOf(offset: number, lines: LineCounter): { line: number; column: nu
   return { line, column: col };
 }
 
-/** Returns the offset of an undefined alias, or else of the first key with circular or excessive aliases. */
+/** Returns the offset of an undefined alias. Failing that, finds the first key with circular or excessive aliases. */
 function badAlias(document: Document): number | undefined {
   let offset: number | undefined;
   visit(document, {
@@ -158,7 +158,7 @@ function startOf(node: unknown): number | undefined {
   return isNode(node) ? node.range?.[0] : undefined;
 }
 
-/** Matches a key whose value is on the same line, which means that nothing can be nested under it. */
+/** Matches a key whose value is on the same line. Nothing can be nested under such a key. */
 const WITH_VALUE = /^\s*(?:- +)?[\w-]+: +(?![|>])[^#\s]/;
 const WITHOUT_SPACE = /^\s*(?:- +)?([\w-]+):([^\s:/][^#]*?)\s*(?:#.*)?$/;
 

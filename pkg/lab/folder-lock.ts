@@ -1,7 +1,7 @@
 /**
  * Keeps a second process out of a sweep or search shard's folder. Each process appends a line to a claims file, and the
- * first live process in the file holds the lock. Every process sees the lines in the same order, so exactly one wins if
- * two start together, and a killed process never blocks another. This only works within one machine.
+ * first live process in the file holds the lock. Every process sees the lines in the same order, so if two processes
+ * start together, exactly one wins. A killed process never blocks another. The lock only works within one machine.
  */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync } from 'node:fs';

@@ -41,8 +41,9 @@ export function applyFaultRequest(request: FaultRequest, faults: FaultControl): 
 }
 
 /**
- * Adds the injected faults to the schedule so that the run can be reproduced. If necessary, it allows what validation
- * would normally reject: more than `f` faulty nodes, or faults outside the fault model. The result reports either case.
+ * Adds the injected faults to the schedule so that the run can be reproduced. If necessary, this also permits two
+ * things that validation would normally reject: more than `f` faulty nodes, and faults outside the fault model. The
+ * result reports both conditions.
  * @param config The experiment, with all random choices resolved.
  * @throws {LabError} `ERR_INJECTED` if no valid experiment has these faults, so the run can't be reproduced.
  */
@@ -81,7 +82,7 @@ function scheduleEntryOf({ action, nodes, when, forMs }: ScheduledFault): object
 
 const roundToTenth = (ms: number): number => Math.round(ms * 10) / 10;
 
-/** Allows more than `f` faults and, with `all`, runs outside the fault model, if the kind has those settings. */
+/** Permits more than `f` faults, if the kind has that setting. With `all`, also permits leaving the fault model. */
 function withPermissions(
   config: { readonly experiment: string; readonly faults: object },
   what: 'faults' | 'all',

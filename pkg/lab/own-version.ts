@@ -1,4 +1,4 @@
-/** This process's version. It's read at startup, because a different version may be installed while it's running. */
+/** This process's version. We read it at startup, because another version may be installed while the process runs. */
 import { NODE_PROGRAM } from '../runtime/program.ts';
 import { versionOf } from './control/version.ts';
 

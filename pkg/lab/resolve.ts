@@ -21,8 +21,9 @@ export async function resolveRun<K extends KindName>(
 }
 
 /**
- * Returns the run's minimum length without random faults, so that they can be scheduled within it. If the plan doesn't
- * determine the length, we simulate the start of that run. The real run is identical up to its first fault.
+ * Returns how long the run lasts at minimum without random faults, so that the faults can be scheduled within that
+ * time. If the plan doesn't determine the length, we simulate the start of the run without those faults. The real run
+ * is identical up to its first fault.
  */
 async function lengthMsOf(config: ExperimentConfig, seed: number): Promise<number> {
   const random = randomFaultsOf(config);

@@ -104,7 +104,9 @@ export class RunFolder {
     }
   }
 
-  /** Appends a protocol's log entry to its node's log. It's also in the trace, so a failed write is harmless. */
+  /**
+   * Appends a protocol's log entry to the node's log. The entry is also in the trace, so a failed write is harmless.
+   */
   log(node: string, entry: object): void {
     try {
       appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
@@ -123,7 +125,7 @@ export class RunFolder {
 const CONFIG = 'config.yaml';
 
 interface Ownership {
-  /** A file or folder whose presence shows that Murmuration wrote the `config.yaml` next to it. */
+  /** A file or folder whose presence shows that Murmuration wrote the folder's `config.yaml`. */
   readonly mark: string;
   /** The source file of the experiment that's about to be written to the folder. */
   readonly source: string | undefined;
@@ -149,8 +151,8 @@ export function assertOwnFolder(path: string, { mark, source }: Ownership): void
 }
 
 /**
- * Guards against overwriting a run's result or the report for a different kind of output. An interrupted sweep can
- * resume in its folder, and an interrupted search can start over.
+ * Guards against overwriting a run's result, or a report that belongs to a different kind of output. An interrupted
+ * sweep can still resume in its folder, and an interrupted search can still start over.
  */
 function assertNoResults(path: string, holds: OutputKind): void {
   const found = outputKindIn(path);

@@ -51,7 +51,7 @@ function withoutPaths(config: ExperimentConfig): ExperimentConfig {
   return mapPaths(config, (path) => (isAbsolute(path) ? '' : path));
 }
 
-/** Releases that didn't store hashes wrote the longest default for `faults.random.forMs` into the experiment. */
+/** Older releases, which didn't store hashes, wrote the longest default for `faults.random.forMs` explicitly. */
 function withFullWindow<C extends ExperimentConfig>(config: C): C {
   const random = randomFaultsOf(config);
   if (random === undefined) return config;
@@ -61,7 +61,7 @@ function withFullWindow<C extends ExperimentConfig>(config: C): C {
 
 /**
  * Compares sweep axes as a list, because their order determines how the combinations are numbered. Ignores the notes
- * about data read from files, because they're only for display.
+ * about data read from files, because those notes are only for display.
  */
 function comparableForm(config: ExperimentConfig): unknown {
   const fromFiles = config.fromFiles?.combinations;

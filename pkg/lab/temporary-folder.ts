@@ -1,4 +1,4 @@
-/** Temporary folders that are removed when this process exits, even if a signal ends it. */
+/** Temporary folders that are removed when this process exits, even if a signal ends the process. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

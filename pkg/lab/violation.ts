@@ -62,7 +62,7 @@ export function violationIn<K extends KindName>(
   return { step, finding: failure };
 }
 
-/** Finds the last record at or before the time that the check reports, from the node that it names, if any. */
+/** Finds the last record at or before the time that the check reports. If the check names a node, uses its records. */
 function violationAtMoment(
   facts: readonly TraceRecord[],
   failure: Finding,

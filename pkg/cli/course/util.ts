@@ -15,7 +15,7 @@ export function createCourseUtil(node: RestartableNode): CourseUtil {
     deserialize: (text) => node.current.util.deserialize(text),
     wire: {
       createRPC: (fn) => {
-        // A test creates its RPC functions before it restarts the node that the previous test closed.
+        // If the previous test closed the node, the next test creates its RPC functions before restarting the node.
         node.renewIfClosed();
         return node.current.util.wire.createRPC(fn);
       },

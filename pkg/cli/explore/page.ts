@@ -74,7 +74,7 @@ export function counterexampleFigures({ text, steps }: ExploredViolation): reado
   ];
 }
 
-/** For each step, finds the step that sent the message it received. Identical messages are matched oldest first. */
+/** For each step that received a message, finds the step that sent it. Identical messages are matched oldest first. */
 function sendersOf(steps: readonly ExploredStep[]): readonly (number | undefined)[] {
   const sends = steps.flatMap(({ node, sent = [] }, step) =>
     sent.map((send) => ({ ...send, node, step, hasArrived: false })),

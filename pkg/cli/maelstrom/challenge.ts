@@ -128,7 +128,7 @@ function evaluateCriteria(
   });
 }
 
-/** Scripts depend on the names in `--json` output, so only the table uses these clearer ones. */
+/** Clearer labels for the table. The `--json` output keeps the original names because scripts depend on them. */
 const TABLE_LABELS: Readonly<Record<string, string>> = {
   'duplicated ids': 'duplicate IDs',
   'messages an operation': 'messages per operation',

@@ -1,6 +1,6 @@
 /**
- * Argument parsing for all subcommands, and the `test` options, which use the names and defaults in Maelstrom's
- * `core.clj`.
+ * Parses the arguments for all subcommands and defines the `test` options. The option names and defaults come from
+ * Maelstrom's `core.clj`.
  */
 import type { Options } from 'yargs';
 import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
@@ -57,7 +57,7 @@ export const TEST_OPTIONS = {
     default: 10,
   },
   'recovery-time': {
-    ...numberOption('Wait this many seconds between ending all faults and the final reads'),
+    ...numberOption('Wait this many seconds after ending all faults before the final reads'),
     default: 10,
   },
   topology: {

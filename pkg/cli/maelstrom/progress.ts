@@ -13,7 +13,7 @@ interface ProgressOptions {
   readonly logNetRecv?: boolean;
 }
 
-/** How often to redraw the status on a terminal, and how often to print it otherwise. */
+/** How often to redraw the status on a terminal, and how often to print it to a file or pipe. */
 const REDRAW_MS = 100;
 const LINE_MS = 5000;
 const MS_PER_SECOND = 1000;

@@ -10,13 +10,13 @@ import * as library from '../../maelstrom/index.ts';
 import type { ProcessEnvironment } from '../../maelstrom/virtual-nodes.ts';
 
 export const NODE_LIBRARY = 'murmuration/maelstrom';
-/** The date at the start of every run. It has to be realistic, because programs build IDs from it. */
+/** The date at the start of every run. It has to be realistic, because programs build IDs from the date. */
 export const START_DATE_MS = Date.UTC(2026, 0, 1);
 
 /** Modules and globals that don't perform I/O. */
 const PURE_MODULES = /^(?:assert(?:\/strict)?|events|path|util)$/;
 const PURE_GLOBALS = { Buffer, TextDecoder, TextEncoder, URL, URLSearchParams, atob, btoa };
-/** Functions in the pure modules that create promises that virtual time can't wait for. */
+/** Functions in the pure modules that return promises. Virtual time can't wait for these promises. */
 const ASYNC_FUNCTIONS = /^(?:once|on|promisify|callbackify|rejects|doesNotReject)$/;
 const USE_LIBRARY = `Use the functions in '${NODE_LIBRARY}' instead`;
 const USE_RANDOM = 'Use Math.random() instead';
@@ -30,7 +30,7 @@ interface GlobalsOptions extends ProcessEnvironment {
 type Global = typeof globalThis;
 type Callback = (...args: unknown[]) => void;
 
-/** Installs the globals on `global`, the global object of the program's realm, and returns it. */
+/** Installs the Node.js globals on the global object of the program's realm, and returns that object. */
 export function installNodeGlobals(global: Global, options: GlobalsOptions): Global {
   const { argv, now, write, log, runNode, refuse } = options;
   /** Makes `known` throw on access to any property that exists only on `real`. */
@@ -117,7 +117,7 @@ function timersOf({ after }: ProcessEnvironment) {
   const delayed =
     (repeats: boolean) =>
     (callback: Callback, ms?: unknown, ...args: unknown[]) => {
-      // Node truncates a delay, and uses 1 ms if it's less than that or doesn't fit in 32 bits.
+      // Node.js truncates a delay to an integer. If the delay is under 1 ms or doesn't fit in 32 bits, it uses 1 ms.
       const delayMs = Number(ms) >= 1 && Number(ms) < 2 ** 31 ? Math.trunc(Number(ms)) : 1;
       return start(delayMs, repeats, () => callback(...args));
     };

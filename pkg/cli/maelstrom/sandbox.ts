@@ -98,9 +98,9 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
 }
 
 /**
- * Forces Node to report unhandled rejections before a later step can handle them, because a real process would exit at
- * this point. Yielding to the event loop after each step would also work, but resetting the time limit makes it very
- * slow.
+ * Forces Node.js to report unhandled rejections before a later step can handle them, because a real process would exit
+ * at this point. Yielding to the event loop after each step would also work, but that approach is very slow because
+ * the time limit has to be reset each time.
  */
 function reportRejections(): void {
   Reflect.get(process, '_tickCallback')?.();

@@ -1,4 +1,4 @@
-/** `maelstrom serve`: prints the location of the results. Maelstrom serves them over HTTP, but ours are plain files. */
+/** `maelstrom serve`: prints where the results are. Maelstrom serves results over HTTP, but ours are plain files. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { EXIT } from '../exit-codes.ts';

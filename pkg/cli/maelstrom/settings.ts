@@ -143,7 +143,7 @@ function concurrencyOf(text: string, nodes: readonly string[]): number {
   );
 }
 
-/** Rejects unknown models, which would forbid no anomalies and so accept every history. */
+/** Rejects unknown models. An unknown model wouldn't forbid any anomalies, so it would accept every history. */
 function modelsOf(text: string): readonly string[] {
   const models = splitList(text);
   if (models.length > 0)

@@ -3,7 +3,7 @@ import type { CellReport } from '../../lab/sweep/report.ts';
 import type { PlotLayout } from './swept-fields.ts';
 import { failedChecksIn } from './table.ts';
 
-/** A few runs often give the same integer by chance. With at least this many, we trust that the value is constant. */
+/** A few runs often give the same integer by chance. If at least this many runs agree, we treat it as a constant. */
 const IDENTICAL_RUNS_MIN = 10;
 
 /** A mean and its 95% confidence interval. */
@@ -21,7 +21,8 @@ export function flawsOf(cells: readonly CellReport[]): readonly string[] {
   const counts = {
     [check === undefined ? 'failed' : `${check} failed`]: failed,
     truncated: sum(({ truncatedRuns = 0 }) => truncatedRuns),
-    // A truncated run is usually unknown too. A vacuous run is valid, unless the combination has no other runs.
+    // Truncated runs are usually also `unknown`, so don't count them twice. Vacuous runs count as a flaw only if
+    // every run of the combination is vacuous.
     unknown: sum(({ verdicts, runs, vacuous = 0, truncatedRuns = 0 }) =>
       Math.max(0, verdicts.unknown - truncatedRuns - (vacuous < runs ? vacuous : 0)),
     ),
@@ -51,7 +52,7 @@ export function withNotes(name: string, notes: readonly string[]): string {
   return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
 }
 
-/** Finds the curve whose error bars are below all others at every point in every panel, if the comparison is fair. */
+/** Finds the curve whose error bars are lowest at every point in every panel, provided that the comparison is fair. */
 export function lowestCurve(
   { panels, omission }: PlotLayout,
   estimateOf: (cell: CellReport) => Estimate,

@@ -8,24 +8,24 @@ const POINTS_MIN = 3;
 /** The largest root-mean-square deviation from the power law, relative to the values. */
 const RESIDUAL_MAX = 0.2;
 
-/** Over the range of a typical sweep, log x looks like a power law with an exponent below this. */
+/** The smallest exponent to report. Over a typical sweep, log x looks like a power law with a smaller exponent. */
 const EXPONENT_MIN = 0.25;
 
-/** Fits to noisy linear growth stay below this exponent. */
+/** Fitting a power law to noisy linear growth gives an exponent below this value. */
 const LINEAR_MAX = 1.1;
 
 /** If y / x grows by less than this fraction over a sweep, we treat y as linear. */
 const GROWTH_MIN = 0.1;
 
 /**
- * Returns the exponent, or undefined if the fit is poor. The power law must fit the points closely, and better than
- * a + b log x, which is how gossip time grows on a complete graph. Above `LINEAR_MAX`, the same must hold for y / x,
- * because the message count on a complete graph grows like x log x.
+ * Returns the exponent, or undefined if the fit is poor. The power law must fit the points closely. It must also fit
+ * them better than a + b log x, which is how gossip time grows on a complete graph. If the exponent is above
+ * `LINEAR_MAX`, y / x must pass the same tests, because the message count on a complete graph grows like x log x.
  */
 export function exponentOf(points: Points): number | undefined {
   if (points.length < POINTS_MIN || points.some(([x, y]) => x <= 0 || y <= 0)) return undefined;
   const power = fitLine(points.map(([x, y]) => [Math.log(x), Math.log(y), 1]));
-  // The fit above minimizes relative errors, so weight this one by y to make the two comparable.
+  // The power fit minimizes relative errors, so weight the logarithmic fit by y to make the two comparable.
   const logarithm = fitLine(points.map(([x, y]) => [Math.log(x), y, y]));
   const isGood =
     power.misfit <= RESIDUAL_MAX &&
@@ -37,7 +37,7 @@ export function exponentOf(points: Points): number | undefined {
   return power.slope > LINEAR_MAX && exponentOf(perX) === undefined ? undefined : power.slope;
 }
 
-/** Whether y / x grows like log x, well beyond its noise, and that fits the points better than a straight line. */
+/** Whether y / x grows like log x by much more than its noise, and x log x fits better than a straight line. */
 function isLinearithmic(points: Points): boolean {
   const logarithm = fitLine(points.map(([x, y]) => [Math.log(x), y / x, y / x]));
   const ratios = points.toSorted(([a], [b]) => a - b).map(([x, y]) => y / x);

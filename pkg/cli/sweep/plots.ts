@@ -25,7 +25,7 @@ import {
 
 const TICKS_MAX = 8;
 
-/** An axis is logarithmic if its largest value is at least this many times its smallest. */
+/** An axis is logarithmic if the ratio of its largest value to its smallest is at least this large. */
 const X_LOGARITHMIC_FROM = 16;
 const Y_LOGARITHMIC_FROM = 10;
 
@@ -77,7 +77,7 @@ const SPREAD = 'spread';
 
 /**
  * Returns a plot for each metric that differs between combinations, plus a plot of the spread by round. One swept
- * setting goes on the x-axis, a second selects the curve, and any others select the panel.
+ * setting goes on the x-axis, a second gets one curve per value, and any others get one panel per value.
  * @throws {UsageError} if `choice` refers to something that isn't in the sweep.
  */
 export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonly LinesFigure[] {
@@ -98,7 +98,7 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
     throw new UsageError(
       `--x ${choice.x} can't be used with --y spread, which is plotted by round. Use --curves or --only.`,
     );
-  // The x-axis isn't available here, so a setting with too many values for curves gets one panel per value.
+  // The x-axis isn't available here. If a setting has too many values to draw as curves, each value gets a panel.
   const short = varied.filter((field) => labelsIn(cells, field).length <= PLOTTED_CURVES_MAX);
   const spreadCurve = curve ?? chooseCurveField(cells, short);
   const hasSpread = wantsSpread || choice.y === undefined;
@@ -287,7 +287,7 @@ function axisOf(field: PlottedField, cells: readonly CellReport[]): SweptAxis {
   return { field, names, positionOf: (cell) => names.indexOf(field.labelOf(cell)) };
 }
 
-/** The fraction of a category's width used to offset the curves' points so that they don't overlap. */
+/** The curves' points are offset so that they don't overlap. The offsets span this fraction of a category's width. */
 const DODGE_SHARE = 0.6;
 
 function seriesOf(

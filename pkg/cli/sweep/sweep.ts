@@ -165,7 +165,7 @@ async function sweepInFolder(
     );
   }
   if (json) process.stdout.write(`${JSON.stringify(sweepJson(report))}\n`);
-  // Shards don't get a report, because it would look like a complete result and there can be hundreds of them.
+  // Shards don't get reports. A shard's report would look like a complete result, and there can be hundreds of shards.
   if (shard.of > 1) return EXIT[report.verdict];
   await publishReport(() => sweepPage(report, missing), { ...command, folder: folder.path, out });
   return EXIT[report.verdict];

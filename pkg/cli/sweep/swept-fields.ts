@@ -63,7 +63,7 @@ function fieldOf(path: string, cells: readonly CellReport[]): PlottedField {
   };
 }
 
-/** Removes the keys of a swept section that are the same in all of its values. */
+/** Removes the keys that have the same value in every variant of a swept section. */
 function withoutShared(value: unknown, all: readonly unknown[]): unknown {
   if (!isMapping(value)) return value;
   const differs = (key: string): boolean =>
@@ -131,7 +131,7 @@ export function splitAssignment(option: string, text: string): readonly [string,
   return [name.trim(), value.trim()];
 }
 
-/** Returns the combinations that match `--only`. If a setting is listed with several values, any one can match. */
+/** Returns the combinations that match `--only`. If a setting is listed with several values, any of them can match. */
 export function selectCells(
   cells: readonly CellReport[],
   only: readonly string[],
@@ -176,7 +176,7 @@ export interface PlottedCurve {
   readonly allCells: readonly CellReport[];
 }
 
-/** Picks the setting for the curves. Prefers ones that people compare, such as rules, then the fewest values. */
+/** Picks the setting for the curves. Prefers commonly compared settings, such as rules, then those with few values. */
 export function chooseCurveField(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],

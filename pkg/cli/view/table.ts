@@ -12,7 +12,7 @@ type Row = readonly string[];
 const COLUMN_FRAME = 3;
 
 /**
- * Formats a table to fit the terminal. Columns that don't fit continue in another table below, as in R. If not even one
+ * Formats a table to fit the terminal. Columns that don't fit continue in another table below, as in R. If no other
  * column fits next to the key columns, each row is printed as a block of lines instead.
  * @param keys The number of leading columns that identify a row.
  */

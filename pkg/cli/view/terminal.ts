@@ -1,4 +1,4 @@
-/** Detects terminal capabilities: width, redrawing, and color. A reported width of 0 means that it's unknown. */
+/** Detects terminal capabilities: width, redrawing, and color. A terminal reports 0 if its width is unknown. */
 import { isatty } from 'node:tty';
 import { hangingIndent } from '../../experiment/view/text.ts';
 import colours from 'picocolors';

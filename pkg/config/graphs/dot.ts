@@ -1,6 +1,6 @@
 /**
  * Reads Graphviz DOT (graphviz.org/doc/info/lang.html) one token at a time. Parsers that build a syntax tree use
- * kilobytes of memory per edge, which is too much for graphs as large as the other formats allow.
+ * kilobytes of memory per edge, so they couldn't handle the large graphs that we support in other formats.
  */
 import {
   FILE_EDGES_MAX,

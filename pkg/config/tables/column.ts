@@ -145,7 +145,7 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   return { values, labels, place: `column ${place + 1}, starting at line ${data.line}` };
 }
 
-/** A caption above the header fills only the first cell, whereas a header fills several. */
+/** Distinguishes a header, which fills several cells, from a caption, which fills only the first cell. */
 function mayBeHeader({ cells }: Row): boolean {
   return filledWidth(cells) > 1;
 }
@@ -221,7 +221,7 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
 interface ColumnPosition {
   /** The 0-based column index. */
   readonly place: number;
-  /** Undefined if there's no header, or if it's simply the text above the first number. */
+  /** Undefined if there's no header, or if the header is simply the text above the first number. */
   readonly header: Row | undefined;
 }
 
@@ -263,7 +263,7 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
     throw new DataFileError(
       `The file has ${count(width, 'column')}, so there's no column ${position}. If that's a column name, quote it: "${position}".`,
     );
-  // Choosing the first column of a one-column file is another way to say that it has no header.
+  // Choosing the first column of a one-column file is another way to say that the file has no header.
   const header =
     width === 1 && position === 1 && table.header !== true ? undefined : numericHeader(table);
   if (position !== undefined) return { place: position - 1, header };
@@ -318,7 +318,8 @@ function numericHeader({ rows, header }: Table): Row | undefined {
   const next = below[0];
   if (head === undefined || next === undefined) return undefined;
   const [corner = '', ...titles] = head.cells;
-  // pandas labels unnamed columns 0, 1, 2, and so on. A lone 0 is suspicious only if no value below it is an integer.
+  // pandas labels unnamed columns 0, 1, 2, and so on. In a one-column file, we only suspect that a leading 0 is a
+  // header if none of the values below it are integers.
   if (
     corner === '0' &&
     countsUp(head.cells) &&

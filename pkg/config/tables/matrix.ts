@@ -33,7 +33,7 @@ export interface Matrix {
 
 export type MatrixUse = 'delays' | 'weights' | 'graph';
 
-/** For each matrix type, the non-numeric entries that it accepts and the off-diagonal placeholders that mean 0. */
+/** For each matrix type, the accepted non-numeric entries and the off-diagonal placeholders that mean 0. */
 const ENTRIES: Readonly<Record<MatrixUse, { readonly other?: RegExp; readonly zero?: RegExp }>> = {
   delays: {},
   weights: { other: /^-?\d+ ?\/ ?[1-9]\d*$|%$/, zero: /^-?$/ },
@@ -126,7 +126,7 @@ function cropped(table: Table): {
   const namesRows = (row: Row): boolean =>
     row.cells.some((cell) => labels.has(cell) && !isNumber(cell));
   const comment = table.comments.findLast(({ line }) => line < (rows[0]?.line ?? 0));
-  // NumPy writes its header as a comment, but most comments are prose.
+  // NumPy writes its header as a comment, but most comments are prose rather than headers.
   const isCommentedHeader =
     comment !== undefined &&
     (table.header === true ||
@@ -284,7 +284,7 @@ function entriesOf(
       cells.every((cell, j) => Math.sign(j - i) !== side || cell === ''),
     ),
   );
-  // A blank is more likely a forgotten entry than a zero if it's the only one, or if other zeros are written out.
+  // A blank is probably a forgotten entry rather than a zero if it's the only blank, or if zeros are written out.
   const standsForZero = (cell: string, i: number, j: number): boolean => {
     if (i === j && isMissingValue(cell) && (hasNoDiagonal || use === 'graph')) return true;
     if (!hasBlanks || zero?.test(cell) !== true) return false;

@@ -130,7 +130,7 @@ function markShownBy({ rows }: Table): DecimalMark | undefined {
   return other === undefined ? only : undefined;
 }
 
-/** A program that pads 1.5 to 1.500 would also pad 950, so seeing both forms suggests a thousands separator. */
+/** Mixing 1.500 with 950 suggests a thousands separator, since a program that pads decimals would write 950.000. */
 function mixesPrecisions(numbers: readonly Cell[]): boolean {
   return [/[.,]\d\d0$/, /^-?[1-9]\d*$/].every((form) =>
     numbers.some(({ text }) => form.test(text)),

@@ -1,4 +1,4 @@
-/** Chooses among the possible interpretations of a data file. If they disagree, it reports an error. */
+/** Chooses among the possible interpretations of a data file, and reports an error if they disagree. */
 import { ConfigError } from '../../core/errors.ts';
 import { readTextFile } from '../text-file.ts';
 

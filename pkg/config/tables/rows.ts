@@ -36,7 +36,7 @@ export interface Table extends FileLayout {
   readonly comments: readonly Row[];
 }
 
-/** In order of precedence: a file with tabs may have commas in its cells, but not the other way around. */
+/** In order of precedence. Tab-separated cells may contain commas, but comma-separated cells don't contain tabs. */
 const SEPARATORS: Readonly<Record<Delimiter, string | RegExp>> = {
   tab: '\t',
   semicolon: ';',
@@ -168,7 +168,7 @@ export function isSpaced({ delimiter }: FileLayout): boolean {
 export function delimitersOf({ content }: Lines): readonly Delimiter[] {
   const head = { content: content.slice(0, SAMPLE_LINES), comments: [] };
   const start = head.content.findIndex(({ text }) => /(?:^|[\s,;"])[-+.]?\d/.test(text));
-  // Whitespace around a lone number may be an empty column. Anywhere else it's padding.
+  // Whitespace around a lone number may indicate an empty column. Around any other line, whitespace is padding.
   const sample = head.content
     .slice(Math.max(0, start))
     .map(({ text }) => (isNumber(text.trim()) ? text : text.trim()));
@@ -196,11 +196,11 @@ export function delimitersOf({ content }: Lines): readonly Delimiter[] {
   const hasPlainCommas = sample.some((text) =>
     /(?<!\d),|,(?!\d)/.test(text.replaceAll(ENCLOSED, MASK)),
   );
-  // A label and one number, as in `Room 1,21`, could still be two cells around a comma.
+  // A line such as `Room 1,21` looks like a label and one number, but could also be two comma-separated cells.
   const hasCommas =
     first === 'comma' && (hasPlainCommas || !(isSpacedNumbers(2, 0) || isSpacedNumbers(2, 1)));
   if (hasCommas && (hasPlainCommas || titled.includes('comma'))) return ['comma'];
-  // Any commas are between digits, so they may be part of the numbers.
+  // All commas are between digits, so they may be part of the numbers.
   const fitting = titled.filter((each) => each !== 'comma');
   const open = found.filter((each) => each === 'space' || (each === 'comma' && hasCommas));
   return [...(fitting.length > 0 ? fitting : open), ...single];

@@ -15,7 +15,7 @@ export function summaryColumn(title: string): DataFileError {
   );
 }
 
-/** Finds the first summary row. `Max` is also a name, so it counts only if its value appears in another row. */
+/** Finds the first summary row. `Max` can be a person's name, so its row must also repeat another row's value. */
 export function findSummary(rows: readonly Row[], place: number): Row | undefined {
   const labelsOf = ({ cells }: Row): readonly string[] =>
     cells.filter((cell, i) => i !== place && cell !== '');
@@ -32,7 +32,7 @@ export function findSummary(rows: readonly Row[], place: number): Row | undefine
       (label) =>
         SUMMARY.test(label) || (/^m(?:in|ax)$/i.test(label) && uses.get(row.cells[place]) !== 1),
     );
-  // If every row has such a label, then it's a category rather than a summary, such as each sensor's `mean`.
+  // If every row has such a label (such as each sensor's `mean`), the label is a category rather than a summary.
   const labeled = rows.filter(isSummary);
   return (
     (labeled.length < rows.length ? labeled[0] : undefined) ?? (isUnlabeled ? last : undefined)

@@ -23,8 +23,8 @@ interface Variant {
 }
 
 /**
- * Inlines an experiment's data files. If the sweep varies the files, this is done once for each combination. The first
- * combination is returned, and `fromFiles.combinations` holds the affected settings for all of them.
+ * Inlines an experiment's data files. If the sweep varies the files, they're inlined once for each combination. Returns
+ * the first combination, with the affected settings for every combination in `fromFiles.combinations`.
  * @param inline Modifies its argument in place.
  */
 export function inlineWithSweep(
@@ -94,7 +94,7 @@ function dependsOnFiles(
     return isFileSetting(all, path) || fileFieldsOf(all).some((field) => isUnder(field, path));
   };
   if (values.some(namesFile)) return true;
-  // A graph file names the nodes, so it can change any section or list that mentions them.
+  // A graph file names the nodes, so it can affect any section or list that mentions a node.
   const sections = values.filter((value) => typeof value === 'object');
   if (sections.length === 0 || fileFieldsOf(data).length === 0) return false;
   const base = copyOf(data);

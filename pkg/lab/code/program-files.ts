@@ -1,6 +1,7 @@
 /**
- * Finds the files of an external program in any language: the files on its command line, and the files that they import
- * or read. Imports are detected by name rather than by parsing, so a file that's only mentioned may be included too.
+ * Finds the files of an external program in any language: the files on its command line, plus any files that those
+ * import or read. We match imports by name instead of parsing the code, so a file that's only mentioned may be
+ * included.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, extname, isAbsolute, join, parse, resolve } from 'node:path';
@@ -90,7 +91,7 @@ function extensionOf(file: string, text: string): string {
   return extname(file) || (EXTENSIONS[interpreter] ?? '');
 }
 
-/** Finds the files named in `words`, descending into named folders. Same-language files match without an extension. */
+/** Finds the files named in `words`, searching named folders too. Files in the same language can omit the extension. */
 function mentionedIn(
   folder: string,
   words: ReadonlySet<string>,

@@ -1,6 +1,7 @@
 /**
  * Compares a node's settings with the master's. The master decides what the nodes do, so a setting on a node's command
- * line must either apply to that node's own connections or match the master's. Otherwise, it would be ignored.
+ * line must either apply to that node's own connections or match the master's setting. Any other setting would be
+ * silently ignored.
  */
 import { parsePath } from '../../config/overrides.ts';
 import { isMapping, valueAt } from '../../experiment/schema/problem.ts';
@@ -58,7 +59,7 @@ export function fieldsForMaster(config: object): Readonly<Record<string, string>
   return Object.fromEntries(fieldsIn(config, ''));
 }
 
-/** Warns if a node's file differs from the master's. It's only a warning because `--set` often causes this. */
+/** Warns if a node's file differs from the master's. This isn't an error, because `--set` often causes differences. */
 export function fileMismatch(
   id: string,
   file: Readonly<Record<string, string>>,

@@ -3,7 +3,7 @@ import type { FaultKind } from '../../experiment/common-result.ts';
 import type { CountedFault } from '../../experiment/schema/sections/random-faults.ts';
 
 interface FaultKindInfo {
-  /** The singular name. Absent if the per-run count isn't a count of what `many` describes. */
+  /** The singular name. Absent if the per-run count measures something other than what `many` names. */
   readonly one?: string;
   readonly many: string;
   /** The matching setting in `faults.random`. */

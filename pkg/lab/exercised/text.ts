@@ -15,7 +15,7 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
     const { planned = 0, began = 0, effective = 0 } = faults[kind] ?? {};
     const { one, many } = FAULT_KIND_INFO[kind];
     const add = (part: string[], number: number): void => {
-      // A kind that's shown without a count would be confusing in more than one list.
+      // If a fault kind is shown without a count, putting it in more than one list would be confusing.
       if (number === 0 || (one === undefined && part !== tested && effective > 0)) return;
       part.push(one === undefined ? many : count(number, one, many));
     };

@@ -70,7 +70,7 @@ function removeNodeScripts(folder: string): void {
   }
 }
 
-/** Writes a script that looks for the run's files in its own folder, and for Murmuration at its current path. */
+/** Writes a script that finds the run's files in the script's folder, and Murmuration where it's installed now. */
 function writeScript(file: string, launcher: string, options: string): void {
   const program = dirname(dirname(packageFile(`#cmd/${launcher}`)));
   const script = `#!/bin/sh
@@ -81,7 +81,7 @@ exec node "\${MURMURATION:-$program}/cmd/${launcher}" --config "$here/config.yam
   writeFileSync(file, script, { mode: 0o755 });
 }
 
-/** Finds a port that's currently free on this machine. If it's taken when the master starts, the master says so. */
+/** Finds a free port on this machine. If the port is taken by the time the master starts, the master reports it. */
 async function freePort(): Promise<number> {
   const server = createServer();
   return new Promise((done, fail) => {

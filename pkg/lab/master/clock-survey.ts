@@ -1,6 +1,6 @@
 /**
- * Measures each node's clock offset from the master, so that trace timestamps are comparable. Hosts can be off by 20 ms
- * or more, and on a busy machine about one new process in a hundred is off by 17 to 200 ms.
+ * Measures each node's clock offset from the master, so that trace timestamps are comparable. Host clocks can be off by
+ * 20 ms or more. On a busy machine, about one new process in a hundred has a clock that's off by 17 to 200 ms.
  *
  * The master requests a node's time, and the node reads its clock between the request and the response. The offset from
  * the midpoint is therefore accurate to within half the round trip, however asymmetric the delays are. We keep the

@@ -47,7 +47,7 @@ export class CrashDetector {
     const { process } = entry;
     process.hasExited = true;
     this.#run.waits.recheck();
-    // Its last messages may still be in the socket. If its host was lost, the process may even still be running.
+    // The node's last messages may still be in the socket. If its host was lost, the process may still be running.
     const timeoutMs = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_MESSAGES_MS;
     await this.#run.waits.within(timeoutMs, () => !this.#run.port.isConnected(id));
     const byItself = end.signal !== 'SIGKILL';

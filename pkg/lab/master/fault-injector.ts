@@ -34,7 +34,7 @@ export class FaultInjector {
     if (faults.length > 0) port.send(id, { kind: 'links', faults });
     for (const other of this.runner.pausedNodes)
       port.send(id, { kind: 'pause', id: other, on: true });
-    // Announce the pause again, because its peers may have heard about it before they had a link to this node.
+    // Announce the pause again, because peers may have received the announcement before they had a link to this node.
     if (entry.process.isRestart && this.runner.isPaused(id))
       this.#run.tellRunning({ kind: 'pause', id, on: true });
     if (this.runner.isBurning(id)) port.send(id, { kind: 'burn', on: true });

@@ -14,7 +14,7 @@ const BEAT_MS = 1000;
 /** A node is declared dead if it doesn't respond for this many beats. */
 const SILENT_BEATS = 15;
 
-/** The limit grows to this multiple of the slowest response from any node, if that's longer. */
+/** The time limit grows to this multiple of the slowest response time from any node, if the result is longer. */
 const SLOWEST_ANSWER_FACTOR = 4;
 
 interface HeartbeatOptions {

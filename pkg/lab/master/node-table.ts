@@ -32,7 +32,7 @@ const TRANSITIONS: Transitions<NodeState, NodeEvent> = {
   dead: { restart: 'starting' },
 };
 
-/** One of a node's processes. A restart replaces it, so late reports about an older process have no effect. */
+/** One of a node's processes. A restart creates a new object, so late reports about an old process have no effect. */
 export interface Incarnation {
   readonly isRestart: boolean;
   address?: NodeAddress;

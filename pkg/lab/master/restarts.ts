@@ -1,7 +1,8 @@
 /**
- * Restarts killed nodes. When the new process joins, the master sends it the setup and says how much of its trace has
- * arrived, and sends its address to the other nodes. Once it's ready, it receives the active faults, the start time,
- * and any notices it missed. It doesn't wait for its links to come up, because other nodes may be paused.
+ * Restarts killed nodes. When the new process joins, the master sends it the setup and tells it how much of the node's
+ * trace has arrived. The master also sends the new address to the other nodes. Once the process is ready, it receives
+ * the active faults, the start time, and any notices that it missed. The process doesn't wait for its links to come
+ * up, because other nodes may be paused.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { NodeAddress } from '../control/messages.ts';
@@ -42,7 +43,7 @@ export class Restarts {
     port.start(id);
   }
 
-  /** Sends the setup to a newly joined process, and sends its address to the other nodes. */
+  /** Sends the setup to a newly joined process, and sends the process's address to the other nodes. */
   introduce({ id, process, records, memorable }: NodeEntry, address: NodeAddress): void {
     // The node may have been killed again before there was a process to kill.
     if (process.kill !== undefined) this.#faults.signal(id, 'SIGKILL');

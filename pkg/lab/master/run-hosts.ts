@@ -1,6 +1,6 @@
 /**
  * Manages the other machines in a run. Before any node starts, each host is checked to make sure that it can run nodes
- * and reach the master. The check also finds the address that other hosts can use to reach it.
+ * and reach the master. The check also finds the address at which the other hosts can reach that host.
  */
 import { existsSync } from 'node:fs';
 import { errorText } from '../../core/errors.ts';

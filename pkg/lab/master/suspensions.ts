@@ -1,6 +1,6 @@
 /**
- * Detects when the whole run is suspended, such as after Ctrl-Z or while a laptop sleeps. The heartbeat can't detect
- * this because the master stops too, but deadlines and the planned end time still follow the clock.
+ * Detects when the whole run is suspended, such as after Ctrl-Z or while a laptop sleeps. The heartbeat can't detect a
+ * suspension because the master stops too. Meanwhile, deadlines and the planned end time still follow the clock.
  */
 import { millis } from '../../core/ids.ts';
 import type { Clock } from '../../host/transport.ts';
@@ -10,7 +10,7 @@ const TICK_MS = millis(100);
 /** After SIGCONT, we know that the process was stopped, so even a short gap counts. */
 const STOP_MIN_MS = 200;
 
-/** Sleep doesn't send a signal. It differs from a busy master in that the gap is long and uses almost no CPU time. */
+/** Sleep sends no signal. Unlike a busy master, a sleeping machine leaves a long gap with almost no CPU time. */
 const SLEEP = { minMs: 2500, cpuShareMax: 0.02 };
 
 /** Information from the operating system about the master's process. */

@@ -112,7 +112,8 @@ export class MasterLink {
 
 /**
  * Peers can't dial a wildcard address, so announce the local address of the link to the master. If that's a loopback
- * address, the node is on the master's machine, so use the master's hostname, which may resolve to loopback only there.
+ * address, the node is on the master's machine, so announce the master's hostname instead. The hostname may resolve to
+ * a loopback address only on that machine.
  */
 export function announcedIp(localIp: string, masterIp: string): string {
   return isLoopback(localIp) && !isIp(masterIp) ? masterIp : localIp;

@@ -1,6 +1,7 @@
 /**
- * Holds back experiment events while a node is paused. The master also stops the process, but signals aren't ordered
- * with its messages, so without this gate, a resumed process would take steps before learning that the run had ended.
+ * Holds back experiment events while a node is paused. The master also stops the process with a signal, but signals
+ * aren't ordered with respect to the master's messages. Without this gate, a resumed process would take steps before
+ * learning that the run had ended.
  */
 import type { Clock, Transport } from '../../host/transport.ts';
 

@@ -64,7 +64,7 @@ export class RunPeers {
 
   /**
    * Adds the peers from the setup. Any node in `ids` that has no address is down, either temporarily or permanently.
-   * @param restart Greater than 0 if this process replaces a dead one, which the peers may not know yet.
+   * @param restart Greater than 0 if this process replaces a dead process. The peers may not know about it yet.
    */
   addAll(ids: readonly NodeId[], addresses: readonly NodeAddress[], restart: number): void {
     this.#ownRestart = restart;
@@ -82,8 +82,8 @@ export class RunPeers {
   }
 
   /**
-   * Records that the schedule paused or resumed a node. Messages queue up on a paused node's links, and that shouldn't
-   * throttle the sender or make it give up.
+   * Records that the schedule paused or resumed a node. Messages queue up on a paused node's links, and that backlog
+   * shouldn't throttle the sender or make the sender give up.
    */
   setPaused(id: NodeId, on: boolean): void {
     if (on) this.#paused.add(id);
@@ -107,7 +107,7 @@ export class RunPeers {
     this.setPaused(peer.id, false);
   }
 
-  /** The number of the restart, on either end, that created the current link to a peer, or 0 for the original link. */
+  /** The number of the restart (of either node) that created the current link to a peer, or 0 for the original link. */
   linkRestart(id: NodeId): number {
     return this.#restarts.get(id) ?? this.#ownRestart;
   }
@@ -185,7 +185,7 @@ export class RunPeers {
     const disconnect = (): void => {
       clearTimeout(timer);
       this.#lastMessages.delete(id);
-      // Its replacement may connect before the master has announced it.
+      // The peer's replacement may connect before the master has announced the restart.
       this.#node.mesh.removePeer(id, mayReturn);
     };
     const timer = setTimeout(disconnect, LAST_MESSAGES_MS).unref();

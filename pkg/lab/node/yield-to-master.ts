@@ -1,7 +1,7 @@
 /**
- * Lowers the priority of nodes when many of them share a few CPUs. Otherwise, the master is scheduled after all of
- * them, and its stop command arrives many rounds late. Small clusters keep their priority, because they would also
- * yield to every other program and miss the deadlines of timed rounds.
+ * Lowers the priority of nodes when many of them share a few CPUs. Otherwise, the master is scheduled after all of the
+ * nodes, and its stop command arrives many rounds late. Nodes in small clusters keep their priority, because a lower
+ * priority would also make them yield to every other program and miss the deadlines of timed rounds.
  */
 import { availableParallelism, getPriority, setPriority } from 'node:os';
 

@@ -16,7 +16,7 @@ const LARGE = new Intl.NumberFormat('en', {
 });
 
 /**
- * Shows three significant digits. If those would be the same for every node, it shows the last digits instead, such as
+ * Shows three significant digits. If those would be the same for every node, shows the last digits instead, such as
  * `….117` for a clock that reads 1700000000.117.
  * @param spread The spread of the values across all nodes.
  */

@@ -1,4 +1,4 @@
-/** Keeps the message counts of killed processes. Over TCP they're lost with the process, but the simulator has them. */
+/** Keeps the message counts of killed processes. Over TCP, the counts die with the process, but here they survive. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Counts } from '../../trace/facts.ts';
 
@@ -10,7 +10,7 @@ export class LifetimeCounts {
     this.#killed.set(id, this.take(id, counts) ?? counts);
   }
 
-  /** Returns the total for the node's killed processes and its current one, or undefined if it has neither. */
+  /** Returns the total for the node's killed and current processes, or undefined if none of them has counts. */
   take(id: NodeId, current: Counts | undefined): Counts | undefined {
     const earlier = this.#killed.get(id);
     this.#killed.delete(id);

@@ -20,7 +20,7 @@ type VectorClock = Readonly<Record<string, number>>;
 
 interface Host {
   clock: VectorClock;
-  /** Events that can't be written yet, because the first one is a receive whose send we haven't read. */
+  /** Events that can't be written yet, because the first is a receive and we haven't read the matching send. */
   readonly waiting: TraceRecord[];
 }
 

@@ -28,7 +28,8 @@ export interface SweepCells {
 /**
  * @param config A valid experiment with a sweep.
  * @param folder The base folder for relative paths in the swept values.
- * @throws {LabError} `ERR_PROTOCOL` if all combinations are invalid, or if any is and `sweep.skipInvalid` isn't set.
+ * @throws {LabError} `ERR_PROTOCOL` if every combination is invalid, or if any combination is invalid and
+ *   `sweep.skipInvalid` isn't set.
  */
 export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells {
   const cells: SweepCell[] = [];
@@ -51,7 +52,7 @@ export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells 
   );
 }
 
-/** Measures can't use these names, because they're stored alongside these fields in `runs.jsonl` and `sweep.json`. */
+/** Measures can't use these field names, because measures are stored next to them in `runs.jsonl` and `sweep.json`. */
 const RESERVED_NAMES =
   /^(?:cell|repeat|seed|verdict|exercised|spreads|values|outsideModel|runs|verdicts|vacuous|passShare|failedSeeds|failedChecks|spreadByRound|replay)$/;
 

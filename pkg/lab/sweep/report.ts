@@ -60,13 +60,13 @@ export interface CellReport {
   readonly verdicts: Readonly<Record<Verdict, number>>;
   /** How many of the `unknown` runs were merely vacuous. Absent if none were. */
   readonly vacuous?: number;
-  /** The 95% confidence interval for the pass rate of non-vacuous runs, or null if there aren't any. */
+  /** The 95% confidence interval for the pass rate of non-vacuous runs, or null if there are no such runs. */
   readonly passShare: Interval | null;
   /** The seeds of up to ten failed runs. */
   readonly failedSeeds: readonly number[];
   /** The number of runs that failed each check. */
   readonly failedChecks?: Readonly<Record<string, number>>;
-  /** Quantiles of the spread in each round that at least half of the runs reached, starting with round 0. */
+  /** Quantiles of the spread in each round, starting at round 0. Omits rounds that fewer than half the runs reached. */
   readonly spreadByRound?: readonly RoundQuantiles[];
   /** For gossip, the axes of `spreadByRound`, which holds coverage or error instead of spread. */
   readonly spreadAxes?: SpreadAxes;

@@ -4,7 +4,7 @@ import { intervalOfMean } from './intervals.ts';
 export interface Summary {
   /** The number of runs that have a value. */
   readonly count: number;
-  /** The number of runs with no value because the measured event never happened. They sort after all values. */
+  /** The number of runs that have no value because the measured event never happened. These runs sort last. */
   readonly missing: number;
   /** Null if any values are missing, because the mean of the rest would look better as more runs failed. */
   readonly mean: number | null;
