@@ -80,23 +80,24 @@ describe('the options of maelstrom test', () => {
   const refused: readonly (readonly [line: string, ...told: Fact[]])[] = [
     ['-w ecko', 'ecko', didYouMean('echo'), 'unique-ids'],
     ['-w echo --lateny 5', '--lateny', didYouMean('--latency')],
-    ['-w echo --concurrency 3x', '--concurrency 3x', '2n'],
-    ['-w lin-kv --concurrency 3', 'lin-kv', 10, '--concurrency 3', '--concurrency 2n'],
-    ['-w echo --nemesis partitoin', '--nemesis partitoin', didYouMean('partition')],
+    ['-w echo --concurrency 3x', '--concurrency', 'got 3x', '2n'],
+    ['-w lin-kv --concurrency 3', 'lin-kv', 10, 'got 3', '--concurrency 2n'],
+    ['-w echo --nemesis partitoin', '--nemesis', 'partitoin', didYouMean('partition')],
     // What nobody checks would pass as valid, and so would a run in which nothing is asked.
-    ['-w echo --time-limit 0', '--time-limit 0', 0.1, 1_000_000],
+    ['-w echo --time-limit 0', '--time-limit', 'got 0', 0.1, 1_000_000],
     [
       '-w echo --consistency-models read-comitted',
-      '--consistency-models read-comitted',
+      '--consistency-models',
+      'read-comitted',
       didYouMean('read-committed'),
     ],
     ['-w echo --consistency-models ,', '--consistency-models', 'serializable'],
-    ['-w echo --availability most', '--availability most', 'total', 0, 1],
+    ['-w echo --availability most', '--availability', 'got most', 'total', 0, 1],
     ['-w echo --node-cuont 5', '--node-cuont', didYouMean('--node-count')],
-    ['-w echo --rate fast', '--rate fast'],
-    ['-w echo --node-count=abc', '--node-count abc'],
-    ['-w echo --node-count 0', '--node-count 0', 1, 1000],
-    ['-w echo --seed 1.5', '--seed 1.5'],
+    ['-w echo --rate fast', '--rate', 'fast'],
+    ['-w echo --node-count=abc', '--node-count', 'abc'],
+    ['-w echo --node-count 0', '--node-count', 'got 0', 1, 1000],
+    ['-w echo --seed 1.5', '--seed', 'got 1.5'],
     ['-w echo -n x -n x', 'x'],
     ['-w echo --nodes n1,client', 'client', 'c'],
     ['-w echo --nodes n1,lin-kv', 'lin-kv'],
@@ -143,7 +144,7 @@ describe('maelstrom', () => {
     expect(code).to.equal(0);
     expect(out).to.match(/^\| 22 \| precondition-failed \| \S/m);
     expect(out).to.contain('## txn-rw-register').and.to.contain('## kafka');
-    expect(out).to.contain('  - reply `{"type": "read_ok", "messages": [any, ...]}`');
+    expect(out).to.contain('  - Response: `{"type": "read_ok", "messages": [any, ...]}`');
   });
 
   it('lists its commands when asked for none', async () => {

@@ -81,8 +81,10 @@ describe('loadConfig', () => {
   it('writes a line for every problem, which begins with its place as editors know it', () => {
     const lines = complaints(`${SMALL}  epsilon: 0\n`, { sets: ['trace.level=some'] });
     expect(lines).to.have.length(2);
-    expect(lines[0]).to.match(/^x\.yaml:7: agreement\.epsilon = 0: ./);
-    expect(lines[1]).to.match(/^--set trace\.level=some: trace\.level = "some": ./);
+    expect(lines[0]).to.match(/^x\.yaml:7: agreement\.epsilon must be .*, but got 0\./);
+    expect(lines[1]).to.match(
+      /^--set trace\.level=some: trace\.level must be .*, but got "some"\./,
+    );
     expect(complaints(SMALL.replace('  f: 1', '\tf: 1'))[0]).to.match(/^x\.yaml:6:1: ./);
   });
 

@@ -115,7 +115,7 @@ describe('overrides', () => {
   it('stand after the problems of the file', () => {
     const text = `${SMALL}  epsilon: 0\n`;
     const want: readonly Issue[] = [
-      ['7: agreement.epsilon = 0', 0],
+      ['7: agreement.epsilon = 0', 'positive'],
       ['--set trace.level=some: trace.level = "some"', 'off', 'facts', 'full'],
       ['--set nonsense'],
     ];

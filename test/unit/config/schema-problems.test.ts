@@ -50,12 +50,12 @@ const FIELDS: readonly { name: string; text: string; want: readonly Issue[] }[] 
   {
     name: 'epsilon 0',
     text: `${SMALL}  epsilon: 0\n`,
-    want: [['7: agreement.epsilon = 0', 0]],
+    want: [['7: agreement.epsilon = 0', 'positive']],
   },
   {
     name: 'an exact epsilon of 0',
     text: `${SMALL}  arithmetic: rational\n  epsilon: 0/5\n`,
-    want: [['8: agreement.epsilon = "0/5"', 0]],
+    want: [['8: agreement.epsilon = "0/5"', 'positive']],
   },
   {
     name: 'a share of 1 for loss',
@@ -200,7 +200,7 @@ trace: {level: all}
       ],
       ['3: nodes.inputs.uniform.max = 1', 2],
       ['5: agreement.f = 9', 7],
-      ['6: agreement.epsilon = 0', 0],
+      ['6: agreement.epsilon = 0', 'positive'],
       ['7: agreement.modle = "async-crash"', didYouMean('model')],
       ['8: trace.level = "all"', 'off', 'facts', 'full'],
     ],

@@ -63,7 +63,7 @@ describe('delays by region', () => {
     const { network, fromFiles } = loadTable('0,40.5,90.2\n40.5,0,70.1\n90.2,70.1,0\n');
     const regions = { r1: [0, 40.5, 90.2], r2: [40.5, 0, 70.1], r3: [90.2, 70.1, 0] };
     expect(network.delayMs).to.deep.include({ regions });
-    expect(fromFiles?.notes.join()).to.include('3 regions').and.include('no titles');
+    expect(fromFiles?.notes.join()).to.include('3 regions').and.include('no region names');
   });
 
   const WRONG_TABLES: readonly (readonly [name: string, table: string, tells: readonly Fact[]])[] =

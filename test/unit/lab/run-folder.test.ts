@@ -80,7 +80,7 @@ describe('RunFolder', () => {
     refused('file/below', 'file/below', 'ENOTDIR');
   });
 
-  const kept = { sweep: 'runs.jsonl', search: 'search.json', 'test of maelstrom': 'node-logs' };
+  const kept = { sweep: 'runs.jsonl', search: 'search.json', 'Maelstrom test': 'node-logs' };
   for (const [name, mark] of Object.entries(kept)) {
     it(`is refused when it holds the results of a ${name}, which may go on there itself`, () => {
       mkdirSync('used');

@@ -286,7 +286,7 @@ class LargeScaleSimulation {
 
   #fail(id: NodeId, { text, where, on }: Readonly<Record<string, unknown>>): void {
     if (this.#failure !== undefined) return;
-    this.#failure = `your custom gossip mode threw an error on ${id}`;
+    this.#failure = `your custom gossip.mode threw an error on ${id}`;
     const place = { where: typeof where === 'string' ? where : null, on: String(on) };
     this.#master.record({ kind: 'failed', id, text: String(text), ...place });
     this.#events?.halt();

@@ -19,8 +19,8 @@ describe('maelstrom compare', () => {
   it('says which worlds and variants there are', async () => {
     const world = await captured(() => main(['compare', '--worlds', 'tpc']));
     expect(world.code).to.equal(64);
-    expectTold(world.err, '--worlds tpc', 'stdio', 'virtual', 'tcp', 'sim');
+    expectTold(world.err, '--worlds', 'tpc', 'stdio', 'virtual', 'tcp', 'sim');
     const variant = await captured(() => main(['compare', '--variants', 'directt']));
-    expectTold(variant.err, '--variants directt', didYouMean('direct'));
+    expectTold(variant.err, '--variants', 'directt', didYouMean('direct'));
   });
 });

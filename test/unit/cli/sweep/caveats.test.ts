@@ -100,7 +100,7 @@ describe('a sweep figure', () => {
     expect(plots).to.have.length(3);
     for (const plot of plots)
       expectTold(textsOf(figureFile(plot, { title: false })).join(' '), 'validity', 9);
-    expect(plots[0]?.caption).not.to.include('no bar');
+    expect(plots[0]?.caption).not.to.include('Bars are omitted');
     expectTold(page.verdictLabel ?? '', 'validity', 9, 18);
   });
 

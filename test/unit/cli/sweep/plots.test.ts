@@ -93,7 +93,7 @@ describe('the labels of a plot', () => {
     const { panels } = plot({ label: ['mine=ours, a = 3/4', 'network.delayMs.max=Δ'] });
     expect(names(panels)).to.deep.equal(['Δ = 20 ms', 'Δ = 200 ms']);
     expect(names(panels?.[0]?.series)).to.deep.equal(['mean', 'ours, a = 3/4']);
-    expect(() => plot({ label: ['mine=mean'] })).to.throw('same words');
+    expect(() => plot({ label: ['mine=mean'] })).to.throw('same label');
     expect(() => plot({ label: ['yours=x'] })).to.throw('mean; mine');
   });
 
@@ -184,7 +184,7 @@ describe('a sweep with failed runs', () => {
 
   it('names the check in the terminal, on the page and in its table', () => {
     const text = sweepSummary(report, { colour: false, folder: 'x', missing: 0, resume: '' });
-    expect(text).to.include('2 of 6 runs failed: validity in 2.');
+    expect(text).to.include('2 of 6 runs failed (validity: 2).');
     expect(
       sweepPage(report, 0).checks.map(({ verdict, doc }) => [verdict, doc.includes('validity')]),
     ).to.deep.equal([

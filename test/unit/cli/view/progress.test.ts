@@ -58,7 +58,7 @@ describe('createProgressView', () => {
     const [head = ''] = outputOf(false).split('\n');
     const shownRows = picture(head);
     const [columns = '', row = '', last = '', ...end] = shownRows.slice(
-      shownRows.findIndex((line) => line.includes('spread')),
+      shownRows.findIndex((line) => line.includes('Spread')),
     );
     expect(row).to.match(/^ +0 +2 +█+ +3\/3$/);
     expect(columns).to.have.length(row.length);

@@ -81,11 +81,11 @@ const detailed = (result: Result, columns?: number): string[] =>
 /** The value of one of the labelled lines at the end. */
 const valueOfLabel = (label: string, shown: readonly string[]): string =>
   shown
-    .find((line) => line.startsWith(`  ${label}  `))
-    ?.slice(label.length + 2)
+    .find((line) => line.startsWith(`  ${label}: `))
+    ?.slice(label.length + 3)
     .trimStart() ?? '';
 
-const repeat = (folder: string): string => valueOfLabel('run again', lines(PASS, 80, folder));
+const repeat = (folder: string): string => valueOfLabel('Reproduce', lines(PASS, 80, folder));
 
 const withNodes = (...nodes: readonly NodeResult[]): Result => ({ ...PASS, nodes });
 
@@ -126,11 +126,11 @@ describe('runSummary', () => {
       '  ✓  epsilon-agreement  2 decisions within 0',
       '',
     ]);
-    expect(valueOfLabel('results', shown)).to.equal('runs/x');
-    expect(valueOfLabel('run again', shown)).to.equal(
+    expect(valueOfLabel('Results', shown)).to.equal('runs/x');
+    expect(valueOfLabel('Reproduce', shown)).to.equal(
       'node cmd/run.js --config runs/x/config.yaml',
     );
-    expect(valueOfLabel('all numbers', shown)).to.match(/ report runs\/x --check --details$/);
+    expect(valueOfLabel('Details', shown)).to.match(/ report runs\/x --check --details$/);
     expect(shown).to.have.length(8);
   });
 
@@ -151,8 +151,8 @@ describe('runSummary', () => {
       expect(line.slice(0, columns.length)).to.equal(columns);
       expectTold(line.slice(columns.length), ...facts);
     }
-    expectTold(valueOfLabel('messages', shown), 14, 10, 3, 1, 700);
-    expectTold(valueOfLabel('time', shown), 210, 84, PASS.cause);
+    expectTold(valueOfLabel('Messages', shown), 14, 10, 3, 1, 700);
+    expectTold(valueOfLabel('Time', shown), 210, 84, PASS.cause);
   });
 
   it('begins with what failed, and ends with what was not promised', () => {

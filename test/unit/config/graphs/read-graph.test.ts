@@ -151,12 +151,12 @@ describe('edges in a file', () => {
     [
       'a matrix that is cut off',
       '%%MatrixMarket matrix coordinate pattern general\n4 4 5\n2 1\n',
-      ['5: gossip.topology = "edges.csv"', 'announces 5'],
+      ['5: gossip.topology = "edges.csv"', 'declares 5'],
     ],
     [
       'XML that is cut off',
       '<graphml><graph><edge source="a" target="b"/>',
-      ['5: gossip.topology = "edges.csv"', 'not valid XML'],
+      ['5: gossip.topology = "edges.csv"', 'Invalid XML'],
     ],
     ['an empty file', '\n', ['5: gossip.topology = "edges.csv"', 'two columns']],
   ];
@@ -255,11 +255,11 @@ describe('edges in a file', () => {
     ['amounts of money', 'shop,price\na,"$1,200.50"\nb,-$3\n', '', [1200.5, -3]],
     ['a year as the title', 'city,2024\na,1\nb,2\n', '', [1, 2]],
     ['a person called Max', 'name,v\nAnna,1\n#2,2\nMax,7\n', '', [1, 2, 7]],
-    ['a sum without a name', 'name,v\na,1\nb,2\n,3\n', '', 'line 4'],
+    ['a sum without a name', 'name,v\na,1\nb,2\n,3\n', '', 'Line 4'],
     ['points that may separate thousands', 'n;p\na;1.500 €\nb;950 €\n', '', 'thousands'],
     ['one line', '10.5,11.5,12.5\n', '', [10.5, 11.5, 12.5]],
-    ['two rows of summaries', 'sensor,temp\ns1,21\ns2,22\nAverage,22\nStdev,0.8\n', '', 'line 4'],
-    ['two currencies', 'shop,price\na,$1\nb,2 €\n', '', 'one currency'],
+    ['two rows of summaries', 'sensor,temp\ns1,21\ns2,22\nAverage,22\nStdev,0.8\n', '', 'Line 4'],
+    ['two currencies', 'shop,price\na,$1\nb,2 €\n', '', 'single currency'],
   ];
   for (const [name, table, selection, expected] of INPUTS) {
     it(`reads or refuses inputs with ${name}`, () => {

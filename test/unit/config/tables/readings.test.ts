@@ -59,7 +59,9 @@ describe('a generated data file', () => {
             misread.push(`seed ${seed}:\n${text}was read as ${JSON.stringify(result)}`);
         } catch (error) {
           if (!(error instanceof DataFileError)) throw error;
-          expect(error.message, text).to.match(/^line \d+ |\{file: |^has \d+ |^looks like /);
+          expect(error.message, text).to.match(
+            /^Line \d+ |\{file: |^The \w+ has \d+ |^The matrix isn't square: /,
+          );
           expect(error.message).to.have.length.below(400);
         }
       }

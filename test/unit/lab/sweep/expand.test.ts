@@ -134,7 +134,7 @@ sweep: { nodes.count: ${counts}${option} }
   it('tells a problem that several combinations have only once', () => {
     const text = `${BASE}sweep: { agreement.f: [1, 2], network.delayMs: [1, 2, 3] }`;
     const { message } = expectRefused(() => loadConfig({ file: 'x.yaml', text }), 'ERR_CONFIG', 2);
-    expect(message.match(/with agreement\.f = 2/g)).to.have.length(1);
+    expect(message.match(/With agreement\.f = 2/g)).to.have.length(1);
     expect(message).to.include('2 more');
   });
 

@@ -120,7 +120,7 @@ describe('a node on stdin and stdout', () => {
     ]);
     expect(said.length).to.equal(2);
     const lines = complaints.trim().split('\n');
-    expect(lines.map((line) => /line (\d+)/.exec(line)?.[1])).to.deep.equal(['2', '4', '5', '6']);
+    expect(lines.map((line) => /line (\d+)/i.exec(line)?.[1])).to.deep.equal(['2', '4', '5', '6']);
     expect(lines[0]).to.include('rubbish');
     expect(lines[3]).to.include('body.msg_id');
   });

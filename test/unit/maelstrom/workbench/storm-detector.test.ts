@@ -7,7 +7,7 @@ describe('the storm detector', () => {
     const storms = new StormDetector(false);
     for (let i = 0; i < 5000; i++) storms.record('heartbeat');
     for (let i = 0; i < 900; i++) storms.record('rumor');
-    expect(storms.check(30_000, 5, 9000)).to.match(/"rumor" accounts for 900 of/);
+    expect(storms.check(30_000, 5, 9000)).to.match(/900 had type "rumor"/);
   });
 
   it('allows a longer backlog after many operations, or if nodes are paused', () => {

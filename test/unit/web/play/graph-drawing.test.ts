@@ -22,15 +22,15 @@ async function simulateGraph(text: string) {
 }
 
 describe('the picture of a graph', () => {
-  it('shows who has stopped and who is dead, from then on', async () => {
+  it('shows who has stopped and who has crashed, from then on', async () => {
     const { records, stage, nodesAt } = await simulateGraph(
       `${GRID}faults: { schedule: [{ fault: crash, nodes: [n49], atMs: 200 }] }`,
     );
     const stops = records.filter(({ kind }) => kind === 'stopped');
     expect(stops.length).to.be.above(0);
     expect(nodesAt(stage.endMs, 'stopped')).to.have.length(stops.length);
-    expect(nodesAt(stage.endMs, 'dead').join()).to.include('n49');
-    expect([...nodesAt(100, 'stopped'), ...nodesAt(100, 'dead')]).to.deep.equal([]);
+    expect(nodesAt(stage.endMs, 'crashed').join()).to.include('n49');
+    expect([...nodesAt(100, 'stopped'), ...nodesAt(100, 'crashed')]).to.deep.equal([]);
   });
 
   it('shows that nodes of a line decide far below and far above the mean', async () => {

@@ -77,7 +77,7 @@ describe('contraction', () => {
     {
       name: 'no factor is proven',
       from: median,
-      tells: ['median', 'outside the model'],
+      tells: ['median', 'outside the fault model'],
     },
   ]);
 

@@ -49,7 +49,7 @@ const ENDED = [
 ];
 
 /** How the first lines end, which say what is run. */
-const HEAD_END = 'seed 7)';
+const HEAD_END = ' 7)';
 
 /** The head as one line, and the lines below it. */
 function picture(events: readonly RunEvent[], columns: number | undefined): string[] {
@@ -171,6 +171,7 @@ describe('drawProgress', () => {
     const pause = { turn: 'begin', action: { kind: 'pause' }, nodes: ['n1'] };
     const faults = Array.from({ length: 30 }, () => record('master', 'fault', pause)).flat();
     const shown = picture([...faults, ...record('master', 'gone', { id: 'n5', cause: 'x' })], 80);
+    // The heading wraps, so these 19 entries fill all 20 lines.
     expect(shown).to.have.length(19);
     expectTold(shown[1] ?? '', 15);
     expectLines(shown.slice(-3, -1), ['n1'], ['n5', 'x']);

@@ -43,17 +43,16 @@ describe('PlainLines', () => {
       told,
       ['127.0.0.1:7000', 3],
       [3],
-      [3],
       PROGRESS.running,
       ['n2', 4],
       [0, 2, 3],
       [1, 2],
-      [1, 'epsilon'],
+      [1, 'converged'],
       ['all is said'],
     );
     expect(told[0]).to.match(PROGRESS.listening);
-    expect(told[5]).to.match(PROGRESS.round(0));
-    expect(told[8]).to.match(PROGRESS.ending);
+    expect(told[4]).to.match(PROGRESS.round(0));
+    expect(told[7]).to.match(PROGRESS.ending);
   });
 
   it('tell of rounds that somebody will not reach as soon as that is known', () => {
@@ -74,7 +73,7 @@ describe('PlainLines', () => {
   it('speak of one node as of one', () => {
     const alone = ['nodes={count: 1, inputs: [1]}', 'agreement.f=0'];
     const told = lines(startUp(1), ...alone).slice(0, 3);
-    expectLines(told, PROGRESS.listening, /node has/, /node has/);
+    expectLines(told, PROGRESS.listening, /^1 node joined/, PROGRESS.running);
     expect(told.join('\n')).to.not.include('1 nodes');
   });
 });

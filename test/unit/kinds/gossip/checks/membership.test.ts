@@ -258,7 +258,7 @@ describe('reunion', () => {
       from: membership,
       doctor: (trace) =>
         remove(trouble(accused(trace, 'dead'), 'partition', 'n4'), { turn: 'heal', at: 13_000 }),
-      tells: ['split'],
+      tells: ['partitioned'],
     },
   ]);
 

@@ -263,7 +263,7 @@ describe('averaging', () => {
       averaged(far, 3100, ...faultOf('pause', 'n1', 3100, 3200)),
     ],
     ['fail', 'just after it', averaged(far, 3100, ...faultOf('pause', 'n1', 3101, 3200))],
-    ['unknown', 'a fault ended with the last cycle', pausedUntil(3100), 'all the time'],
+    ['unknown', 'a fault ended with the last cycle', pausedUntil(3100), 'participate throughout'],
     ['unknown', 'just after it', pausedUntil(3101), 'averaging.cycles', 63],
   ]);
 });

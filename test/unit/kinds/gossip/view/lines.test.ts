@@ -70,7 +70,6 @@ describe('GossipLines', () => {
       told,
       PROGRESS.listening,
       [2],
-      [2],
       PROGRESS.running,
       [1],
       [0, 'n2', 'x'],

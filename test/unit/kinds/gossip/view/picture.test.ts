@@ -28,7 +28,7 @@ function picture(
 
 /** Which part of its bar is full, in percent. */
 function fullness(line = ''): number {
-  const [, full = '', free = ''] = /(█*)(·*) /.exec(line.trimStart().replace(/^\w+ +/, '')) ?? [];
+  const [, full = '', free = ''] = /(█*)(·*) /.exec(line.trimStart().replace(/^\w+: +/, '')) ?? [];
   return Math.round((100 * full.length) / (full + free).length);
 }
 

@@ -46,7 +46,7 @@ describe('a reply', () => {
       { extra: 1 },
       'poll_ok',
       'extra',
-      '{"type": "poll_ok", "msgs": {key: [[integer, any], ...], ...}, "name": text}',
+      '{"type": "poll_ok", "msgs": {key: [[integer, any], ...], ...}, "name": string}',
     ],
     [{ name: 3 }, 'name', 'poll_ok', 3],
     [{ msgs: [] }, 'msgs', 'poll_ok', '[]'],
