@@ -218,14 +218,14 @@ function accepts(nodes: readonly SchemaNode[]): string {
   if (nodes.some(({ type }) => type === 'object')) return 'a section';
   // Where kinds differ only in a limit or in one more name, the description says which has the wider choice.
   const alternatives = [...new Set(nodes.map((node) => acceptedByAny([node])))];
-  const areAlike = /^(?:a whole number from 1 |one of off)/;
+  const areAlike = /^(?:an integer from 1 |one of off)/;
   const text = alternatives.every((each) => areAlike.test(each))
     ? (alternatives.toSorted((a, b) => b.length - a.length)[0] ?? '')
     : acceptedByAny(nodes);
   const isListed = nodes.some(({ description = '' }) => description !== untilLink(description));
   if (isListed && text.length > 3 * LONG) return 'a name';
  if (text.startsWith('one of complete, line')) return 'a name, a mapping such as {kind: tree, k: 3}, a list of edges, or a file';
-  return text.replace(new RegExp(`^a number (.*) to ${TIME_MS_MAX}$`), 'a time $1');
+  return text.replace(new RegExp(`^a number (.*) (?:to|and at most) ${TIME_MS_MAX}$`), 'a time $1');
 }
 
 /** Of a field that several alternatives have: the default in those that have one. */

@@ -10,7 +10,7 @@ export function sideOf(n: number, dimensions: number): number {
 }
 
 /** A grid with equal sides in any number of dimensions, filled row by row. The last layer can be incomplete. */
-export function box(n: number, dimensions: number): Graph {
+export function gridGraph(n: number, dimensions: number): Graph {
   return undirectedGraph(n, boxEdges(n, dimensions));
 }
 

@@ -72,13 +72,13 @@ function vectorsSummary(result: VectorsResult): string {
     nodes.map(({ decision }) => decision),
     nodes[0]?.input.length ?? 0,
   );
-  const gridGraph = boxOf(points);
-  if (gridGraph === undefined) return 'No node decided';
+  const box = boxOf(points);
+  if (box === undefined) return 'No node decided';
   const who = shareOf(points.length, nodes.length);
   const diameter = squareRoot(diameterSquared(points));
   const visible = visibleDistanceIn(result);
-  const coordinates = gridGraph.low.map((low, i) =>
-    shortestBetween(toNumber(low), toNumber(gridGraph.high[i] ?? ZERO), visible),
+  const coordinates = box.low.map((low, i) =>
+    shortestBetween(toNumber(low), toNumber(box.high[i] ?? ZERO), visible),
   );
   const point = `(${coordinates.join(', ')})`;
   const outsiders = verdictOfCheck(checks, 'validity') === 'fail' ? outsideHull : [];
