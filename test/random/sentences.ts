@@ -8,6 +8,10 @@ type Demand = (relation: string, holds: boolean, seen: unknown) => void;
 /** Demands something of every text that matches; `holds` gets the numbers that the pattern captures. */
 type Says = (name: string, pattern: RegExp, holds: (...numbers: number[]) => boolean) => void;
 
+/** An empty list of names prints as "no node". This matches it, except in the messages that say so on purpose. */
+export const EMPTY_NAMES =
+  /\bno node\b(?! (?:in|had started|started|could learn|finished|survived|was wrongly|was available|decided|came back)\b)/;
+
 export function compareSentences(result: Result, figures: readonly Figure[], demand: Demand): void {
   const { summary = '', cause, checks, traffic, verdict, cutShort } = result;
   const texts = [
@@ -26,8 +30,9 @@ export function compareSentences(result: Result, figures: readonly Figure[], dem
       if (numbers !== undefined) demand(`says: ${name}`, holds(...numbers), text);
     }
   };
-  const odd = texts.find((text) =>
-    /NaN|undefined|Infinity|\bnull\b|\bnobody\b|^ | {2}|\b[Aa]ll 0 /.test(text),
+  const odd = texts.find(
+    (text) =>
+      /NaN|undefined|Infinity|\bnull\b|^ | {2}|\b[Aa]ll 0 /.test(text) || EMPTY_NAMES.test(text),
   );
   demand('says: no NaN, null or empty name', odd === undefined, odd);
   const { sent, received, lostToCrash, lostToSevered, droppedByFault } = traffic;
@@ -35,17 +40,17 @@ export function compareSentences(result: Result, figures: readonly Figure[], dem
   demand('sent = received + lost', cutShort === true || isBalanced, traffic);
   says(
     'as many messages as were sent',
-    /^([\d,]+) messages?(?:, \d+ of them|$)/,
+    /^([\d,]+) messages?(?:, including \d+ dropped|$)/,
     (count) => count === sent,
   );
   says(
     'within the guarantee',
-    /slowest round left ([\d.]+) %.*guarantees ([\d.]+) % or less/,
+    /(?:slowest round left|Each round cut the spread to) ([\d.]+)%.*proven bound: ([\d.]+)%/,
     (left, limit) => left <= limit,
   );
   says(
     'beyond theory only without a pass',
-    /^In round \d+, .* further apart than theory allows$/,
+    /^In round \d+, the spread exceeds the proven bound$|exceeded the proven bound in round \d+$/,
     () => verdict !== 'pass',
   );
   if (result.experiment === 'agreement') compareAgreement(result, figures, { says, demand });
@@ -76,7 +81,7 @@ function compareAgreement(
   );
   says(
     'close from that round on',
-    /^After (\d+) rounds?, all values are close/,
+    /^After (\d+) rounds?, all values are within epsilon/,
     (first) =>
       rounds[first]!.spread <= epsilon &&
       curve.slice(first).every(([, spread]) => spread! <= epsilon),
@@ -88,10 +93,10 @@ function compareAgreement(
   );
   says(
     'no agreement only beyond epsilon',
-    /^No agreement: the decisions.* by (\d[\d.e-]*)/,
+    /^No agreement: the \d+ decisions differ by (\d[\d.e-]*)/,
     (apart) => apart > epsilon * 0.95,
   );
-  says('within the inputs', /^All values stayed within the honest inputs/, () =>
+  says('within the inputs', /^All values stayed within the range of honest inputs/, () =>
     values.every((value) => value >= Math.min(...inputs) && value <= Math.max(...inputs)),
   );
   says(
@@ -121,10 +126,14 @@ function compareGossip(
   if (rumors !== undefined) {
     says(
       'reached all',
-      /rumors? reached (?:all (?:\d+ )?(?:living |surviving )?nodes?|every living node)/,
-      () => rumors.all === 1 || checks.some(({ detail }) => detail.includes('origin had failed')),
+      /rumors? reached (?:all (?:\d+ )?(?:live |surviving )?nodes?|every live node)/,
+      () => rumors.all === 1 || checks.some(({ detail }) => detail.includes('the origin failed')),
     );
-    says('did not reach all', /did not reach all nodes/, () => rumors.all < 1);
+    says(
+      'did not reach all',
+      /didn't reach all nodes|^The rumor missed \d+ of/,
+      () => rumors.all < 1,
+    );
     says(
       'reached the connected',
       /^(?:All|The) .*reached every node that was alive and connected/,
@@ -140,22 +149,22 @@ function compareGossip(
     const { mean, range, distance, bias } = averaging;
     says(
       'the mean of the inputs',
-      /mean of the inputs(?:,| is) (-?[\d.e-]*\d)/,
+      /mean of the inputs (?:\(|is )(-?[\d.e-]*\d)/,
       (shown) => Math.abs(shown - mean) <= 0.01 * range,
     );
     says(
       'close to the mean',
-      /^All nodes come close|computed the mean/,
+      /^All nodes converge to the mean|computed the mean/,
       () => distance + Math.abs(bias) <= 0.05 * range,
     );
   }
   if (membership !== undefined) {
-    says('all noticed', /all other(?:s| nodes) noticed/, () =>
+    says('all noticed', /all other nodes detected it/, () =>
       Object.values(membership.noticed ?? {}).every(({ notBy }) => notBy === 0),
     );
     says(
       'could be reached only if stability fails',
-      /although it could (?:be reached|answer)/,
+      /despite being reachable|even though \S+ was responsive/,
       () => checks.some(({ name, verdict }) => name === 'stability' && verdict === 'fail'),
     );
   }

@@ -3,6 +3,7 @@
  * Each finding begins with its class: a wrong `verdict`, a wrong `sentence`, or a broken `promise` of the manual.
  */
 import type { Drawn } from './draw.ts';
+import { EMPTY_NAMES } from '../sentences.ts';
 
 /** A record of `trace.jsonl`, or `result.json`, as JSON gives it. */
 // oxlint-disable-next-line typescript/no-explicit-any
@@ -85,11 +86,12 @@ class JudgedRun {
       );
       if ((last?.kind === 'gone') !== (fate === 'crashed')) yield 'sentence: the fate of a node';
     }
-    const said = /(?:All )?(\d+)(?: of \d+)? requests (?:was|were) answered[,.]/.exec(text);
+    const said = /(?:All )?(\d+)(?: of \d+)? requests got a response[,.]/.exec(text);
     if (said && Number(said[1]) !== this.#operations.filter(({ to }) => to < Infinity).length)
       yield 'sentence: the number of answers';
-    if (text.includes('exceeds its budget')) yield 'sentence: exceeds its budget';
-    if (/NaN|undefined|Infinity|\bnobody\b/.test(text)) yield 'sentence: a gap in the text';
+    if (text.includes('exceeds its fault budget')) yield 'sentence: exceeds its budget';
+    if (/NaN|undefined|Infinity/.test(text) || EMPTY_NAMES.test(text))
+      yield 'sentence: a gap in the text';
     for (const kind of ['crash', 'restart', 'pause', 'partition', 'split', 'clock']) {
       const entries = this.#begun.filter(
         ({ entry }) => config.faults.schedule[entry].fault === kind,

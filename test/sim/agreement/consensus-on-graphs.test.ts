@@ -76,7 +76,7 @@ describe('mixing weights', () => {
       const config = agreementConfig({ file: join(place, 'x.yaml'), text: JSON.stringify(fields) });
       const { verdict, said } = await outcomeOf(config);
       expect(verdict).to.equal('pass');
-      expect(said('limit')).to.include(`weights, ${limit},`);
+      expect(said('limit')).to.include(`predicted limit, ${limit},`);
       expect(said('contraction')).to.include('rho = 0.5');
       expect(config.fromFiles?.notes.join()).to.match(/^w.csv: .*4 nodes.* rows?\b/);
     });
@@ -100,7 +100,7 @@ describe('mixing weights', () => {
   ] as const) {
     it(`are read ${what}`, async () => {
       const { said } = await outcomeOf(withMatrix(table));
-      expect(said('limit')).to.include(`weights, ${limit},`);
+      expect(said('limit')).to.include(`predicted limit, ${limit},`);
     });
   }
 
@@ -123,12 +123,12 @@ describe('mixing weights', () => {
 
   it('have a limit with as many digits as epsilon needs', async () => {
     const { said } = await outcomeOf(experimentOf(fieldsOf([1e6, 1e6 + 0.5], {})));
-    expect(said('limit')).to.include('weights, 1000000.25,');
+    expect(said('limit')).to.include('predicted limit, 1000000.25,');
   });
 
   it('need stop: master, and no liars with f = 0', () => {
     const rounds = fieldsOf([0, 1, 2], { weights: 'metropolis', stop: 'rounds' });
-    expectRefused(() => experimentOf(rounds), 'ERR_CONFIG', 'no number of rounds', 'stop: master');
+    expectRefused(() => experimentOf(rounds), 'ERR_CONFIG', 'no round count', 'stop: master');
     const matrix = [
       [1, 1, 0],
       [1, 1, 0],
@@ -136,7 +136,7 @@ describe('mixing weights', () => {
     ];
     const faults = { liars: { nodes: ['n3'], strategy: 'constant', value: 9 } };
     const lying = fieldsOf([1, 2, 30], { fPer: 'neighbourhood', weights: { matrix } }, { faults });
-    expectRefused(() => experimentOf(lying), 'ERR_CONFIG', 'allows no liars');
+    expectRefused(() => experimentOf(lying), 'ERR_CONFIG', "doesn't allow Byzantine nodes");
   });
 
   it('fail limit and contraction if the nodes mix with other weights than those of the plan', async () => {
@@ -166,8 +166,8 @@ describe('mixing weights', () => {
       '1/4',
     ],
     ['rho = 1', upTo(4), { topology: edges('12 23 34 41'), weights: { step: 0.5 } }, 'rho = 1'],
-    ['faults', upTo(4), { f: 1, weights: 'metropolis' }, 'f: 0'],
-    ['one-way edges', upTo(2), { topology: ['n1 > n2'], weights: 'metropolis' }, 'one way'],
+    ['faults', upTo(4), { f: 1, weights: 'metropolis' }, 'f = 0'],
+    ['one-way edges', upTo(2), { topology: ['n1 > n2'], weights: 'metropolis' }, 'one-way'],
     [
       'a negative weight',
       upTo(2),

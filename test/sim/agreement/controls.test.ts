@@ -78,7 +78,9 @@ describe('negative controls', () => {
         f: shrunk.agreement.f,
         inputs: 'count' in shrunk.nodes ? shrunk.nodes.inputs : undefined,
       }).to.deep.equal(want);
-      expect(text.replaceAll('\n# ', ' ')).to.match(new RegExp(`with seed ${shrunk.seed}\\b`));
+      expect(text.replaceAll('\n# ', ' ')).to.match(
+        new RegExp(`(?:with|uses) seed ${shrunk.seed}\\b`),
+      );
       const again = await simRunner(false)(shrunk, shrunk.seed ?? 0);
       const finding = again.judgement.checks.find(({ name }) => name === check);
       expect(finding?.verdict, text).to.equal('fail');

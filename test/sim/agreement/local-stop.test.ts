@@ -82,7 +82,7 @@ describe('stop: local', () => {
     // 0.6 to 0.1 takes 3 rounds at a factor of 1/2.
     const agreement = { model: 'sync-byzantine', epsilon: 0.1 };
     const refused = () => experiment({ ...agreement, maxRounds: 3 }, TENTHS);
-    expectRefused(refused, 'ERR_CONFIG', 'agreement.maxRounds = 3');
+    expectRefused(refused, 'ERR_CONFIG', 'agreement.maxRounds', '3 rounds');
     expect(() => experiment({ ...agreement, maxRounds: 4 }, TENTHS)).not.to.throw();
   });
 });

@@ -11,8 +11,8 @@ describe('the explanation of a wrong solution', () => {
 
   for (const [name, file, shown, hint] of [
     ['hello', '../start', /No node called decide/, /\w/],
-    ['hello', 'halves', /hears .*; decides/, /count exactly as much/],
-    ['hello', 'divides-by-peers', /decides/, /What did it divide the sum by/],
+    ['hello', 'halves', /gets .*; decides/, /equal weight/],
+    ['hello', 'divides-by-peers', /decides/, /what did it divide the sum by/],
     ['hello', 'too-early', /decides/, /How many numbers/],
     [
       'crash',
@@ -21,12 +21,12 @@ describe('the explanation of a wrong solution', () => {
       /when a timer fired/,
     ],
     ['rounds', 'rounds-decision', /decides/, /round its value/],
-    ['liar', 'sorts-as-text', /the liar/, /as strings/],
+    ['liar', 'sorts-as-text', /n\d \(Byzantine\)/, /as strings/],
     ['stop', 'untrimmed', /decides[^]*decides/, /stopped early/],
     ['stop', 'rounds-down', /decides/, /How many rounds/],
-    ['liar', 'counts-twice', /the liar/, /from the liar twice/],
-    ['suspect', 'never-heard', /did not declare it dead/, /before it sent anything/],
-    ['rumor', 'asks-all', /hears \{want true\}.*sends \{text/, /has it already/],
+    ['liar', 'counts-twice', /n\d \(Byzantine\)/, /from the Byzantine node twice/],
+    ['suspect', 'never-heard', /didn't declare it dead/, /before it sent anything/],
+    ['rumor', 'asks-all', /gets \{want true\}.*sends \{text/, /already has it/],
     ['suspect', 'too-patient', /only after 1\d\d\d ms[^]*reports dead/, /too late/],
   ] as const) {
     it(`fits ${name}/${file}`, async () => {

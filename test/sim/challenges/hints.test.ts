@@ -15,11 +15,11 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const CASES = [
   { name: 'crash', what: 'blames no timer or slow node for a decision on a message', world: 'one node is very slow', from: '- node.f', to: '- node.f - 1', says: /How many numbers/, omits: /slow node|timeout/ },
   { name: 'crash', what: 'ignores a sort() in a comment', world: 'no node fails', from: /- node\.f(.*)/, to: '- node.f - 1$1 // heard.sort()', says: /How many numbers/, omits: /sort/ },
-  { name: 'rounds', what: 'mentions no crash that shrinking removed', world: 'one node dies while it sends', from: 'node.decide(state.value);', to: 'return;', says: /waiting for/, omits: /is dead|are ahead/ },
-  { name: 'liar', what: 'mentions no duplicate that shrinking removed', world: 'inputs differ, and some messages arrive twice', from: '.slice(f, values.length - f)', to: '', says: /be a lie/, omits: /same (?:lie|message)/ },
-  { name: 'liar', what: 'mentions no lie if no node lies', world: 'one node dies while it sends', from: '/ left.length', to: '/ values.length', says: /Which numbers went into/, omits: /a lie/ },
-  { name: 'liar', what: 'points to a missing value', world: 'the liar stands between two camps', from: /\bvalue\b/g, to: 'mine', says: /node\.state\.value/, omits: /a lie/ },
-  { name: 'stop', what: 'does not assume that a node has decided', world: 'the inputs are 0.03 apart', from: 'node.decide(state.value);', to: 'return;', says: /its last round/, omits: /have decided/ },
+  { name: 'rounds', what: 'mentions no crash that shrinking removed', world: 'one node dies while it sends', from: 'node.decide(state.value);', to: 'return;', says: /waiting for/, omits: /node crashed|are ahead/ },
+  { name: 'liar', what: 'mentions no duplicate that shrinking removed', world: 'inputs differ, and some messages arrive twice', from: '.slice(f, values.length - f)', to: '', says: /could be false/, omits: /same (?:lie|message)/ },
+  { name: 'liar', what: 'mentions no lie if no node lies', world: 'one node dies while it sends', from: '/ left.length', to: '/ values.length', says: /Which numbers went into/, omits: /be false/ },
+  { name: 'liar', what: 'points to a missing value', world: 'the liar stands between two camps', from: /\bvalue\b/g, to: 'mine', says: /node\.state\.value/, omits: /be false/ },
+  { name: 'stop', what: 'does not assume that a node has decided', world: 'the inputs are 0.03 apart', from: 'node.decide(state.value);', to: 'return;', says: /its last round/, omits: /Some nodes decided/ },
   { name: 'rumor', what: 'does not blame the network for a wrong decision', world: 'one message in ten is lost', from: 'node.decide(text)', to: "node.decide('done')", says: /call decide/, omits: /arrive|reach/ },
 ]; // prettier-ignore
 

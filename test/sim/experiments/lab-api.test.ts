@@ -79,7 +79,7 @@ describe('run, for programs', () => {
     expect(result.nodes).to.have.length(3);
     // @ts-expect-error: agreement needs inputs, which stand in nodes.
     const error = await rejection(run({ experiment: 'agreement', agreement: { f: 0 } }));
-    expect(errorText(error)).to.match(/^experiment: nodes: /);
+    expect(errorText(error)).to.match(/^experiment: nodes is missing/);
   });
 
   it('takes seed and engine from the options first', async () => {
@@ -117,7 +117,7 @@ describe('run, for programs', () => {
     expect(errorText(strange)).to.match(/^experiment: agreement\.f: .*\bbigint\b/m);
     expect(errorText(strange)).to.match(/^experiment: trace: /m);
     const options = await rejection(run(FIVE, { seed: -1 }));
-    expectRefusal(options, 'ERR_CONFIG', 'seed = -1', 0);
+    expectRefusal(options, 'ERR_CONFIG', 'seed', -1, 0);
   });
 
   it('refuses a sweep, which is many experiments', async () => {

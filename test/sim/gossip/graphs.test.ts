@@ -165,7 +165,7 @@ for (const level of ['facts', 'sums']) {
 
     it('names the parts of the graph when decisions are far off', async () => {
       const report = await run(nodes(4), pushSum('topology: ["n1 <> n2", "n3 <> n4"], stop: {}'));
-      expectTold(said(report), '2 parts');
+      expectTold(said(report), '2 disconnected components');
     });
 
     it('ends when all inputs are equal', async () => {
@@ -237,7 +237,7 @@ describe('gossip on a graph', () => {
     const partition = 'faults: {schedule: [{fault: partition, nodes: [n3], atMs: 0}]}';
     for (const fault of [partition, cut('edges: 1')]) {
       const report = await reportOf([nodes(4), rumor('mode: push, topology: complete'), fault]);
-      expect(said(report)).not.to.include('silent');
+      expect(said(report)).not.to.include('died out');
     }
   });
 

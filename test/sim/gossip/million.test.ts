@@ -110,10 +110,10 @@ describe('gossip among so many nodes that they are counted', () => {
     const text = readFileSync(FILE, 'utf8');
     const of = (...sets: string[]): string => complaints(text, { sets }).join('\n');
     expect(of()).to.equal('');
-    expectTold(of('engine=tcp'), 1000, 'engine: sim');
+    expectTold(of('engine=tcp'), 1000, 'engine to sim');
     expectTold(of('gossip.mode=reliable'), 1000, 'spec', 'push', 'pull', 'push-pull');
     expect(of('nodes.count=1000', 'gossip.mode=reliable')).to.equal('');
     const agreement = { file: join(TOP, 'config.yaml'), overrides: { sets: ['nodes.count=1001'] } };
-    expectRefused(() => loadConfig(agreement), 'ERR_CONFIG', 'nodes.count = 1001', 1000);
+    expectRefused(() => loadConfig(agreement), 'ERR_CONFIG', 'nodes.count', 'got 1001', 1000);
   });
 });

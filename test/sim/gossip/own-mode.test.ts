@@ -144,7 +144,7 @@ describe('a failure in a mode of gossip', () => {
 
 /** Found when the file is loaded. */
 const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
-  'handler-name.mjs': ['handler-name.mjs', 'onLearned', didYouMean('learned')],
+  'handler-name.mjs': ['handler-name.mjs', 'onLearned', didYouMean('"learned"')],
   'a-protocol.mjs': ['a-protocol.mjs', 'export default', 'learned', 'start'],
   // With all that may stand there instead.
   'with-checks.mjs': ['with-checks.mjs', 'learned', 'again', 'timer'],

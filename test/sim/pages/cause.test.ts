@@ -82,7 +82,7 @@ describe('the cause of a failure', () => {
       'n1 gets {"type":"chat"} from n4',
       'n1 handles the timer pass',
       'n2 gets {"type":"token"} from n1',
-      'The check "single" fails: n1 and n2 have the token.',
+      'Check "single" fails: n1 and n2 have the token.',
     ]);
     expect(steps[5]).to.deep.include({
       changes: ['state.has: false → true'],
@@ -193,7 +193,7 @@ describe('the cause of a failure', () => {
     const schedule = [{ fault: 'clock', nodes: ['n2'], atMs: 45, ms: -500 }];
     const rows = summaryIn(await figuresOf(experimentOf(code), { 'faults.schedule': schedule }));
     expect(rows.length).to.be.below(16);
-    expect(rows.map(({ event }) => event)).to.include('the clock of n2 jumps back by 500 ms');
+    expect(rows.map(({ event }) => event)).to.include('the clock on n2 jumps back by 500 ms');
     expect(rows.find(({ role }) => role === 'gap')?.event).to.match(/\d\d beat messages/);
   });
 
@@ -240,9 +240,9 @@ describe('the cause of a failure', () => {
       'generation',
       'wall clock',
       23,
-      /jumps back.*starts again.*n1 gets [^|]*"edition":2[^|]*\|no visible state change/,
+      /jumps back.*restarts.*n1 gets [^|]*"edition":2[^|]*\|no visible state change/,
     ],
-    ['tombstones', 'grace', 4, /cut off.*→ removed.*"removedAt":null/],
+    ['tombstones', 'grace', 4, /partitioned.*→ removed.*"removedAt":null/],
   ] as const) {
     it(`explains the bug in the example ${file}`, async () => {
       const config = join(TOP, `examples/protocol/${file}.yaml`);

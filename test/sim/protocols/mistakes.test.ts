@@ -21,7 +21,7 @@ const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
   'node-module.mjs': ['node-module.mjs:1', 'node:fs'],
   'at-load.mjs': ['at-load.mjs:1', 'TypeError', 'first'],
   'no-default.mjs': ['no-default.mjs', 'export default'],
-  'handler-name.mjs': ['handler-name.mjs', 'onMessage', didYouMean('message')],
+  'handler-name.mjs': ['handler-name.mjs', 'onMessage', didYouMean('"message"')],
 };
 
 /** Found in the run: a check, and what it tells beside the node: the line, the event, and what it is about. */

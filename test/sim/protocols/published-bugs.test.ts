@@ -82,7 +82,7 @@ describe('in a protocol', () => {
       args: { key: 'k', value },
     }));
     const result = await runProtocol(code, { protocol: { requests } });
-    expect(result.summary).to.match(/^n2 answered wrongly: read k gave null/);
+    expect(result.summary).to.match(/^n2 sent an incorrect response: read k returned null/);
     expect(saidBy(result, 'linearizable').match(/write k = \d/g)).to.have.length(1);
   });
 });

@@ -78,9 +78,9 @@ describe('built-in kinds in small scope', () => {
   const rounds = agreement({ stop: 'rounds' });
   const flood = broadcast('flood');
   for (const [named, experiment] of [
-    [/lost/, { ...rounds, network: { loss: 0.1 } }],
-    [/duplicated/, { ...rounds, network: { duplicate: 0.1 } }],
-    [/restarted/, { ...rounds, ...scheduled('restart', { forMs: 5 }) }],
+    [/Message loss/, { ...rounds, network: { loss: 0.1 } }],
+    [/Duplicate messages/, { ...rounds, network: { duplicate: 0.1 } }],
+    [/Restarts/, { ...rounds, ...scheduled('restart', { forMs: 5 }) }],
     [/faults.schedule\[0\]/, gossip({}, scheduled('pause'))],
     [/gossip.fanOut/, gossip({ fanOut: 1 })],
     [/1 crash/, { ...flood, ...scheduled('crash') }],

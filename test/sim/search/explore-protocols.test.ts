@@ -256,7 +256,7 @@ describe("a protocol of one's own in small scope", () => {
       { forMs: 100 },
     ],
     [
-      /one call to the next/,
+      /keeps state between calls/,
       `let calls = 0; ${deciding('1', 'invariants: { never: () => ++calls < 0 }')}`,
     ],
     [
@@ -267,9 +267,9 @@ describe("a protocol of one's own in small scope", () => {
       /punctual: .*how long/,
       "export default { start(node) { node.emit('a'); node.after(100, 't'); }, timer: (node) => node.decide(node.emit('b')), checks: { punctual: ({ facts }) => Math.abs(facts[1].at - facts[0].at - 100) < 20 } };",
     ],
-    [/time/, deciding('Date.now()')],
-    [/time/, deciding('performance.now()')],
-    [/time/, deciding("node['n' + 'ow']")],
+    [/reads the clock/, deciding('Date.now()')],
+    [/reads the clock/, deciding('performance.now()')],
+    [/reads the clock/, deciding("node['n' + 'ow']")],
     [/node.pick/, deciding('Math.random()')],
     [/choices/, deciding('(() => { while (node.pick([0, 1]) === 0); })()')],
     [/promises/, 'export default { async start(node) { node.decide(); } };'],
@@ -407,8 +407,8 @@ describe("a protocol of one's own in small scope", () => {
   });
 
   for (const [named, entry] of [
-    [/paused/, { fault: 'pause', nodes: ['n1'], atMs: 5, forMs: 100 }],
-    [/healed/, { fault: 'loss', share: 1, atMs: 0 }],
+    [/Pauses/, { fault: 'pause', nodes: ['n1'], atMs: 5, forMs: 100 }],
+    [/Permanent faults/, { fault: 'loss', share: 1, atMs: 0 }],
   ] as const) {
     it(`names a fault that it cannot stand in for: ${entry.fault}`, () => {
       const code = `export default {

@@ -78,7 +78,7 @@ describe('the verdict of the model checker', () => {
     ['typo', 'same', 'typo.mjs'],
     ['unseen', 'a leader'],
     ['believe', 'faults.liars'],
-    ['lease', 'time'],
+    ['lease', 'reads the clock'],
   ] as const) {
     it(`is unknown for ${name}, and says why`, () => {
       const { verdict, leftOut } = explored(name);
