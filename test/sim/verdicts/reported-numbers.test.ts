@@ -354,7 +354,7 @@ describe('the summary of a run', () => {
         columns: undefined,
         config: configOf(experiment),
       });
-      expect(summary.includes('chose none'), `seed ${seed}`).to.equal(isEmpty);
+      expect(summary.includes("didn't choose any"), `seed ${seed}`).to.equal(isEmpty);
       outcomes.add(isEmpty);
     }
     expect(outcomes.size).to.equal(2);
