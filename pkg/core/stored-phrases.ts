@@ -24,7 +24,7 @@ export function withoutModelLabel(detail: string): string {
 /** The `seen` key (in `sim` and sweep output) for the built-in condition that some request got a response. */
 export const SEEN_ANSWER = 'an answer';
 
-/** How `ERR_NO_METHOD` names a service. Released nodes look for this in the errors that their peers send. */
+/** How `ERR_NO_METHOD` names a service. Nodes from earlier releases look for this in the errors that their peers send. */
 export function quotedService(name: string): string {
   return `"${name}"`;
 }

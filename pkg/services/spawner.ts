@@ -139,7 +139,7 @@ export class Spawner {
     const ready = rpc.register((_, booted, born, ...more) => {
       const done = more.at(-1);
       const incarnation = typeof born === 'number' ? born : 0;
-      // Released nodes don't send an epoch, so we identify them by their initial incarnation.
+      // Nodes from earlier releases don't send an epoch, so we identify them by their initial incarnation.
       epoch = typeof more[0] === 'number' ? more[0] : incarnation || ready;
       admitted = this.#admit(booted, { epoch, incarnation }, (...settled) => {
         answer(...settled);
