@@ -152,7 +152,7 @@ export class Listener {
     this.#unauthenticated.delete(oldest);
     // Don't call `refuse`, which keeps the connection open for a while. We already have too many.
     const { unauthenticatedMax } = this.#options.limits;
-    const reason = `${unauthenticatedMax} newer connections are waiting to authenticate`;
+    const reason = `Dropped because ${unauthenticatedMax} newer connections are waiting to authenticate`;
     const busy = new LabError('ERR_BUSY', reason);
     if (this.#options.sockets.secure === undefined) {
       oldest.writeFrame(FRAME.refuse, encodeRefusal(busy));

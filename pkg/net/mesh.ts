@@ -258,8 +258,8 @@ export class Mesh {
     if (!isDeepStrictEqual(announced, position)) {
       // Frames arrived on the old connection during the handshake. The peer is redialing, so that connection is dead.
       link.disconnect();
-      const counts = `${announced.received} frames received and ${announced.acked} acknowledged`;
-      throw new LabError('ERR_STALE', `The counts sent to ${id} (${counts}) are out of date`);
+      const counts = `frames received: ${announced.received}, acknowledged: ${announced.acked}`;
+      throw new LabError('ERR_STALE', `The counts sent to ${id} are out of date (${counts})`);
     }
     dialer?.yieldToPeer();
     this.#attach(connection, link, peer);

@@ -38,7 +38,7 @@ export interface ChildFiles {
 }
 
 const HOST_IGNORED_WARNING =
-  "Starting the node on this machine. To start it on its own host, set the launch option (for example, 'ssh {host}').";
+  "Starting the node on this machine. To start it on the host that you specified, set the launch option (for example, 'ssh {host}').";
 
 /** A booting node often waits for its parent, so several nodes can share a CPU. */
 const BOOTING_PER_PROCESSOR = 4;

@@ -46,8 +46,8 @@ export class ArgumentBundler {
       if (errorCode(error) === 'ERR_CODE_REFUSED') throw error;
       throw new LabError(
         'ERR_UNENCODABLE',
-        `Can't send the service because its method "${name}" doesn't work outside its class, possibly because it ` +
-          `uses private fields (#name): ${errorText(error)}`,
+        `Can't send the service because its method "${name}" doesn't work outside its class. The method may ` +
+          `use private fields (#name). The error was: ${errorText(error)}`,
         { cause: error },
       );
     });

@@ -57,7 +57,7 @@ export function groupGossip(context: GroupContext): Methods {
       if (node === undefined) {
         throw new LabError(
           'ERR_NO_NODE',
-          `"${name}" runs on ${sid}, but that node isn't in group "${gid}" or "${ALL}".`,
+          `Periodic task "${name}" runs on node ${sid}, but that node isn't in group "${gid}" or "${ALL}".`,
         );
       }
       process.call({ node, target: { service: 'gossip', method: 'del' }, args: [name] }, reply);

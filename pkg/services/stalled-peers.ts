@@ -76,7 +76,7 @@ export class StalledPeers {
     } else if (message.kind === 'call') {
       const error = new LabError(
         'ERR_QUEUE_FULL',
-        "The peer isn't responding, and its send queue has reached queueBytesMax.",
+        "The peer isn't responding, and the queue of messages for it has reached queueBytesMax.",
       );
       this.#port.refuse(peer, message.id, error);
     }

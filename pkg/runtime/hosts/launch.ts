@@ -33,7 +33,7 @@ export function parseLaunch(text: string): LaunchPrefix {
       word = undefined;
     } else word = (word ?? '') + char;
   }
-  if (quote !== '') throw new LabError('ERR_LAUNCH', `--launch has an unmatched ${quote}: ${text}`);
+  if (quote !== '') throw new LabError('ERR_LAUNCH', `--launch has an unmatched quote: ${text}`);
   if (word !== undefined) words.push(word);
   if ((words[0] ?? '') === '') {
     throw new LabError('ERR_LAUNCH', "--launch is empty. Pass a command such as 'ssh {host}'.");

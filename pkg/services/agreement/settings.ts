@@ -95,11 +95,11 @@ function demandMembers(settings: AgreeSettings): void {
   if (n >= needed) return;
   const hint =
     range === undefined
-      ? ` You only need ${least * f + 1} members if you specify the range of the values, such as range: [0, 100].`
+      ? ` You only need ${least * f + 1} members if you specify the range of the values (for example, range: [0, 100]).`
       : '';
   throw new LabError(
     'ERR_TOO_FEW',
-    `Tolerating ${tolerate === 'lies' ? 'Byzantine faults' : tolerate} with f = ${f} requires ${needed} members, but the group has ${n}.${hint}`,
+    `Tolerating ${tolerate === 'lies' ? 'Byzantine faults' : tolerate} with f = ${f} requires ${needed} members, but the group has only ${n}.${hint}`,
   );
 }
 
@@ -107,8 +107,12 @@ function demandMembers(settings: AgreeSettings): void {
 function requirePrecision(value: number, path: string, n: number, epsilon: number): void {
   const largest = (epsilon * 2 ** 50) / n ** 2;
   if (Math.abs(value) <= largest) return;
-  const limit = `at most ${largest.toPrecision(3)} in magnitude`;
-  throw badShape(value, path, `${limit} to keep rounding error within epsilon ${epsilon}`);
+  const limit = `a magnitude of at most ${largest.toPrecision(3)}`;
+  throw badShape(
+    value,
+    path,
+    `${limit} (so that rounding error stays within epsilon = ${epsilon})`,
+  );
 }
 
 function asRange(value: unknown, n: number, epsilon: number): readonly [number, number] {

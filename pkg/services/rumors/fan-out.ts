@@ -60,7 +60,7 @@ export function asFanOut(value: unknown, path: string): FanOutPolicy {
   throw badShape(
     value,
     path,
-    'a nonnegative integer, log2, {ln: -10 to 100}, or {missing: between 0 and 1}',
+    'a nonnegative integer, log2, {ln: c} with c from -10 to 100, or {missing: p} with p between 0 and 1',
   );
 }
 

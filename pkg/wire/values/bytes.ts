@@ -62,7 +62,7 @@ export function unpackBytes(content: unknown, path: ValuePath): Bytes {
   } catch (error) {
     throw badValueError(
       path,
-      `Byte length ${copy.length} isn't a multiple of the element size`,
+      `The data length in bytes (${copy.length}) isn't a multiple of the element size`,
       error,
     );
   }
