@@ -132,10 +132,10 @@ function explainEquivocation(history: AgreementHistory): Disagreement | undefine
     round,
     isOnlyLies,
     sentence:
-      `In the last round, ${names(plan.liars)} sent ${first} but ${second}. ` +
+      `In the last round, ${names(plan.liars)} sent the value ${first}, but sent ${second}. ` +
       (isOnlyLies
-        ? `All other messages were identical, so these values alone ${verb} the two groups apart. The groups ended at ${end}.`
-        : `The two groups stayed apart and ended at ${end}.`),
+        ? `All other messages were identical, so these values alone ${verb} the two groups apart. The groups' final values were ${end}.`
+        : `The two groups stayed apart, with final values of ${end}.`),
   };
 }
 

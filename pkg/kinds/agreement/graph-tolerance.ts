@@ -58,7 +58,9 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   const degree = leastInDegree(graph);
   const hints = [
     ...(degree <= 2 * f
-      ? [`Each node must receive from more than 2f neighbors, but one node has only ${degree}`]
+      ? [
+          `Each node must receive from more than 2f neighbors, but one node receives from only ${degree}`,
+        ]
       : []),
     ...(symmetricFaultWeakness(graph, ids, f) === undefined ? [symmetricFaultHint(f)] : []),
   ];
@@ -97,7 +99,7 @@ function localWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   const few = senders.findIndex(({ length }, node) => length <= 2 * f && !liars.includes(node));
   if (rule === 'iabc' && f > 0 && few >= 0)
     return {
-      text: `iabc discards 2f values, but ${ids[few]} receives only ${senders[few]?.length}`,
+      text: `iabc discards 2f values, but ${ids[few]} receives only ${count(senders[few]?.length ?? 0, 'value')}`,
       fix: 'Use w-msr or add edges',
     };
   if (isRobustCirculant(graph, f)) return undefined;
@@ -126,7 +128,7 @@ function undecidedText(n: number, f: number, per = 'graph'): RuleViolation {
   const size = 2 * f + 1;
   const core = `${size} nodes that send to and receive from all others, as in {kind: core, size: ${size}}, or `;
   return {
-    text: `Murmuration can verify that a graph like this tolerates f = ${f} only for up to ${DECIDABLE_NODES_MAX} nodes, but this graph has ${n}`,
+    text: `Murmuration can't verify that this ${n}-node graph tolerates f = ${f}, because it can check graphs like this only for up to ${DECIDABLE_NODES_MAX} nodes`,
     fix:
       `A larger graph needs ${per === 'graph' ? core : ''}edges from each node to the next ${4 * f + 1} nodes, as in {kind: chord} ` +
       `with offsets 1 to ${4 * f + 1}`,

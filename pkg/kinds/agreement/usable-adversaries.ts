@@ -14,7 +14,7 @@ import { hasLensFeature } from './lens.ts';
 const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
   halted: "nodes don't announce their decisions",
   inNameOf: "messages don't name an origin and the transport authenticates the sender",
-  isInitOrEcho: "it doesn't use reliable broadcast",
+  isInitOrEcho: "that model doesn't use reliable broadcast",
   report: "nodes don't report what they've delivered",
   quote: "nodes don't quote each other's values the way gradecast nodes do",
 };
@@ -26,7 +26,7 @@ export function whyLiarUnusable(name: LiarName, model: Model): string | undefine
     return `In ${model}, nodes can omit messages but can't forge them. Use omit, own-side, silent, or silent-after.`;
   }
   if (partial === true && ALGORITHMS[model].mixesFaults === true) {
-    return `${model} has no fault type that sends to only some nodes. Use silent.`;
+    return `${model} has no fault type in which a node sends to only some of its peers. Use the silent strategy.`;
   }
   if (sides === 'cut' && ALGORITHMS[model].onGraph !== true) {
     return `${model} has no graph to cut.`;

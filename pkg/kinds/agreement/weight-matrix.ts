@@ -53,7 +53,7 @@ export function rescalingWarning(matrix: unknown, name: string): string | undefi
   const [least, most] = [Math.min, Math.max].map((pick) =>
     Number(totals.reduce((a, b) => pick(a, b)).toPrecision(4)),
   );
-  const sums = least === most ? `${least}` : `between ${least} and ${most}`;
+  const sums = least === most ? `${least}` : `values between ${least} and ${most}`;
   const isColumnStochastic = rows.every((_, j) => sumsToOne(rows.map((row) => row[j] ?? 0)));
   const advice = isColumnStochastic
     ? ' The columns do sum to 1, so you may need to transpose the matrix: row i must hold the weights that node i uses.'

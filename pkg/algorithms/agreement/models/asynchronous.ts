@@ -84,7 +84,7 @@ export const asyncWitness: Algorithm = {
       "Each node sends its value by reliable broadcast (Bracha 1987), so even a Byzantine node can't make two nodes accept different values from it. Each node then reports whose values it has accepted, and waits until it has accepted every value in the reports of n - f nodes, called its witnesses. This guarantees that any two nodes share n - f values. Finally, the node drops the f lowest and f highest values and takes the midpoint of the rest.",
     messages: 'n ((n - 1) + 2 n (n - 1)) + n (n - 1)',
     messagesNote:
-      "this counts broadcasts and reports, and is lower if a node accepts a value before the original sender's message arrives",
+      "this includes broadcasts and reports, and the count is lower if a node accepts a value before the original sender's message arrives",
     caveats: [
       "In the paper, nodes estimate how many rounds they need. Murmuration doesn't support `stop: local` for this algorithm.",
     ],
@@ -144,7 +144,7 @@ export const asyncDelphi: Algorithm = {
     update:
       'Level l has a checkpoint at every multiple of 2^l `rho0`. On each level, a node gives weight 1 to the two checkpoints on either side of its input and weight 0 to the rest. The nodes then agree on each weight, as in `async-binary`. Let w_l be the largest weight on level l, and let x_l be the weighted mean of its checkpoints. The result is the mean of all x_l, weighted by w_l |w_l - w_(l-1)|.',
     messages:
-      '2 n (n - 1), each covering many checkpoints, or more if checkpoints reach a quorum at different times',
+      '2 n (n - 1), or more if checkpoints reach a quorum at different times (each message covers many checkpoints)',
     caveats: [
       'Values can leave the range of honest inputs by up to the spread of those inputs or `rho0`, whichever is larger.',
       'The honest inputs must be at most `delta` apart.',

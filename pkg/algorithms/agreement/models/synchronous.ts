@@ -68,7 +68,7 @@ export const syncOmission: Algorithm = {
   messagesPerRound: allToAll,
   page: {
     update:
-      'This works like `sync-crash`, except that a faulty node keeps running and can omit any of its messages in any round. Its values are still correct, and it must also reach agreement.',
+      'This works like `sync-crash`, except that a faulty node keeps running and can omit any of its messages in any round. A faulty node still sends correct values, and it must reach agreement like any other node.',
     messages: 'n (n - 1)',
     caveats: [
       'Every round can hit the worst case, because a node can crash only once but can omit messages repeatedly.',
@@ -85,7 +85,7 @@ function omissionResilience({ rule, n, f }: AgreementSetting): Resilience {
   return {
     holds,
     rule: needed,
-    condition: `sync-omission with ${rule} requires ${needed}, so ${n} nodes can tolerate at most ${most} ${most === 1 ? 'fault' : 'faults'}`,
+    condition: `sync-omission with the ${rule} rule requires ${needed}, so ${n} ${n === 1 ? 'node' : 'nodes'} can tolerate at most ${most} ${most === 1 ? 'fault' : 'faults'}`,
   };
 }
 
@@ -185,7 +185,7 @@ function mixedFactor(setting: AgreementSetting): Rational {
 /** Synchronous Byzantine agreement with a known bound on the distance between honest values. */
 export const syncFca: Algorithm = {
   model: 'sync-fca',
-  doc: 'Byzantine faults, n > 3f: ignores any value that is close to fewer than n - f values',
+  doc: 'Byzantine faults, n > 3f: keeps only values that are close to at least n - f values',
   source: 'Mahaney, Schneider 1985 (fast convergence algorithm)',
   ...TIMED_ROUNDS,
   tolerates: 'lies',

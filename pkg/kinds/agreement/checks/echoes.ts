@@ -32,11 +32,11 @@ export function auditEchoes(audit: Audit, node: NodeHistory, fact: RoundFact): v
     const distinct = new Set(ids);
     const least = quorumOf(setting);
     if (distinct.size < ids.length) {
-      violations.push(`${where} counted a vote for ${quote(value)} twice`);
+      violations.push(`${where} counted the same vote for the value ${quote(value)} twice`);
     }
     if (distinct.size < least) {
       violations.push(
-        `${where} advanced with ${distinct.size} of the ${least} required votes for ${quote(value)}`,
+        `${where} advanced with ${distinct.size} of the ${least} required votes for the value ${quote(value)}`,
       );
     }
     for (const id of distinct) {
@@ -62,7 +62,7 @@ function judgeSender(
     (echo) => echo.kind === kind && echo.round === round && same(echo.value, value),
   );
   if (echoed) return;
-  const text = `${where} counted an ${kind.toUpperCase()} for ${quote(value)} that ${sender.id} never sent`;
+  const text = `${where} counted an ${kind.toUpperCase()} for the value ${quote(value)} that ${sender.id} never sent`;
   if (sender.diedAbruptly || history.incompleteReason !== undefined) {
     doubts.push(`${text}. Some of ${sender.id}'s records are missing, so this may not be a bug`);
   } else {

@@ -37,7 +37,7 @@ export function auditWeights(
       arithmetic.toJson(nearestValue(arithmetic, output)),
     );
     if (!same(fact.value, want)) {
-      const text = `In round ${round}, ${node.id} had ${quote(fact.value)}`;
+      const text = `In round ${round}, ${node.id} had the value ${quote(fact.value)}`;
       violations.push(`${text}, but its weights give ${quote(want)}`);
     }
   }

@@ -7,6 +7,6 @@ export const asyncCrashSupport: ModelSupport = {
   contraction: {
     ...PLAIN.contraction,
     lowerBoundText: (setting, spread, epsilon) =>
-      `The worst-case lower bound on rounds for any algorithm is ${lowerBoundRounds(setting, spread, epsilon)} (Abraham and Stern 2026).`,
+      `In the worst case, any algorithm needs ${lowerBoundRounds(setting, spread, epsilon)} or more rounds (Abraham and Stern 2026).`,
   },
 };

@@ -45,7 +45,7 @@ function aboveInitialBound({ plan, exact }: AgreementHistory, rows: readonly Rou
     if (bound === undefined || compare(apart, bound) <= 0) return [];
     return [
       `In round ${round}, the spread was ${formatExact(apart)}, but the proven bound is ${formatExact(bound)} ` +
-        `(${formatExact(ratio ?? ZERO)} of the input spread).`,
+        `(${formatExact(ratio ?? ZERO)} times the input spread).`,
     ];
   });
 }

@@ -43,7 +43,7 @@ export const syncGraphSupport: ModelSupport = {
       const pace = provenGraphRate(plan);
       const narrows =
         pace &&
-        `, and to shrink by a factor of ${formatExact(pace.factor)} within ${count(pace.rounds, 'round')}`;
+        `, and to shrink to at most ${formatExact(pace.factor)} of its size within ${count(pace.rounds, 'round')}`;
       return `On this graph, the spread is proven never to grow${narrows ?? ''}.`;
     },
   },

@@ -26,7 +26,7 @@ export const syncMixedSupport: ModelSupport = {
     },
     {
       doc:
-        "In `sync-mixed`, nodes can't crash, and `agreement.mixed` must allow enough Byzantine nodes of the strategy's type. " +
+        "`sync-mixed` doesn't allow crashes, and `agreement.mixed` must allow enough Byzantine nodes of the strategy's type. " +
         'A strategy is symmetric if it sends the same value to all nodes, benign if it sends nothing, and asymmetric otherwise.',
       reads: ['nodes', 'agreement.mixed', 'faults.liars', 'faults.plan', 'faults.schedule'],
       check(experiment, refuse) {
@@ -52,7 +52,7 @@ export const syncMixedSupport: ModelSupport = {
         if (count <= most) return;
         refuse.withoutValue(
           'faults.liars',
-          `${liars.strategy} faults are ${kind}, and agreement.mixed allows at most ${most} of those, but the experiment has ${count}.`,
+          `The ${liars.strategy} strategy is ${kind}. agreement.mixed allows ${most} such ${most === 1 ? 'node' : 'nodes'}, but the experiment has ${count}.`,
         );
       },
     },

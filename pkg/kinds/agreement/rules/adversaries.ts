@@ -70,7 +70,7 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
       const field = 'faults.scheduler.node';
       if (strategy !== 'slow-node') {
         if (node !== undefined)
-          refuse(field, `${strategy} applies to all nodes. Remove this setting.`);
+          refuse(field, `The ${strategy} scheduler applies to all nodes. Remove this setting.`);
       } else if (node === undefined) refuse(field, 'slow-node requires a node ID.');
       else if (!hasNode(experiment, node)) refuse(field, noSuchNode(experiment));
     },

@@ -21,7 +21,7 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
     },
   },
   {
-    doc: "With `agreement.fPer: neighbourhood`, nodes can't crash, because the graph is checked only against its Byzantine nodes.",
+    doc: "Crashes aren't allowed with `agreement.fPer: neighbourhood`, because the check that the graph tolerates f faults counts only Byzantine nodes.",
     reads: ['nodes', 'agreement.fPer', 'faults.plan', 'faults.crash', 'faults.schedule'],
     check(experiment, refuse) {
       const { plan = [], crash } = experiment.faults;
@@ -29,7 +29,7 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
       if (!hasCrashes || experiment.agreement.fPer !== 'neighbourhood') return;
       refuse(
         'agreement.fPer',
-        "Nodes can't crash with this setting, because the graph is checked only against its Byzantine nodes. Use faults.liars with the silent-after strategy instead.",
+        "Crashes aren't allowed with this setting, because the check that the graph tolerates f faults counts only Byzantine nodes. To simulate a crash, use faults.liars with the silent-after strategy.",
       );
     },
   },

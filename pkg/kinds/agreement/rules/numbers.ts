@@ -36,14 +36,14 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
       if (!(epsilon < n * gap)) return;
       refuse(
         'agreement.epsilon',
-        `Doubles near the largest input (${largest}) are ${gap} apart, so the means of ${n} such values may ` +
-          `never get closer to each other than ${n * gap}. Use a larger epsilon or set agreement.arithmetic=rational.`,
+        `Near the largest input (${largest}), adjacent doubles are ${gap} apart, so rounding errors may ` +
+          `keep the ${n} nodes' values up to ${n * gap} apart. Use a larger epsilon or set agreement.arithmetic=rational.`,
       );
     },
   },
   {
     doc:
-      '`agreement.stop: rounds` and `local` require a rule with a proven factor, except that `rounds` also works if the inputs ' +
+      '`agreement.stop: rounds` and `local` require a rule with a proven contraction factor, except that `rounds` also works if the inputs ' +
       'are already within epsilon. The round count must fit within `agreement.maxRounds`, including one extra round for the `local` estimate.',
     reads: ['nodes', 'agreement'],
     check: checkRounds,
@@ -76,7 +76,7 @@ function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
     );
   } else if (unproven) {
     fail(
-      `There is no proven round count for ${setting.rule} in ${model} with n = ${setting.n} and ` +
+      `There is no proven round count for the ${setting.rule} rule in ${model} with n = ${setting.n} and ` +
         `f = ${setting.f}. Use stop: master.`,
     );
   } else

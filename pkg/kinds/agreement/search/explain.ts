@@ -52,7 +52,7 @@ function lastAgreement(
     const [left, right] = [history.exact(a.heldIn(round)), history.exact(b.heldIn(round))];
     if (left === undefined || right === undefined) continue;
     if (compare(spread([left, right]), epsilon) <= 0) {
-      return `Their values were last within epsilon in round ${round}`;
+      return `The last time their values were within epsilon of each other was in round ${round}`;
     }
   }
   return 'Their values were never within epsilon of each other';
@@ -71,10 +71,10 @@ function explainExhaustion(history: AgreementHistory): string | undefined {
   if (a === undefined || b === undefined || a === b) return undefined;
   return [
     `${names(gaveUp.map(({ id }) => id))} reached the round limit (${gaveUp[0]?.lastRound}) ` +
-      `without deciding. In round ${last.round}, ${a.id} had ` +
+      `without deciding. In round ${last.round}, ${a.id} had the value ` +
       `${quote(a.heldIn(last.round))} and ${b.id} had ${quote(b.heldIn(last.round))}. ` +
-      `The spread started at ${formatExact(before.spread)} and was still ${formatExact(last.spread)}, ` +
-      `and epsilon is ${quote(history.plan.epsilon)}. `,
+      `The spread started at ${formatExact(before.spread)} and was still ${formatExact(last.spread)} ` +
+      `(epsilon is ${quote(history.plan.epsilon)}). `,
     compareHeard(history, a, b, last.round),
   ].join('');
 }
@@ -87,7 +87,7 @@ function explainWidening(history: AgreementHistory, finding: Finding): string | 
   const [a, b] = furthestApart(history, row);
   if (a === undefined || b === undefined) return undefined;
   return (
-    `${detail} In round ${after}, ${a.id} had ${quote(a.heldIn(after))} and ${b.id} had ` +
+    `${detail} In round ${after}, ${a.id} had the value ${quote(a.heldIn(after))} and ${b.id} had ` +
     `${quote(b.heldIn(after))}. ${compareHeard(history, a, b, after)}`
   );
 }
@@ -108,7 +108,7 @@ function explainOutOfRange(history: AgreementHistory, finding: Finding): string 
       const list = heard.map(([from, json]) => `${quote(json)} from ${from}`).join(', ');
       const whose =
         strays.length === 0 ? '' : `. The value from ${strays[0]?.[0]} is outside the range`;
-      return `${finding.detail} The node computed it using ${list}${whose}.`;
+      return `${finding.detail} The node computed its value using ${list}${whose}.`;
     }
   }
   return undefined;

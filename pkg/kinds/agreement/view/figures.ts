@@ -231,7 +231,7 @@ function lieMarks(
     y: Math.min(high + edge, Math.max(low - edge, value)),
     shape: 'diamond',
     role: 'faulty',
-    text: `${from} sent ${formatShort(value, digitsFor(value, apart, DIGITS))} to ${namesOrCount(to)}`,
+    text: `${from} sent the value ${formatShort(value, digitsFor(value, apart, DIGITS))} to ${namesOrCount(to)}`,
   }));
 }
 
@@ -272,7 +272,7 @@ function spreadTitle(rows: readonly RoundRow[], bounds: readonly (Rational | und
   const [from = 0, ...later] = rows.map(({ spread }) => toNumber(spread));
   const to = later.at(-1) ?? from;
   if (!bounds.includes(undefined) && (to < from || to === 0))
-    return 'The values converge at least as fast as the proven bound';
+    return 'The values converge at least as fast as the proven bound requires';
   // The spread may have reached its final value long before the last round.
   const round =
     1 + [from, ...later].findLastIndex((apart) => formatShort(apart, 2) !== formatShort(to, 2));

@@ -53,7 +53,8 @@ function agreementSentence(result: AgreementResult): string {
     inputs !== undefined &&
     (compare(range.low, inputs.low) < 0 || compare(range.high, inputs.high) > 0);
   const failed = checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
-  const but = failed.length === 0 ? '' : `, but ${joinWords(failed)} failed`;
+  const noun = failed.length === 1 ? 'check' : 'checks';
+  const but = failed.length === 0 ? '' : `, but the ${joinWords(failed)} ${noun} failed`;
   const where = `${strays ? ', which is outside the range of honest inputs' : but}${failuresText(result)}`;
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
   const within = apart === 0 ? '' : ` to within ${formatRoundedUp(apart)}`;
@@ -94,7 +95,7 @@ function undecidedSentence(
   const apart = toNumber(spread(values));
   return apart === 0
     ? `No node decided, even though ${who} had the same value ${after}`
-    : `No agreement: ${after}, ${who} still differ by ${formatShort(apart, 2)}`;
+    : `No agreement: ${after}, ${who} are still ${formatShort(apart, 2)} apart`;
 }
 
 /** For example, ` (2 crashed)`. */
@@ -108,7 +109,7 @@ function failuresText({ nodes, faults }: AgreementResult): string {
   const parts = [
     ...(crashed.length === 0 ? [] : [`${crashed.length} crashed`]),
     ...(lied === 0 ? [] : [`${lied} showed Byzantine behavior`]),
-    ...(omitted === 0 ? [] : [`${omitted} omitted messages`]),
+    ...(omitted === 0 ? [] : [`${count(omitted, 'node')} omitted messages`]),
   ];
   return parts.length === 0 ? '' : ` (${joinWords(parts)})`;
 }
