@@ -43,7 +43,7 @@ export default {
           const [seen, own] = [state.members[other.id], other.state.members[other.id]];
           if (seen?.status === 'alive' && seen.meta === own.meta) return [];
           const text = seen === undefined ? 'unknown' : `${seen.status} with ${seen.meta}`;
-          return `${id} sees ${other.id} as ${text}, but ${other.id} is alive with ${own.meta}`;
+          return `${id} sees ${other.id} as ${text}, but ${other.id} is actually alive with ${own.meta}`;
         }),
       ),
   },

@@ -253,7 +253,7 @@ function abridge(
     largest >= HEAVY_FACTOR * (sizes[0] ?? Infinity);
   const [matters, others] = steps.some(isAccused)
     ? [isAccused, 'on other nodes']
-    : [isHeavy, 'without large messages'];
+    : [isHeavy, 'with no large messages'];
   const isFault = ({ node, actions }: SummaryStep): boolean =>
     node === MASTER || actions.some(({ kind }) => kind === 'crash');
   const kept = steps.some(matters) ? steps.filter((step) => isFault(step) || matters(step)) : steps;

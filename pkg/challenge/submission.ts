@@ -121,7 +121,7 @@ function chooseProgram(
   // Unmodified starter files all fail the same way, so it doesn't matter which one we pick.
   if (second === undefined || changed.length === 0) return only;
   throw refusal(
-    `contains more than one program, including ${only.file} and ${second.file}. Keep only one, or make sure that only the right one is named ${challenge.name}`,
+    `contains more than one program, including ${only.file} and ${second.file}. Keep only one, or name the one to grade "${challenge.name}" and give the others different names`,
   );
 }
 
@@ -204,7 +204,7 @@ function unpack(archive: string, folder: string): string {
         count += 1;
         if (bytes > BYTES_MAX || count > FILES_MAX)
           throw new RangeError(
-            `it contains more than ${FILES_MAX} files or more than ${BYTES_MAX / 2 ** 20} MiB`,
+            `it contains more than ${FILES_MAX} files or more than ${BYTES_MAX / 2 ** 20} MiB of data`,
           );
         return true;
       },

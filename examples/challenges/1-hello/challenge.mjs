@@ -44,7 +44,7 @@ export default {
         hints: [
           'Every node heard from the other four. How many numbers is it waiting for, and does it count its own?',
           "A node doesn't receive its own broadcast, so start by storing its own number.",
-          'Does the node count every value that it receives, even one that is 0 or equal to another?',
+          'Does the node count every value that it receives, including zeros and repeated values?',
         ],
       },
       'In which handler does a node find out that it has heard from every other node?',

@@ -75,7 +75,7 @@ export default {
         when: ({ nodes }) => nodes.some(({ isNamed, heard }) => isNamed && heard === 4),
         hints: [
           "A node heard from the other four and still didn't decide. What is it waiting for?",
-          'Does the node count every value that it receives, even one that is 0 or equal to another?',
+          'Does the node count every value that it receives, including zeros and repeated values?',
         ],
       },
       'What is the node still waiting for at the end of this run? Can it tell that the message will never arrive?',
@@ -101,7 +101,7 @@ export default {
       "Wait for n - f numbers, including the node's own, and then take their mean.",
     ],
     'decisions lie within the inputs': [
-      'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
+      'Which numbers went into this decision? If the node took a mean, did it divide by the number of values that it added up?',
     ],
   },
   next: 'Your nodes all decide now, but on different numbers. In "rounds", you\'ll bring their decisions closer together.',

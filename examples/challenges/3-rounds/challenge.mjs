@@ -94,7 +94,7 @@ export default {
           'Does the node round its value? The inputs can be equal or very close together, so a rounded value can fall outside their range.',
         ],
       },
-      'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
+      'Which numbers went into this decision? If the node took a mean, did it divide by the number of values that it added up?',
     ],
     'decisions are close': [
       {
@@ -107,7 +107,7 @@ export default {
       {
         when: ({ nodes }) => nodes.some(({ isNamed, sent }) => isNamed && sent >= 2 * 4),
         hints: [
-          'In the worst case, a round only cuts the spread to a quarter (or to half, if you use the midpoint). How many rounds does it take to get from 4 to 0.01?',
+          'In the worst case, a round only cuts the spread to a quarter (or to half, if you use the midpoint). How many rounds does it take to shrink a spread of 4 to 0.01?',
         ],
       },
       'Which numbers went into these two decisions?',
@@ -124,7 +124,7 @@ export default {
       },
       'Which value is the node waiting for? Could that value have arrived early, while the node was still in a previous round?',
       'Store early values by round, in heard[round]. When a round starts, all of its values may already be there.',
-      'Does the node count every value that it receives, even one that is 0 or equal to another?',
+      'Does the node count every value that it receives, including zeros and repeated values?',
     ],
   },
   next: 'So far, every node has been honest. In "liar", one node is Byzantine and sends false values.',

@@ -138,7 +138,7 @@ export default {
           'Does the node round its value? The inputs can be equal or very close together, so a rounded value can fall outside their range.',
         ],
       },
-      'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
+      'Which numbers went into this decision? If the node took a mean, did it divide by the number of values that it added up?',
     ],
     'decisions are close': [
       {

@@ -102,7 +102,7 @@ export default {
   hints: {
     'nodes stop early when the inputs are close': [
       'Two rounds are enough when the inputs are this close. How could a node figure that out?',
-      'After round 0, take the spread that the node saw, and count how many times you have to divide it by 4 to reach 0.01.',
+      'After round 0, take the spread that the node saw, and count how many times you have to divide that spread by 4 to reach 0.01.',
     ],
     'decisions lie within the inputs': [
       {
@@ -113,19 +113,19 @@ export default {
           'Does the node round its value? The inputs can be equal or very close together, so a rounded value can fall outside their range.',
         ],
       },
-      'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
+      'Which numbers went into this decision? If the node took a mean, did it divide by the number of values that it added up?',
     ],
     'decisions are close': [
       { when: sortsAsText, hints: [SORT_HINT] },
       {
         when: followedAnOutlier,
         hints: [
-          'One of these two nodes stopped earlier than the other, and the lowest or highest input pulled a decision toward it. Had the node that stopped early seen that input?',
+          'One of these two nodes stopped earlier than the other, and one of the decisions was pulled toward the lowest or highest input. Did the node that stopped early ever see that input?',
           'If every node discards the f lowest and the f highest values in round 0, the remaining values are within the range that each node saw.',
         ],
       },
       'Each round cuts the spread to a quarter or less. How many rounds do these inputs need?',
-      'Round that number up, and start counting after round 0.',
+      'Round up when you calculate how many rounds you need, and start counting after round 0.',
       'Other nodes may have seen a wider spread. If every node discards the f lowest and the f highest values in round 0, the remaining values are within the range that each node saw.',
     ],
     termination: [
@@ -133,12 +133,12 @@ export default {
         when: ({ nodes }) => nodes.some(({ decision }) => decision !== null),
         hints: [
           "Some nodes decided, but others didn't. Are the undecided nodes still waiting for a node that has stopped?",
-          "Mark a node's last message as final, so that the other nodes can reuse its value in all later rounds.",
+          "Mark a node's last message as final, so that the other nodes can reuse that message's value in all later rounds.",
         ],
       },
       'Is the node waiting for more than n - f values, or does it never reach its last round?',
       "Check how many rounds a node plans when the values that it saw are equal or almost equal. The logarithm of 0 isn't finite.",
-      'Does the node count every value that it receives, even one that is 0 or equal to another?',
+      'Does the node count every value that it receives, including zeros and repeated values?',
     ],
   },
   next: 'Your nodes now know when they\'re done. In "rumor", one node has to spread a large message to all the others.',

@@ -36,11 +36,11 @@ export default {
         ],
       },
       'Did the text reach the nodes that never decided? If not, which node could have sent it to them?',
-      'Once a node has the text, it should use a timer (see after) to keep telling the other nodes until it knows that they have it too.',
+      'Once a node has the text, it should keep telling the other nodes until it knows that they have the text too. To set a timer, call after().',
     ],
     'the text is not sent too often': [
       'Which messages account for most of the bytes? Is the text ever sent to a node that already has it?',
-      'Broadcast a short "I have it" message. A node that\'s missing the text should request it from one sender, and try another sender if it doesn\'t arrive in time.',
+      'Broadcast a short "I have it" message. A node that\'s missing the text should request it from one sender, and try another sender if the text doesn\'t arrive in time.',
     ],
   },
   next: 'So far, your nodes haven\'t had to know which node crashed. In "suspect", they have to find out.',

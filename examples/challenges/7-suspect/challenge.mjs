@@ -33,7 +33,7 @@ function withFaults(...schedule) {
 export default {
   title: 'Detect crashed nodes',
   minutes: 45,
-  idea: 'If you stop hearing from a node, it may have crashed, or the link between you may just be broken. Check with the other nodes before you declare it dead.',
+  idea: 'If you stop hearing from a node, it may have crashed, or your link to it may just be broken. Check with the other nodes before you declare it dead.',
   task: 'When a node crashes, every surviving node must declare it dead within one second by calling emit("dead", id). Never declare a live node dead. Any one of the four nodes may crash at any time, and any one link may be cut at any time. In runs without these faults, one message in ten may be lost. Messages take up to 20 ms.',
 
   experiment: (draw) => ({
@@ -58,7 +58,7 @@ export default {
       {
         when: ({ reason }) => reason.includes('only after'),
         hints: [
-          'The node detected the crash, but too late. Starting from the last sign of life, how long does it wait in total?',
+          'The node detected the crash, but too late. In total, how long does it wait after the last sign of life from a peer?',
           'The one-second limit has to cover your timeout, the interval between checks, and any messages that confirm the crash.',
         ],
       },
@@ -69,7 +69,7 @@ export default {
           'Treat the start of the run as the last sign of life from every node.',
         ],
       },
-      "Why didn't the node suspect its crashed peer? Was it still receiving something that looked like a sign of life?",
+      "Why didn't the node suspect its crashed peer? Was the node still receiving something that looked like a sign of life?",
       "Old heartbeats can circulate forever. Only count a heartbeat as a sign of life if its number is higher than any you've seen for that node.",
     ],
   },

@@ -46,8 +46,8 @@ export function parseNodeLine(text: string): NodeLine {
     return malformed(text, `has an unexpected key "${extra}" (allowed: src, dest, body, and id)`);
   }
   const { src, dest, body } = value;
-  if (typeof src !== 'string') return malformed(text, 'must have a "src" that is a string');
-  if (typeof dest !== 'string') return malformed(text, 'must have a "dest" that is a string');
+  if (typeof src !== 'string') return malformed(text, 'must have a string in its "src" field');
+  if (typeof dest !== 'string') return malformed(text, 'must have a string in its "dest" field');
   // As in Maelstrom, treat a missing body as empty.
   if (body === undefined || body === null) {
     return { kind: 'message', message: { src, dest, body: {} }, text: undefined };

@@ -85,7 +85,7 @@ export class Session {
     this.#nemesis = this.#createNemesis(random.fork('nemesis'));
     startServices(this.#network, random.fork('services'), (envelope) => {
       const { dest, body } = envelope.message;
-      const text = `sent ${jsonText(body.type)} to ${dest}, which never sends requests. Don't pass responses to your request handlers.`;
+      const text = `sent ${jsonText(body.type)} to ${dest}, but that service never sends requests. Don't pass responses to your request handlers.`;
       this.#recordOddity('reply-to-service', envelope, text);
     });
   }

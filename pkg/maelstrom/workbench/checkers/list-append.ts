@@ -65,7 +65,7 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
     const { key, value } = microOp;
     for (const element of jsonListOf(value)) {
       const writer = writers.get(key, element);
-      const saw = `${transaction.name} read ${nilOrJson(element)} in key ${nilOrJson(key)}`;
+      const saw = `${transaction.name}'s read of key ${nilOrJson(key)} included the element ${nilOrJson(element)}`;
       if (writer === undefined) {
         garbage.push(
           readCase(transaction, microOp, `${saw}, which no transaction appended`, { element }),
@@ -91,7 +91,7 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
     if (writer === undefined || writer === transaction) return [];
     const explanation =
       `${transaction.name} read an intermediate version of key ${nilOrJson(microOp.key)} that ends with ${nilOrJson(element)}, ` +
-      `but ${writer.name} appended more elements after that one`;
+      `but ${writer.name} appended that element and then went on to append more`;
     return [readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) })];
   });
 }
@@ -148,7 +148,7 @@ function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase
         !isRead && jsonKeyOf(key) === jsonKeyOf(microOp.key) && seen.has(jsonKeyOf(value)),
     );
     if (append === undefined) return [];
-    const explanation = `${transaction.name} read ${nilOrJson(append.value)} in key ${nilOrJson(append.key)} before the step in which it appended that element`;
+    const explanation = `${transaction.name} read the element ${nilOrJson(append.value)} from key ${nilOrJson(append.key)} before its own append of that element`;
     return [readCase(transaction, microOp, explanation, { element: append.value })];
   });
 }
@@ -161,7 +161,7 @@ function duplicateElements(transactions: readonly Transaction[]): readonly Anoma
       (element, i) => list.findIndex((e) => jsonKeyOf(e) === jsonKeyOf(element)) < i,
     );
     if (duplicate === undefined) return [];
-    const explanation = `${transaction.name} read ${nilOrJson(duplicate)} twice in key ${nilOrJson(microOp.key)}, but it was only appended once`;
+    const explanation = `${transaction.name}'s read of key ${nilOrJson(microOp.key)} included the element ${nilOrJson(duplicate)} twice, but that element was only appended once`;
     return [readCase(transaction, microOp, explanation, { duplicates: [duplicate] })];
   });
 }
@@ -191,7 +191,7 @@ function dirtyUpdates(
       if (writer.type === 'fail') failed ??= { writer, element };
       else if (failed !== undefined) {
         const explanation =
-          `${writer.name} appended ${nilOrJson(element)} to key ${nilOrJson(key)} after ` +
+          `${writer.name} appended ${nilOrJson(element)} to key ${nilOrJson(key)} after the element ` +
           `${nilOrJson(failed.element)}, which was appended by failed transaction ${failed.writer.name}`;
         const txns = [opToJson(failed.writer.op), opToJson(writer.op)];
         cases.push({ details: { key, values: [failed.element, element], txns }, explanation });

@@ -57,7 +57,7 @@ export function checkRwRegister(
   const reads = garbage.length === 1 ? 'A read' : `${garbage.length} reads`;
   const warning =
     `${reads} returned a value that was never written. For example, ${first.explanation}. ` +
-    'A key that was never written should be read as null.';
+    'Reading a key that was never written should return null.';
   return { ...result, warning };
 }
 
@@ -95,7 +95,7 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
     if (writer === undefined || writer === transaction) return [];
     const explanation =
       `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
-      `which ${writer.name} wrote and then overwrote`;
+      `a value that ${writer.name} wrote and then overwrote`;
     return [readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) })];
   });
 }
@@ -256,5 +256,5 @@ function explainRegisterEdge(
   if (relation === 'wr')
     return `${from} wrote key ${nilOrJson(key)} = ${nilOrJson(value)}, which ${to} read`;
   const verb = relation === 'ww' ? 'wrote' : 'read';
-  return `${from} ${verb} key ${nilOrJson(key)} = ${nilOrJson(value)}, which came before the ${nilOrJson(next)} that ${to} wrote`;
+  return `${from} ${verb} key ${nilOrJson(key)} = ${nilOrJson(value)}, which came before ${to}'s write of the value ${nilOrJson(next)}`;
 }

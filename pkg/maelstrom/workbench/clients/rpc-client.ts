@@ -79,7 +79,11 @@ export class RpcClient {
         inReplyTo === undefined
           ? 'is missing'
           : `must be an integer, but got ${fieldText(inReplyTo)}`;
-      onOddity('unasked', envelope, `in_reply_to in a message to ${this.endpoint} ${found}`);
+      onOddity(
+        'unasked',
+        envelope,
+        `the in_reply_to field of a message to ${this.endpoint} ${found}`,
+      );
     } else if (inReplyTo === this.#lastMsgId && this.#answered) {
       onOddity(
         'second-reply',

@@ -20,8 +20,8 @@ export function lowRateWarning(
   const seconds = ((started.at(-1)?.time ?? 0) - (started[0]?.time ?? 0)) / NS_PER_S;
   if (rate * seconds < EXPECTED_MIN || count >= SHARE_MIN * rate * seconds) return undefined;
   return (
-    `The run started only ${Math.round(count / seconds)} of the requested ${rate} operations per second, because each of the ` +
-    `${concurrency} clients waits for a response before sending its next request. Use more clients (--concurrency ` +
-    `${2 * concurrency}) or a less busy machine.`
+    `The run started only ${Math.round(count / seconds)} of the requested ${rate} operations per second, because each client ` +
+    `waits for a response before sending its next request. Raise the number of clients from ${concurrency} (try --concurrency ` +
+    `${2 * concurrency}), or use a less busy machine.`
   );
 }

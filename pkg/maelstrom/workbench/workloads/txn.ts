@@ -11,7 +11,7 @@ import { transactionSource } from '../generators/transactions.ts';
 export const listAppendWorkload = txnWorkload({
   name: 'txn-list-append',
   doc:
-    'Execute the reads (`["r", key, null]`) and appends (`["append", key, value]`) in each transaction in order. ' +
+    'Execute each transaction\'s reads (`["r", key, null]`) and appends (`["append", key, value]`) in order. ' +
     'Respond with the same transaction, filling in the list for each read (null if the key was never written).',
   write: 'append',
   check: checkListAppend,
@@ -20,7 +20,7 @@ export const listAppendWorkload = txnWorkload({
 export const rwRegisterWorkload = txnWorkload({
   name: 'txn-rw-register',
   doc:
-    'Execute the reads (`["r", key, null]`) and writes (`["w", key, value]`) in each transaction in order. ' +
+    'Execute each transaction\'s reads (`["r", key, null]`) and writes (`["w", key, value]`) in order. ' +
     'Respond with the same transaction, filling in the value for each read (null if the key was never written).',
   write: 'w',
   check: checkRwRegister,

@@ -30,7 +30,7 @@ export function lostUpdates(transactions: readonly Transaction[]): readonly Anom
       details: { key, value, txns: by.map(({ op }) => opToJson(op)) },
       explanation:
         `${by.map(({ name }) => name).join(' and ')} each read key ${nilOrJson(key)} = ${nilOrJson(value)} and then wrote ` +
-        `to it, so none of them saw another's update`,
+        `to that key, so none of these transactions saw another's update`,
     }));
 }
 
@@ -71,12 +71,12 @@ export function unexpectedSteps(transactions: readonly Transaction[]): readonly 
           ? 'is missing from the response'
           : `came back as ${nilOrJson(answered[at])}`;
       const explanation =
-        `step ${at + 1} of ${transaction.name}, ${nilOrJson(requested[at] ?? null)}, ${answer}. ` +
+        `step ${at + 1} of ${transaction.name} (${nilOrJson(requested[at] ?? null)}) ${answer}. ` +
         'Respond with the same steps, replacing only the null in each read';
       return [{ details, explanation }];
     }
     if (answered.length === requested.length) return [];
-    const explanation = `${transaction.name} has ${requested.length} steps, but its response has ${answered.length}`;
+    const explanation = `${transaction.name}'s request and response have different numbers of steps (${requested.length} and ${answered.length})`;
     return [{ details, explanation }];
   });
 }
