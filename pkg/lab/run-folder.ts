@@ -139,13 +139,11 @@ export function assertOwnFolder(path: string, { mark, source }: Ownership): void
   const config = join(path, CONFIG);
   if (!exists(config)) return;
   if (source !== undefined && exists(source) && realpathSync(source) === realpathSync(config)) {
-    throw new Error(
-      `The folder's ${CONFIG} is the experiment file itself and would be overwritten.`,
-    );
+    throw new Error(`The folder's ${CONFIG} is your experiment file, and it would be overwritten.`);
   }
   if (!exists(join(path, mark))) {
     throw new Error(
-      `The folder contains a ${CONFIG} that Murmuration didn't create and would overwrite.`,
+      `The folder's ${CONFIG} wasn't created by Murmuration, and it would be overwritten.`,
     );
   }
 }

@@ -41,8 +41,9 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
   const fields = differingFields(comparableForm(a), comparableForm(b));
   const code = stored.code === undefined ? undefined : differingCode(stored.code, now.code);
   const clauses = [
-    fields.length > 0 && `the experiment differs in ${shortList(fields, LISTED_MAX, LISTED_MAX)}`,
-    code !== undefined && `the code differs in ${code}`,
+    fields.length > 0 &&
+      `the experiment has different settings for ${shortList(fields, LISTED_MAX, LISTED_MAX)}`,
+    code !== undefined && `the code in ${code} is different`,
   ].filter((clause) => clause !== false);
   return clauses.length === 0 ? undefined : clauses.join(', and ');
 }

@@ -34,7 +34,7 @@ export function settingMismatch(
   const [path, text] =
     Object.entries(settings).find(([name, value]) => value !== textAt(config, name)) ?? [];
   if (path === undefined) return undefined;
-  return `${id} was started with ${path} = ${text}, but the master has ${textAt(config, path)}. Pass the same --set option to the master`;
+  return `${id} was started with ${path} set to ${text}, but on the master it's ${textAt(config, path)}. Pass the same --set option to the master`;
 }
 
 const VALUE_CHARS_MAX = 60;
@@ -71,7 +71,7 @@ export function fileMismatch(
     .filter((path) => file[path] !== own[path] && (path !== 'seed' || path in file))
     .map(
       (path) =>
-        `${path} is ${file[path] ?? 'unset'} here and ${own[path] ?? 'unset'} on the master`,
+        `${path} is ${file[path] ?? 'unset'} on ${id} but ${own[path] ?? 'unset'} on the master`,
     );
   if (differences.length === 0) return undefined;
   const more = differences.length - DIFFERENCES_SHOWN;

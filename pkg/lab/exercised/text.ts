@@ -17,7 +17,8 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
     const add = (part: string[], number: number): void => {
       // If a fault kind is shown without a count, putting it in more than one list would be confusing.
       if (number === 0 || (one === undefined && part !== tested && effective > 0)) return;
-      part.push(one === undefined ? many : count(number, one, many));
+      if (kind === 'lie' && part === tested) part.push('forged or omitted messages');
+      else part.push(one === undefined ? many : count(number, one, many));
     };
     add(tested, effective);
     if (kind !== 'restart') add(idle, began - effective);
@@ -63,8 +64,8 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
     const { began = 0, effective } = exercised.faults[kind] ?? {};
     if (effective === undefined) return [];
     const isIdleTold = began > effective && FAULT_KIND_INFO[kind].one !== undefined;
-    const lack = kind === 'restart' ? 'no node came back up' : 'no effect';
-    const idle = isIdleTold ? ` (${lack} in ${formatInteger(began - effective)} more)` : '';
+    const lack = kind === 'restart' ? 'no node came back up' : 'they had no effect';
+    const idle = isIdleTold ? ` (${lack} in ${count(began - effective, 'other run')})` : '';
     return [[capitalize(FAULT_KIND_INFO[kind].many), `${share(effective)}${idle}`]];
   });
   const checksByRuns = groupBy(Object.entries(exercised.checks), ([, made]) => made);
@@ -130,7 +131,7 @@ export function passedSentence(
   const some = `${formatInteger(tally.pass)} of ${count(runs, 'run')}${scope} ${passed}`;
   if (open > 0) return `${none}, but ${open} of ${runs} ${wasOrWere(open)} inconclusive.`;
   if (missing > 0)
-    return `${vacuous === 0 ? all : some}, and ${missing} ${wasOrWere(missing)} never run.`;
+    return `${vacuous === 0 ? all : some}, but ${count(missing, 'more run')} ${wasOrWere(missing)} never completed.`;
   if (
     check !== undefined &&
     runs > 0 &&

@@ -16,7 +16,7 @@ export function launchFor(
   const hasHosts = isCounted ? nodes.hosts !== undefined : nodes.some((node) => node.host);
   if (launch === undefined) {
     if (engine === 'sim' || !hasHosts) return undefined;
-    const missing = `Some nodes run on other machines. Specify how to start programs there, for example --launch 'ssh {host}'.`;
+    const missing = `The experiment places some nodes on other machines. Specify how to start programs there, for example --launch 'ssh {host}'.`;
     throw new LabError('ERR_LAUNCH', missing);
   }
   const prefix = parseLaunch(launch);

@@ -54,7 +54,7 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
   return [
     `Wrote ${ids.length + 1} scripts to ${path}: master.sh, ${ids[0]}.sh ... ${ids.at(-1)}.sh`,
     `Run each script in its own terminal, in any order, within ${fixed.master.joinMs / 1000} s.`,
-    'To use another host, copy the folder there and set MURMURATION to the install directory on that host.',
+    'To run a script on another host, copy the folder there and set the MURMURATION environment variable to the install directory on that host.',
     'Then, in config.yaml, set master.ip and the node addresses to addresses that every host can reach.',
     '',
   ].join('\n');

@@ -97,7 +97,7 @@ function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes)
   const factor = algorithm.nodesPerFault(stop);
   const failures = lie.length + crash.length;
   if (failures > setting.f && failures <= most) {
-    return `With f = ${failures}, ${n} nodes would tolerate this.`;
+    return `With f set to ${failures}, the same ${n} nodes would tolerate these faults.`;
   }
   const condition = `n must be greater than ${factor === 1 ? '' : factor}f`;
   return `${n} nodes can tolerate at most ${counted(most, 'faulty node')}, because ${condition}.`;

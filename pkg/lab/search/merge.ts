@@ -117,9 +117,11 @@ export function readPart(
   );
   const difference =
     differenceOf(part, task) ??
-    (options.length === 0 ? undefined : `the command differs in ${options.join(' and ')}`);
+    (options.length === 0
+      ? undefined
+      : `it was run with different settings for ${options.join(' and ')}`);
   if (difference !== undefined) {
-    const message = `This part is from a different search (${difference}). Run it again, or merge using the same code and options as the parts.`;
+    const message = `This part is from a different search (${difference}). Rerun the part, or merge with the same code and options that the parts used.`;
     throw new LabError('ERR_PARTS', message);
   }
   if (part.edited !== undefined)

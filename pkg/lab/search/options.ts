@@ -32,5 +32,5 @@ export function searchProblem(
   const known = KIND_LIST.filter(([, kind]) => kind.search.swarm !== undefined).map(
     ([name]) => name,
   );
-  return `${prefix}swarm supports only ${known.join(' and ')} experiments, not ${config.experiment}. Omit it to run this experiment with different seeds.`;
+  return `${prefix}swarm supports only ${known.join(' and ')} experiments, not ${config.experiment} experiments. Omit ${prefix}swarm to run this experiment with different seeds.`;
 }

@@ -21,7 +21,7 @@ export function shrunkFile(counterexample: Counterexample, command: string): str
     ...(reason === undefined
       ? []
       : [
-          `This experiment opts in to running outside its fault model, so no guarantees apply: ${reason}.`,
+          `This experiment opts in to running outside its fault model, so no guarantees apply. The cause is ${reason}.`,
         ]),
     `Found with seed ${seed} and shrunk${nodesText(counterexample)} in ${tries} ${tries === 1 ? 'attempt' : 'attempts'}.${reseeded} ${shrinkingSentences(counterexample).join(' ')}`,
   ];
@@ -60,7 +60,7 @@ export function shrinkingSentences(found: Omit<Counterexample, 'config'>): reado
   const { otherChecks, othersTried, othersFailing, ordered, needsOvertaking } = found;
   return [
     otherChecks !== undefined &&
-      `The shrunk test case also fails ${joinWords(otherChecks.map((name) => `"${name}"`))}.`,
+      `The shrunk test case also fails the ${joinWords(otherChecks.map((name) => `"${name}"`))} ${otherChecks.length === 1 ? 'check' : 'checks'}.`,
     unfinishedSentence(found),
     othersTried !== 0 &&
       `The shrunk test case ${othersFailing === 0 ? 'fails' : 'also fails'} on ${othersFailing} of ${othersTried} other seeds in the simulator.`,

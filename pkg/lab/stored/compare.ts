@@ -34,7 +34,7 @@ export function compareRuns(a: StoredRun, b: StoredRun): Comparison {
   if (first !== second) {
     throw new LabError(
       'ERR_COMPARE',
-      `Can't compare different kinds of experiments: ${a.folder} is ${first}, but ${b.folder} is ${second}. Choose two runs of the same kind.`,
+      `Can't compare different kinds of experiments. The kind is "${first}" in ${a.folder} but "${second}" in ${b.folder}. Choose two runs of the same kind.`,
     );
   }
   const both = (fieldsOf: (run: StoredRun) => Fields): readonly Difference[] =>

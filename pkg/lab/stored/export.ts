@@ -78,7 +78,7 @@ export function exportFigures(
     const charts = figures.filter(({ kind }) => kind !== 'table').length;
     if (isFile && charts !== 1)
       throw new Error(
-        `An SVG file holds one figure, but there are ${charts}. Specify a folder, or choose a figure with --y or --figure.`,
+        `An SVG file holds exactly one figure, but there are ${charts} figures to export. Specify a folder, or choose a figure with --y or --figure.`,
       );
     makeFolder(isFile ? dirname(out) : out);
     return figures.flatMap((figure, index) => {

@@ -39,7 +39,7 @@ export class StoredRun {
     if (holds === 'run') return new StoredRun(folder, readResult(join(folder, 'result.json')));
     const where = exists(page)
       ? `Its report is at ${page}`
-      : "It has no report because it's only one part or it didn't finish";
+      : "It has no report, because it either didn't finish or is only one shard";
     throw noRun(`${folder} contains a ${holds}, not a single run. ${where}`);
   }
 
@@ -98,7 +98,7 @@ export class StoredRun {
       if (code !== undefined) return code;
       throw new LabError(
         'ERR_TRACE',
-        `Can't check the run because its code (${[...files.keys()].join(', ') || 'a .js file'}) in ${this.folder} has been changed or removed.`,
+        `Can't check the run because its code (${[...files.keys()].join(', ') || 'a .js file'}) was changed or removed from ${this.folder}.`,
       );
     };
     return kindOf<K>(plan).mapUserCode?.(plan, codeOf) ?? plan;

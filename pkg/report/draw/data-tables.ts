@@ -83,7 +83,9 @@ export function tableHtml({ name, columns, rows }: DataTable, exact = true): str
         (row) => `<tr>${row.map((v, i) => `<td${classes[i] ?? ''}>${cell(v)}</td>`).join('')}</tr>`,
       ),
     '</tbody></table>',
-    more > 0 ? `<p>${more.toLocaleString('en')} more rows aren't shown.</p>` : '',
+    more > 0
+      ? `<p>${more.toLocaleString('en')} more ${more === 1 ? "row isn't" : "rows aren't"} shown.</p>`
+      : '',
   ].join('');
 }
 

@@ -199,7 +199,7 @@ export class GuidedTour {
     const dropped = STORY[this.#index]?.dropped ?? 0;
     if (dropped === 0) return;
     this.#sorted.append(
-      element('p', {}, 'First round, sorted (forged values boxed):'),
+      element('p', {}, 'Round 1 values, sorted (forged ones are boxed):'),
       ...WATCHED.map((node) => sortedRow(sortedValues(run, node, dropped))),
     );
   }
