@@ -42,7 +42,7 @@ export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
       if (durationMs < master.runMs) return;
       refuse(
         'master.runMs',
-        `must be more than the ${durationMs} ms that the client requests take`,
+        `must be greater than ${durationMs} ms to leave time for all client requests`,
       );
     },
   },

@@ -60,7 +60,7 @@ function broadcastSummary({ measures, checks }: BroadcastResult): string {
   const { broadcasts, lost, neverRead, stableLatencies } = measures;
   const values = count(broadcasts, 'value');
   if (verdictOfCheck(checks, 'nothing-lost') === 'pass') {
-    return `All ${values} reached every surviving node, and reads were stale for up to ${duration(stableLatencies['1'] ?? 0)}`;
+    return `${broadcasts === 1 ? 'The value' : `All ${values}`} reached every surviving node, and reads were stale for up to ${duration(stableLatencies['1'] ?? 0)}`;
   }
   if (checks.some(({ code }) => code === 'no-survivors')) return 'No nodes survived';
   if (broadcasts === 0) return 'No values were broadcast';
@@ -74,7 +74,10 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
   const { operations, broadcasts, messagesPerOp, lost, neverRead, stableLatencies } = measures;
   const quantiles = Object.entries(stableLatencies)
     .toSorted(([a], [b]) => Number(a) - Number(b))
-    .map(([quantile, ms]) => `${quantile}: ${duration(ms)}`);
+    .map(([quantile, ms]) => {
+      const labels: Record<string, string> = { '0': 'min', '0.5': 'median', '1': 'max' };
+      return `${duration(ms)} (${labels[quantile] ?? `p${Math.round(100 * Number(quantile))}`})`;
+    });
   const lines = [
     [
       'Load:',
@@ -85,11 +88,11 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
       'Latency:',
       quantiles.length === 0
         ? 'No value reached all nodes.'
-        : `Quantiles of the time from a broadcast to the last read that missed it (${quantiles.join(', ')})`,
+        : `After a broadcast, reads were stale for ${quantiles.join(', ')}.`,
     ],
     [
       'Lost:',
-      `${count(lost, 'value')} reached only some nodes, and ${neverRead} ${wasOrWere(neverRead)} never read.`,
+      `${count(lost, 'value')} reached only some nodes, and ${count(neverRead, 'value')} ${wasOrWere(neverRead)} never read.`,
     ],
   ] as const;
   return titledLines(lines, width);
@@ -174,7 +177,7 @@ function latencyFigure({ stable, stableLatencies }: BroadcastMeasures): TableFig
     .map(([quantile, ms]) => [`${Number((100 * Number(quantile)).toFixed(1))}%`, ms] as const);
   return {
     kind: 'table',
-    title: `Half of the values appeared in every read after ${duration(stableLatencies['0.5'] ?? 0)}`,
+    title: `Within ${duration(stableLatencies['0.5'] ?? 0)} of being broadcast, half of the values were visible to every read`,
     caption: `The time from a broadcast to the last read that missed its value, across ${count(stable, 'value')}. The time is 0 if no read missed the value.`,
     columns: ['Percentile', 'Latency (ms)'],
     rows,

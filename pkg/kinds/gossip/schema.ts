@@ -107,7 +107,7 @@ const stop = z
     z.strictObject({
       coin: z.int().min(1).max(1000).meta({
         description:
-          'Each time a node sends a rumor, the node stops spreading that rumor with probability 1/k (see `feedback`).',
+          'Each time a node sends a rumor, it stops spreading that rumor with probability 1/k, where k is this value (see `feedback`).',
       }),
       feedback: z.boolean().default(true).meta({
         description: 'Only count a send if the recipient already knew the rumor.',

@@ -54,7 +54,7 @@ export class RumorDeadline {
     if (this.#history.endsAt === Infinity) return undefined;
     const { horizonMs } = RELIABLE_DEFAULTS;
     return due > at + horizonMs
-      ? `nodes forget a rumor after ${duration(horizonMs)}, which may have been too soon`
+      ? `nodes forget a rumor after ${duration(horizonMs)}, which may not have been long enough to deliver it`
       : undefined;
   }
 

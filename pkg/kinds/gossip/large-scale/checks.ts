@@ -173,7 +173,7 @@ function checkMass(history: LargeScaleHistory): Outcome {
   return conclude({
     violations: [
       !(held.off <= roundingAllowance(history, held.largest)) &&
-        `A node's mass is off by ${held.off}, based on what it sent and received`,
+        `A node's mass differs by ${held.off} from what its sent and received messages imply`,
       !isExplained &&
         `The final values sum to ${held.mass} (expected: ${held.inputs}), and the weights sum to ${held.weight} (expected: ${crowd.nodes})`,
     ],
@@ -203,7 +203,7 @@ function checkAverage(history: LargeScaleHistory): Outcome {
   return conclude({
     violations: [
       !(distance <= allowed) &&
-        `A node ended ${formatShort(distance, 3)} away from ${formatShort(settled)} ${limit}`,
+        `A node's final estimate was ${formatShort(distance, 3)} away from the common value ${formatShort(settled)} ${limit}`,
     ],
     doubts: [doubt],
     excuse:
@@ -211,7 +211,7 @@ function checkAverage(history: LargeScaleHistory): Outcome {
       (isGuaranteed
         ? undefined
         : 'convergence is only guaranteed with enough cycles and no crashes or lost messages'),
-    confirmed: `All nodes ended within ${formatRoundedUp(distance)} of ${formatShort(settled)} ${limit}.`,
+    confirmed: `All final estimates were within ${formatRoundedUp(distance)} of ${formatShort(settled)} ${limit}.`,
   });
 }
 

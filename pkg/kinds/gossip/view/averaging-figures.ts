@@ -114,7 +114,7 @@ export function averagingTitle(report: AveragingReport): string {
     case 'biased':
       return `The nodes converge to ${formatMean(settled, report)}, which is ${formatShort(Math.abs(bias), 2)} ${bias > 0 ? 'above' : 'below'} the mean of the inputs`;
     case 'apart':
-      return `The estimates ${distance > range ? 'diverge and ' : ''}finish as far as ${formatRoundedUp(distance + Math.abs(bias))} from the mean`;
+      return `The estimates ${distance > range ? 'diverge and ' : ''}end up as much as ${formatRoundedUp(distance + Math.abs(bias))} away from the mean`;
   }
 }
 

@@ -52,8 +52,8 @@ export function membershipFigures(history: GossipHistory): readonly Figure[] {
       kind: 'spans',
       title: titleOf(history),
       caption:
-        'Each block shows a node that was faulty or suspected, with faults shaded. Each row shows how one observer ' +
-        'saw it.' +
+        'Each block covers one node that was faulty or suspected, with its faults shaded. Each row shows ' +
+        "one observer's view of that node." +
         (neverSuspected.length === 0
           ? ''
           : ` No node ever suspected ${neverSuspected.length > 6 ? `the other ${neverSuspected.length} nodes` : namesOrCount(neverSuspected)}.`) +
@@ -123,7 +123,7 @@ function titleOf(history: GossipHistory): string {
     return `Some nodes didn't detect that ${namesOrCount(unnoticed)} had stopped`;
   if (detections.length > 0) {
     const slowest = detections.reduce((most, { ms }) => Math.max(most, ms), 0);
-    return `${namesOrCount(stopped)} stopped, and all other nodes detected it within ${duration(slowest)}`;
+    return `${namesOrCount(stopped)} stopped, and all other nodes noticed within ${duration(slowest)}`;
   }
   const states = new Set(viewChanges(history).map(({ state }) => state));
   if (states.has('dead')) return "Nodes that couldn't reach each other declared each other dead";

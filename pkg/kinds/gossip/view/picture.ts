@@ -53,7 +53,7 @@ export class GossipPicture {
     const heard = published === 0 ? 0 : deliveries / (published * Math.max(1, of - 1));
     return [
       `  Started:   ${bar(published / count)} ${published} of ${count} rumors`,
-      `  Delivered: ${bar(heard)} ${deliveries} times, ${everywhere} to all nodes`,
+      `  Delivered: ${bar(heard)} ${deliveries} times (finished rumors: ${everywhere})`,
     ];
   }
 
@@ -67,7 +67,7 @@ export class GossipPicture {
       if (ids.length > NODES_MAX && suspect + dead === 0) return [];
       // Truncate before coloring, because color codes take no width.
       const text = truncate(
-        `  ${id.padEnd(6)} seen as alive by ${alive}, suspect by ${suspect}, dead by ${dead}`,
+        `  ${id.padEnd(6)} seen as alive by ${alive} of its peers, suspect by ${suspect}, dead by ${dead}`,
         width,
       );
       if (dead > 0) return colours.red(text);

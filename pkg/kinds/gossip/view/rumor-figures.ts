@@ -143,7 +143,7 @@ function treesFigure(
   const places = indicesById(plan.ids);
   return {
     kind: 'trees',
-    title: `Rumor ${slowest.spread.id} took at most ${count(lastDeliveryHop(slowest.spread), 'hop')}`,
+    title: `Rumor ${slowest.spread.id} took at most ${count(lastDeliveryHop(slowest.spread), 'hop')} to reach a node`,
     caption:
       'Each line connects a node to the peer that first delivered the rumor to it.' +
       samplingNote(shown.length, timelines.length, 'rumors'),
