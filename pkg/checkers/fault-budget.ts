@@ -82,9 +82,9 @@ export class FaultBudget {
   excessAmong(nodes: readonly NodeFailures[]): string | undefined {
     const killed = nodes.filter(({ diedUnplanned }) => diedUnplanned).map(({ id }) => id);
     if (killed.length > 0 && this.#receivers !== undefined)
-      return `${names(killed)} crashed unexpectedly, and the graph was validated only for the nodes in faults.liars`;
+      return `${names(killed)} crashed unexpectedly, and the check that the graph tolerates f faults counts only the nodes in faults.liars`;
     const faulty = killed.length === 0 ? 0 : this.faultyAmong(nodes).length;
     if (faulty <= this.f) return undefined;
-    return `${names(killed)} crashed unexpectedly, for a total of ${count(faulty, 'faulty node')} (limit: ${this.f})`;
+    return `${names(killed)} crashed unexpectedly, which brought the total to ${count(faulty, 'faulty node')} (limit: ${this.f})`;
   }
 }

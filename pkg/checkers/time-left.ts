@@ -48,5 +48,5 @@ export function lackOfTimeExcuse(
   if (observedUntil >= due) return undefined;
   return due === Infinity
     ? 'faults lasted until the end of the run'
-    : `the run ended after ${duration(observedUntil)}, but this can take up to ${duration(due)}`;
+    : `the run ended after ${duration(observedUntil)}, and the protocol is allowed up to ${duration(due)}`;
 }

@@ -12,14 +12,14 @@ import type { ProtocolLiar, UserMessage } from './plan.ts';
 /** What each strategy does, for the documentation. */
 export const LIAR_DOCS: Readonly<Record<ProtocolLiar, string>> = {
   equivocate:
-    'runs two honest copies of the node that have different inputs and see messages in different orders, and shows each copy to half of the peers',
+    'runs two honest copies of the node, each with its own input and message order, and shows each copy to half of the peers',
   forge:
     'sends half of the peers forged messages, in which some fields are replaced with values seen in other messages',
   silent: 'sends nothing',
   omit: 'drops half of its messages',
   replay: 'replaces half of its messages with earlier ones',
   alter:
-    'changes the numbers, strings, and booleans in its messages, making different changes for each half of the peers',
+    'changes the numbers, strings, and booleans in its messages, so that the two halves of its peers see different values',
 };
 
 type Send = Extract<Effect<UserMessage>, { kind: 'send' }>;

@@ -65,7 +65,7 @@ export class CheckModule {
     const onRead = (name: string): void => {
       if (!this.#isCalling) return;
       this.refuse(
-        `${name} is a top-level variable that handlers change, and each node has its own copy. Keep it in node.state.`,
+        `${name} is a top-level variable that your handlers modify, so checks can't read it (each node has its own copy). Move it into node.state.`,
       );
     };
     const stale = code === protocol ? changed : [];
@@ -88,7 +88,7 @@ export class CheckModule {
       declared: (name) =>
         name.includes('<') && !hasDebugger()
           ? this.refuse(
-              `The state refers to ${name}, which is inside a closure that can't be read here. Declare it at the top level of the file.`,
+              `The state refers to ${name}, which is inside a closure that checks can't read. Move the declaration to the top level of the file.`,
             )
           : (declared ??= findDeclared()).get(name),
       isCompared: (name) => this.#isCompared(name),
@@ -169,7 +169,7 @@ export class CheckModule {
     const name = this.#capturedBy.get(judge);
     if (name !== undefined)
       this.refuse(
-        `${name} is a variable that handlers change, and each node has its own copy. Keep it in node.state.`,
+        `${name} is a variable that your handlers modify, so checks can't read it (each node has its own copy). Move it into node.state.`,
       );
   }
 

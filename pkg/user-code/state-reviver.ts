@@ -187,7 +187,7 @@ export class StateReviver {
         typeof key === 'symbol' || key === 'toJSON' || key in target
           ? Reflect.get(target, key, receiver)
           : this.#options.refuse(
-              `${path} is a Proxy, so its value for ${key} can't be recorded. Use an ordinary object.`,
+              `${path} is a Proxy, so its "${key}" property can't be recorded. Use an ordinary object.`,
             ),
     });
   }

@@ -23,7 +23,7 @@ export const broadcastSplit: ByzantineStrategy = {
 /** Misreports which broadcasts it has delivered. */
 export const witnessLies: ByzantineStrategy = {
   kind: 'liar',
-  doc: "reports values that it hasn't accepted, either from all nodes or from a random subset",
+  doc: "reports values that it hasn't accepted, claiming to have them from all nodes or from a random subset",
   needs: 'report',
   create: ({ lens, correct, random }) => ({
     send(_to, body) {
@@ -49,7 +49,7 @@ export const witnessLies: ByzantineStrategy = {
  */
 export const gradeSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'makes only the upper half of the nodes accept its value (with grade 1), once',
+  doc: 'gets only the upper half of the nodes to accept its value (with grade 1), which works only once',
   needs: 'quote',
   create: splitGrades,
 };

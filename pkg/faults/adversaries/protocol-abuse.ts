@@ -24,7 +24,7 @@ const UNREACHABLE_ROUND = Number.MAX_SAFE_INTEGER;
 /** Tries to exhaust other nodes' memory with messages for future rounds. */
 export const futureFlood: ByzantineStrategy = {
   kind: 'liar',
-  doc: `also sends extreme values for the next ${ROUNDS_AHEAD} rounds and for an unreachable round`,
+  doc: `also sends extreme values for the next ${ROUNDS_AHEAD} rounds and for a round that will never be reached`,
   create: ({ lens }) => ({
     send(_to, body) {
       const honest = lens.read(body);

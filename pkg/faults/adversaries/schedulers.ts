@@ -10,7 +10,7 @@ import type { Scheduler, SchedulerContext } from './adversary.ts';
  */
 export const slowSide: Scheduler = {
   kind: 'scheduler',
-  doc: "delays each group's messages from the f most distant honest nodes in the other group",
+  doc: 'delays the messages that each group receives from the f most distant honest nodes in the other group',
   isSlow: isFarthest,
 };
 

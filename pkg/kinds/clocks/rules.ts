@@ -106,7 +106,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       refuse(
         'clocks.periodMs',
         periodMs === undefined
-          ? "No period is long enough, because the clocks start too far apart or drift faster than they're corrected."
+          ? 'No period is long enough, because the clocks either start too far apart or drift faster than they can be corrected.'
           : `must be at least ${periodMs} ms for these clock offsets and message delays`,
       );
     },

@@ -61,7 +61,7 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
       else if (faults.schedule.some(({ atMs }) => atMs === undefined))
         refuse(
           'protocol.settleMs',
-          'This setting requires a known start time for the last fault. Set atMs on every entry in faults.schedule.',
+          'This setting counts from the last fault, so every fault needs a known start time. Set atMs on every entry in faults.schedule.',
         );
     },
   },
@@ -77,7 +77,7 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
         const rateMax = Math.floor((REQUESTS_MAX * 1000) / forMs);
         refuse(
           'protocol.load.rate',
-          `This rate generates ${requests} requests, but the limit is ${REQUESTS_MAX}. Lower it to ${rateMax} or less.`,
+          `This rate generates ${requests} requests, but the limit is ${REQUESTS_MAX}. Lower the rate to ${rateMax} or less.`,
         );
       } else if (!Object.values(operations).some((share) => share > 0)) {
         refuse(

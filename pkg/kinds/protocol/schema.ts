@@ -59,7 +59,8 @@ const load = z
           "its next request. Default: requests don't wait for earlier responses.",
       }),
     timeoutMs: millisSchema.gt(0).default(1000).meta({
-      description: 'How long each of the `clients` waits for a response before it moves on.',
+      description:
+        'How long a client waits for a response before it moves on. Applies when `clients` is set.',
       unit: 'ms',
     }),
   })

@@ -122,7 +122,7 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
       if (vectorRounds({ rule, f }, size, goal, maxRounds) !== undefined) return;
       refuse(
         'vectors.maxRounds',
-        `Reaching epsilon = ${epsilon} can take more than ${count(maxRounds, 'round')}. Raise the limit.`,
+        `Reaching epsilon = ${epsilon} can take more than ${count(maxRounds, 'round')}. Raise maxRounds.`,
       );
     },
   },

@@ -72,7 +72,7 @@ const vectorsSchema = z
     }),
     maxRounds: z.int().min(1).max(ROUNDS_MAX).default(200).meta({
       description:
-        'The experiment is rejected if the proven contraction factor requires more rounds than this.',
+        'The round limit. The experiment is rejected if the proven contraction factor implies that more rounds may be needed.',
       unit: 'rounds',
     }),
     outsideModel: outsideModelSchema,

@@ -110,7 +110,7 @@ function* exploreModel(
         ...doubtsAbout(model, nodes),
         model.crashes > model.plan.f &&
           judge.checkNames.includes('termination') &&
-          `Termination wasn't checked in runs with more crashes than protocol.f (${model.plan.f}). To check those runs, add --set protocol.f=${model.crashes}`,
+          `Termination wasn't checked in runs with more crashes than protocol.f allows (${model.plan.f}). To check those runs, add --set protocol.f=${model.crashes}`,
         ...doubtsAboutTimers(config, nodes, hasChecks),
         ...judge.doubts(found.complete && violation === undefined),
       ].filter((doubt) => doubt !== false),
@@ -165,7 +165,7 @@ function doubtsAbout(
     realm.hasPromises &&
       "The protocol creates promises, and the checker can't detect unhandled rejections.",
     plan.answerMs !== undefined &&
-      'The checker required responses but ignored their deadline. To remove the deadline, add --set protocol.answerMs=null',
+      'The checker verified that requests get responses, but not that they meet the deadline. To remove the deadline, add --set protocol.answerMs=null',
     plan.sendsMax !== undefined && "The message limit (protocol.sendsMax) wasn't checked.",
   ].filter((doubt) => doubt !== false);
 }
@@ -182,9 +182,9 @@ function doubtsAboutTimers(
       hasPauses(config) &&
       "Pauses weren't tested, and they can change the order in which a node's timers fire.",
     timerUse.spins &&
-      'A node busy-waits by repeatedly setting a 0 ms timer, so time would never advance in a run. Wait at least 1 ms.',
+      'A node busy-waits by repeatedly setting a 0 ms timer, so time would never advance in a real run. Set the timer to at least 1 ms.',
     hasChecks &&
       timerUse.longestMs >= forMs &&
-      `The checker let a ${timerUse.longestMs} ms timer fire, but a run ends after ${forMs} ms (protocol.forMs).`,
+      `The checker let a ${timerUse.longestMs} ms timer fire, although a normal run would end first, at ${forMs} ms (protocol.forMs).`,
   ].filter((doubt) => doubt !== false);
 }

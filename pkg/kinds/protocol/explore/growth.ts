@@ -32,7 +32,7 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
   if (locals.length < FEW_STATES)
     return growth(
       undefined,
-      ', and no other node has more, so the large state space comes from interleavings of messages and faults. Use fewer nodes, requests, or faults.',
+      ', and no other node has more. The state space is large because messages and faults can interleave in many ways. Use fewer nodes, requests, or faults.',
     );
   const snapshots = [...new Set(locals.map(({ state }) => state))];
   const memories = new Set(locals.map(({ memory }) => memory)).size;
@@ -44,13 +44,13 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
     );
     return growth(
       undefined,
-      `, mostly because its timers can overlap in many ways (${joinWords([...names].slice(0, 5))}). Make their durations more similar.`,
+      `, mostly because its timers (${joinWords([...names].slice(0, 5))}) can overlap in many ways. Give the timers more similar durations.`,
     );
   }
   if (memories > 2 * snapshots.length)
     return growth(
       undefined,
-      ', mostly because of variables outside node.state. Put a limit on any counter or list among them.',
+      ', mostly because of variables outside node.state. If any of those variables is a counter or a list, limit how far it can grow.',
     );
   const states = snapshots
     .slice(0, COMPARED_MAX)

@@ -216,7 +216,7 @@ export class StateChecker {
 const plain = (part: Json | undefined): string => (typeof part === 'string' ? part : '');
 
 function failureText({ text, where, on }: Fact): string {
-  return `threw an error${where ? ` at ${plain(where)}` : ''} (${plain(on)}): ${plain(text)}`;
+  return `threw an error${where ? ` at ${plain(where)}` : ''} while handling ${plain(on)}: ${plain(text)}`;
 }
 
 const describe = (request: InvokedRequest): string =>

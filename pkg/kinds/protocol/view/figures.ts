@@ -120,10 +120,10 @@ function contradictionFigures(history: ProtocolHistory): readonly SpansFigure[] 
       kind: 'spans',
       title:
         core.length === 1
-          ? 'No request explains this response'
+          ? 'No request can explain this response'
           : `No ordering of these ${core.length} operations explains their responses`,
       caption:
-        'Each bar runs from a request to its response. The operation must take effect at a single point in between.',
+        'Each bar runs from a request to its response. The operation must take effect at a single moment within that bar.',
       fromMs: roundPageMs(Math.max(0, begin - margin)),
       endMs,
       minSpanPx: 7,

@@ -158,7 +158,7 @@ function titleOf(
   if (state === undefined || first === undefined) return undefined;
   if (more.length === 0) return `Only ${first} was ${state}`;
   if (more.length > HOLDERS_MAX)
-    return `${new Set(held).size} nodes took ${held.length} turns as ${state}`;
+    return `${new Set(held).size} nodes took turns being ${state} (${held.length} turns in total)`;
   return `First ${first} was ${state}, then ${more.join(', then ')}`;
 }
 
