@@ -35,7 +35,7 @@ function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
     const more = issue.keys.length - keys.length;
     return [
       ...keys.map((key) => unknownKey(path, key, root)),
-      ...(more === 0 ? [] : [{ path, message: `This section has ${more} more unknown settings.` }]),
+      ...(more === 0 ? [] : [{ path, message: `Unknown settings not listed here: ${more}.` }]),
     ];
   }
   if (issue.code === 'invalid_union') {
@@ -72,7 +72,7 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
   const isSize = issue.code === 'too_small' || issue.code === 'too_big';
   if (isSize && Array.isArray(value)) {
     return issue.code === 'too_small'
-      ? `must have ${issue.minimum} or more entries.`
+      ? `must have at least ${issue.minimum} ${issue.minimum === 1 ? 'entry' : 'entries'}.`
       : `The list has ${value.length} entries, but the limit is ${issue.maximum}.`;
   }
   const schemas = schemasAt(path, root);
@@ -149,7 +149,10 @@ function unknownKey(section: Path, key: string, root: unknown): Problem {
   // Inside braces, YAML parses `{input: 21,5}` as two keys, and `{count:5}` as one key with no value.
   if (valueAt(root, path) === null) {
     if (/^\d+$/.test(key)) {
-      return { path, message: `A comma ends a value inside braces. Use a decimal point: .${key}` };
+      return {
+        path,
+        message: `Inside braces, a comma ends the value. Write the number with a decimal point (.${key}) instead.`,
+      };
     }
     const [, name, rest] = /^([\w-]+):(.+)$/.exec(key) ?? [];
     if (name !== undefined) {

@@ -7,9 +7,9 @@ import type { Experiment } from '../experiment/experiment.ts';
 /** Settings that have no effect on a sweep's runs, each with a suggested fix. */
 const WITHOUT_EFFECT: readonly (readonly [path: Path, remedy: string])[] = [
   [['seed'], 'Run k of each combination uses seed + k. For more seeds, raise sweep.repeat.'],
-  [['name'], "An experiment's name doesn't affect its runs, so remove it from the sweep."],
+  [['name'], "An experiment's name doesn't affect its runs, so remove the name from the sweep."],
   [['sweep'], 'Write sweep options without the "sweep." prefix, for example repeat: 3.'],
-  [['trace'], "Sweeps don't keep traces, so remove it from the sweep."],
+  [['trace'], "Sweeps don't keep traces, so remove the setting from the sweep."],
 ];
 
 /** Settings that have no effect in the simulator, which doesn't use sockets. */
@@ -74,5 +74,5 @@ function withoutEffect({ path }: Axis, simulated: boolean): string | undefined {
 function overlapOf({ path }: Axis, earlier: readonly Axis[]): string | undefined {
   const other = earlier.find((axis) => isUnder(path, axis.path) || isUnder(axis.path, path));
   if (other === undefined) return undefined;
-  return `This overlaps with ${other.name}, so one would overwrite the other. Keep just one, and put everything that varies in its values.`;
+  return `This setting overlaps with ${other.name}, so one would overwrite the other. Sweep only one of them, and include everything that varies in that setting's values.`;
 }

@@ -187,5 +187,5 @@ function missingSpace(line: string): string | undefined {
 }
 
 function wrongIndent(indent: number, above: number): string {
-  return `This line has ${indent} leading spaces, but the line above has ${above}. Indent both lines the same way.`;
+  return `This line has ${indent} leading ${indent === 1 ? 'space' : 'spaces'}, but the line above has ${above}. Indent both lines the same way.`;
 }

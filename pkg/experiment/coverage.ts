@@ -104,7 +104,7 @@ export function faultsLeftOut(
     ...(isShort('restarts') ? ["Restarts weren't checked."] : []),
     ...(isShort('crashes')
       ? [
-          `The experiment has ${count(Math.max(asked.crashes, given.crashes ?? 0), 'crash', 'crashes')}, but ${covered.crashes === 0 ? 'crashes' : `runs with more than ${covered.crashes}`} weren't checked.`,
+          `The experiment has ${count(Math.max(asked.crashes, given.crashes ?? 0), 'crash', 'crashes')}, but ${covered.crashes === 0 ? 'crashes' : `runs with more than ${count(covered.crashes, 'crash', 'crashes')}`} weren't checked.`,
         ]
       : []),
     ...(lasting.length === 0 ? [] : [`Permanent faults (${joinWords(lasting)}) weren't checked.`]),

@@ -74,7 +74,7 @@ export function graphOfMatrix(
       if (value === 0 || from === to) continue;
       if (directed === undefined && values[to]?.[from] === 0) {
         throw new DataFileError(
-          `The matrix has an entry from ${names[from]} to ${names[to]}, but not in the other direction. Set {file: ..., directed: true} if rows send to columns, reversed: true if columns send to rows, or directed: false to make every edge two-way.`,
+          `The matrix has an entry from ${names[from]} to ${names[to]}, but not in the other direction. If each row lists a node's outgoing edges, set {file: ..., directed: true}. If it lists incoming edges, set reversed: true. To make every edge two-way, set directed: false.`,
         );
       }
       graph.edge(names[from] ?? '', names[to] ?? '', directed === true);

@@ -35,7 +35,7 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   for (const name of names) graph.node(name);
   const ends = edges.map((edge): readonly unknown[] => {
     if (isArray(edge) && edge.length > 3)
-      throw new DataFileError('The JSON lists must be either pairs or rows of a 0/1 matrix.');
+      throw new DataFileError('Each list in the JSON must be a pair or a row of a 0/1 matrix.');
     return isRecord(edge)
       ? [edge['source'] ?? edge['from'], edge['target'] ?? edge['to']]
       : [edge].flat();

@@ -29,7 +29,7 @@ export function readMatrixMarket(text: string, { directed = false }: GraphOption
   const [n = 0, , announced] = size.cells.map(Number);
   if (entries.length !== announced) {
     throw new DataFileError(
-      `Line ${size.line} declares ${announced} entries, but the file has ${entries.length}.`,
+      `Line ${size.line} declares ${announced} ${announced === 1 ? 'entry' : 'entries'}, but the file has ${entries.length}.`,
     );
   }
   requireNodeNumbers(entries, 0, n);

@@ -289,7 +289,7 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
     numeric.join() === '0' && body.length > 1 && countsUp(body.map(({ cells }) => cells[0] ?? ''));
   if (hasOnlyIds && meant !== undefined)
     throw new AmbiguousFileError(
-      `Line ${body[0]?.line} has ${cellText(body[0]?.cells[meant])} instead of a number in column ${meant + 1}. To use the first column, set {file: ..., column: 1}.`,
+      `Line ${body[0]?.line} has ${cellText(body[0]?.cells[meant])} in column ${meant + 1} instead of a number. To use the first column, set {file: ..., column: 1}.`,
     );
   if (numeric.length <= 1) return { place: numeric[0] ?? 0, header };
   const titles = textHeader(rows)?.cells;

@@ -221,7 +221,7 @@ function titlesOf(header: Row, columns: number, hasLabels: boolean): readonly st
     throw new DataFileError('Expected a square matrix, but the file contains a list of pairs.');
   if (titles.length === columns) return distinct(titles, 'column', [header]);
   throw new DataFileError(
-    `Line ${header.line} has ${count(titles.length, 'name')} for ${count(columns, 'column')}. ` +
+    `Line ${header.line} has ${count(titles.length, 'name')}, but the matrix has ${count(columns, 'column')}. ` +
       "If that line isn't a header, set {file: ..., header: false}.",
   );
 }
@@ -296,8 +296,10 @@ function entriesOf(
       if (isEntry(cell))
         return /[.,\p{Sc}]|^[1-9]/u.test(cell) ? { line, text: cell.replace(/ ?%$/, '') } : [];
       if (standsForZero(cell, i, j)) return [];
-      const place = titles ? `for ${titles[i]} to ${titles[j]}` : `in column ${j + 1}`;
-      throw new DataFileError(`Line ${line} has ${cellText(cell)} instead of a number ${place}.`);
+      const place = titles ? `from ${titles[i]} to ${titles[j]}` : `in column ${j + 1}`;
+      throw new DataFileError(
+        `On line ${line}, the entry ${place} must be a number, but it's ${cellText(cell)}.`,
+      );
     }),
   );
   // For a graph, all that matters is which entries are 0, so the decimal mark is irrelevant.

@@ -113,7 +113,7 @@ export function decimalMarkOf(numbers: readonly Cell[], table: Table): DecimalMa
   const [withPoint, withComma] = MARKS.map((each) => Number(standardNumber(doubtful.text, each)));
   throw new AmbiguousFileError(
     `Line ${doubtful.line} has ${cellText(doubtful.text)}, where the separator could mark either decimals or thousands. ` +
-      `Set {file: ..., decimal: "."} for ${withPoint}, or decimal: "," for ${withComma}.`,
+      `To read it as ${withPoint}, set {file: ..., decimal: "."}. To read it as ${withComma}, set decimal: ",".`,
   );
 }
 

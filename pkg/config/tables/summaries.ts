@@ -11,7 +11,7 @@ export function isSummaryTitle(title: string): boolean {
 
 export function summaryColumn(title: string): DataFileError {
   return new DataFileError(
-    `The column ${cellText(title)} looks like a summary. Remove it or rename it.`,
+    `The column ${cellText(title)} looks like a summary of the other columns. Remove it or rename it.`,
   );
 }
 

@@ -41,13 +41,13 @@ function eventOf(
   { readonly label?: string; readonly text: string; readonly role: NodeEvent['role'] } | undefined {
   const { kind, value } = record;
   if (kind === 'decide')
-    return { text: `decides ${stepValueText(value, resolution)}`, role: 'decision' };
+    return { text: `decides on ${stepValueText(value, resolution)}`, role: 'decision' };
   const round = countOf(record['round']);
   if (kind !== 'round' || round === undefined) return undefined;
   const label = String(round).length <= LABEL_CHARS_MAX ? String(round) : '';
   return {
     label,
-    text: `starts round ${round} with ${stepValueText(value, resolution)}`,
+    text: `starts round ${round} with the value ${stepValueText(value, resolution)}`,
     role: 'round',
   };
 }

@@ -42,7 +42,7 @@ export const networkRules: readonly ConfigRule[] = [
         else if (row.length !== names.length) {
           refuse(
             path,
-            `Expected ${names.length} delays, one for each region (${list}), but got ${row.length}.`,
+            `Expected ${names.length} ${names.length === 1 ? 'delay' : 'delays'}, one for each region (${list}), but got ${row.length}.`,
           );
         }
       }

@@ -92,7 +92,7 @@ export const commonScheduleRules: readonly ConfigRule[] = [
       for (const [entry, path] of scheduleEntries(experiment)) {
         if (!('latestMs' in entry) || entry.latestMs === undefined) continue;
         if (entry.after === undefined || entry.atMs === undefined)
-          refuse([...path, 'latestMs'], 'This setting requires both atMs and after. Remove it.');
+          refuse([...path, 'latestMs'], 'Remove this setting, or set both "atMs" and "after".');
         else if (entry.latestMs < entry.atMs)
           refuse([...path, 'latestMs'], `must be at least atMs (${entry.atMs}).`);
       }
@@ -114,7 +114,7 @@ export const commonScheduleRules: readonly ConfigRule[] = [
       if (times > CHURN_MAX)
         refuse.withoutValue(
           'faults.random.churn',
-          `Nodes would leave about ${Math.round(times)} times, but the limit is ${CHURN_MAX}.`,
+          `Nodes would crash and restart about ${Math.round(times)} times, but the limit is ${CHURN_MAX}.`,
         );
     },
   },
@@ -169,7 +169,7 @@ export const commonScheduleRules: readonly ConfigRule[] = [
         if (size > left && size <= honest) {
           refuse(
             [...path, 'nodes'],
-            `This fault would kill ${size} nodes, but the number of nonfaulty nodes left is ${left}.`,
+            `This fault would kill ${size} ${size === 1 ? 'node' : 'nodes'}, but ${left === 0 ? 'no' : `only ${left}`} nonfaulty ${left === 1 ? 'node is' : 'nodes are'} left.`,
           );
         }
         left = Math.max(0, left - size);
@@ -233,12 +233,15 @@ function checkSelection(
       else if (!hasNode(experiment, id)) refuse([...path, i], noSuchNode(experiment));
     }
   } else if (size > honest) {
-    refuse(path, `Can't select ${size} nodes out of ${honest}${hasF ? ' honest nodes' : ''}.`);
+    refuse(
+      path,
+      `Can't select ${size} ${size === 1 ? 'node' : 'nodes'}, because the number of ${hasF ? 'honest ' : ''}nodes is ${honest}.`,
+    );
   } else if (size === 0 && nodes === 'f') {
     // `checkTimedSchedule` reports this for experiment kinds that have no f.
     if (hasF) refuse(path, `No nodes are selected, because ${experiment.experiment}.f is 0.`);
   } else if (size === 0) {
-    const why = nodes === 'minority' ? 'a minority requires at least 3 nodes' : 'none is honest';
+    const why = nodes === 'minority' ? 'a minority requires at least 3 nodes' : 'all are Byzantine';
     refuse(path, `No nodes are selected, because ${why}.`);
   }
 }

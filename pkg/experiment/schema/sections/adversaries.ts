@@ -107,8 +107,8 @@ export const highSideSchema = z
   .optional()
   .meta({
     description:
-      'Some strategies split the honest nodes into two groups. This is the size of the upper group, which has the ' +
-      'largest inputs. By default, the upper group is the nodes at or above the midpoint of the input range, and Byzantine ' +
+      'The size of the upper group, for strategies that split the honest nodes into two groups. The upper group has the ' +
+      'largest inputs. By default, it contains the nodes at or above the midpoint of the input range, and Byzantine ' +
       "nodes choose new groups every round unless there's a scheduler.",
     unit: 'nodes',
   });

@@ -12,8 +12,8 @@ import { scheduleSchema } from './schedule.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';
 
 const CRASHES =
-  "Random crashes, chosen before the run starts. They're limited to what remains of f after Byzantine nodes and other " +
-  'crashes. A node that is permanently paused or partitioned counts as crashed, except in custom protocols.';
+  "Random crashes, chosen before the run starts. Together with Byzantine nodes and other crashes, they can't " +
+  'exceed f. A node that is permanently paused or partitioned counts as crashed, except in custom protocols.';
 
 const probability = shareSchema.default(0).meta({
   description:

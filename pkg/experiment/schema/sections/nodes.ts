@@ -46,7 +46,7 @@ const inputs = z
 const count = (most: number) => z.int().min(1).max(most);
 
 const COUNT =
-  'The number of nodes, which are named n1, n2, and so on. More nodes can tolerate more faults, but they send n(n - 1) messages per ' +
+  'The number of nodes, which are named n1, n2, and so on. More nodes can tolerate more faults, but n nodes send n(n - 1) messages per ' +
   `round. Default: the length of the input list. Only gossip with \`engine: sim\` supports more than ${NODES_MAX} nodes.`;
 
 const counted = z.strictObject({
@@ -103,7 +103,7 @@ const listed = z.strictObject({
   host: hostNameSchema.optional().meta({
     description:
       "The machine that this node runs on, as in `nodes.hosts`. Default: the master's machine. Other nodes reach this node at " +
-      '`ip`. If `ip` is omitted, they use the address from which its machine connected to the master.',
+      "`ip`. If `ip` is omitted, they use the address from which this node's machine connected to the master.",
   }),
   port: portSchema.default(0).meta({
     description:

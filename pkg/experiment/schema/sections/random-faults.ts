@@ -11,7 +11,7 @@ const times = z.int().min(0).max(100).optional();
 const common = z.strictObject({
   all: times.meta({
     description:
-      'The default for each of the fault counts below. Without this setting, the counts default to 0. Each seed omits some of the fault types.',
+      'The default for each of the fault counts below. Without this setting, the counts default to 0. With it, each run leaves out some of the fault types, depending on the seed.',
   }),
   restarts: times.meta({
     description:
@@ -41,7 +41,7 @@ const common = z.strictObject({
     .gt(0)
     .optional()
     .meta({
-      description: `The length of the window in which faults occur. Default: ${WINDOW_MS} ms, or until the run would end without these faults, whichever is sooner. To find out when a short run would end, Murmuration has to simulate it twice, so setting this value speeds up simulation testing.`,
+      description: `The length of the window in which faults occur. By default, the window lasts ${WINDOW_MS} ms, or until the run would end without these faults if that's sooner. Setting this value speeds up simulation testing, because Murmuration otherwise has to simulate a short run twice to find out when it would end.`,
       unit: 'ms',
     }),
   lastMs: millisSchema
@@ -62,7 +62,7 @@ export const protocolRandomFaultsSchema = common
   .extend({
     crashes: times.meta({
       description:
-        'How many nodes crash permanently. The limit is `protocol.f`, minus the Byzantine nodes and the nodes that crash in `faults.plan` or `faults.schedule`.',
+        'How many nodes crash permanently. The limit is `protocol.f` minus the number of nodes that are Byzantine or that crash in `faults.plan` or `faults.schedule`.',
     }),
     clockJumps: times.meta({
       description: "How many times a node's wall clock jumps. Each jump is between 10 ms and 10 s.",

@@ -52,14 +52,14 @@ const after = z
   .meta({
     description:
       'For `restart`, waits for one of the affected nodes to act, and then kills that node before it can do anything else. The action can be ' +
-      'sending a message (`send`), sending a different type of message than the previous one (`turn`), saving a ' +
+      'sending a message (`send`), sending a message whose type differs from the previous one (`turn`), saving a ' +
       "value (`save`), or responding to a client (`answer`). Over TCP, the restart doesn't wait.",
   });
 
 const latestMs = millisSchema.optional().meta({
   description:
-    "The time at which a fault that's waiting for `after` starts anyway. Default: 1 s after `atMs`, or `atMs` + `forMs` " +
-    'for a `split` if that is sooner. By default, a `restart` waits indefinitely unless `protocol.settleMs` is set.',
+    "The time at which a fault that's waiting for `after` starts anyway. Default: 1 s after `atMs`. A `split` starts at `atMs` + `forMs` " +
+    'if that is sooner, and a `restart` waits indefinitely unless `protocol.settleMs` is set.',
   unit: 'ms',
 });
 
@@ -139,7 +139,7 @@ const partition = entry(
   },
 );
 
-const split = entry('split', '`split` is a partition that replaces the previous split.', {
+const split = entry('split', '`split` is a partition that replaces any earlier `split`.', {
   nodes,
   ...healable,
   after: z.literal('emit').optional().meta({
@@ -172,18 +172,18 @@ const loss = entry('loss', '`loss` drops a fraction of the messages to and from 
   ...onLinks,
 });
 
-const duplicate = entry('duplicate', '`duplicate` delivers a fraction of those messages twice.', {
+const duplicate = entry('duplicate', "`duplicate` delivers some of the nodes' messages twice.", {
   share,
   ...onLinks,
 });
 
 const reorder = entry(
   'reorder',
-  '`reorder` holds back a fraction of those messages so that later ones arrive first.',
+  "`reorder` holds back a fraction of the nodes' messages so that later ones arrive first.",
   { share, ...onLinks },
 );
 
-const delay = entry('delay', '`delay` slows down all of those messages.', {
+const delay = entry('delay', '`delay` slows down all messages to and from the nodes.', {
   ms: millisSchema.meta({
     description: 'For `delay`, the extra delay on top of `network.delayMs`.',
     unit: 'ms',
