@@ -41,7 +41,7 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
       ip: stringOption('Listen on this IP address (default: 127.0.0.1)'),
       port: stringOption('Listen on this port (0 picks a free port)'),
       config: stringOption(
-        'Configure the node from util.serialize output, such as {"ip":"127.0.0.1","port":7001}. It can include onStart',
+        'Configure the node from util.serialize output, such as {"ip":"127.0.0.1","port":7001}, which can include an onStart function',
       ),
     })
     .group(['ip', 'port', 'config', 'secretFile'], 'Options:')

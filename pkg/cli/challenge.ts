@@ -162,7 +162,7 @@ function writeStarterFile(challenge: Challenge, file: string): void {
     throw new UsageError(`--start must be a .mjs, .ts, or .py file, but got ${file}.`);
   if (existsSync(file))
     throw new UsageError(
-      `${file} already exists. Choose another name, or omit --start to check it.`,
+      `${file} already exists. Choose another name, or omit --start to check the existing file.`,
     );
   const isPython = extname(file) === '.py';
   const code = readFileSync(starterFileOf(challenge, isPython ? '.py' : '.mjs'), 'utf8');
@@ -238,7 +238,7 @@ async function explainResult(
   const story = failure && (await summarizeFailure(challenge, failure.config, name));
   const headline =
     verdict === 'fail'
-      ? `Failed check: ${requirementOf(name)}.`
+      ? `Failed the check "${requirementOf(name)}".`
       : "Your program couldn't be checked.";
   print(
     '',

@@ -26,7 +26,7 @@ const texts = (describe: string) => ({ ...text(describe), array: true, nargs: 1 
 
 export function withFigureOptions<T>(parser: Argv<T>) {
   return parser
-    .option('y', text('Plot this sweep metric, such as rounds or sent (spread plots convergence)'))
+    .option('y', text('Plot this sweep metric, such as rounds, sent, or spread (convergence)'))
     .option('x', text('Put this swept setting on the x-axis'))
     .option('curves', text('Draw one curve for each value of this swept setting'))
     .option('only', texts('Plot only the matching sweep combinations, as in --only f=1'))
@@ -36,7 +36,10 @@ export function withFigureOptions<T>(parser: Argv<T>) {
     .option('x-scale', { ...text('Set the x-axis scale of a sweep plot'), choices: SCALES })
     .option('y-scale', { ...text('Set the y-axis scale of a sweep plot'), choices: SCALES })
     .option('figure', { ...text('Export only this figure (numbered from 1)'), type: 'number' })
-    .option('width', text('Set the width, such as 85mm, 3.3in, or 600px (print uses 8 pt text)'))
+    .option(
+      'width',
+      text('Set the width, such as 85mm, 3.3in, or 600px (print sizes use 8 pt text)'),
+    )
     .option('height', text('Set the height of line charts, in the same units as --width'))
     .option('no-title', { type: 'boolean', group: GROUP, describe: 'Omit the title' })
     .option('no-background', {

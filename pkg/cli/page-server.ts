@@ -34,7 +34,7 @@ export async function servePages(
   } catch (error) {
     const [code, reason] =
       errorCode(error) === 'EADDRINUSE'
-        ? ['ERR_PORT_TAKEN', 'The port is in use. Choose another, or use 0 for any free port.']
+        ? ['ERR_PORT_TAKEN', "it's in use. Choose another port, or use 0 for any free port."]
         : ['ERR_LISTEN', errorText(error)];
     throw new LabError(code, `Can't listen on port ${port}: ${reason}`, { cause: error });
   }

@@ -40,7 +40,8 @@ export function shardFrom(
   if (shard === undefined) throw refuse('Use the form INDEX/COUNT, such as 1/8 through 8/8.');
   if (merge !== undefined) throw refuse("You can't use --shard and --merge in the same command.");
   if (open) throw refuse('A shard has no report to open. Use --open with --merge instead.');
-  if (shard.of > runs) throw refuse(`There are more shards than runs. Use at most ${runs}.`);
+  if (shard.of > runs)
+    throw refuse(`There are more shards than runs. Lower the shard count to ${runs} or less.`);
   return shard;
 }
 

@@ -86,7 +86,7 @@ function coverageRows(covered: Coverage, seed: number): readonly (readonly [stri
       ? []
       : [`up to ${count(copies, 'copy', 'copies')} of a resent message in flight`]),
   ];
-  const order = 'at any time, but in atMs order at each node';
+  const order = 'at any time, but each node receives its requests in atMs order';
   return [
     ['Size', `${joinWords(size)}${seeded}`],
     ...(requests > 1 ? [['Requests', order] as const] : []),

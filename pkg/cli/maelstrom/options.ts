@@ -57,7 +57,7 @@ export const TEST_OPTIONS = {
     default: 10,
   },
   'recovery-time': {
-    ...numberOption('Wait this many seconds after ending all faults before the final reads'),
+    ...numberOption('Wait this many seconds between the end of all faults and the final reads'),
     default: 10,
   },
   topology: {

@@ -89,7 +89,9 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
     const name = choice[option];
     const field = name === undefined ? undefined : findField(fields, `--${option}`, name);
     if (field === undefined || varied.includes(field)) return field;
-    throw new UsageError(`--${option} ${name} has only one value in the selected combinations.`);
+    throw new UsageError(
+      `Can't use --${option} ${name} because that setting has only one value in the selected combinations.`,
+    );
   });
   if (x !== undefined && x === curve)
     throw new UsageError('--x and --curves must be different settings.');
@@ -184,13 +186,13 @@ function meanPlots(
     const lowest = lowestCurve(layout, of, axis.positionOf);
     const claim = lowest === undefined ? '' : `: lowest with ${lowest} at every point`;
     const sentences = [
-      `Each point is the mean of ${repeat} runs, and each bar is its 95% confidence interval.`,
+      `Each point is the mean of ${count(repeat, 'run')}, and each bar is a 95% confidence interval.`,
       key !== 'passed' && 'Bars are omitted where all runs gave the same value.',
       values.length < drawn.length && 'Points are omitted where any run has no value.',
       ...layout.remarks,
       ...varied.map(({ remark }) => remark),
       all.some((series) => series.name.includes(POWER_PREFIX)) &&
-        `A label that ends in ${POWER_PREFIX}${base}^k shows the power of ${field.symbol} that fits the curve.`,
+        `A label that ends in ${POWER_PREFIX}${base}^k gives the exponent k of a power law in ${field.symbol} fitted to the curve.`,
     ];
     const scale = isLogarithmic ? ({ logarithmic: true } as const) : ({ fromZero: true } as const);
     return {

@@ -65,7 +65,7 @@ function spreadPlot(
       `A curve ends when ${y === 'coverage' ? 'all' : 'most'} of its runs have finished. Until then, each finished run contributes its last value.`,
       ...(y === 'error' ? ['The error is relative to the range of the inputs.'] : []),
       ...layout.remarks,
-      ...(hidden > 0 ? [`To see the other ${count(hidden, 'panel')}, use report --only.`] : []),
+      ...(hidden > 0 ? [`To see ${count(hidden, 'more panel')}, use report --only.`] : []),
     ].join(' '),
     x: {
       name: step,
