@@ -159,7 +159,7 @@ function compareGossip(
     );
   }
   if (membership !== undefined) {
-    says('all noticed', /all other nodes detected it/, () =>
+    says('all noticed', /all other nodes noticed/, () =>
       Object.values(membership.noticed ?? {}).every(({ notBy }) => notBy === 0),
     );
     says(

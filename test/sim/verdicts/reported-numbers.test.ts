@@ -339,7 +339,7 @@ describe('the summary of a run', () => {
       },
     });
     expect(result.checks.find(({ verdict }) => verdict === 'fail')?.name).to.equal('reunion');
-    expectTold(result.summary ?? '', 'still considered live nodes dead');
+    expectTold(result.summary ?? '', 'live nodes were still considered dead');
   });
 
   it('says so if and only if the seed chose none of the random faults', async () => {
