@@ -18,7 +18,7 @@ function studentIn(name: string): string | undefined {
   return student === undefined ? undefined : `${student}_${id}`;
 }
 
-/** Names like `hw_1_1001_alice.mjs` also match the pattern but share one prefix. A real export has several. */
+/** Requires more than one student prefix, because a set of names like `hw_1_1001_alice.mjs` also fits the pattern. */
 function isExport(folder: string): boolean {
   const words = readdirSync(folder).flatMap(
     (name) => CANVAS_NAME.exec(name)?.groups?.['student'] ?? [],

@@ -143,7 +143,7 @@ function summarizeNode(
   const before = decided < 0 ? own : own.slice(0, decided);
   const received = before.filter(({ kind }) => kind === 'receive');
   const copies = groupBy(received, (record) => JSON.stringify([record['from'], bodyOf(record)]));
-  // Nodes start within the first millisecond. After that, only a message or a timer makes them act.
+  // Nodes start within the first millisecond, so a later decision that no message triggered must come from a timer.
   const decidedAt = own[decided]?.at ?? 0;
   return {
     id,
@@ -208,7 +208,7 @@ function stepsOf(
         : ACTION_TEXTS[kind]?.(record);
     if (text === undefined) continue;
     const last = latest.get(node);
-    // Nodes start within the first millisecond.
+    // Nodes start within the first millisecond, so we describe any step that early as the node's start.
     const step =
       last?.at === at
         ? last

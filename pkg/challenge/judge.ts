@@ -96,7 +96,7 @@ async function checkScenario(
     const obstacle = run === 0 ? whyNotRunnable(config) : undefined;
     if (obstacle !== undefined)
       return { world, verdict: 'unknown', reason: reasonOf({ detail: obstacle }, program) };
-    // Don't use `fast`, because checks on bandwidth need the encoded message sizes.
+    // Don't use `fast` mode, because it skips encoding messages, and checks on bandwidth need their encoded sizes.
     const job = {
       config,
       seeds: [seed],
@@ -116,7 +116,7 @@ async function checkScenario(
       : "Every run ended before this scenario's faults started.";
     return { world, verdict: 'unknown', reason };
   }
-  // It's fine if no request got a response, because some requests don't need one.
+  // Each `sometimes` condition must hold in some run. We exempt `SEEN_ANSWER`, because not all requests need responses.
   const missing = Object.keys(rows[0]?.seen ?? {}).find(
     (name) => name !== SEEN_ANSWER && !rows.some(({ seen }) => seen?.[name]),
   );

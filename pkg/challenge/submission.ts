@@ -37,7 +37,7 @@ export const CLUTTER =
 
 const BYTES_MAX = 20 * 2 ** 20;
 const FILES_MAX = 1000;
-/** We read the whole zip file into memory, even though we skip bulky contents such as `node_modules`. */
+/** The size limit for a zip file. We read all of it into memory, even the parts we skip, such as `node_modules`. */
 const ARCHIVE_BYTES_MAX = 256 * 2 ** 20;
 
 /** @returns undefined if the file isn't a program that Murmuration can run. */

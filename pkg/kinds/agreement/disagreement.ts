@@ -141,7 +141,7 @@ function explainEquivocation(history: AgreementHistory): Disagreement | undefine
 
 /** Whether all survivors used the same honest values. If so, only Byzantine messages can have split the survivors. */
 function usedSameHonestValues({ plan, survivors }: AgreementHistory, round: number): boolean {
-  // These rules may treat a node's own value differently from the others.
+  // Graph rules and custom rules may treat a node's own value specially, so the same values can give different results.
   if (ALGORITHMS[plan.model].onGraph === true || plan.rule === 'own') return false;
   const heard = survivors.map(({ rounds }) =>
     JSON.stringify(

@@ -41,7 +41,7 @@ const LENSES: Readonly<
   'sync-graph': valueLens,
   'async-witness': witnessLens,
   'sync-gradecast': gradecastLens,
-  // Both kinds of echo count as claiming a value, even if they only repeat another node's echo.
+  // Both ECHO and ECHO2 count as the sender's claim to a value, even if they only repeat another node's echo.
   'async-binary': common,
   'async-delphi': (arithmetic, delphi) => delphiLens(arithmetic, new DelphiGrid(delphi)),
 };

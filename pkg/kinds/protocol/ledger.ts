@@ -163,13 +163,14 @@ export class Ledger {
     if (account === undefined) return undefined;
     const { request } = account;
     account.askedAt = at;
-    // Another node's response can precede the request in the trace. We ignore it only if it really happened earlier.
+    // Another node's response can precede the request in the trace. Drop it only if its timestamp is earlier too,
+    // allowing for clock error.
     account.answers = account.answers.filter(
       (answer) => answer.node !== request.node && answer.at >= at - this.#clockErrorMs,
     );
     const { unsent, open } = this.#backlogOf(request.node);
     unsent.delete(id);
-    // In stored runs, a client can skip additional requests after a restart.
+    // In stored runs, a client can skip several requests after a restart, so drop any earlier ones that it never sent.
     if (request.client !== undefined && this.#resumed.has(request.node)) {
       for (const earlier of unsent) {
         if (earlier > id) break;

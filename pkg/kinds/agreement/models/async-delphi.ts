@@ -49,7 +49,7 @@ export const asyncDelphiSupport: ModelSupport = {
   ],
 };
 
-/** Computes the round count from a formula, so the result can exceed any limit. */
+/** Computes the round count from a formula. Unlike other models, Delphi doesn't search up to a round limit. */
 function roundsOf(experiment: AgreementExperiment): number | undefined {
   const { delphi } = experiment.agreement;
   return delphi && new DelphiGrid(delphi).rounds(nodeCount(experiment), goalSpread(experiment));

@@ -32,7 +32,7 @@ export const syncMixedSupport: ModelSupport = {
       check(experiment, refuse) {
         const { plan, crash, liars } = experiment.faults;
         const noCrashes = "sync-mixed doesn't support crashes. Use faults.liars.strategy: silent.";
-        // A plan, even an empty one, overrides `faults.crash`.
+        // `faults.plan` overrides `faults.crash`, even when it's an empty list.
         if (plan !== undefined) {
           if (plan.length > 0) refuse.withoutValue('faults.plan', noCrashes);
         } else if (crash.probability > 0 || crash.ladder !== undefined) {

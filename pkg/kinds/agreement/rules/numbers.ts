@@ -67,7 +67,8 @@ function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
   const isOwn = setting.rule === 'own';
   const unproven =
     (ALGORITHMS[model].factorByCrashes !== true || isOwn) && provenFactor(setting) === undefined;
-  // A node that estimates its own round count needs the factor, no matter how close the inputs are.
+  // With `stop: local`, nodes estimate their round counts from the contraction factor, so it must be proven even if the
+  // inputs are already close.
   if (rounds !== undefined && !(stop === 'local' && unproven)) return;
   if (isOwn && setting.claimed === undefined) {
     fail(

@@ -59,7 +59,8 @@ function agreementSentence(result: AgreementResult): string {
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
   const within = apart === 0 ? '' : ` to within ${formatRoundedUp(apart)}`;
   if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
-    // The check might be inconclusive only because some decisions are missing.
+    // The check may be inconclusive only because decisions are missing, so compare the ones we have before reporting
+    // disagreement.
     const epsilon = config.experiment === 'agreement' ? epsilonOf(config.agreement) : ZERO;
     return compare(spread(decisions), epsilon) <= 0
       ? `${who} decided ${value}${within}${where}`

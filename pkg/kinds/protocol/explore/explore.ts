@@ -88,7 +88,8 @@ function* exploreModel(
       },
     };
     const { violation, ...found } = yield* searchStates(system, limits);
-    // A replay can get stuck because we skipped a message that the original search had learned to keep.
+    // A replay can get stuck on a message that we skipped as having no effect, but that the original search kept. If
+    // so, stop skipping that message and try again.
     const stuckAt =
       found.complete && violation === undefined ? limits.prefix?.[found.depth] : undefined;
     if (stuckAt !== undefined) idle.keep((message) => isAboutMessage(stuckAt, message, nodes));

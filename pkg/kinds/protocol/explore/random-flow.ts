@@ -54,7 +54,7 @@ function hasNoEffects(expression: string, sources: readonly Source[]): boolean {
     ([, math]) => math === undefined,
   );
   const isPassedOn = calls.some(([, , , args]) => args?.split(/[^\w$]+/).some(isSource) ?? true);
-  // In a branch, a random condition could determine whether these side effects happen.
+  // These side effects matter only if the expression branches, because a random condition could then skip them.
   const hasOtherEffects =
     /\+\+|--|\bdelete\b/.test(body) || calls.some(([, , callee = '']) => !isSource(callee));
   return !ASSIGNMENT.test(body) && !isPassedOn && !(hasOtherEffects && BRANCH.test(body));

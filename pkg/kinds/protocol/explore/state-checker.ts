@@ -107,7 +107,8 @@ export class StateChecker {
 
   /** Checks a set of states that a run can never leave. With `forMs` or `settleMs`, the run can end in any of them. */
   judgeTrap(worlds: readonly GlobalState[]): string | undefined {
-    // If we couldn't fully compare the states, they may only appear to repeat.
+    // Report nothing if the nodes hold data that we can't compare, because states that seem to repeat may really
+    // differ.
     const { opaque, hiddenThis } = this.#nodes.digest;
     if (
       opaque.size + hiddenThis.size > 0 ||
