@@ -42,9 +42,9 @@ export async function withLock(work) {
   await acquire();
   const workerData = join(LOCK, OWNER);
   const heartbeat = new Worker(HEARTBEAT, { eval: true, execArgv: [], workerData });
-  // The thread fails if the lock is released before the thread has started.
+  // Ignore errors, because the thread can't open the owner's file if we release the lock before the thread starts.
   heartbeat.on('error', () => undefined).unref();
-  // An error in `work` may exit the process.
+  // An error in `work` may exit the process without running `finally`, so also release the lock on exit.
   process.once('exit', release);
   try {
     await work();

@@ -55,7 +55,8 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
   const distribution = createDistribution({
     ...config,
     secret,
-    // Deserialize the config again so that `onStart` can refer to the node as `distribution`.
+    // Deserialize the config again, this time with the new node's deserializer, so that the code in `onStart` can refer
+    // to that node as `distribution`.
     onStart: (server) => {
       const { onStart } = asRecord(distribution.util.deserialize(text ?? '{}'), '--config');
       return isCallable(onStart) ? onStart(server) : undefined;

@@ -10,9 +10,9 @@ import { createCourseUtil } from './course/util.ts';
 type StartCallback = (serverOrError: unknown) => void;
 
 /**
- * Matches the source of a function whose first parameter is `server`. Some 2025 tests call the export the same way as
- * the 2026 tests, but still expect `start` to pass them the server. Only the callback's parameter name distinguishes
- * those 2025 tests from the 2026 tests.
+ * Matches the source of a function whose first parameter is `server`. The course's 2026 tests call `distribution()` and
+ * expect `start` to pass its callback an error or null. Some 2025 tests make the same call but expect the server, and
+ * the callback's parameter name is the only way to tell them apart.
  */
 const TAKES_SERVER = /^(?:[^(=]*\(\s*|async\s+)?server\b/;
 
@@ -22,7 +22,7 @@ const TAKES_SERVER = /^(?:[^(=]*\(\s*|async\s+)?server\b/;
  */
 export function bootGlobal(startsItself: boolean): object {
   const node = new RestartableNode(Reflect.get(globalThis, 'nodeConfig') ?? {});
-  /** 2026 programs call the export and expect `start` to pass an error or null. Older programs expect the server. */
+  /** Programs that call `distribution()` (2026) expect an error or null from `start`. Older ones expect a server. */
   let wasCalled = false;
 
   const startSoon = (): void => {

@@ -20,7 +20,7 @@ import type { ExperimentConfig, Result } from '../experiment/experiment.ts';
 import { resolvedOf } from '../lab/planner.ts';
 import { resolveRun } from '../lab/resolve.ts';
 
-/** The minimum time between snapshots. Records from different nodes can arrive up to 200 ms late. */
+/** The minimum time between snapshots. It's longer than the 200 ms that a node's records can take to arrive. */
 const REFRESH_MS = 250;
 
 /** The maximum fraction of the master's time to spend building snapshots. */

@@ -89,7 +89,7 @@ export const main = defineCommand('run', async (argv, script) => {
   return runAndReport({ ...args, config, folder, engine });
 });
 
-/** Scripts can be copied to other machines, so use the security settings of a multi-machine run. */
+/** Returns multi-machine security settings, because `--print-scripts` output can be copied to other machines. */
 function portableSecurity(
   { security }: ExperimentConfig,
   args: ExperimentArguments,

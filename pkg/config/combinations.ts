@@ -96,8 +96,8 @@ function lengthOf(values: Values): number {
 }
 
 /**
- * Expands a range into a list. Values are rounded to 12 digits, so three steps of 0.1 give exactly 0.3. A range that's
- * too long for any sweep is truncated.
+ * Expands a range into a list. Values are rounded to 12 digits, so three steps of 0.1 give exactly 0.3. A range with
+ * more values than a sweep allows is cut off just past that limit.
  */
 function listOf(values: Values): readonly unknown[] {
   if (!('from' in values)) return values;

@@ -46,7 +46,7 @@ export function parseExperiment(
 ): ExperimentConfig {
   if (!('value' in source)) throw new ConfigError(label, source);
   const { value, applied, issues } = applyOverrides(source.value, overrides);
-  // `normalize` makes the only copy before validation. The next two steps modify that copy in place.
+  // `normalize` returns a copy, so `inlineTables` and `addDependentDefaults` can safely modify it in place.
   const { data, problems: unread } = inlineWithSweep(normalize(value, [], value), (each) => {
     const found = inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each));
     addDependentDefaults(each);

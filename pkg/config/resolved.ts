@@ -39,7 +39,7 @@ export function resolveDraws(config: ExperimentConfig, drawn: RunDraws): object 
     ...sections,
     ...withInputs(config, drawn.inputs),
     faults: {
-      // `faults.plan` overrides random crashes.
+      // Turn off random crashes, because `faults.plan` now lists the crashes that were chosen.
       ...(crash !== undefined && { crash: { probability: 0 } }),
       plan: drawn.crashes,
       ...others,

@@ -53,7 +53,7 @@ function seedProblems({ seed = 0, sweep }: Experiment): readonly Problem[] {
 function pathProblems(experiment: Experiment): readonly Problem[] {
   const axes = axesOf(experiment).flatMap(({ name }): readonly Axis[] => {
     const path = parsePath(name);
-    // An invalid path is reported for each combination.
+    // Skip an invalid path here, because it's reported when each combination is validated.
     return path === undefined ? [] : [{ name, path }];
   });
   const simulated = experiment.engine === 'sim' && !axes.some(({ name }) => name === 'engine');

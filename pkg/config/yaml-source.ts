@@ -21,7 +21,7 @@ import { errorText, type ConfigIssue } from '../core/errors.ts';
 import { markLongNumbers } from './exact-numbers.ts';
 import type { Path } from '../experiment/schema/problem.ts';
 
-/** The limit on alias expansion, which allows several values per node. Guards against "billion laughs" attacks. */
+/** Limits alias expansion to stop "billion laughs" attacks. It's high enough for several aliases per node. */
 const ALIASES_MAX = 10_000;
 /**
  * The maximum nesting depth, measured in open tokens. An experiment needs about 15. The parser is recursive, so a depth

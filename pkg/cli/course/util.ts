@@ -15,7 +15,7 @@ export function createCourseUtil(node: RestartableNode): CourseUtil {
     deserialize: (text) => node.current.util.deserialize(text),
     wire: {
       createRPC: (fn) => {
-        // If the previous test closed the node, the next test creates its RPC functions before restarting the node.
+        // A test may create RPC functions before it restarts a closed node, so register them with the replacement node.
         node.renewIfClosed();
         return node.current.util.wire.createRPC(fn);
       },

@@ -29,7 +29,7 @@ export interface StoredTest {
   readonly folder: string;
   /** The path to `report.html`, or undefined if it couldn't be written. */
   readonly report: string | undefined;
-  /** The lines that explain what went wrong, based on `blame`. */
+  /** The lines that explain what went wrong in the run. */
   readonly problems: readonly string[];
   /** A warning if the operation rate was lower than requested. */
   readonly rateWarning: string | undefined;

@@ -99,8 +99,8 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
 
 /**
  * Forces Node.js to report unhandled rejections before a later step can handle them, because a real process would exit
- * at this point. Yielding to the event loop after each step would also work, but that approach is very slow because
- * the time limit has to be reset each time.
+ * at this point. Yielding to the event loop after each step would also work, but it's very slow, because the timeout
+ * that guards against infinite loops would have to be set up again after every yield.
  */
 function reportRejections(): void {
   Reflect.get(process, '_tickCallback')?.();

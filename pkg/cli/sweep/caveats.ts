@@ -3,7 +3,7 @@ import type { CellReport } from '../../lab/sweep/report.ts';
 import type { PlotLayout } from './swept-fields.ts';
 import { failedChecksIn } from './table.ts';
 
-/** A few runs often give the same integer by chance. If at least this many runs agree, we treat it as a constant. */
+/** How many runs must give the same value before we treat it as exact. A few runs often agree by chance. */
 const IDENTICAL_RUNS_MIN = 10;
 
 /** A mean and its 95% confidence interval. */

@@ -8,7 +8,7 @@ const POINTS_MIN = 3;
 /** The largest root-mean-square deviation from the power law, relative to the values. */
 const RESIDUAL_MAX = 0.2;
 
-/** The smallest exponent to report. Over a typical sweep, log x looks like a power law with a smaller exponent. */
+/** The smallest exponent to report. Over a typical sweep, logarithmic growth can pass for a smaller exponent. */
 const EXPONENT_MIN = 0.25;
 
 /** Fitting a power law to noisy linear growth gives an exponent below this value. */
@@ -25,7 +25,7 @@ const GROWTH_MIN = 0.1;
 export function exponentOf(points: Points): number | undefined {
   if (points.length < POINTS_MIN || points.some(([x, y]) => x <= 0 || y <= 0)) return undefined;
   const power = fitLine(points.map(([x, y]) => [Math.log(x), Math.log(y), 1]));
-  // The power fit minimizes relative errors, so weight the logarithmic fit by y to make the two comparable.
+  // The power fit minimizes relative errors, so divide the logarithmic fit's errors by y to make them relative too.
   const logarithm = fitLine(points.map(([x, y]) => [Math.log(x), y, y]));
   const isGood =
     power.misfit <= RESIDUAL_MAX &&

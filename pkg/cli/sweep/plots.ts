@@ -100,7 +100,8 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
     throw new UsageError(
       `--x ${choice.x} can't be used with --y spread, which is plotted by round. Use --curves or --only.`,
     );
-  // The x-axis isn't available here. If a setting has too many values to draw as curves, each value gets a panel.
+  // The spread plot's x-axis shows rounds, so each swept setting must become either curves or panels. A setting with
+  // too many values to draw as curves gets one panel per value.
   const short = varied.filter((field) => labelsIn(cells, field).length <= PLOTTED_CURVES_MAX);
   const spreadCurve = curve ?? chooseCurveField(cells, short);
   const hasSpread = wantsSpread || choice.y === undefined;
@@ -333,7 +334,7 @@ function xAxisOf(axis: SweptAxis, cells: readonly CellReport[], scale?: ScaleNam
   const positions = [...new Set(cells.map(positionOf))].toSorted((a, b) => a - b);
   const every = Math.ceil(positions.length / TICKS_MAX);
   const ticks = positions.filter((_, i) => i % every === 0);
-  // Zero gets a special position on a logarithmic axis.
+  // Zero has no logarithm and is placed separately on a logarithmic axis, so ignore it when choosing the scale.
   const others = positions.filter((position) => position !== 0);
   if (scale === 'log' && others.some((position) => position < 0))
     throw new UsageError(`Can't use --x-scale log because ${field} has negative values.`);

@@ -168,7 +168,7 @@ export interface PlotLayout {
 }
 
 export interface PlottedCurve {
-  /** Undefined if no setting selects the curve. */
+  /** The curve's label, or undefined if no swept setting is drawn as separate curves. */
   readonly name: string | undefined;
   readonly variant: number;
   readonly cells: readonly CellReport[];

@@ -29,7 +29,8 @@ export function resemblesMatrix(rows: readonly Row[]): boolean {
   const width = usualWidth(body);
   const entries = body.flatMap(({ cells }) => cells.slice(1));
   if (width < 3 || body.length < 2) return false;
-  // A matrix can have an extra column of text. Even then, each row contains the 0 from the diagonal.
+  // If several cells aren't matrix entries, this could still be a matrix with an extra column of text. In that case,
+  // every row would contain a 0 from the diagonal.
   if (entries.filter((cell) => !isEntry(cell)).length > 1)
     return (
       body.length > 2 &&

@@ -36,7 +36,8 @@ export function edgeTable(text: string, given?: Delimiter): Table {
   const hasArrows =
     2 * sample.filter((line) => cellsIn(line.text, ARROW).length > 1).length >= sample.length;
   const [likely] = delimitersOf({ content: sample, comments });
-  // In `1 2 0,5`, the comma is a decimal mark.
+  // If every line starts with two space-separated node numbers, split on spaces. In `1 2 0,5`, the comma is a decimal
+  // mark.
   const isNumbered = sample.every((line) => /^\s*n?\d+ +n?\d+\b/.test(line.text));
   const delimiter =
     given ?? (isNumbered || likely === undefined || likely === 'none' ? 'space' : likely);

@@ -53,7 +53,7 @@ export class GraphBuilder {
   }
 
   edge(from: string, to: string, isDirected: boolean): void {
-    // A file may list both directions of each edge.
+    // Allow twice the limit here, because a file may list both directions of each edge.
     if (this.#edges.length >= 2 * FILE_EDGES_MAX) throw tooManyEdges();
     this.#edges.push({ from: this.node(from), to: this.node(to), both: !isDirected });
   }

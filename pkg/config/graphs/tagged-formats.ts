@@ -92,7 +92,7 @@ export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph
       ?.cells.slice(2)
       .map(Number) ?? [];
   const edges = rows.filter(({ cells: [tag] }) => tag === 'e' || tag === 'a');
-  // Some files count both directions of an edge.
+  // Accept exactly half the declared number of edges, because some files count both directions of each edge.
   if (edges.length < announced && 2 * edges.length !== announced) {
     throw new DataFileError(`The file declares ${announced} edges, but has only ${edges.length}.`);
   }

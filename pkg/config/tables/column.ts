@@ -275,7 +275,8 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
   const numeric = [...counts.keys()].filter(
     (place) => 2 * (counts[place] ?? 0) >= most && !(place === 0 && table.rowLabels === true),
   );
-  // If the only numbers are IDs, the values are probably in a column that has units or gaps.
+  // If the only numeric column just numbers the rows, the user probably meant another column, whose values weren't
+  // recognized as numbers because some have units or are missing.
   const body = rows.filter(({ cells }) => isNumber(cells[0]));
   const meant = [...counts.keys()].find(
     (place) =>

@@ -97,7 +97,7 @@ function readingsOf(table: Table, use: MatrixUse): readonly FileReading<Matrix>[
   if (first.cells.length < width) return top.length > 2 ? [titled, bare] : [bare];
   if (isWord(corner)) return [titled, bare];
   if (corner !== '') return isCounted ? [bare, titled] : [bare];
-  // An empty corner can only be an entry if other entries are empty too.
+  // An empty top-left cell suggests a header and row labels. It can be an entry only if other entries are empty too.
   const hasBlanks = rows.slice(1).some(({ cells }) => cells.includes(''));
   return hasBlanks && !isCounted ? [titled, bare] : [titled];
 }
@@ -188,7 +188,7 @@ function squareOf({ header, body, hasLabels }: Parts, table: Table, use: MatrixU
     ...row,
     cells: Array.from({ length: n }, (_, j) => row.cells[j + Number(hasLabels)] ?? ''),
   }));
-  // R calls unnamed columns V1, V2, and so on, and puts an X before names that start with a digit.
+  // Column names such as V1 or X1 don't count as real names, because R generates them for unnamed or numbered columns.
   const areNamed = top !== undefined && !top.every((title) => /^[VX]?\d+$/.test(title));
   const isTopBetter = order
     ? areNamed && !top?.some((title) => title.includes('.'))

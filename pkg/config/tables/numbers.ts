@@ -105,7 +105,7 @@ export function decimalMarkOf(numbers: readonly Cell[], table: Table): DecimalMa
   const isCertain =
     grouped === undefined
       ? elsewhere !== undefined || (currencies.size === 0 && !mixesPrecisions(numbers))
-      : // If every number has three decimals, then a different separator is more likely to be a typo.
+      : // Some numbers seem to use the other mark to group thousands. If all have three decimals, that may be a typo.
         [...points, ...commas].some(({ text }) => !/^[+-]?\d+[.,]\d{3}$/.test(text)) ||
         (shown === undefined && elsewhere === conventional);
   const doubtful = grouped ?? open[0];

@@ -124,7 +124,7 @@ export function splitLines(
     text,
     cells: cellsIn(text, layout.delimiter),
   });
-  // In a single column, pandas writes a missing value as "".
+  // Drop empty rows, but keep `""`, which is how pandas writes a missing value in a single column.
   const filled = content
     .map(split)
     .filter(({ cells, text }) => filledWidth(cells) > 0 || text === '""');
@@ -155,7 +155,7 @@ function lacksCorner({ cells }: Row, body: readonly Row[], layout: FileLayout): 
     )
   )
     return true;
-  // With other delimiters, the extra cell could just as easily be half of a number that has a decimal comma.
+  // Unless the delimiter is whitespace, the extra cell could just as easily be half of a number with a decimal comma.
   if (!isSpaced(layout) || CORNER.test(cells[0] ?? '')) return false;
   return cells.length > 1 || countsUp(labels) || !labels.some(isNumber);
 }

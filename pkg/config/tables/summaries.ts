@@ -15,7 +15,7 @@ export function summaryColumn(title: string): DataFileError {
   );
 }
 
-/** Finds the first summary row. `Max` can be a person's name, so its row must also repeat another row's value. */
+/** Finds the first summary row. `Max` can be a name, so a `Max` row counts only if another row has the same value. */
 export function findSummary(rows: readonly Row[], place: number): Row | undefined {
   const labelsOf = ({ cells }: Row): readonly string[] =>
     cells.filter((cell, i) => i !== place && cell !== '');
