@@ -32,7 +32,7 @@ export class FaultBudget {
   static readonly UNLIMITED = new FaultBudget({ f: Infinity, liars: [] });
 
   readonly f: number;
-  /** These nodes count against f, whether they forge messages or only omit them. */
+  /** Nodes that forge messages or deliberately omit them. Both types count against f. */
   readonly liars: readonly NodeId[];
   /** The subset of `liars` that is exempt from all checks. */
   readonly byzantine: readonly NodeId[];

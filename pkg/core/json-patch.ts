@@ -38,7 +38,7 @@ function diffLists(before: readonly Json[], after: readonly Json[], path: string
 function diffObjects(before: JsonObject, after: JsonObject, path: string): Operation[] {
   const pathOf = (key: string): string =>
     `${path}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
-  // A patch keeps the order of the remaining keys, and adds new ones at the end.
+  // A patch can only append keys, not reorder them. If `after` needs a different order, replace the whole object.
   const kept = Object.keys(before).filter((key) => Object.hasOwn(after, key));
   const keys = Object.keys(after).filter((key) => !isIndex(key));
   if (kept.filter((key) => !isIndex(key)).some((key, i) => key !== keys[i]))

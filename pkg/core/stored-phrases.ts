@@ -24,7 +24,7 @@ export function withoutModelLabel(detail: string): string {
 /** The `seen` key (in `sim` and sweep output) for the built-in condition that some request got a response. */
 export const SEEN_ANSWER = 'an answer';
 
-/** How `ERR_NO_METHOD` names a service. Nodes from earlier releases look for this in the errors that their peers send. */
+/** Quotes a service name in `ERR_NO_METHOD` errors. Nodes from earlier releases search those errors for this text. */
 export function quotedService(name: string): string {
   return `"${name}"`;
 }
@@ -72,7 +72,7 @@ export const STORED_EVENTS = {
   hasNotice: (event: string): boolean => event.includes(TOLD),
   hasCrashAfterEmit: (event: string): boolean => event.includes(STORED_EVENTS.crashPoint('fact')),
 
-  // Only built-in algorithms have these.
+  // The remaining events occur only in built-in algorithms.
   valueDelivery: (to: string, from: string, content: string, round: number): string =>
     `${to} hears ${from}: ${content} of round ${round}`,
   crashAfterSends: (id: string, event: string, sends: number): string =>

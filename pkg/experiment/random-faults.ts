@@ -36,7 +36,7 @@ const ACTIVITY_SHARES: readonly (readonly [NodeActivity, number])[] = [
   ['answer', 0.15],
 ];
 
-/** The fraction of splits that wait for a node to emit an event. Users emit events to mark, say, an election. */
+/** The fraction of network splits that start only when a node emits an event, such as winning an election. */
 const WAITING_SHARE = 0.8;
 
 /** How long a fault waits for an activity before it starts anyway. */
@@ -85,7 +85,7 @@ export function drawFaults(
     when: { kind: 'time', ms: anyTime(random.fork(`random:crash:${id}`)) },
   }));
   const honest = honestIds(experiment).filter((id) => !victims.includes(id));
-  // A restart would revive a node that is supposed to stay down.
+  // Don't restart nodes that crash permanently, because the restart would bring them back.
   const doomed = new Set([
     ...killedBy('crash', named),
     ...sendCountCrashes([...named, ...crashes], experiment, random).map(({ node }) => node),
@@ -117,7 +117,7 @@ export function drawFaults(
         forMs: toWholeMs(durationMs),
       };
     });
-  // If the activity never happens, the fault still starts well before the run ends.
+  // Limit the wait to half of the remaining time, so that the fault still starts if the activity never happens.
   const waiting = (ms: number, after: NodeActivity, waitMs: number): TimeTrigger => {
     const leftMs = (lengthMs > ms ? lengthMs : fromMs + forMs) - ms;
     const latestMs = Math.max(ms, round(ms + Math.min(waitMs, leftMs / 2)));

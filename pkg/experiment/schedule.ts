@@ -129,8 +129,8 @@ function toScheduledFault(
 }
 
 /**
- * Limits how long a split waits for its trigger. If the run ends a fixed time after the last fault (`settleMs`), the
- * limit applies to every fault.
+ * Limits how long a split waits for the node activity that triggers it. If the run ends a fixed time after the last
+ * fault (`settleMs`), every fault gets a limit, because a fault that never starts would keep the run from ending.
  */
 function withLatestStart(fault: ScheduledFault, isSettling: boolean): ScheduledFault {
   const { when, isSplit = false, forMs = WAIT_MS_MAX } = fault;

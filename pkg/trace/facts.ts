@@ -109,7 +109,9 @@ const peerCounts = that(
 );
 
 export const HOST_FACTS = declareFacts({
-  /** A planned crash. `view` can be newer than the node's events, because a step finishes before it sends anything. */
+  /**
+   * A planned crash. It interrupts a step's effects, so `view` can include changes whose events were never recorded.
+   */
   crash: { afterSends: natural, view: optional(anyObject) },
   /** The link to a peer was closed permanently. */
   severed: { peer: asNodeId, code: optional(anyText) },

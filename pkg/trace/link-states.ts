@@ -109,7 +109,7 @@ function componentsOf(
   return components;
 }
 
-/** Delivery probabilities multiply, and delays add. A cut counts as total loss on one link of each node it affects. */
+/** Returns the worst link from any node in `ends`. Overlapping faults combine, and a cut counts as total loss. */
 function worstLink(
   { faults }: Phase,
   ends: readonly NodeId[],
@@ -133,7 +133,7 @@ function worstLink(
   );
 }
 
-/** Picks one node per distinct set of faults. A thousand nodes have a million links, but most links behave alike. */
+/** Picks one node from each group of nodes with the same faults, so that we don't have to examine every link. */
 function distinctNodes(ids: readonly NodeId[], faults: readonly LinkFault[]): readonly NodeId[] {
   const named = faults.map(({ nodes }) => new Set(nodes));
   return [...new Map(ids.map((id) => [named.map((set) => set.has(id)).join(), id])).values()];

@@ -75,7 +75,7 @@ export function isLargeScale(experiment: Pick<Experiment, 'nodes' | 'trace'>): b
   return nodeCount(experiment) > NODES_MAX || experiment.trace.level === 'sums';
 }
 
-/** Sets the trace level. Keeps `sums`, because any other level uses a different simulator and gives another run. */
+/** Sets the trace level, unless it's `sums`. Changing that level would switch simulators and give a different run. */
 export function withTrace<E extends Pick<Experiment, 'trace'>>(
   experiment: E,
   level: 'facts' | 'full',

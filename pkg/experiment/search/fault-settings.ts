@@ -12,12 +12,12 @@ export const ADD_ENTRY = 'add entries to faults.schedule';
 /** Returns the hint for a fault type that `faults.random` can generate. */
 export function addRandom(config: Pick<CommonExperiment, 'faults'>, kind: CountedFault): string {
   const random = randomFaultsOf(config);
-  // `all` doesn't override a count of 0, and doesn't include every fault type in every seed.
+  // Suggest `all` unless it's already set (it skips some types in each seed) or this type's own count overrides it.
   const isLeftOut = random?.[kind] !== undefined || (random?.all ?? 0) > 0;
   return `--set faults.random.${isLeftOut ? kind : 'all'}=5`;
 }
 
-/** Returns the hint for a fault that makes one more node faulty. If f leaves no room, the hint is to raise f. */
+/** Returns the hint `setting` if f allows one more faulty node. Otherwise, returns a hint to raise f. */
 export function addFaulty(config: Experiment, setting: string): string {
   const faulty =
     byzantineIds(config).length + (config.faults.plan?.length ?? 0) + scheduledCrashes(config);
@@ -29,7 +29,7 @@ export function raiseF({ experiment }: Pick<Experiment, 'experiment'>): string {
 }
 
 export function addCrashes(config: Experiment): string {
-  // `faults.plan` disables random crashes, even if it's empty.
+  // If `faults.plan` is set, even to an empty list, no random crashes are generated.
   const isPlanned = config.faults.plan !== undefined;
   return addFaulty(
     config,

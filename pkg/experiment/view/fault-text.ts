@@ -71,7 +71,8 @@ function changesNode(
   if (timeline.isDead(id)) return false;
   if (begins || kind === 'cut') return true;
   const spans = timeline.disturbances.filter((it) => it.kind === kind && it.nodes.includes(id));
-  // Another fault of this kind may still be in effect, or a restart may have ended this one early.
+  // Report the end only if the node's last fault of this kind ends now. Another fault may still be in effect, or a
+  // restart may have ended this one early.
   return spans.length === 0 || Math.max(...spans.map(({ to }) => to)) === atMs;
 }
 

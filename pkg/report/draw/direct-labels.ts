@@ -67,7 +67,7 @@ export function placeDirectLabels(
       labels: ends.map((end, i): DirectLabel => ({ ...end, at: placed[i] ?? 0 })),
     };
   });
-  // Plots that compare settings always have the y-axis on the left.
+  // Plots that compare settings keep the y-axis on the left, so their labels must go on the right.
   const isComparison = series.some(({ role }) => role === 'compared');
   const startTogether = new Set(sides[1]?.labels.map(({ end }) => end)).size <= 1;
   const [best] = sides

@@ -10,7 +10,7 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFig
   const messages = figures.find((figure) => figure.kind === 'messages');
   const own = figures.find((figure) => figure.kind === 'lines' && figure.x.unit === 'ms');
   const isEmpty = curves === undefined && seriesOf(nodes, endMs).length === 0;
-  // A custom protocol can have arbitrary state, so use the protocol's own figure.
+  // A custom protocol's state may have no value for us to plot. In that case, use the run's own time chart.
   if (isEmpty && own?.kind === 'lines') return own;
   return {
     kind: 'lines',

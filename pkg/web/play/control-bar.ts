@@ -52,7 +52,7 @@ export class ControlBar {
     return element('label', {}, element('span', {}, name), select);
   }
 
-  /** Fault counts get add and remove buttons, because a single extra faulty node can make an algorithm fail. */
+  /** Shows a fault count with add and remove buttons, so that users can try one more faulty node at a time. */
   #counter({ field, name, value, choices }: Control, noun: string): HTMLElement {
     const count = Number(value);
     const most = Number(choices.at(-1)?.value ?? 0);

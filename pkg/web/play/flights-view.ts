@@ -5,11 +5,10 @@ import { button, element } from '../dom.ts';
 /** Longer lists are truncated. Users can filter by recipient to see the rest. */
 const LISTED_MAX = 40;
 
-/** Receive times are rounded to microseconds. */
+/** Receive times are rounded to microseconds, so a message due within this many ms counts as already delivered. */
 const ROUNDING_MS = 0.001;
 
 interface InFlightEvents {
-  /** Called with the message to deliver next. */
   readonly onChoose: (flight: Flight) => void;
   /** Called to undo all of the user's choices. */
   readonly onReset: () => void;

@@ -23,7 +23,10 @@ const NEXT_KEYS: ReadonlySet<string> = new Set([
 ]);
 const BACK_KEYS: ReadonlySet<string> = new Set(['ArrowLeft', 'ArrowUp', 'PageUp', 'Backspace']);
 
-/** For clarity, keeps only messages to the first node. Omits those in flight at the end, which would look lost. */
+/**
+ * For clarity, keeps only messages to the first node. Messages still in flight when the run ends are omitted too,
+ * because they'd look lost.
+ */
 const messagesToFirstNode = memoizeWeakly((figure: MessagesFigure): MessagesFigure => {
   const { messages } = figure;
   const kept = messages.fate.flatMap((fate, i) =>

@@ -10,7 +10,7 @@ import { graphStageOf } from './graph-stage.ts';
 import type { WorkerReply, WorkerRequest } from './simulator.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
-// By default, zod compiles validators from strings, which the page's content security policy forbids.
+// Turn off zod's validator compilation, because the page's content security policy forbids evaluating strings.
 z.config({ jitless: true });
 
 /** The wall-clock time limit for a run. After that, we stop the run and suggest using the command line. */

@@ -178,7 +178,6 @@ export const commonScheduleRules: readonly ConfigRule[] = [
   },
 ];
 
-/** Returns each schedule entry along with its path. */
 export function scheduleEntries({
   faults,
 }: Experiment): readonly (readonly [ScheduleEntry, Path])[] {
@@ -238,7 +237,7 @@ function checkSelection(
       `Can't select ${size} ${size === 1 ? 'node' : 'nodes'}, because the number of ${hasF ? 'honest ' : ''}nodes is ${honest}.`,
     );
   } else if (size === 0 && nodes === 'f') {
-    // `checkTimedSchedule` reports this for experiment kinds that have no f.
+    // If the experiment kind has no f, `checkTimedSchedule` already rejects `nodes: f`.
     if (hasF) refuse(path, `No nodes are selected, because ${experiment.experiment}.f is 0.`);
   } else if (size === 0) {
     const why = nodes === 'minority' ? 'a minority requires at least 3 nodes' : 'all are Byzantine';

@@ -30,7 +30,7 @@ const nodes = z
       '`all`. For `cut`, `loss`, `duplicate`, `reorder`, and `delay`, the default is `all`.',
   });
 
-/** An entry must have exactly one trigger. A validation rule enforces this, and `oneTrigger` informs text editors. */
+/** An entry must have exactly one trigger. A rule enforces this, and `oneTrigger` states it in the JSON Schema. */
 const trigger = {
   atMs: millisSchema.optional().meta({
     description: 'Starts the fault this long after the run starts.',

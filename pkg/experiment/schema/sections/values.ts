@@ -52,7 +52,6 @@ export const portSchema = z.int().min(0).max(65_535);
 /** A fraction or probability. */
 export const shareSchema = z.number().min(0).max(1);
 
-/** A time in ms. */
 export const millisSchema = z.number().min(0).max(TIME_MS_MAX);
 
 /** What to do with an experiment that violates an assumption of its fault model. */
