@@ -7,7 +7,7 @@ import { recordedMs } from '../trace/recorder.ts';
 import { simEngine } from './sim/simulate.ts';
 import type { StepInterceptor } from './sim/step-interceptor.ts';
 
-/** Each step keeps a copy of a state, so a longer run would take too much time and memory. */
+/** Limits on the replay's step count and duration. Each step copies a node's state, which costs time and memory. */
 const ITEMS_MAX = 150_000;
 const REPEAT_MS_MAX = 10_000;
 

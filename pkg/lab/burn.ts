@@ -10,7 +10,6 @@ export const IDLE_MS = 1;
 export class Burner {
   #timer: NodeJS.Timeout | undefined;
 
-  /** Starts or stops the loop. */
   burn(on: boolean): void {
     clearTimeout(this.#timer);
     this.#timer = on ? setTimeout(() => this.#spin(), IDLE_MS) : undefined;

@@ -37,7 +37,7 @@ async function lengthMsOf(config: ExperimentConfig, seed: number): Promise<numbe
     const lean = withTrace(search.lean?.without(calm) ?? calm, 'facts');
     return await simulatedMs(planRun({ ...lean, engine: 'sim' }, seed), limitMs);
   } catch (error) {
-    // An external program may only be installed on the nodes' machines.
+    // Fall back to the limit, because we can't simulate a program that's only installed on the nodes' machines.
     if (error instanceof LabError && config.engine === 'tcp') return limitMs;
     throw error;
   }

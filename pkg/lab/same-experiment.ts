@@ -52,7 +52,10 @@ function withoutPaths(config: ExperimentConfig): ExperimentConfig {
   return mapPaths(config, (path) => (isAbsolute(path) ? '' : path));
 }
 
-/** Older releases, which didn't store hashes, wrote the longest default for `faults.random.forMs` explicitly. */
+/**
+ * Fills in a missing `faults.random.forMs`, so that we can compare with experiments from older releases. Those releases
+ * stored the longest default explicitly.
+ */
 function withFullWindow<C extends ExperimentConfig>(config: C): C {
   const random = randomFaultsOf(config);
   if (random === undefined) return config;

@@ -40,7 +40,8 @@ export function violationIn<K extends KindName>(
   const atMoment = (failure: Finding, moment: ViolationMoment): FirstViolation | undefined => {
     const found = violationAtMoment(facts, failure, moment);
     if (found === undefined || known !== undefined) return found;
-    // Keep the master's records, because an unfinished run or an unhealed fault would excuse the failure.
+    // Recheck with the nodes' records up to that moment. Keep all the master's records, or the run would look
+    // unfinished and its faults unhealed, which would excuse the failure.
     const earlier = facts.filter(({ at, node }) => at <= moment.at || node === MASTER);
     return { ...found, needsLaterSteps: failureIn(earlier) === undefined };
   };
@@ -72,7 +73,7 @@ function violationAtMoment(
     (fact) => fact.at <= at && fact.kind !== 'counts' && (node === undefined || fact.node === node),
   );
   if (step !== undefined) return { step, finding: failure };
-  // The node has recorded nothing but its final counts.
+  // The node has no usable record by that time, so take its last record (such as its counts) and give it that time.
   const last = facts.findLast((fact) => fact.node === node);
   return last && { step: { ...last, at }, finding: failure };
 }

@@ -58,7 +58,8 @@ export class CheckModule {
   /**
    * @param code The module that defines the invariants and checks.
    * @param protocol The module that the nodes ran, if any.
-   * @param changed The variables in `protocol` that its handlers changed. In this copy, they keep their initial values.
+   * @param changed The variables in `protocol` that its handlers changed. The checks load their own copy of the module,
+   *   in which these variables keep their initial values.
    */
   constructor(code: string, protocol: string | undefined, changed: readonly string[]) {
     this.realm = Realm.of(code);
@@ -69,7 +70,8 @@ export class CheckModule {
       );
     };
     const stale = code === protocol ? changed : [];
-    // Code reaches a hidden variable, such as `store.get<items>`, through its root (`store`) or through a closure.
+    // A hidden variable, such as `store.get<items>`, isn't at the top level, so we can't trap it directly. Instead, we
+    // trap its root (`store`) and refuse any function that captures `items`.
     this.#captured = stale.flatMap((name) => /<([^<>]+)>$/.exec(name)?.[1] ?? []);
     const names = new Set(stale.map((name) => (name.endsWith('>') ? rootOf(name) : name)));
     this.#instance = this.realm.instantiate({
@@ -117,7 +119,8 @@ export class CheckModule {
           judge,
           argument((recorded) => this.#reviver.revive(recorded, given)),
         );
-        // Every write to a deep copy succeeds, so a failed write must be the function's own fault.
+        // Retry even if the function caught its own failed write. But a deep copy is fully writable, so a write that
+        // fails there is the function's own doing, and we ignore it.
         const caught = this.#caught.find((error) => given !== 'deep-copy' || needsInternals(error));
         if (caught !== undefined) throw caught;
         if (access !== first) this.#access.set(judge, access);

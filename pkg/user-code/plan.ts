@@ -77,7 +77,7 @@ export function isTimed({ forMs, settleMs }: Pick<ProtocolPlan, 'forMs' | 'settl
   return forMs !== undefined || settleMs !== undefined;
 }
 
-/** Real clocks never show a time before 1970, so we start late enough that a backward jump can't go past 1970. */
+/** With clock jumps, wall clocks start at this time, so that a backward jump can't give a date before 1970. */
 const JUMPING_CLOCK_START_MS = 1e12;
 
 /** Returns a node's wall-clock time when its monotonic clock reads `now`. */

@@ -75,19 +75,20 @@ export class StateReviver {
     if (known?.type === type) return known.value;
     const before = revival.unfrozen + revival.aliases.length;
     const value = this.#container(json, type, path, revival);
-    // A part that contains an alias only makes sense within this state.
+    // Only cache a part that's fully frozen and has no aliases, because an alias only makes sense within this state.
     if (before === revival.unfrozen + revival.aliases.length)
       this.#shared.set(json, { type, value });
     return value;
   }
 
-  /** Returns the module's own constant, unless the node's handlers changed their copy of it. */
+  /** Returns the module's constant for a recorded value, unless the node's handlers changed their copy of it. */
   #constant(json: Json, { name }: StateType, revival: Revival): unknown {
     if (name === undefined) return undefined;
     const value = this.#options.declared(name);
     if (typeof value !== 'object' || value === null) return value;
     if (is.isSet(value) || is.isMap(value)) {
-      // The real collection can't be read as an array, so we pass it only to functions that compare it by identity.
+      // Unlike a view (`collection-views.ts`), the real Set or Map can't be read as an array, so we only pass it to
+      // functions that compare it by identity.
       revival.unfrozen += 1;
       if (!this.#options.isCompared(name)) return undefined;
     }

@@ -66,7 +66,7 @@ export function fileMismatch(
   config: object,
 ): string | undefined {
   const own = fieldsForMaster(config);
-  // The master chooses a seed if the file has none.
+  // Skip the seed if the node's file has none, because the master then chooses one itself.
   const differences = Object.keys({ ...file, ...own })
     .filter((path) => file[path] !== own[path] && (path !== 'seed' || path in file))
     .map(

@@ -15,7 +15,7 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
     const { planned = 0, began = 0, effective = 0 } = faults[kind] ?? {};
     const { one, many } = FAULT_KIND_INFO[kind];
     const add = (part: string[], number: number): void => {
-      // If a fault kind is shown without a count, putting it in more than one list would be confusing.
+      // If a kind has no count and any of its faults had an effect, don't also list it as idle or missed.
       if (number === 0 || (one === undefined && part !== tested && effective > 0)) return;
       if (kind === 'lie' && part === tested) part.push('forged or omitted messages');
       else part.push(one === undefined ? many : count(number, one, many));

@@ -32,7 +32,7 @@ export class CrashDetector {
       watched: () => run.nodes.idsIn('ready', 'running').filter((id) => !faults.isPaused(id)),
       ping: (id) => run.port.ping(id, run.options.setup.runMs),
       onSilent: (id, ms) => {
-        // A run with no fault limit ends at a set time, so an unresponsive node can't block it.
+        // With no fault limit, the run ends at a set time and doesn't wait for the node, so we needn't declare it dead.
         if (supervisor.monitor.budget.f < Infinity)
           this.declareDead(id, `it didn't respond for ${ms} ms`);
       },
@@ -47,7 +47,8 @@ export class CrashDetector {
     const { process } = entry;
     process.hasExited = true;
     this.#run.waits.recheck();
-    // The node's last messages may still be in the socket. If its host was lost, the process may still be running.
+    // Wait for the link to close, because the node's last messages may still be in the socket. Wait longer if we lost
+    // its host, because the process may still be running.
     const timeoutMs = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_MESSAGES_MS;
     await this.#run.waits.within(timeoutMs, () => !this.#run.port.isConnected(id));
     const byItself = end.signal !== 'SIGKILL';

@@ -47,7 +47,7 @@ export class FaultInjector {
   }
 
   signal(id: NodeId, name: Signal): void {
-    // There's no need to signal a node that has already crashed.
+    // A failed signal only matters for a live node that was started manually, because the fault can't be applied to it.
     if (this.#run.port.signal(id, name) || this.#run.port.launchesNodes) return;
     if (this.#run.nodes.get(id)?.is('dead', 'crashed') === true) return;
     this.#run.waits.abort(

@@ -86,7 +86,7 @@ export class Heartbeat {
 
   #close(id: NodeId, { beats }: PendingPing, isBack: boolean): void {
     this.#pending.delete(id);
-    // The node may have been unreachable ever since it responded to the previous ping.
+    // The outage may have begun right after the previous response, so add two beats to cover the time we didn't count.
     if (beats > 0) this.#options.onUnreachable(id, (beats + 2) * BEAT_MS, isBack);
   }
 }

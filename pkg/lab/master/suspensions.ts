@@ -38,7 +38,7 @@ export function watchSuspensions(
   report: (ms: number) => void,
 ): () => void {
   let last = { at: run.wallMs, cpuMs: cpuMs() };
-  /** Timers run before signal handlers, so a gap is usually seen before its SIGCONT. */
+  /** The last gap that didn't look like sleep. Timers run before signal handlers, so a SIGCONT may still follow. */
   let unexplainedMs = 0;
   const check = (): void => {
     const now = { at: run.wallMs, cpuMs: cpuMs() };

@@ -23,7 +23,7 @@ export function minimalYaml(config: ExperimentConfig): string {
     attempt(without(data, name));
     const section = data[name];
     if (Array.isArray(section)) {
-      // A node's address is often the default.
+      // Try omitting each node's address, because it's often the default.
       const brief = section.map((entry: unknown) =>
         isRecord(entry) ? without(entry, 'ip', 'port') : entry,
       );

@@ -39,7 +39,7 @@ export function simCommand(command: string): string {
   return `${command} --engine sim`;
 }
 
-/** Mentions removed nodes, because removing nodes can change the problem. With 2 nodes, a majority needs both. */
+/** Says if shrinking removed nodes, because that can change the problem. For example, a majority of 2 is both nodes. */
 function nodesText({ config, nodesBefore }: Counterexample): string {
   const now = nodeCount(config);
   return now === nodesBefore ? '' : ` from ${nodesBefore} nodes to ${now}`;

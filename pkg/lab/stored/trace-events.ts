@@ -16,7 +16,7 @@ import { numberOf } from '../../core/rounding.ts';
 
 const [ROUNDS, STEPS, FAULTS] = [1, 2, 3];
 
-/** Slices on the same thread must not touch. Timestamps are whole microseconds, so half a microsecond leaves a gap. */
+/** Slices on one thread must not touch, so each ends this long before the next microsecond that could start another. */
 const GAP_US = 0.5;
 
 /** The maximum number of additional actions listed in a step's description. */

@@ -204,7 +204,7 @@ function curveOf(runs: readonly SweepRun[]): Pick<CellReport, 'spreadByRound' | 
   const [axes] = runs
     .flatMap((run) => run.spreadAxes ?? [])
     .toSorted((a, b) => b.at.length - a.at.length);
-  // If most rumors die out early, the band must still show how far the others got.
+  // For rumor coverage, keep every round. Even if most rumors die out early, the chart must show how far the rest got.
   const spreadByRound = quantilesByRound(spreads, axes?.y === 'coverage' ? 0 : 0.5);
   const spreadAxes = axes && { ...axes, at: axes.at.slice(0, spreadByRound.length) };
   return { spreadByRound, ...(spreadAxes && { spreadAxes }) };
