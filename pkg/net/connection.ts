@@ -14,7 +14,7 @@ import type { Sockets } from './sockets.ts';
 
 const noop = (): void => {};
 
-/** With the default keep-alive delay, an accepted socket takes two hours to notice that its peer lost power. */
+/** Probes start after this much idle time. By default, a socket takes two hours to notice that its peer lost power. */
 const KEEP_ALIVE_MS = 60_000;
 
 interface ConnectionHandlers {
@@ -84,7 +84,7 @@ export class Connection implements LinkSocket {
 
   write(bytes: Uint8Array): boolean {
     const socket = this.#socket;
-    // Node.js signals backpressure after any large write, even if the kernel accepted all of it.
+    // `write` returns false after any large write, even if the kernel took it all, so also check for an empty buffer.
     return socket.writable && (socket.write(bytes) || socket.writableLength === 0);
   }
 

@@ -94,7 +94,6 @@ export class PeerDialer {
     );
   }
 
-  /** Starts a connection attempt. */
   dial(): void {
     const { self, session, to, address, sockets, limits } = this.#options;
     const handshake = new DialerHandshake(self, to, session);

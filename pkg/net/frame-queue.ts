@@ -124,8 +124,8 @@ function recycle(chunk: Chunk): void {
 }
 
 /**
- * Empties a chunk in place. Reusing the memory is safe because all of the chunk's frames have been dropped, which means
- * that the peer has those frames and no socket is still writing them.
+ * Empties a chunk in place. Reusing the memory is safe because all of the chunk's frames have been dropped. Outgoing
+ * frames are dropped when the peer acknowledges them, so no socket is still writing them.
  */
 function resetChunk(chunk: Chunk): void {
   chunk.start = 0;

@@ -157,7 +157,7 @@ export class AcceptorHandshake {
   #dialer: Party | undefined;
   #announced: LinkPosition = { session: '', received: 0, acked: 0 };
 
-  /** @param isOwnSession Whether a session belongs to this process. A process can dial itself at another address. */
+  /** @param isOwnSession Whether a session is ours, which reveals that this process has dialed its own address. */
   constructor(self: ProcessIdentity, isOwnSession: (session: string) => boolean) {
     this.#self = self;
     this.#isOwnSession = isOwnSession;

@@ -9,7 +9,7 @@ import { CHANNELS_MAX, FRAME, HOLD_BYTES } from './frames.ts';
 import { FrameQueue, frameEnd } from './frame-queue.ts';
 import type { MeshLimits } from './limits.ts';
 
-/** The fraction of the queue limit that triggers an ack, so that delivered frames don't fill the sender's queue. */
+/** We ack once the unacked bytes reach this fraction of the queue limit, so that the sender's queue doesn't fill. */
 const ACK_QUEUE_SHARE = 1 / 4;
 
 /** An encoded body in `buffer[start, end)`. It's only valid during the call. */
@@ -188,7 +188,7 @@ const DELIVERED = 0;
 export class HeldFrames {
   readonly #queue = new FrameQueue();
   #releasing = false;
-  /** Set by a reentrant call to `release`. The scan must restart, or frames could be delivered out of order. */
+  /** Set by a reentrant `release`. The scan then restarts, so that a newly opened channel gets its frames in order. */
   #needsPass = false;
 
   /** The number of bytes in memory. */
@@ -203,7 +203,7 @@ export class HeldFrames {
 
   /**
    * Stores a copy of a frame.
-   * @param delivered Whether the frame was already delivered, in which case it's stored only to keep the count right.
+   * @param delivered Whether the frame was already delivered. If so, a placeholder is stored so it can be acked later.
    */
   add(type: number, payload: Uint8Array, delivered: boolean): void {
     const kept = delivered ? payload.subarray(0, 1) : payload;

@@ -25,8 +25,8 @@ export interface MeshLimits {
    */
   readonly ackPiggybackMs: number;
   /**
-   * How long to wait before sending a standalone acknowledgment, which can then cover many rounds. Under light traffic,
-   * only a closing process waits for acknowledgments, and it requests them explicitly.
+   * How long to wait before sending a standalone acknowledgment, which can then cover many rounds. A long wait is safe
+   * because, under light traffic, only a closing process needs acknowledgments, and it requests them explicitly.
    */
   readonly ackDelayMs: number;
   /** How long an incoming connection has to authenticate. The timeout is doubled if the peer has sent a frame. */

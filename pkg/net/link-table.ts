@@ -14,7 +14,7 @@ interface AnyChannel extends Receiver {
   drained(): void;
 }
 
-/** Called on a later turn of the event loop. */
+/** The handlers for link events. They're called on a later turn of the event loop than the event itself. */
 type LinkEvents = Pick<LinkOwner, 'failed' | 'stallChanged'>;
 
 export class LinkTable implements LinkOwner, ChannelOwner {

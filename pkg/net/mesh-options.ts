@@ -83,9 +83,8 @@ export type PeerOptions =
       readonly ip: string;
       readonly port: number;
       /**
-       * Set if this process replaces a crashed process. The peer may not know about the crash yet, so if it rejects our
-       * ID
-       * as a duplicate, we dial again.
+       * Set if this process replaces a crashed process. The peer may not know about the crash yet, so if it rejects
+       * our ID as a duplicate, we dial again.
        */
       readonly succeeding?: boolean;
     };

@@ -256,7 +256,8 @@ export class Mesh {
     }
     const position = this.#sessions.positionOf(id, session);
     if (!isDeepStrictEqual(announced, position)) {
-      // Frames arrived on the old connection during the handshake. The peer is redialing, so that connection is dead.
+      // Frames arrived on the old connection during the handshake, so the counts that we announced are out of date.
+      // Close that connection, which the peer has abandoned, so that the counts can't change during the next attempt.
       link.disconnect();
       const counts = `frames received: ${announced.received}, acknowledged: ${announced.acked}`;
       throw new LabError('ERR_STALE', `The counts sent to ${id} are out of date (${counts})`);

@@ -35,7 +35,7 @@ export interface Sockets {
   readonly explainError: (error: Error) => Error;
 }
 
-/** The size of each read in Node.js. Data is processed before the next read, so all sockets can share one buffer. */
+/** Node.js reads up to this many bytes at a time. Each read is processed before the next, so sockets share a buffer. */
 const READ_BYTES = 65_536;
 const readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
 

@@ -25,7 +25,7 @@ export interface NodeExtension {
 interface BootOptions {
   readonly invitation: Invitation;
   readonly log: Log;
-  /** A node with an extension is supervised. */
+  /** Creates the node's extension, if any. Setting this also turns on `TcpNodeOptions.supervised`. */
   readonly createExtension: ((node: TcpNode) => NodeExtension) | undefined;
   /** Called with the node's address once it's listening. */
   readonly listening: (self: NodeInfo) => void;

@@ -40,7 +40,7 @@ export interface ChildFiles {
 const HOST_IGNORED_WARNING =
   "Starting the node on this machine. To start it on the host that you specified, set the launch option (for example, 'ssh {host}').";
 
-/** A booting node often waits for its parent, so several nodes can share a CPU. */
+/** How many nodes can boot at once per CPU. A booting node often waits for its parent, so several can share one. */
 const BOOTING_PER_PROCESSOR = 4;
 
 export class ChildNodes implements SpawnPort {
@@ -73,7 +73,8 @@ export class ChildNodes implements SpawnPort {
     let launcher: Launcher = this.#children;
     try {
       if (typeof host === 'string') {
-        // This isn't an error, because a program might use `host` for its own data.
+        // A `host` with no launch command only gets a warning, because the program might use that field for its own
+        // data.
         if (hosts === undefined)
           write('warn', 'host-ignored', { host, message: HOST_IGNORED_WARNING });
         else launcher = hosts.on(host);

@@ -41,9 +41,7 @@ const watchdog = new Watchdog({ signal: 'KILL', graceS: 3 });
 /** All running children of this process, across all launchers. */
 const living = new Set<ChildProcess>();
 
-/**
- * Signals a child, unless it has no PID because it failed to start. Node.js would then signal our own process group.
- */
+/** Signals a child. Skips a child that failed to start, because with no PID, Node.js would signal our process group. */
 function signalChild(child: ChildProcess, name: Signal): boolean {
   return child.pid !== undefined && child.kill(name);
 }

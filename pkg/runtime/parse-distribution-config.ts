@@ -19,7 +19,7 @@ import type { TcpNodeOptions } from './tcp-node-options.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
-/** The options whose names are long enough for us to detect typos. */
+/** The option names that we check for typos. Shorter names are left out, because too many words resemble them. */
 const OPTION_NAMES = [
   'onStart',
   'secret',
@@ -77,7 +77,7 @@ export function parseDistributionConfig(
     ...others
   } = config;
   const { launch, ...plain } = others;
-  // Treat any other `launch` value as program data, and store it with the node like other unknown fields.
+  // A `launch` value without `{host}` isn't a command, so store it with the node like any other unknown field.
   const launcher = typeof launch === 'string' && launch.includes('{host}') ? launch : undefined;
   const node = asNodeInfo(launcher === undefined ? others : plain, 'config');
   // A typo in `security` is fatal, because the node could be less secure than intended. Other typos only warn.

@@ -156,7 +156,7 @@ export class PeerTable {
     this.#options.mesh()?.removePeer(id);
     // The peer may come back and dial this node.
     this.#options.mesh()?.addPeer({ id, dial: false });
-    // Do this last, because a failed call can be retried immediately.
+    // Fail the calls last, because a caller can retry immediately, and the retry must find the old link already gone.
     this.forget(id, reason);
   }
 }

@@ -53,7 +53,7 @@ export function promiseAdapter(node: NodeServices, log: Log): ApiAdapter {
         first.reply(...answer);
         const [error] = answer;
         if (!(error instanceof Error)) return;
-        // If the caller awaits the result directly, it will have done so by the time this runs.
+        // Wait a turn before warning about the error, so that the caller has had a chance to await the promise.
         setImmediate(() => {
           if (!promise.awaited)
             log('warn', 'unheard-error', { code: errorCode(error), message: errorText(error) });

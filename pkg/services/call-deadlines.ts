@@ -36,7 +36,7 @@ export class CallDeadlines {
     if (deadline < this.#armedFor) this.#arm(deadline);
   }
 
-  /** Leaves the timer running, because one unnecessary check is cheaper than resetting the timer on every response. */
+  /** Records a response. The timer keeps running, because one needless check is cheaper than resetting it each time. */
   answerArrived(from: NodeId): void {
     this.#answering?.add(from);
   }

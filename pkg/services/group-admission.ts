@@ -73,7 +73,7 @@ export class GroupAdmission {
     const ready: BootedNode[] = [];
     let pending = added.length;
     const nodes = added.map(({ node }) => node);
-    // A restarted process has an older view of the group, so it must be told about each new node.
+    // New nodes get the whole group, so they can skip the announcements. Restarted ones have an older view, and can't.
     const informed = nodes
       .filter((node) => !spawner.isSuccessor(node))
       .map((node) => groups.sidOf(node));

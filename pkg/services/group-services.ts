@@ -51,7 +51,7 @@ export function groupGossip(context: GroupContext): Methods {
     del: ([id], reply) => {
       const name = asString(id, 'id');
       const sid = name.split(':')[0] ?? '';
-      // The function may run on a node that uses the group without being a member.
+      // Search `all` too, because the node that runs the task may use the group without being a member.
       const group = { ...groups.get(ALL), ...groups.get(gid) };
       const node = Object.hasOwn(group, sid) ? group[sid] : undefined;
       if (node === undefined) {
@@ -65,7 +65,7 @@ export function groupGossip(context: GroupContext): Methods {
   };
 }
 
-/** The maximum number of times to send an update. An update is resent only if the machines' clocks are skewed. */
+/** The maximum number of times to send an update. It's resent only if clock skew makes it lose to an older update. */
 const UPDATE_ATTEMPTS_MAX = 3;
 
 /** Creates group methods that call the method of the same name on each member. */

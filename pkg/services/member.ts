@@ -34,12 +34,12 @@ export function enterState(
 ): { readonly member: KnownNode; readonly action: GroupAction } {
   const member = { ...before, state };
   if (state === 'dead' || state === 'left') {
-    // If the member is back in `all` at the next check, we need to join it again.
+    // Reset the join, so that we join the member again if it's back in `all` when the roster looks for new nodes.
     const join = before.join === 'joined' ? 'pending' : before.join;
     return { member: { ...member, join }, action: 'remove' };
   }
   if (isSuccessor || before.state === 'dead') return { member, action: 'readmit' };
   if (state === 'alive' && before.state !== 'suspect') return { member, action: 'restore' };
-  // If the member was dead before it became suspect, its readmission is either in progress or has failed.
+  // The member is or was suspect. If it was dead before that, it may not be back in its groups yet.
   return { member, action: 'readmit if absent' };
 }

@@ -51,7 +51,7 @@ export class Rpc {
     this.#lastNumber = this.#base;
   }
 
-  /** Creates the service that receives calls. The public service also accepts function numbers that start from 1. */
+  /** Creates the service that receives calls. The public one also accepts numbers relative to this epoch's range. */
   service(isPublic: boolean): Methods {
     return {
       call: ([given, args], reply) => {

@@ -18,7 +18,7 @@ export class SilentMembers {
   readonly #onTimeout: (id: NodeId) => void;
   readonly #silent = new Map<NodeId, true>();
 
-  /** @param onTimeout Called when a member is declared dead. `has` still returns true, in case the member recovers. */
+  /** @param onTimeout Called when a member is declared dead. The member is still tracked, in case it recovers. */
   constructor(process: ServiceProcess, onTimeout: (id: NodeId) => void) {
     this.#process = process;
     this.#onTimeout = onTimeout;

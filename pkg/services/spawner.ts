@@ -161,7 +161,8 @@ export class Spawner {
     this.#booting += 1;
     const order = { node, onStart, ready, bootMs, parent: ports.self };
     child = ports.launcher.launch(order, (outcome) => {
-      // Another node may have restarted the child in the meantime.
+      // Mark the child as lost only if it's still the latest process at its address. Another node may have restarted
+      // it.
       if (admitted !== undefined && generations.latest(admitted)?.epoch === epoch) {
         setBounded(this.#vacant, ports.keyOf(admitted), true, VACANT_MAX);
         groups.markLost(admitted);

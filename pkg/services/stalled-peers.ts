@@ -89,7 +89,7 @@ export class StalledPeers {
       const { message, heldAt } = held;
       if (message.kind !== 'call' || message.silent) return this.#port.now() < heldAt + GOSSIP_MS;
       if (this.#port.isPending(peer, message.id)) return true;
-      // The update log uses `hand` to deliver the updates that a peer missed.
+      // Keep `hand` calls even after they time out, because they carry the group updates that the peer missed.
       if (message.service === INTERNAL_RPC.service) return message.method === 'hand';
       return message.note !== undefined && lastUpdates.get(updateSubjectOf(message)) === held;
     });

@@ -44,8 +44,8 @@ import type { UnknownRecord } from '../core/json.ts';
 const TIE_BREAKERS = 4096;
 
 /**
- * How long a node has to respond to a summary, and how many times to send the summary. A single long timeout would
- * prevent a hung node from being declared dead. See `silent-members.ts`.
+ * How long a node has to respond to a summary, and how many times to send it. We avoid a single long timeout because a
+ * hung node isn't declared dead while a call to it is pending. See `silent-members.ts`.
  */
 const SYNC_TIMEOUT_MS = millis(5000);
 const SYNC_ATTEMPTS_MAX = 12;
@@ -111,7 +111,7 @@ export class UpdateLog implements UpdateObserver {
         const lostNodes = asArray(lost, 'lost', Infinity).map((node) => asNodeInfo(node, 'lost'));
         const living = Object.values(this.#groups.get(ALL)).map(this.#ports.keyOf);
         for (const update of updates.toSorted((a, b) => a.at - b.at)) this.#applyMissed(update);
-        // Methods run as queued jobs, in order, so this job runs after the updates have been applied.
+        // Applying an update only queues its method. Jobs run in order, so this job runs after all of those methods.
         this.#process.enqueue(() => {
           for (const gone of lostNodes) {
             if (!living.includes(this.#ports.keyOf(gone))) this.#groups.markLost(gone);
@@ -149,7 +149,8 @@ export class UpdateLog implements UpdateObserver {
     for (const newer of this.#newerThan(update, update)) this.#apply(newer);
     this.#store(update);
     const { service, method, at } = update;
-    // If the member was added before this process started, we couldn't have helped to bootstrap the member anyway.
+    // Learning late about a new member means that it may lack our updates, unless it joined before this process
+    // started.
     const isLate = at > this.#startedAt && this.#ports.wallMs() - at > PULL_TIMEOUT_MS;
     if (service === 'groups' && method === 'add' && isLate) this.#offerSoon(update);
   }
@@ -311,7 +312,7 @@ export class UpdateLog implements UpdateObserver {
       const missing = updates.filter((update) => wanted.has(subjectOf(update)));
       if (missing.length === 0) return done(error);
       const lost = missing.flatMap(({ name }) => Object.values(this.#groups.lostMembers(name)));
-      // An update's arguments can come from a peer, and they aren't validated until they're unpacked.
+      // Unpacking an update can throw, because its arguments may come from a peer and haven't been validated yet.
       tryOrReply(done, () => {
         const batches = inBatches(missing.map((update) => this.#withCurrentMembers(update)));
         this.#hand(node, batches, lost, done);
@@ -400,7 +401,7 @@ export class UpdateLog implements UpdateObserver {
     if (this.#isKnown(update)) return;
     const isFirst = !this.#updates.has(subjectOf(update));
     if (update.at === 0 && this.#groups.has(update.name)) return this.#store(update);
-    // There's nothing to remove, and applying the update could remove a built-in service with the same name.
+    // Only log a removal whose `put` we never saw. Applying it could remove a built-in service with the same name.
     if (update.sid === '' && update.method !== 'put' && isFirst) return this.#store(update);
     this.#apply(update);
     this.#recordApplied(update);

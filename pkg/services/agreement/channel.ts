@@ -1,10 +1,10 @@
 /**
  * The state of one agreement instance's exchange with one other member.
  *
- * A node drops entries for an agreement that its program hasn't started yet, so the sender keeps every message body
- * that the algorithm has sent. The first entry sets `want`, which requests everything the peer has for this node. No
- * more bodies are sent until the peer responds. Bodies are numbered so that each body reaches the algorithm once and in
- * order. Repeating the request recovers any lost bodies.
+ * A node drops the entries for an agreement that its program hasn't started yet, so the sender keeps every message body
+ * from the algorithm in case it must be resent. The sender's first entry sets `want`, which asks the peer for all of
+ * its bodies. The sender then sends no new bodies until the peer responds. Bodies are numbered so that each one reaches
+ * the algorithm once and in order. Repeating the `want` request recovers any lost bodies.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Coordinates, InstanceEntry } from './message.ts';

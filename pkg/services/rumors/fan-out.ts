@@ -28,9 +28,9 @@ export interface GossipFanOut {
 const LN_CONSTANT = { min: -10, max: 100 };
 
 /**
- * In groups up to this size, the origin sends a rumor directly to every other node. The origin gets a receipt from
- * every node anyway. A single hop is the fastest and cheapest route, as long as one process can quickly send a message
- * to each node.
+ * In groups up to this size, the origin sends a rumor directly to every other node. Relaying would save it little,
+ * because it gets a receipt from every node anyway. A single hop is the fastest and cheapest route, as long as one
+ * process can quickly send a message to each node.
  */
 const DIRECT_MAX = 64;
 

@@ -60,8 +60,8 @@ export class PendingRumors {
 
   /**
    * Records that a peer is unreachable.
-   * @param isFinal Whether to also stop waiting for the peer's receipt. Set if there's no failure detector to declare
-   *   the peer dead.
+   * @param isFinal Whether to also stop waiting for the peer's receipt. Set when failure detection is disabled, because
+   *   nothing would declare the peer dead and end the wait.
    */
   peerLost(peer: NodeId, reason: string, isFinal: boolean): void {
     this.#forEach(({ direct, all }) => {
