@@ -122,8 +122,8 @@ export class ByzantineProcess<M, V> implements Process<M> {
   }
 
   /**
-   * Releases the withheld rounds when the timer fires or the wrapped process starts a new round. In asynchronous
-   * models, we keep withholding the latest round, because its messages might still be in flight.
+   * Sends the withheld messages when the timer fires or the wrapped process starts a new round. In asynchronous models,
+   * we keep withholding the latest round, because the honest nodes' messages for it might still be in flight.
    */
   #stopWaiting(effects: Effect<M>[]): void {
     const over = [...this.#held.keys()];

@@ -60,7 +60,7 @@ interface SharedRuleLinksParts {
   readonly rules: readonly LinkRule[];
   /** The label of each rule's random stream. */
   readonly labels: readonly string[];
-  /** The shared generator. Each rule's stream is loaded into it before use. Shared rules can't keep any other state. */
+  /** One generator for all links. We load a link's stream into it before use. Shared rules can't keep other state. */
   readonly cursor: Random;
   readonly random: Random;
   readonly from: NodeId;

@@ -79,8 +79,8 @@ export function broadcastMeasures(history: BroadcastHistory): BroadcastMeasures 
   const broadcasts = all.filter(({ f }) => f === 'broadcast').map(({ value }) => value);
   const read = new Set(all.flatMap(({ f, value }) => (f === 'read' ? [...valuesIn(value)] : [])));
   const neverRead = broadcasts.filter((value) => !read.has(value)).length;
-  // The set-full checker uses only the run's last read to decide if a value was lost, and node order determines which
-  // read is last.
+  // We find lost values ourselves, from every survivor's final read. The set-full checker would use only the run's
+  // last read, so its answer would depend on the order of the nodes.
   const missing = new Set<unknown>(missingValues(history).map(({ value }) => value));
   const lost = broadcasts.filter((value) => read.has(value) && missing.has(value)).length;
   const ops = history.jepsenOps.filter(({ f, value }) => f !== 'broadcast' || !missing.has(value));

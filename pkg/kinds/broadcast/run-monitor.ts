@@ -40,7 +40,7 @@ export class BroadcastMonitor implements RunMonitor {
     if (!forNow) this.#stopAwaiting(id);
   }
 
-  /** A restarted node skips the requests that were due while it was down, so the run ends at the planned time. */
+  /** A restarted node skips requests that were due while it was down, so it needs no extra time to catch up. */
   nodeRestarted(): undefined {}
 
   #stopAwaiting(id: NodeId): void {

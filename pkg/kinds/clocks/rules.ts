@@ -118,7 +118,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       if (hasUnboundedDelays(experiment)) return;
       const { rounds, periodMs } = experiment.clocks;
       const setting = worstSetting(experiment);
-      // The bounds don't hold if the period is too short.
+      // Skip this check if the period is too short, because the bounds that we use to estimate the run time don't hold.
       if (!(requiredPeriodMs(setting) <= periodMs)) return;
       const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
       const longest = roundBounds(setting, rounds).reduce(
@@ -161,7 +161,10 @@ function worstSetting(experiment: ClocksExperiment): ClockSetting {
   return clockSetting(experiment, Math.max(...honest) - Math.min(...honest));
 }
 
-/** Iterates to a fixed point, because a longer period allows more drift. Undefined if no period is long enough. */
+/**
+ * Returns the shortest valid period, or undefined if there is none. A longer period allows more drift, which in turn
+ * requires a longer period, so we iterate to a fixed point.
+ */
 function shortestPeriod(setting: ClockSetting): number | undefined {
   let { periodMs } = setting;
   let needed = requiredPeriodMs(setting);

@@ -34,7 +34,7 @@ export function gossipCurve(history: GossipHistory): RunCurve | undefined {
       .toSorted((a, b) => a - b)
       .map((step, i) => [step, (i + 1) / (informed.length + ignorant.length)]),
   );
-  // Without network delays, a rumor can reach every node within a few milliseconds.
+  // Take 8 samples per ms at first, because without delays, a rumor can reach every node within a few milliseconds.
   return hasRounds ? curveOf(shares, 'coverage', 'round') : curveOf(shares, 'coverage', 'ms', 8);
 }
 

@@ -120,7 +120,7 @@ export class LocalSpace<M> {
    */
   auditIdle(): number {
     const idle = this.#entries.map(() => new Set<number>());
-    // Iterating over a set also visits elements that are added along the way.
+    // This set is a work queue. The loop also visits the entries that we add back along the way.
     const open = new Set(this.#entries.filter(({ state }) => state.life !== 'dead'));
     for (const entry of open) {
       open.delete(entry);

@@ -107,7 +107,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
   /** The state from which each state was first reached. */
   readonly #parents = new IntList();
   readonly #graph = new StateGraph();
-  /** States numbered below this are inside the prefix, so some of their edges are missing. */
+  /** States numbered below this follow only the next event in `prefix`, so their other edges are missing. */
   #firstFree = 0;
   #transitions = 0;
   #endings = 0;
@@ -148,7 +148,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
     return this.#result(isExhausted);
   }
 
-  /** @param only The only event allowed, if the state is inside the prefix. */
+  /** @param only The only event to follow, if the search is still replaying the events in `prefix`. */
   #expand(number: number, only: string | undefined): void {
     const system = this.#system;
     let broken: { readonly text: string; readonly step: Step } | undefined;

@@ -103,7 +103,7 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
   const { totals, uncounted } = trafficOf(history);
   const { byKind } = totals;
   const deliveries = spreads.reduce((sum, { delivered }) => sum + delivered.size, 0);
-  // We don't have message counts for killed nodes.
+  // If a killed node's message counts are missing, the totals are incomplete, so we can't compute this ratio.
   const perDelivery = (sent: number): number | null =>
     deliveries === 0 || uncounted.length > 0 ? null : sent / deliveries;
   const rumorKinds = Object.entries(byKind).filter(([kind]) => !kind.includes('.'));
@@ -155,7 +155,8 @@ function rumorTheory(
   // The model assumes that a message and its feedback both arrive in the round when the message was sent.
   if (4 * (history.plan.timing?.delayMs ?? 0) >= roundMs) return null;
   if (stop.kind !== 'never') {
-    // A node pushes for about log2(n) rounds before the stop rule takes effect, and the coin rule can take many flips.
+    // The model ignores `roundsMax`, so that limit must leave the stop rule time to act. A node pushes for about
+    // log2(n) rounds before the rule takes effect, and the coin rule can take many flips.
     const roundsNeeded = Math.log2(ids.length) + (stop.kind === 'coin' ? 5 : 1) * stop.k;
     if (mode !== 'push' || ids.length < 2 || plan.roundsMax < roundsNeeded) return null;
     const { coverage, all } = pushMongeringReach({ n: ids.length, stop, loss });
@@ -174,7 +175,10 @@ function rumorTheory(
   };
 }
 
-/** Whether nodes stay active for `rounds` rounds of each rumor. Nodes stop pulling if nothing new arrives in time. */
+/**
+ * Whether `roundsMax` leaves each rumor `rounds` rounds to spread. In modes that pull, the wait for a rumor to start
+ * also counts toward the limit, because nodes stop pulling if nothing new arrives in time.
+ */
 export function hasRoundsFor(
   { mode, publications, roundMs, roundsMax }: RumorsPlan,
   rounds: number,

@@ -54,7 +54,7 @@ export class MembershipFaults {
   justifies({ id, observer, at }: ViewChange): boolean {
     const away = this.#timeline.absences.filter((span) => span.id === id || span.id === observer);
     const window = { from: at - FAULT_EFFECT_MS, to: at };
-    // Connections to a crashed process fail immediately, so its peers don't have to wait for a timeout.
+    // Even a brief crash counts, because connections to a crashed process fail without waiting for a timeout.
     return (
       [id, observer].some((node) => this.#timeline.wasDead(node, window)) ||
       this.#failsProbes([...away, ...this.#splits], window)

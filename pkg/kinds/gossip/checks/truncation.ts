@@ -23,7 +23,7 @@ interface EndedRun {
 export function isTruncated({ plan, endsAt }: EndedRun, rumors: readonly FinalRumor[]): boolean {
   const { spreading, delayMs = 0, rumors: { mode = 'spec', roundMs = 0 } = {} } = plan;
   if (spreading === undefined || spreading.limit === 'none') return false;
-  // With long delays, copies can still be in flight after every node has stopped.
+  // Spreading ends when the last node stops, unless delays are so long that messages could still be in flight.
   const endsWithLastStop = isRoundBased(mode) && 4 * delayMs < roundMs;
   return rumors.some(({ startedAt, lastHeardAt, reachable, telling }) => {
     // We don't know how fast a custom mode spreads rumors. We therefore also consider a rumor finished once it has been

@@ -16,7 +16,7 @@ export function fitsSteps(plan: GossipPlan): boolean {
   return !hasMillisecondSteps(plan) && 4 * (delayMs + crowd.latencyMs) < (rumors?.roundMs ?? 0);
 }
 
-/** Each link's latency is fixed for the whole run, so we need no state to keep equally delayed messages in order. */
+/** Returns a delay sampler. Each link has a fixed latency, so messages with equal injected delays stay in order. */
 export function delaysOf(
   delays: LinkDelays,
   latencyMs: number,

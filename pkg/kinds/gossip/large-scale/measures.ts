@@ -52,7 +52,7 @@ export function largeScaleTheory(history: LargeScaleHistory): RumorTheory | unde
     return undefined;
   if (spreading.mode !== 'spec') {
     const mean = expectedRounds({ ...spreading, mode: spreading.mode }, living);
-    // Nodes would stop gossiping before the rumor is expected to reach all of them.
+    // The prediction doesn't apply if nodes would stop gossiping before the rumor is expected to reach all of them.
     if (plan.rumors !== undefined && !hasRoundsFor(plan.rumors, mean)) return undefined;
     const rounds = [...rumors.values()].flatMap(({ steps, missed }) =>
       missed === 0 ? [steps.findLastIndex(({ heard }) => heard > 0)] : [],

@@ -86,7 +86,6 @@ export class RumorTally {
     return this.#states[node] === STOPPED;
   }
 
-  /** Records that a node sent the rumor. */
   sentBy(node: number): void {
     if (this.#graph?.pulls === false && this.#senders.at(-1) !== node) this.#senders.push(node);
   }
@@ -102,7 +101,6 @@ export class RumorTally {
     this.#last.hopsMax = Math.max(this.#last.hopsMax, hops);
   }
 
-  /** Records that a node stopped spreading the rumor. */
   stopped(node: number): void {
     this.#states[node] = STOPPED;
   }

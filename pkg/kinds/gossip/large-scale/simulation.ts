@@ -52,7 +52,10 @@ const SLICE_MS = 500;
 const PENDING_PER_NODE_MAX = 20;
 const PENDING_LIMIT_MIN = 5_000_000;
 
-/** The time limit for user code grows by 100% per this many nodes, because garbage collection can take seconds. */
+/**
+ * Garbage collection can take seconds in a large simulation, so we extend the time limit for user code. At this many
+ * nodes, the limit is doubled, and it keeps growing linearly.
+ */
 const NODES_PER_TIME_LIMIT = 250_000;
 
 export async function simulateLargeScale(
@@ -163,7 +166,8 @@ class LargeScaleSimulation {
               Math.min(CONCURRENT_TURNS_MAX, Math.floor(nodes / NODES_PER_CONCURRENT_TURN)),
             ),
           }),
-      // Feedback in the middle of a round would make a node drop a rumor before responding to everyone.
+      // Let all nodes send before we deliver anything. Otherwise, feedback could arrive mid-round and make a node
+      // stop spreading a rumor before it has responded to every request.
       inLockstep:
         rumors !== undefined &&
         rumors.mode !== 'push' &&
@@ -307,7 +311,7 @@ class LargeScaleSimulation {
     this.#driver.suspend((node) => idle.takeOver(node, rumors, (other) => this.#dead[other] === 1));
   }
 
-  /** A rumor round happens at the start of its cycle, while averaging takes the whole cycle. */
+  /** The trace time. Without delays, rumors spread at the start of a cycle, but averaging takes the whole cycle. */
   get #now(): number {
     return (this.#averaging ?? this.#events) === undefined ? this.#cycleBeganAt : this.#driver.now;
   }

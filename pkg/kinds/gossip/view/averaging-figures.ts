@@ -104,7 +104,7 @@ export function imbalanceFigure(
   });
 }
 
-/** Faults can remove some of the mass, in which case the nodes agree on a value other than the mean. */
+/** Describes the outcome. If faults removed some of the mass, the nodes can agree on a value other than the mean. */
 export function averagingTitle(report: AveragingReport): string {
   const { mean, settled, bias, distance, range } = report;
   if (!Number.isFinite(distance + bias)) return 'The estimates overflow the floating-point range';

@@ -17,7 +17,7 @@ import { viewChanges } from '../checks/membership-views.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 import { wasOrWere } from '../../../core/wording.ts';
 
-/** Beyond these limits, the groups and rows would be hard to compare. */
+/** The figure has a group per member and a row per observer. With more than these, they'd be hard to compare. */
 const GROUPS_MAX = 24;
 const ROWS_MAX = 60;
 
