@@ -48,7 +48,7 @@ export function applyCustomRule<V>(
   const { own, heard, ...sizes } = context;
   const known = { own: numberOf(own), heard: heard.map(numberOf) };
   const result = rule(values, { ...sizes, ...known, self: '', neighbours: {} });
-  // The rule might have averaged only `values`, `values` plus the node's own value, or everything the node received.
+  // We don't know which list the rule averaged, so we try `values`, `values` plus `own`, and everything received.
   const [clamped = result] = [values, [...values, known.own], known.heard].flatMap((used) => {
     const [low, high] = [Math.min(...used), Math.max(...used)];
     const isNear = distanceOutside(result, low, high) <= roundingError(used.length, low, high);

@@ -16,7 +16,7 @@ export class TwoFacedClock implements Process<ClockMessage> {
   readonly #honest: ClockNode;
   readonly #plan: ClocksPlan;
   /**
-   * How early or late to send ticks. We use the maximum skew between correct clocks, so the ticks are still accepted.
+   * How early or late to send ticks. This is the maximum skew between correct clocks, so late ticks still count.
    */
   readonly #leadMs: number;
   /** The peers, sorted from furthest ahead to furthest behind. */

@@ -23,12 +23,11 @@ export class RumorFrontier {
     this.#options = options;
   }
 
-  /** Adds newly informed nodes. */
   add(nodes: Iterable<number>): void {
     for (const node of nodes) this.#nodes.push(node);
   }
 
-  /** A node that has lost its audience never regains one, so the total cost over a run is O(edges). */
+  /** Whether the rumor has died out. Nodes never regain an audience, so we drop those with none. O(edges) per run. */
   get isOver(): boolean {
     if (!this.#options.hasUninformed()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {

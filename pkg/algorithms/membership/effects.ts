@@ -15,7 +15,6 @@ export class MembershipEffects {
     return this.#now;
   }
 
-  /** Starts a step. */
   begin(now: Millis): void {
     this.#now = now;
     this.#list = [];

@@ -15,7 +15,6 @@ export class NewsQueue {
     return this.#transmissions.size;
   }
 
-  /** Queues an update about a member. */
   add(id: NodeId): void {
     // Delete any existing entry first, so that the ID moves to the end of the map.
     this.#transmissions.delete(id);

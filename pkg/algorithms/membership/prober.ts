@@ -61,13 +61,13 @@ export class Prober {
     const [late, probe] = [health.recordLateness(lateMs), this.#probe];
     if (probe !== undefined && !probe.answered && members.living.has(probe.target)) {
       if (late && !probe.prolonged) {
-        // This node was running late, so the response could be queued behind the timer.
+        // This node was running late, so the response could be queued behind the timer. Extend the probe once.
         probe.prolonged = true;
         effects.setTimer(PERIOD_TIMER, settings.directMs);
         return;
       }
       health.add(probe.healthPenalty);
-      // A helper that didn't respond might have failed too.
+      // A helper that didn't respond might have failed too, so probe it next.
       for (const id of probe.silentHelpers) if (members.isAlive(id)) probeOrder.probeNext(id);
       view.accuse(probe.target);
     }
@@ -104,7 +104,7 @@ export class Prober {
     effects.setTimer(CHECK_TIMER + id, health.scale(settings.directMs));
   }
 
-  /** Suspects a member that didn't respond to a check, unless this node was running late. */
+  /** Suspects a member that didn't respond to a check. If this node was running late, first extends the check once. */
   onCheckTimeout(id: NodeId, lateMs: number): void {
     const { effects, settings, health, view } = this.#parts;
     const probe = this.#checks.get(id);

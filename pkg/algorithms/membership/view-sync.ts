@@ -43,7 +43,7 @@ export class ViewSync {
   compareChecksum(from: NodeId, checksum: number): void {
     const { effects, settings, members, news, suspicions } = this.#parts;
     if (checksum === members.checksum) return;
-    // An update that explains the difference might still be in flight.
+    // Skip the exchange if updates or suspicions are still spreading, because they might explain the difference.
     if (news.size > 0 || suspicions.size > 0) return;
     if (effects.now - this.#syncedAt < settings.syncMs) return;
     this.#syncedAt = effects.now;

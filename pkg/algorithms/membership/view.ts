@@ -29,8 +29,8 @@ export const SUSPICION_TIMER = 'suspect:';
 const PUSH_MS_EACH = 2;
 
 /**
- * Join updates go to `PUSH_CONTACTS` * `pushPeers` contacts. These updates need a larger fan-out because a contact
- * knows fewer members than a peer chosen from the whole group does.
+ * Join updates go to `PUSH_CONTACTS` * `pushPeers` contacts. They need a larger fan-out than other updates because they
+ * only travel over existing connections, instead of going to peers chosen from the whole group.
  */
 const PUSH_CONTACTS = 2;
 
@@ -111,7 +111,7 @@ export class MembershipView {
     const [known, suspicion] = [members.get(id), suspicions.get(id)];
     if (known === undefined || suspicion === undefined) return;
     if (health.recordLateness(lateMs) && !suspicion.prolonged) {
-      // This node was running late, so a refutation could be queued behind the timer.
+      // This node was running late, so a refutation could be queued behind the timer. Extend the suspicion once.
       suspicion.prolonged = true;
       effects.setTimer(SUSPICION_TIMER + id, settings.directMs);
       return;

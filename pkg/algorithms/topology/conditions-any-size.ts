@@ -55,8 +55,9 @@ function cutAround(node: number, senders: Graph, f: number): Cut {
 }
 
 /**
- * Each node in a closed group has at least `least` in-neighbors, of which at most f are faulty and at most f are
- * outside the group. So a closed group has `least` - 2f + 1 nodes or more, and two groups must fit within n - f nodes.
+ * Whether the graph is too dense to have two closed groups. Each node has at least `least` in-neighbors, of which at
+ * most f are faulty and at most f are outside its closed group. So a closed group has `least` - 2f + 1 nodes or more,
+ * and two groups must fit within n - f nodes.
  */
 function isDense(least: number, n: number, f: number): boolean {
   return 2 * (least - 2 * f + 1) > n - f;

@@ -130,7 +130,7 @@ class SeparationSearch {
     const all = this.#closedPart(this.#universe);
     const first = all & ~exempt;
     if (first === 0) return undefined;
-    // The groups are interchangeable, so we can assume that this node isn't in the left group.
+    // The groups are interchangeable, so we can assume that the lowest node in `first` isn't in the left group.
     return this.#search(all & ~(1 << lowestBit(first)), all, 0);
   }
 

@@ -37,7 +37,7 @@ export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   return { places, edges, gap: Math.min(1, ...gaps) };
 }
 
-/** A circular layout would hide the structure of these graphs. */
+/** A circular layout would hide the structure of these graphs, so we position their nodes with `relax`. */
 const IRREGULAR: ReadonlySet<TopologyName> = new Set([
   'edges',
   'geometric',

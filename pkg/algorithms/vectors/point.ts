@@ -55,7 +55,7 @@ export function midpointOf(a: Point, b: Point): Point {
 export function snapToGrid(point: Point, step: Rational): Point {
   return point.map((coordinate) => {
     const { n, d } = add(div(coordinate, step), HALF);
-    // Integer division rounds toward 0.
+    // Integer division rounds toward 0, so subtract 1 to get the floor of a negative fraction.
     const below = n < 0n && n % d !== 0n ? n / d - 1n : n / d;
     return mul(fraction(below), step);
   });

@@ -16,9 +16,9 @@ import type { Model, AgreementSetting } from '../plan.ts';
 import { ONE, ZERO, compare, fraction, mul, type Rational } from '../../../core/rational.ts';
 
 /**
- * Models that the theorems don't cover. The first four use several communication steps per round. In sync-fca, values
- * can leave the range of the inputs. In sync-crash, a crashing node sends its messages in order, whereas the theorem
- * allows any subset of them to be omitted.
+ * Models that the lower bounds don't cover. The first four use several communication steps per round. In sync-fca,
+ * values can leave the range of the inputs. In sync-crash, a crashing node sends its messages in order, whereas the
+ * proof lets the adversary omit any subset of them.
  */
 const NOT_COVERED: readonly Model[] = [
   'async-witness',

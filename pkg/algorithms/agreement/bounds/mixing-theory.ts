@@ -52,7 +52,7 @@ function rootsOf(heard: Graph): ReadonlyMap<number, number> {
   return distancesFrom(root, heard);
 }
 
-/** Returns the GCD of the cycle lengths among the roots. If it's greater than 1, the values oscillate forever. */
+/** Returns the GCD of the cycle lengths in the root component. If it's above 1, the values oscillate forever. */
 export function periodOf(matrix: Matrix): number {
   const heard = senderGraphOf(matrix);
   const roots = rootsOf(heard);
@@ -104,7 +104,8 @@ export function convergenceRate(matrix: Matrix, influence: Float64Array): number
   );
   const rates = [...parts.values()].map((nodes) => {
     const block = nodes.map((i) => Float64Array.from(nodes, (j) => itemAt(itemAt(matrix, i), j)));
-    // Only the root component has eigenvalue 1, and subtracting p removes that eigenvalue. p is 0 at all other nodes.
+    // Only the root component has eigenvalue 1, and subtracting p from each row removes it. In the other components,
+    // p is 0, so the subtraction changes nothing.
     const shares = nodes.map((node) => itemAt(influence, node));
     const minus = (entry: (i: number, j: number) => number): Matrix =>
       block.map((row, i) => row.map((_, j) => entry(i, j)));

@@ -19,8 +19,8 @@ export const asyncCrash: Algorithm = {
   retransmits: true,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
-  // `local` trims f values from each end of a list that can be as short as n - f, so n - 3f must be positive.
-  // Trimming fewer values isn't enough, because two nodes can each miss a different set of f values.
+  // Under `stop: local`, a node trims f values from each end of a list that can be as short as n - f, so n - 3f must be
+  // positive. Trimming fewer values isn't enough, because two nodes can each miss a different set of f values.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 2),
   valuesUsed: ({ n, f }) => ({ least: n - f, most: n - f, own: true }),
   trim: ({ f }, estimating) => (estimating ? f : 0),
@@ -134,7 +134,7 @@ export const asyncDelphi: Algorithm = {
   valuesUsed: () => ({ least: 1, most: 1, own: true }),
   trim: () => 0,
   selectStep: () => 0,
-  // Each round halves the differences between weights (see `DelphiGrid`), but the values might not get closer.
+  // Each round halves the nodes' disagreement on checkpoint weights (`DelphiGrid`), but not necessarily on values.
   factor: () => ONE,
   differsWithoutFaults: true,
   // One ECHO bundle and one ECHO2 bundle. Nodes send more if checkpoints reach a quorum at different times.

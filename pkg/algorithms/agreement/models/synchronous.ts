@@ -57,8 +57,8 @@ export const syncOmission: Algorithm = {
   missing: 'left out',
   trim: () => 0,
   selectStep: ({ f }) => f,
-  // This is equivalent to a round in which c nodes crash after reaching only some of their peers. But these nodes keep
-  // running, so every round can hit the worst case. A node that omits messages still has a valid value.
+  // A round in which c nodes omit messages is like one in which they crash mid-broadcast. But these nodes keep running,
+  // so every round can hit the worst case. A node that omits messages still has a valid value.
   factor: (setting) => {
     const { rule, n, f } = setting;
     if (rule === 'mean') return fraction(BigInt(f), BigInt(n));
@@ -223,7 +223,7 @@ export const syncGradecast: Algorithm = {
   rules: ['mean'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
-  // There's one value per graded node. Whether it was correct to leave a node out depends on which nodes were silent.
+  // A node uses one value per sender that got a grade. Any peer might get no grade, so the count can be as low as 1.
   valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'zero',
   trim: ({ f }) => f,

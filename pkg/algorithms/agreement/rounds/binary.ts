@@ -32,7 +32,7 @@ export const BINARY_PROTOCOL: RoundProtocol<BinaryMessage> = {
 };
 
 class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
-  /** We never discard old rounds, because slower nodes might still be in them. */
+  /** The state of each round. We never discard old rounds, because slower nodes might still be in them. */
   readonly #rounds = new Map<number, EchoRound<V>>();
 
   protected override sendValue(): void {
@@ -67,7 +67,7 @@ class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
     for (const { kind, value: voted } of votes) {
       const value = this.arithmetic.toJson(voted);
       const own = this.history[round];
-      // The `round` event already records the node's own value.
+      // Don't emit an event for the echo of the node's own value, because the `round` event already records that value.
       if (kind === 'echo2' || own === undefined || !this.arithmetic.equals(own, voted)) {
         this.emit({ kind, round, value });
       }
@@ -121,7 +121,7 @@ export class EchoRound<V> {
   readonly #quorum: number;
   readonly #amplifyThreshold: number;
   readonly #key: (value: V) => string;
-  /** Votes, keyed by value. `receive` limits each sender to three entries. */
+  /** Votes, keyed by value. `receive` accepts at most three votes from each sender (two ECHOs and one ECHO2). */
   readonly #support = new Map<string, Support<V>>();
   #started = false;
   #sentEcho2 = false;
@@ -145,7 +145,6 @@ export class EchoRound<V> {
     return other;
   }
 
-  /** Starts the round with this node's own value. */
   start(own: V): readonly EchoVote<V>[] {
     this.#started = true;
     this.#supportOf(own).echo.add(this.#self);

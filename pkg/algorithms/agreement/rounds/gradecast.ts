@@ -210,7 +210,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
 
   /**
    * Returns the values with grade 1 or 2, and marks nodes with a grade below 2 as faulty. The node's own value always
-   * counts, because its peers can only miss that value if the network is too slow.
+   * counts, because a correct node's value can only fail to get a grade if the network is too slow.
    */
   #grade(tally: GradecastTally<V>, own: V): readonly ReceivedValue<V>[] {
     const heard: ReceivedValue<V>[] = [[this.self, own]];

@@ -17,7 +17,7 @@ import { ALGORITHMS } from '../models/registry.ts';
 
 export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
   protected readonly inbox = new Inbox<V>(this.plan.maxRounds, this.irregular);
-  /** On a complete graph, this set also includes the node itself. */
+  /** The nodes that this node accepts values from. On a complete graph, the set also includes the node itself. */
   readonly #senderSet = this.plan.speaksTo === undefined ? this.ids : idSetOf(this.senders);
   /** The final values of nodes that have halted, and the first round that each value applies to. */
   readonly #halted = new Map<NodeId, { readonly round: number; readonly value: V }>();

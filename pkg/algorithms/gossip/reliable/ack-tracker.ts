@@ -8,8 +8,8 @@
  * resets when the peer requests a rumor, because the response could be lost. This policy repairs losses quickly while
  * keeping the cost of a hung peer low. At most `asksMax` peers are contacted at a time.
  *
- * Once a rumor's acks have been requested, their delay is measured from the first request. Otherwise, rumors that only
- * arrive after a request would push back the next request, and the timeout would keep growing.
+ * Once a rumor's acks have been requested, their delay is measured from the first request. Otherwise, for a peer that
+ * only gets the rumor after that request, the measured delay would include the timeout, which would then keep growing.
  *
  * Uses one word of memory for each (stored rumor, silent peer) pair.
  */

@@ -50,8 +50,8 @@ export class Acknowledgement {
 
   /**
    * Queues an ack to the root of a received rumor. For a direct rumor, the announcement doubles as the ack. If the root
-   * is unknown and isn't the sender, the sender could have invented that root, so we wait for the root to request an
-   * ack.
+   * is neither a known participant nor the sender, the sender could have invented it, so we don't send an ack until the
+   * root requests one.
    */
   queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
     const { effects, peers, settings } = this.#context;
@@ -70,7 +70,7 @@ export class Acknowledgement {
   /** Records that a peer has these rumors. Ignores IDs from other origins. */
   receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
     const { effects, origin, settings } = this.#context;
-    // When acks are disabled, the list can contain too many IDs to process.
+    // Return before iterating over the IDs, because the list can be too long to process when acks are disabled.
     if (!settings.receipts) return;
     const own = ids.find((span) => span.origin === origin);
     if (own === undefined) return;

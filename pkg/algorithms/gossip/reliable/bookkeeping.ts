@@ -3,8 +3,8 @@
  * and processes any piggybacked IDs.
  *
  * If this node forwards the rumor, the bookkeeping happens immediately. If the root sends the rumor directly to every
- * node, nothing depends on the bookkeeping, so we batch it. Batching helps because a mostly idle process has cold
- * caches. In a test with 10 processes, the first of eight rumors took 85 us, and the rest took 10 us each.
+ * node, nothing depends on the bookkeeping, so we batch it. A mostly idle process has cold CPU caches, and a batch only
+ * warms them up once. In a test with 10 processes, the first of eight rumors took 85 us, and the rest took 10 us each.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorId } from '../rumor.ts';

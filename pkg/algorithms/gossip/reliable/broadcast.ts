@@ -66,7 +66,7 @@ export class TreeBroadcast {
   /** Counts a duplicate pushed by a peer, and prunes the peer after `pruneThreshold` duplicates. */
   onDuplicatePush(origin: string, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
-    // Peers never need to push this node's own rumors, or rumors from a root whose tree has been evicted.
+    // If the rumor is this node's own, or its root's tree has been evicted, there's no parent to keep, so prune now.
     const tree = origin === this.#context.origin ? undefined : this.#trees.get(origin);
     if (tree === undefined || this.#recordPush(tree, from, false)) this.#prune(origin, from);
   }
@@ -142,7 +142,6 @@ export class BroadcastTree {
   #parent: NodeId | undefined;
   #pushers: Map<NodeId, Pusher> | undefined;
 
-  /** @param children The initial children. */
   constructor(children: readonly NodeId[]) {
     this.#children = children;
   }

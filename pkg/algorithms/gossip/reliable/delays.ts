@@ -93,7 +93,7 @@ export class RunningMedian {
 
 type PaceSettings = Pick<ReliableSettings, 'paceMs' | 'paceMsMax'>;
 
-/** The rate decays to 1/e of its value after this many ms without a rumor. */
+/** The estimated rumor rate decays to 1/e of its value after this many ms without a rumor. */
 const RATE_DECAY_MS = 1000;
 
 /**
@@ -109,7 +109,7 @@ export class ControlDelay {
     this.#settings = settings;
   }
 
-  /** Counts a new rumor. The rumor doesn't contribute to its own delay. */
+  /** Adds a new rumor to the rate. `waitMs` subtracts 1 from the rate, so a lone rumor causes no delay. */
   countRumor(now: number): void {
     this.#rate = this.#rateAt(now) + 1;
     this.#countedAt = now;

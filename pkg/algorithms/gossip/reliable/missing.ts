@@ -54,8 +54,8 @@ const DOUBLINGS_MAX = 4;
 
 /**
  * Delays measured under load soon become stale, so each estimate is halved after this many ms without a sample. The
- * estimate of the payload lag decays more slowly, because on a slow network with infrequent rumors, a premature request
- * wastes a payload.
+ * estimate of the payload lag decays more slowly. Otherwise, on a slow network with infrequent rumors, it would expire
+ * between rumors, and nodes would request payloads that are already on their way.
  */
 const [LAG_HALF_LIFE_MS, REPLY_HALF_LIFE_MS] = [10_000, 1000];
 

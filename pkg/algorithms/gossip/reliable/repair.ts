@@ -37,7 +37,6 @@ export class Repair {
     return this.#missing.size;
   }
 
-  /** Records the first arrival of a rumor. */
   recordArrival({ id }: StoredRumor, from: NodeId, at: number): void {
     this.#missing.recordArrival(id, from, at);
   }

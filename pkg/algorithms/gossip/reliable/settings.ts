@@ -13,9 +13,8 @@ export interface ReliableSettings {
   readonly eagerBytesMax: number;
   /**
    * A peer is pruned after it has pushed this many duplicates from the same root. With a threshold of 1, the first
-   * rumor
-   * locks in the tree, even if the tree is bad. Higher thresholds produce better trees, but cost that many extra
-   * copies.
+   * rumor locks in the tree, even if the tree is bad. Higher thresholds produce better trees, but each peer pushes that
+   * many duplicates before it's pruned.
    */
   readonly pruneThreshold: number;
   /**
@@ -34,8 +33,7 @@ export interface ReliableSettings {
   readonly lazyPeers: number;
   /**
    * The minimum time in ms to wait for an announced rumor's payload before requesting it. Set this above the lag
-   * between
-   * announcements and payloads, or payloads will arrive twice. The actual timeout grows with the measured lag.
+   * between announcements and payloads, or payloads will arrive twice. The actual timeout grows with the measured lag.
    */
   readonly graftMs: number;
   /**

@@ -24,7 +24,6 @@ export class StepEffects {
   readonly #postponed = new Set<TimerName>();
   #now = 0;
 
-  /** Starts a step. */
   begin(now: number): void {
     this.#now = now;
   }

@@ -47,8 +47,8 @@ export function hearingProbability(
  * Returns an upper bound on the probability that a step deviates from its mean at least as far as `heard` does, in the
  * same direction. When one node receives the rumor, the others become less likely to receive it, so the Chernoff bound
  * for independent nodes still holds (D. Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence").
- * While only a few nodes are spreading the rumor, applying the same bound to the messages gives a tighter result,
- * because we know lower and upper limits on the probability that a message informs a new node.
+ * While only a few nodes are spreading the rumor, we get a tighter bound by treating each message as a trial instead
+ * of each node. That works because we know lower and upper limits on the probability that a message informs a new node.
  */
 export function stepTailBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
   const { mode, n, fanOut, loss } = spreading;
