@@ -41,7 +41,7 @@ export class Double {
     return `${this.#value}.0`;
   }
 
-  /** Makes `JSON.stringify` throw, as it does for large integers, because only `jsonText` preserves the `.0`. */
+  /** Returns a `bigint` so that `JSON.stringify` throws instead of dropping the `.0`. Use `jsonText` instead. */
   toJSON(): bigint {
     return BigInt(this.#value);
   }
@@ -57,8 +57,8 @@ const UNSAFE_DIGITS_MIN = 16;
 
 /**
  * Protects numbers that `JSON.parse` or `JSON.stringify` would alter, by encoding them as strings that start with this
- * marker. Real strings that start with the marker are escaped with a second one. In JSON, this character can only be
- * written as `ESCAPED_MARK`.
+ * marker. Real strings that start with the marker are escaped with a second one. It's a control character, so in JSON
+ * text it always appears as `ESCAPED_MARK`.
  */
 const MARK = '\u0001';
 const ESCAPED_MARK = '\\u0001';
@@ -194,7 +194,7 @@ function unmarkingReviver(_key: string, value: BigJson): unknown {
   return FRACTION.test(text) ? new Double(Number(text)) : BigInt(text);
 }
 
-/** @param value For a `Double`, `toJSON` has already been applied, so we get the original from `this`. */
+/** @param value If this was a `Double`, `toJSON` has made it a `bigint`, so we check `this[key]` for the original. */
 function markingReplacer(
   this: Readonly<Record<string, unknown>>,
   key: string,

@@ -12,7 +12,7 @@ export const LENGTH_BYTES = 4;
 /** The size of the length prefix plus the type byte. */
 export const HEADER_BYTES = LENGTH_BYTES + 1;
 
-/** A tail buffer that grows beyond this size is released once its frame is delivered. */
+/** The tail buffer holds a partial frame. If it grows beyond this size, it's released once the frame is delivered. */
 const TAIL_RETAINED_BYTES_MAX = 65_536;
 const TAIL_INITIAL_BYTES = 256;
 

@@ -8,10 +8,11 @@
  * Reads are the hard part. The store is only sequentially consistent, so it can return any past state that's no older
  * than what the client has already seen. However, a write brings the client up to the latest state, and the client
  * never reads an older state after that. So a node writes its own key before it reads the other nodes' keys. Every
- * write includes a unique string, because the store is free to apply a no-op write to a past state.
+ * write includes a unique string, because the store could apply a write that changes nothing to a past state, which
+ * wouldn't bring the node up to date.
  *
- * A process might be replacing a killed process, so it reads the node's key before its first write to that key. To
- * make sure that this read is up to date, the process first writes a different key.
+ * After a restart, the node's key may already hold a subtotal, so a process reads that key before first writing to it.
+ * To make sure that this read is up to date, the process first writes a different key.
  *
  * Partitions don't affect services. If the store doesn't respond in time, the client gets an error.
  */
@@ -20,7 +21,7 @@ import { errorBody } from '../errors.ts';
 import type { Answer, Node, Request } from '../node/node.ts';
 import { KeyValue, isMissing } from '../node/services.ts';
 
-/** Two consecutive calls must finish within the client's 5 s timeout. */
+/** A read makes two `seq-kv` calls in a row, and both must finish within the client's 5 s timeout. */
 const LIMITS = { deadlineMs: 2000 };
 const UNAVAILABLE = errorBody('temporarily-unavailable', "seq-kv isn't responding");
 
@@ -50,7 +51,7 @@ export function seqKvCounterNode(node: Node): void {
     if (restored) save();
     else restore(save, end);
   };
-  /** Adds the subtotal that this node stored before it restarted. */
+  /** Reads the subtotal that this node stored before it restarted, and adds it to `total`. */
   const restore = (then: () => void, fail: (answer: Answer) => void): void => {
     store.write(`started:${node.id}`, uniqueText(), (written) => {
       if (!written.ok) return fail(written);

@@ -1,4 +1,4 @@
-/** Wraps a body so that a node's host can send it. The host adds the addresses and counts messages by `kind` (type). */
+/** Wraps a message body in an envelope for the host. The envelope's `kind` is the body's type, for message counts. */
 import { isPayload } from '../../algorithms/gossip/rumor.ts';
 import { isBody, type Body } from '../message.ts';
 import { isRecord } from '../../core/json.ts';

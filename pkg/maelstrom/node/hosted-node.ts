@@ -21,7 +21,7 @@ export interface NodeSetup {
   readonly incarnation: number;
   /** The seed for `node.random`. Each node derives its own stream from it. */
   readonly seed: number;
-  /** The program's `Promise` class, if it runs in its own realm. */
+  /** The program's own `Promise` class, if the program runs in a separate realm with its own globals. */
   readonly Promise?: PromiseConstructor;
   /** Called when the program reads `node.now` between steps. */
   readonly onClockRead?: () => void;

@@ -38,7 +38,7 @@ export interface CallLimits {
   readonly retryMs?: number;
 }
 
-/** What a node needs from its host to act between steps. */
+/** What a node needs from its host to act between steps, such as after an `await`. */
 interface NodeDriver {
   readonly now: () => Millis;
   /** Requests a step so that the host performs any pending effects. */
@@ -132,7 +132,7 @@ export class Node implements Process<Envelope> {
         return done({ ok: false, code: 0, text: `The "${body.type}" request to ${to} timed out` });
       }
       this.#setTimer(`call:${id}`, Math.min(retryMs, leftMs), () => {
-        // A timer can fire slightly early, and there's no point in resending just before the deadline.
+        // Don't resend if this timer was set for the deadline. It can fire early, so checking the time isn't enough.
         if (retryMs < leftMs && this.now < endsAt) this.send(to, request);
         wait();
       });

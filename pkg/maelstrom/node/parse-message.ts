@@ -43,7 +43,7 @@ function parseLine(line: string): unknown {
   }
 }
 
-/** Accepts any object, because the value comes from the JSON parser. The caller checks `type` and the IDs. */
+/** Accepts any object, because parsed JSON can only hold JSON values. The caller checks `type` and the IDs. */
 function isBody(value: unknown): value is Body {
   return isRecord(value);
 }

@@ -42,7 +42,7 @@ export function serveOnStdio(program: Program, options: StdioOptions): void {
     if (text.trim() === '') return;
     try {
       const message = parseMessage(text);
-      // With one task per message, promise callbacks run before the next message, as they do in virtual time.
+      // Give each message its own task, so that promise callbacks run between messages, as they do in virtual time.
       setImmediate(() => node.receive(message));
     } catch (error) {
       log(`Line ${number} of stdin isn't a valid message: ${errorText(error)}`);

@@ -82,7 +82,7 @@ const UINT32_MAX = 0xffff_ffff;
 
 /**
  * Stores read results compactly, because thousands of reads with thousands of values each wouldn't otherwise fit in
- * memory. A node usually appends to its set, so earlier responses are prefixes of later ones and can share one list.
+ * memory. A node usually appends to its set, so its earlier reads are prefixes of its later ones and can share a list.
  */
 class ReadStore {
   /** For each node, the list that its latest responses share. Each of those responses is a prefix of this list. */
@@ -97,14 +97,14 @@ class ReadStore {
     }
     const fresh = [...value];
     this.#latest.set(node, fresh);
-    // We can't share an earlier list, but packing the values as 32-bit integers halves the memory they use.
+    // This read doesn't match the node's previous list, so halve its memory by packing it as 32-bit integers if we can.
     const canPack = latest !== undefined && value.every(isUint32);
     return canPack ? packedReader(Uint32Array.from(value)) : prefixReader(fresh, value.length);
   }
 }
 
-// Closures created in the same scope keep each other's captured variables alive, so we create each of these readers in
-// a separate function.
+// Each reader is created in its own function. Closures from one scope share their captured variables, so a packed
+// reader created inside `store` would keep the unpacked list alive.
 
 function prefixReader(list: readonly BigJson[], length: number): () => BigJson {
   return () => list.slice(0, length);

@@ -16,7 +16,7 @@ const KEYS = new Set(['id', 'src', 'dest', 'body']);
 const SEVERAL_MESSAGES = /^\s*\{.*\}\s*\{\s*"(?:id|src|dest|body)"/;
 const QUOTED_CHARACTERS = 120;
 
-/** The line length limit, in UTF-16 code units. A longer line might never end, so it's truncated at the limit. */
+/** The line length limit, in UTF-16 code units. We truncate longer lines, because a node might never send a newline. */
 export const LINE_MAX = 32 * 1024 * 1024;
 
 /** @param text A single line, without the trailing newline. */

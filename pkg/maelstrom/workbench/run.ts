@@ -29,7 +29,7 @@ export interface TestOutcome {
   readonly results: CheckResult;
 }
 
-/** How far a task's time can lag behind the real clock. This limit prevents a burst of operations after a stall. */
+/** How far the time that a task sees can lag behind the real clock. It prevents a burst of operations after a stall. */
 const LATE_MS = 10;
 
 /** The maximum and minimum wait between ticks. */
@@ -79,7 +79,7 @@ export async function runTest(options: TestRunOptions): Promise<TestOutcome> {
         timer = setTimeout(resolve, Math.min(WAIT_MAX_MS, Math.max(WAIT_MIN_MS, waitMs)));
       });
       clearTimeout(timer);
-      // Handle all pending events first, so that messages to the same node are batched into one write.
+      // Let pending I/O callbacks run before the next flush, so that each node gets its messages in one write.
       await setImmediate();
     }
   } finally {

@@ -45,7 +45,7 @@ export function startServices(
   }
 }
 
-/** Detects responses. A known request type never counts, because some libraries set `in_reply_to` on every message. */
+/** Detects responses. Known request types never count, because some libraries set `in_reply_to` even on requests. */
 function isReply({ type, in_reply_to: id = null }: AnyBody): boolean {
   const name = typeof type === 'string' ? type : '';
   if (['read', 'write', 'cas', 'ts'].includes(name)) return false;
@@ -83,7 +83,7 @@ function sequentialKv(random: Random): WorkbenchService {
     written !== undefined && jsonText(lookUp(written.key, state)) !== jsonText(written.value);
   const write = (key: string, value: BigJson): void => {
     const older = versions.get(key) ?? [];
-    // Among the versions that predate every retained state, only the latest is still readable.
+    // Drop versions that no retained state can see. The oldest retained state sees the last version at or before it.
     const oldestReadable = older.findLastIndex(({ state }) => state <= newest - STATES_KEPT + 1);
     versions.set(key, [...older.slice(Math.max(0, oldestReadable)), { state: newest, value }]);
   };

@@ -150,7 +150,7 @@ export class Session {
   #setUp(): void {
     const { settings, workload } = this.#options;
     const body = workload.setup?.(settings);
-    // As in Maelstrom, reserve a setup client ID for every node, even if the workload has no setup request.
+    // Skip the client IDs that setup requests would have used, so that later clients are numbered as in Maelstrom.
     if (body === undefined) {
       this.#clientCount += settings.nodes.length;
       this.#runMainPhase();

@@ -31,7 +31,7 @@ const CONSTRUCTORS = new Map<unknown, (memory: ArrayBuffer) => Bytes>([
   ...VIEWS.map((View) => [View.name, (memory: ArrayBuffer) => new View(memory)] as const),
 ]);
 
-/** Returns the marker for binary data, or undefined for any other object. */
+/** Packs binary data as a `bytes` marker (see `plain.ts`). Returns undefined for any other object. */
 export function packBytes(value: object): Json | undefined {
   if (!(value instanceof ArrayBuffer) && !ArrayBuffer.isView(value)) return undefined;
   const name = classNameOf(value);

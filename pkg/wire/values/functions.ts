@@ -1,7 +1,7 @@
 /**
  * Packs and unpacks functions. A function is sent as a reference that the caller resolves, as the name of a JavaScript
- * or Node.js built-in, or as source code. Names are as dangerous as source code (consider `child_process.execSync`), so
- * both count as code.
+ * or Node.js built-in, or as source code. A built-in such as `child_process.execSync` is as dangerous as source code,
+ * so both are refused unless the options allow code.
  *
  * Source code doesn't preserve a function's closure, properties, `super`, or bound `this`.
  */
@@ -141,7 +141,7 @@ function requireCompiler(
   return port.compile;
 }
 
-/** A port can throw on malicious input, so report its errors as bad values rather than bugs. */
+/** Reports any error from `create` as a bad value rather than a bug, because malicious input can make a port throw. */
 function tryCreateFunction(path: ValuePath, reason: string, create: () => Callable): Callable {
   try {
     return create();

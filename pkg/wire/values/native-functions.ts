@@ -38,7 +38,7 @@ const MODULES = [
   ['events', 'fs', 'fs/promises', 'http', 'http2', 'https', 'net', 'os', 'path', 'perf_hooks'],
   ['querystring', 'readline', 'stream', 'stream/promises', 'string_decoder', 'timers'],
   ['timers/promises', 'tls', 'url', 'util', 'v8', 'vm', 'worker_threads', 'zlib'],
-  // Test runners replace the global `console`, so index the `console` module too.
+  // Test runners replace the global `console`, so we also index the module to find the original functions.
   ['console'],
 ].flat();
 

@@ -69,7 +69,7 @@ class Packer {
     const root = this.#buildGraph(value);
     this.#indexOf(root);
     const items: Json[] = [];
-    // The table grows while its items are written.
+    // Writing a node can append more nodes to the table, and this loop visits those too.
     for (const node of this.#table) items.push(this.#write(node, 0));
     return root.shared || items.length > 1 ? makeMarker('graph', items) : (items[0] ?? null);
   }

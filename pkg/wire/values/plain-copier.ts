@@ -1,7 +1,7 @@
 /**
  * Copies a value while checking whether it's already plain. Most values are plain and need no further work. If a value
- * isn't plain, we keep the properties read so far. Each property must be read only once, because a getter can have side
- * effects or return a different value each time.
+ * isn't plain, we keep the properties read so far for the packer to reuse. Each property must be read only once,
+ * because a getter can have side effects or return a different value each time.
  */
 import { type Json, isArray } from '../../core/json.ts';
 import { LEVELS_MAX, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';

@@ -7,7 +7,7 @@
 /// <reference lib="es2024.string" />
 import type { UnknownRecord, Json, JsonObject } from '../../core/json.ts';
 
-/** The key that makes an object a marker. An ordinary object with this key is itself packed as a marker. */
+/** The key that makes an object a marker. An ordinary object with this key is escaped inside an `object` marker. */
 export const MARKER_KEY = '$';
 
 /**

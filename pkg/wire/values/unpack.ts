@@ -3,7 +3,7 @@
  *
  * Data without markers is returned as is. Memory is allocated only for the data actually received, never for a size
  * that the sender claims. Only the functions in `FunctionPort` are ever called. Containers are created empty and filled
- * in later, so that table entries can refer to each other.
+ * in later, so that the entries in the table of shared objects (see `pack.ts`) can refer to each other.
  */
 import { unpackBytes } from './bytes.ts';
 import { createEmptyError, setErrorProperty } from './errors.ts';

@@ -48,8 +48,8 @@ export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch 
       if (parsed === undefined) throw badShape(message, 'messages', 'gossip messages');
       return parsed;
     }),
-    // It's safe for the digest to cover any number of IDs. The engine never iterates over the IDs of its own rumors, or
-    // over IDs that it has received without gaps.
+    // Don't limit how many IDs the digest covers. It's stored as ranges, and the engine skips its own rumors and those
+    // that it has received without gaps, so a long digest of known rumors is cheap to process.
     has: asIdSpans(has, 'has', Number.MAX_SAFE_INTEGER),
     round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_ROLES),
   };

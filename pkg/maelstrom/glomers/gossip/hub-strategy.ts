@@ -53,7 +53,7 @@ class HubRounds implements RumorForwarder {
   readonly #lateness: DelayEstimate;
   /** The nodes whose batches the hub will acknowledge with its next result. */
   readonly #collected = new Set<NodeId>();
-  /** Whether the current batch treats this node as the hub, in which case we must forward the batch's rumors. */
+  /** Whether the batch being processed treats this node as the hub, in which case we must forward its rumors. */
   #collecting = false;
   /** When the last batch from the hub arrived. */
   #hubBatchAt = -Infinity;
@@ -160,7 +160,7 @@ class HubRounds implements RumorForwarder {
     this.#cancelHubTimeout ??= this.#node.after(afterMs, () => {
       this.#cancelHubTimeout = undefined;
       if (this.#hubBatchAt <= since) return this.#replaceHub(hub, since);
-      // The hub is alive. If our last batch is older than the timeout, assume that it was lost and send another.
+      // The hub has sent a batch, so it's alive. If our own last batch has timed out, assume it was lost and resend.
       const leftMs = this.#sentAt + this.#settings.hubTimeoutMs - this.#node.now;
       if (leftMs <= 0) this.#sendToHub();
       else this.#awaitReply(leftMs);

@@ -21,7 +21,7 @@ interface DigestSnapshot {
 /** Tracks when we last sent our digest to a laggard. */
 interface Backoff {
   readonly sentAt: number;
-  /** The minimum wait before resending. It doubles each time, because the missing rumor may be lost permanently. */
+  /** The minimum wait before resending. It doubles each time, because the laggard may never catch up. */
   readonly delayMs: number;
 }
 

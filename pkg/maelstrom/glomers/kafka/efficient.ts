@@ -98,7 +98,7 @@ export function efficientKafkaNode(node: Node): void {
   }));
 }
 
-/** Returns the owner of a log. Every node computes the same result. */
+/** Returns the owner of a log. It depends only on the key and the node IDs, so every node picks the same one. */
 export function ownerOf(key: string, ids: readonly NodeId[]): NodeId {
   const codes = Array.from(key, (character) => (character.codePointAt(0) ?? 0) & 0xff);
   const owner = ids[murmur3(codes, 0) % ids.length];

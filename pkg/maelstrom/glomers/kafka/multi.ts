@@ -39,7 +39,7 @@ export function multiKafkaNode(node: Node): void {
     const replyIfDone = (): void => {
       if (values.length < distinct.size) return;
       if (failed === undefined) node.reply(request, bodyOf(values));
-      // The error is indefinite, because the failed request may have taken effect.
+      // Respond with `crash`, an indefinite error, because the failed `lin-kv` request may have taken effect.
       else node.refuse(request, new RpcError('crash', `lin-kv: ${failed.text}`));
     };
     replyIfDone();

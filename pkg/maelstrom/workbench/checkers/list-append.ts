@@ -262,7 +262,7 @@ function statesReadBy({ type, microOps }: Transaction): readonly Pick<MicroOp, '
     .map(({ key, value }) => ({ key, value: jsonListOf(value).at(-1) ?? INITIAL }));
 }
 
-/** Returns the element appended just before `element`. Elements that were never read are ordered after the rest. */
+/** Returns the element appended just before `element`. If no read saw `element`, returns the last one read. */
 function elementBefore(versions: ListVersions | undefined, element: BigJson): BigJson {
   if (versions === undefined) return INITIAL;
   const position = versions.positions.get(jsonKeyOf(element)) ?? versions.elements.length;

@@ -134,7 +134,7 @@ interface RegisterVersions {
   readonly cyclic: readonly (readonly BigJson[])[];
 }
 
-/** Returns the first read of each key that the transaction hadn't yet written. Such reads see other transactions. */
+/** Returns the first read of each key that the transaction hadn't yet written. These reads see external state. */
 function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
   if (type !== 'ok') return [];
   const touched = new Set<ValueKey>();
@@ -192,7 +192,7 @@ class VersionGraph {
     const { values } = this.#numbering;
     const found = cyclicComponents(values.length, (value) => this.#next[value] ?? []);
     const cyclic = found.map((component) => component.map((value) => values[value] ?? null));
-    // A cyclic order is unusable, but nil still precedes every value.
+    // If the order has a cycle, discard it and keep only the edges from nil, which always comes first.
     const next = found.length === 0 ? this.#next : this.#next.slice(0, 1);
     return { key: this.#key, values, next, cyclic };
   }

@@ -47,16 +47,16 @@ export function checkSetFull(history: OperationHistory, options: SetFullOptions)
  * Processes operations one at a time in history order, so it doesn't have to store read results.
  *
  * A naive implementation compares every element with every read. Here, a read only touches the elements it returned.
- * Every read since an element was last seen must have omitted that element, and a short stack gives the latest
- * invocation among those reads. A read thus takes time proportional to its length, however many elements it omits.
+ * Every read since an element was last seen must have omitted that element, and the `#latest` stack tells us which of
+ * them was invoked last. A read thus takes time proportional to its length, however many elements it omits.
  */
 class SetFullChecker {
   readonly #options: SetFullOptions;
   readonly #elements = new Map<ValueKey, Element>();
   readonly #pendingReads = new Map<Op['process'], Op>();
   /**
-   * A monotonic stack of completed reads, with increasing read numbers and decreasing invocation indices. All reads on
-   * the stack overlap, so its depth is at most the number of clients.
+   * The completed reads that were invoked after every read that completed later, in completion order. These reads all
+   * overlap in time, and each client runs one read at a time, so there's at most one per client.
    */
   readonly #latest: { readonly read: number; readonly invoke: Op }[] = [];
   #reads = 0;
@@ -93,7 +93,7 @@ class SetFullChecker {
     // Keep the keys in the order that Maelstrom prints them, because scripts rely on line positions.
     return {
       'worst-stale': worstStale.map(staleToJson),
-      // Jepsen tries to detect duplicate elements in reads, but never finds any because it tests `multiplicity < 1`.
+      // Always 0, as in Jepsen, whose duplicate check never matches because it tests `multiplicity < 1`.
       'duplicated-count': 0,
       'valid?': validityOf(stable.length, lost.length),
       'lost-count': lost.length,

@@ -121,7 +121,7 @@ class FinalPolls implements Generator {
   next({ index, process, nowMs }: WorkerThread): NextAction {
     this.#endMs ??= nowMs + FINAL_MS;
     if (nowMs >= this.#endMs) return undefined;
-    // Crash the client before rewinding it. Otherwise, the checker would report a nonmonotonic poll.
+    // Crash the client so that a new process rewinds the logs. Rewinding in the old one would be a nonmonotonic poll.
     if (!this.#crashed.has(index)) {
       this.#crashed.add(index);
       return { f: 'crash', value: null, final: true };

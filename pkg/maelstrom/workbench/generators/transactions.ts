@@ -16,9 +16,9 @@ interface TransactionOptions {
   readonly write: 'append' | 'w';
 }
 
-/** The probability of choosing an active key, relative to the previous key in the list. */
+/** Each active key is this many times as likely to be chosen as the previous key in the list. */
 const KEY_BASE = 2;
-/** The number of positions at the end of the list that keys are chosen from. It keeps powers of `KEY_BASE` finite. */
+/** Only this many keys at the end of the active list can be chosen, so that powers of `KEY_BASE` don't overflow. */
 const POSITIONS_MAX = 1000;
 
 /** One step of a transaction. It writes `value`, or reads the key if `value` is undefined. */
@@ -52,9 +52,9 @@ export class ActiveKeys {
   }
 
   /**
-   * Picks a read or a write with equal probability. Writes to a key use the values 1, 2, 3, and so on. If a write lands
-   * on an exhausted key, we replace the key and pick again. This makes reads slightly more common than writes, as they
-   * are in published runs.
+   * Picks a read or a write with equal probability. Writes to a key use the values 1, 2, 3, and so on. If the key has
+   * reached its write limit, we replace the key and pick the whole step again. This makes reads slightly more common
+   * than writes, as they are in published runs.
    */
   drawStep(): TransactionStep {
     for (;;) {

@@ -5,8 +5,8 @@
  * As in Maelstrom, each recipient has a queue ordered by deadline and handles one message at a time. If the recipient
  * is partitioned from the sender when it dequeues a message, the message is dropped. Otherwise, the message is received
  * at its deadline. As a result, links aren't FIFO, and a message dequeued before a partition starts still arrives. A
- * dequeued message also blocks newer messages with earlier deadlines, even those from clients. We keep this last quirk
- * deliberately because it affects all published latency figures.
+ * recipient waits for the message that it has dequeued, which holds up newer messages with earlier deadlines, even
+ * those from clients. We keep this last quirk so that our latencies are comparable to Maelstrom's published figures.
  */
 import type { Random } from '../../../core/random.ts';
 import type { AnyMessage } from '../../message.ts';

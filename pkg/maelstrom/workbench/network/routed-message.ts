@@ -39,13 +39,13 @@ export class RoutedMessage {
 
 // Message excerpts for the journal. Only very long lists and strings are truncated.
 
-/** The maximum number of list items to store. Client messages need fewer because the history has their results. */
+/** The maximum number of list items to store. It's lower for client messages, whose results are also in the history. */
 const LIST_MAX = { servers: 1000, clients: 50 };
 
 /** If a message's JSON is longer than this many characters, its long fields are omitted. */
 const TEXT_MAX = 200_000;
 
-/** The length limit for each field in an oversized message. If that isn't enough, it applies to `src` too. */
+/** The length limit for each body field in an oversized message. As a last resort, `src` is truncated to it too. */
 const FIELD_MAX = 1000;
 
 /** Returns a JSON excerpt of the message. `text` supplies the full JSON and isn't called if a list is truncated. */

@@ -113,7 +113,7 @@ function* send(value: BigJson): OperationProgram {
   return completeOk([key, [replyField(reply, 'offset'), msg]]);
 }
 
-/** Completes with `info`, so that the worker replaces the client and loses its log positions. */
+/** Completes with `info`, which makes the worker replace the client with a new one that has no log positions. */
 // oxlint-disable-next-line require-yield
 function* crash(value: BigJson): OperationProgram {
   const completed: OperationResult = { type: 'info', value };

@@ -9,7 +9,7 @@ import { jsonListOf } from '../checkers/values.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 
 const TIMEOUT_MIN_MS = 1000;
-/** The most failed `cas` calls that chance can explain. A client guesses the old value about one time in five. */
+/** If more `cas` calls than this all fail, it isn't bad luck, because about one in five guesses the right old value. */
 const MISSES_MAX = 100;
 
 export const linKvWorkload: Workload = {

@@ -58,11 +58,11 @@ const IMPLIES = new Map<AnomalyFamily, readonly AnomalyFamily[]>([
   ),
   ['G1a', ['G1']],
   ['G1b', ['G1']],
-  // We don't know what was read, so we can't confirm any guarantee.
+  // We don't know what the transaction read, so we can't rule out a read of uncommitted data (G1a).
   ['unexpected-steps', ['G1a']],
-  // No transaction wrote the value that was read.
+  // A value that was never written was never committed either, so it counts as a read of uncommitted data.
   ['garbage-read', ['G1a']],
-  // Reading a later write from the same transaction is the smallest possible cycle.
+  // A transaction that reads its own later write depends on itself, which is the smallest possible cycle.
   ['future-read', ['G1c']],
   // If two reads disagree about the append order, they can't both have observed committed state.
   ['incompatible-order', ['G1a']],

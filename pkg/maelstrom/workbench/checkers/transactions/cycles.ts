@@ -41,7 +41,7 @@ interface CycleSpec {
   readonly base: CycleType;
   readonly order: 'process' | 'realtime' | undefined;
   readonly relations: ReadonlySet<Relation>;
-  /** Every cycle of this type has an edge with this relation, so the search starts from those edges. */
+  /** Every cycle of this type has an edge with this relation. The search starts from such an edge, the anchor. */
   readonly anchor: Relation;
 }
 
@@ -221,7 +221,7 @@ function isDeadEnd({ base }: CycleSpec, { rw, lastRw, previous }: SearchState): 
 /** Returns true if a path that has returned to the anchor's source forms a cycle of this type. */
 function isComplete({ base, order }: CycleSpec, { rw, lastRw, ordered }: SearchState): boolean {
   if (order !== undefined && !ordered) return false;
-  // The anchor is an anti-dependency, so the edge just before it can't be another one.
+  // This cycle type forbids adjacent `rw` edges. The anchor is one, so the edge that closes the cycle can't be.
   if (base === 'G-nonadjacent') return rw > 1 && !lastRw;
   return base !== 'G2-item' || rw > 1;
 }

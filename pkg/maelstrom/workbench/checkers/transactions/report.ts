@@ -120,8 +120,8 @@ function linkProcesses(graph: DependencyGraph, transactions: readonly Transactio
 
 /**
  * Links each successful transaction to the transactions that started after it completed, omitting transitive edges.
- * When a transaction T completes, its predecessors leave the frontier because T links them to later transactions. This
- * bounds each transaction's in-degree by the concurrency.
+ * The frontier holds the completed transactions that a new one links from. When T completes, it replaces its
+ * predecessors there, since they reach later transactions through T. This bounds each in-degree by the concurrency.
  */
 function linkRealtime(graph: DependencyGraph, transactions: readonly Transaction[]): void {
   const frontier = new Set<Transaction>();

@@ -1,6 +1,6 @@
 /**
- * Finds the message fields that carry broadcast values between nodes. The values are small integers, so a counter or
- * term number in an unrelated message often matches one by coincidence.
+ * Finds the message fields that carry broadcast values between nodes. Searching every field would give false matches,
+ * because the values are small integers that often equal a counter or term number in an unrelated message.
  */
 import { getOrInsert } from '../../../../core/maps.ts';
 import { involvesClient } from '../../../message.ts';
@@ -8,7 +8,7 @@ import { jsonKeyOf, jsonListOf, type ValueKey } from '../../checkers/values.ts';
 import { partsOfBody, type BlameContext } from './evidence.ts';
 
 /**
- * Returns the carrier fields. A field is a carrier if a node returned a value that it had received only in that field.
+ * Returns the carrier fields. A field is a carrier if a node's read returned a value that arrived only in that field.
  * The set is empty if a node learned a value that isn't in any recorded message, because values must then also be
  * traveling in a form that we can't see.
  */
