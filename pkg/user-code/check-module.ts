@@ -44,8 +44,9 @@ export class CheckModule {
   readonly #reviver: StateReviver;
   /** The functions that are known to write to their argument. */
   readonly #access = new Map<UserFunction, Access>();
-  /** The captured variables that handlers changed. `#capturedBy` maps each function to the first one that it reads. */
+  /** The captured variables that handlers changed. */
   readonly #captured: readonly string[];
+  /** For each function, the first variable in `#captured` that it reads. */
   readonly #capturedBy = new Map<UserFunction, string | undefined>();
   /** Caches, for each function and constant, whether the function might compare a value to that constant. */
   readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();

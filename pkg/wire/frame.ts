@@ -125,7 +125,7 @@ export class FrameDecoder {
 
   #checkLength(length: number): number {
     if (length === 0)
-      throw new LabError('ERR_BAD_FRAME', 'Frame length must be at least 1, but got 0');
+      throw new LabError('ERR_BAD_FRAME', 'Expected a frame length of at least 1, but got 0');
     if (length > this.#limit) {
       throw new LabError(
         'ERR_FRAME_TOO_BIG',

@@ -128,7 +128,7 @@ export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
   const onOpen = ({ name, attributes }: sax.Tag): void => {
     root ||= name;
     if (!['graphml', 'gexf'].includes(root))
-      throw new DataFileError(`The root element must be <graphml> or <gexf>, but got <${root}>.`);
+      throw new DataFileError(`The root element must be <graphml> or <gexf>, not <${root}>.`);
     const { id, label, source, target, directed, type, key } = attributes;
     if (
       name === 'key' &&

@@ -99,7 +99,7 @@ export interface AffectedNodes {
   readonly drawn: number;
 }
 
-/** Returns the affected nodes in the worst case, where no node is randomly chosen twice. Named nodes count once. */
+/** Returns the explicitly named nodes and the number of randomly chosen ones, assuming that choices never overlap. */
 export function affectedNodes(
   experiment: Experiment,
   entries: readonly ScheduleEntry[],

@@ -8,7 +8,7 @@ import { splittingValue, isHigh } from './value-lies.ts';
  */
 export const broadcastSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'broadcasts and echoes different values to the two halves of the nodes',
+  doc: 'broadcasts and echoes one value to half of the nodes, and a different value to the rest',
   needs: 'isInitOrEcho',
   create: (context) => ({
     send(to, body) {
@@ -49,7 +49,7 @@ export const witnessLies: ByzantineStrategy = {
  */
 export const gradeSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'gets only the upper half of the nodes to accept its value (with grade 1), which works only once',
+  doc: 'makes only the higher-valued half of the nodes accept its value (grade 1), and is then detected',
   needs: 'quote',
   create: splitGrades,
 };
@@ -85,7 +85,7 @@ function splitGrades<M, V>(context: AdversaryContext<M, V>): StrategyInstance<M>
  */
 export const quoteSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'tells the two halves that the Byzantine nodes sent different values, in every phase',
+  doc: 'gives two halves of the cluster conflicting reports of what the Byzantine nodes sent, in every phase',
   needs: 'quote',
   create: (context) => ({
     send(to, body) {

@@ -15,7 +15,7 @@ import type { CrashLadder } from './adversary.ts';
 
 export const crashLadderEntry: CrashLadder = {
   kind: 'crashes',
-  doc: 'crashes the nodes with the lowest values in each round, letting their last messages reach only the nodes that will crash next',
+  doc: 'crashes the lowest-valued nodes in each round, so that only the next nodes to crash hear from them',
 };
 
 /**

@@ -10,7 +10,7 @@ import type { Scheduler, SchedulerContext } from './adversary.ts';
  */
 export const slowSide: Scheduler = {
   kind: 'scheduler',
-  doc: 'delays the messages that each group receives from the f most distant honest nodes in the other group',
+  doc: 'delays messages to low-valued nodes from the f highest-valued honest nodes, and vice versa',
   isSlow: isFarthest,
 };
 
@@ -52,7 +52,7 @@ export const slowNode: Scheduler = {
  */
 export const coreSplit: Scheduler = {
   kind: 'scheduler',
-  doc: 'limits the lower group to the n - f shared values, while the upper group gets f more high values',
+  doc: 'gives low-valued nodes only the n - f shared values, and high-valued nodes f extra high values',
   needs: 'report',
   isSlow: ({ sides }, _from, to) => sides.low.includes(to) || sides.high.includes(to),
   holdFactor({ sides, f }, lens, to, body) {

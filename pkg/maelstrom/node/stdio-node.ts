@@ -26,7 +26,7 @@ export function serveOnStdio(program: Program, options: StdioOptions): void {
   const { input, output, errors } = options.streams;
   const log = (line: string): void => void errors.write(`${line}\n`);
   const congested = (): boolean => output.writableLength > CONGESTED_BYTES;
-  /** Buffers the output from one turn of the event loop so that it's written all together. */
+  /** Buffers the output from one turn of the event loop so that it's written all at once. */
   let unwritten = '';
   const flush = (): void => {
     output.write(unwritten);

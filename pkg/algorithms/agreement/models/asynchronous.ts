@@ -115,7 +115,7 @@ export const asyncBinary: Algorithm = {
     messages: 'at most 3 n (n - 1)',
     caveats: [
       'The inputs must be 0 or 1. For other inputs, use `async-delphi`.',
-      'The factor is 1/2 even without faults, because a round can end in two ways.',
+      'The factor is 1/2 even without faults, because one node can end a round with a value w while another ends it halfway between w and a neighboring value.',
     ],
   },
 };

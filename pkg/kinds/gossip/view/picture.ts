@@ -67,7 +67,7 @@ export class GossipPicture {
       if (ids.length > NODES_MAX && suspect + dead === 0) return [];
       // Truncate before coloring, because color codes take no width.
       const text = truncate(
-        `  ${id.padEnd(6)} seen as alive by ${alive} of its peers, suspect by ${suspect}, dead by ${dead}`,
+        `  ${id.padEnd(6)} seen as alive by ${alive}, suspect by ${suspect}, dead by ${dead}`,
         width,
       );
       if (dead > 0) return colours.red(text);

@@ -230,7 +230,7 @@ export class UserCheckRunner {
   }
 }
 
-/** Intercepts every read of a field with `read`, until the field is overwritten. */
+/** Passes the field's value through `read` on every access, until the field is overwritten. */
 function watchField(object: UnknownRecord, field: string, read: (value: unknown) => unknown): void {
   const { [field]: value } = object;
   Object.defineProperty(object, field, {

@@ -27,7 +27,7 @@ import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts
 const RUMOR_SETTINGS: Partial<ReliableSettings> = {
   receipts: false,
   lazyPeers: 0,
-  // All missing rumors fit in one batch, so request them all together.
+  // All missing rumors fit in one batch, so request them all at once.
   graftsMax: 4096,
   graftMs: 200,
   graftAgainMs: 400,

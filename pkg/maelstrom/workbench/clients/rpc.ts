@@ -19,7 +19,7 @@ export interface RpcDefinition {
 export function validateReply(rpc: RpcDefinition, body: AnyBody): string | undefined {
   const expected = `${rpc.type}_ok`;
   if (body.type !== expected) {
-    return `the response to ${rpc.type} must have type "${expected}", but got ${fieldText(body.type)}`;
+    return `the response to ${rpc.type} must have type "${expected}", not ${fieldText(body.type)}`;
   }
   for (const [name, field] of Object.entries(rpc.reply)) {
     const value = body[name];

@@ -60,7 +60,7 @@ describe('a generated data file', () => {
         } catch (error) {
           if (!(error instanceof DataFileError)) throw error;
           expect(error.message, text).to.match(
-            /^Line \d+ |\{file: |^The \w+ has \d+ |^The matrix isn't square: /,
+            /^Line \d+ |^On line \d+, |\{file: |^The \w+ has \d+ |^The matrix isn't square: /,
           );
           expect(error.message).to.have.length.below(400);
         }

@@ -157,7 +157,7 @@ describe('the view of broadcast', () => {
     const { result } = await simulateBroadcast(SMALL);
     const measures = { ...result.measures, lost: 1, neverRead: 1 };
     const failed = { ...result, checks: [], measures };
-    expect(broadcastOutcome(failed, Infinity).join('\n')).to.match(/\b1 was\b/);
+    expect(broadcastOutcome(failed, Infinity).join('\n')).to.match(/\b1 value was\b/);
     expectTold(broadcastView.summary(failed), measures.broadcasts, 2);
   });
 
@@ -179,6 +179,6 @@ describe('the view of broadcast', () => {
     ).to.equal(true);
     const figures = broadcastOutcome(result, Infinity).join('\n');
     const { operations, broadcasts, messagesPerOp, stableLatencies } = result.measures;
-    expectTold(figures, operations, broadcasts, messagesPerOp, 0.5, stableLatencies['0.5'] ?? NaN);
+    expectTold(figures, operations, broadcasts, messagesPerOp, 'median', stableLatencies['0.5'] ?? NaN);
   });
 });
