@@ -43,7 +43,7 @@ export function isRemoval({ method }: GroupUpdate): boolean {
   return method === 'rem' || method === 'del';
 }
 
-/** Splits updates into batches of one message each, oldest first. */
+/** Splits updates into batches that each fit in one message, oldest first. */
 export function inBatches(updates: readonly GroupUpdate[]): readonly (readonly GroupUpdate[])[] {
   const batches: GroupUpdate[][] = [];
   let room = 0;

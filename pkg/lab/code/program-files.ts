@@ -91,7 +91,10 @@ function extensionOf(file: string, text: string): string {
   return extname(file) || (EXTENSIONS[interpreter] ?? '');
 }
 
-/** Finds the files named in `words`, searching named folders too. Files in the same language can omit the extension. */
+/**
+ * Finds the files named in `words`, and also searches any folders named there. A file in the same language as the
+ * script matches even if it's named without its extension.
+ */
 function mentionedIn(
   folder: string,
   words: ReadonlySet<string>,

@@ -1,5 +1,5 @@
 /**
- * Computes the smallest difference that displayed values must show, which is the lesser of epsilon and input spread.
+ * Computes the resolution needed to display values: epsilon or the spread of the inputs, whichever is smaller.
  */
 import { toNumber } from '../../../core/rational.ts';
 import type { ArithmeticName } from '../../../algorithms/agreement/arithmetic.ts';
