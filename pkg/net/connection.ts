@@ -14,7 +14,7 @@ import type { Sockets } from './sockets.ts';
 
 const noop = (): void => {};
 
-/** Probes start after this much idle time. By default, a socket takes two hours to notice that its peer lost power. */
+/** Idle time before keep-alive probes start. By default, it takes two hours to notice that a peer lost power. */
 const KEEP_ALIVE_MS = 60_000;
 
 interface ConnectionHandlers {

@@ -35,7 +35,7 @@ const PERMANENT_ERRORS: readonly string[] = ['ERR_WRONG_SECRET', 'ERR_WRONG_MODE
  */
 const ATTEMPT_MS = { first: 250, factor: 4, max: 16_000 };
 
-/** If the reply to our hello isn't a valid frame, the reply came from a program other than Murmuration. */
+/** Explains an invalid frame in the reply to our hello. It means that the other program isn't Murmuration. */
 function explainForeignReply(error: LabError, { ip, port }: Address): LabError {
   if (error.code !== 'ERR_FRAME_TOO_BIG' && error.code !== 'ERR_BAD_FRAME') return error;
   return new LabError(

@@ -58,7 +58,7 @@ export interface ProcessIdentity {
 
 /** The state of the link to a peer, as this process reports it in a handshake. */
 export interface LinkPosition {
-  /** A random token, generated at startup and again after the peer is removed. A new session resets all counts. */
+  /** A random token. It's generated at startup, and again if the peer is removed. A new session resets all counts. */
   readonly session: string;
   /** The number of data frames received from the peer. */
   readonly received: number;
@@ -157,7 +157,7 @@ export class AcceptorHandshake {
   #dialer: Party | undefined;
   #announced: LinkPosition = { session: '', received: 0, acked: 0 };
 
-  /** @param isOwnSession Whether a session is ours, which reveals that this process has dialed its own address. */
+  /** @param isOwnSession Checks whether a session is ours. If it is, this process has dialed its own address. */
   constructor(self: ProcessIdentity, isOwnSession: (session: string) => boolean) {
     this.#self = self;
     this.#isOwnSession = isOwnSession;

@@ -100,7 +100,7 @@ export class Inbound {
     return this.#deliveredCount > this.#ackedCount;
   }
 
-  /** Whether an acknowledgment has been pending long enough to piggyback on the next outgoing data. */
+  /** Whether an acknowledgment has waited long enough that it should be sent along with the next outgoing data. */
   get shouldPiggyback(): boolean {
     if (this.#timer === undefined || !this.hasUnacked) return false;
     return performance.now() - this.#armedAt >= this.#options.limits.ackPiggybackMs;

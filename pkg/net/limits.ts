@@ -3,7 +3,7 @@
 export interface MeshLimits {
   /** The maximum size of a frame in bytes, including its type and payload. */
   readonly frameBytesMax: number;
-  /** A link becomes congested when its queue exceeds this many bytes, and recovers when the queue is half that size. */
+  /** A link becomes congested when its queue exceeds this many bytes. It recovers at half this many. */
   readonly congestedBytes: number;
   /** A link fails when more bytes than this are queued, on either side. */
   readonly queueBytesMax: number;

@@ -44,7 +44,7 @@ export async function openServer({
   });
 }
 
-/** Returns the host to listen on. Modules load lazily, because most nodes use an IP address and must start quickly. */
+/** Returns the host to listen on. Imports are lazy to speed up startup, because most nodes use an IP address. */
 async function resolveListenHost(ip: string): Promise<string> {
   if (isIp(ip) || ip === 'localhost') return resolveLocalhost(ip);
   // Avoid `import()`, which fails on Node.js 20 in a script that was loaded from the code cache.

@@ -49,7 +49,7 @@ const HARMLESS_ERRORS: readonly string[] = [
   'ECONNRESET',
 ];
 
-/** A replacement process retries on these codes, because the peer may still be connected to the old process. */
+/** The errors that a replacement process retries, because the peer may still be connected to the old process. */
 const SUCCESSOR_REFUSALS: readonly string[] = ['ERR_DUPLICATE_ID'];
 
 export class Mesh {

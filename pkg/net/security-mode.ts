@@ -1,4 +1,4 @@
-/** The security mode names (see `sockets.ts`), in their own file so that they can be imported without the sockets. */
+/** The names of the security modes. They have their own file so that importing them doesn't load `sockets.ts`. */
 import { isLoopback } from '../core/ip.ts';
 
 export const SECURITY_MODES = ['auth', 'tls', 'off'] as const;

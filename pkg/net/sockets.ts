@@ -35,7 +35,7 @@ export interface Sockets {
   readonly explainError: (error: Error) => Error;
 }
 
-/** Node.js reads up to this many bytes at a time. Each read is processed before the next, so sockets share a buffer. */
+/** The most bytes that Node.js reads at once. Sockets can share one buffer because reads are handled one by one. */
 const READ_BYTES = 65_536;
 const readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
 
@@ -51,7 +51,10 @@ function connectPlain(to: Destination): Socket {
   return socket;
 }
 
-/** A node configured with `localhost` listens on 127.0.0.1, even if the system resolves that name only to ::1. */
+/**
+ * Returns the socket options for a destination. For `localhost`, tries 127.0.0.1 first, because nodes listen there even
+ * if the system resolves that name only to ::1.
+ */
 export function connectOptions({ ip, port, attemptMs }: Destination): TcpNetConnectOpts {
   const options = { host: ip, port, autoSelectFamilyAttemptTimeout: attemptMs };
   return ip === 'localhost'

@@ -2,8 +2,8 @@
  * Times out pending calls, using a single timer.
  *
  * If the timer fires late, this node was too busy to read its messages, so responses may already be waiting. The calls
- * then get a grace period that lasts as long as the timer was late. If the grace period also ends late, it's renewed,
- * but only for calls to peers that responded during that period.
+ * then get a grace period equal to the timer's lag. If the grace period also ends late, it's renewed, but only for
+ * calls to peers that responded during that period.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { PendingCalls } from './pending-calls.ts';
@@ -36,7 +36,7 @@ export class CallDeadlines {
     if (deadline < this.#armedFor) this.#arm(deadline);
   }
 
-  /** Records a response. The timer keeps running, because one needless check is cheaper than resetting it each time. */
+  /** Records a response. Leaves the timer running, because an extra check is cheaper than resetting the timer. */
   answerArrived(from: NodeId): void {
     this.#answering?.add(from);
   }

@@ -12,7 +12,7 @@ const DRIFT_RATE = 1e-4;
 /** The maximum number of peers to track. */
 const PEERS_MAX = 16_384;
 
-/** The smallest difference between arrival and send time so far, and the local time when it was observed. */
+/** The smallest difference seen between a message's send and arrival times, and the local time when it was seen. */
 interface Baseline {
   readonly difference: number;
   readonly at: Millis;

@@ -13,7 +13,7 @@ import type { GroupContext } from './built-in.ts';
 /** How long `spawn` waits for members to accept or reject the new node. */
 const ADMISSION_MS = millis(1000);
 
-/** How long a batch of booted nodes waits for the next node to boot, and the maximum batch size. */
+/** Booted nodes are admitted in batches. These limit how long a batch waits for another node, and its size. */
 const NEXT_BOOT_MS = millis(500);
 const BATCH_SIZE_MAX = 128;
 
@@ -73,7 +73,8 @@ export class GroupAdmission {
     const ready: BootedNode[] = [];
     let pending = added.length;
     const nodes = added.map(({ node }) => node);
-    // New nodes get the whole group, so they can skip the announcements. Restarted ones have an older view, and can't.
+    // New nodes receive the whole group, so they don't need the announcements. Restarted nodes still need them,
+    // because they have an older view of the group.
     const informed = nodes
       .filter((node) => !spawner.isSuccessor(node))
       .map((node) => groups.sidOf(node));

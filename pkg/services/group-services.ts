@@ -65,7 +65,7 @@ export function groupGossip(context: GroupContext): Methods {
   };
 }
 
-/** The maximum number of times to send an update. It's resent only if clock skew makes it lose to an older update. */
+/** How many times an update can be sent. We only resend it if clock skew makes an older update look newer. */
 const UPDATE_ATTEMPTS_MAX = 3;
 
 /** Creates group methods that call the method of the same name on each member. */

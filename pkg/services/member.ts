@@ -34,7 +34,7 @@ export function enterState(
 ): { readonly member: KnownNode; readonly action: GroupAction } {
   const member = { ...before, state };
   if (state === 'dead' || state === 'left') {
-    // Reset the join, so that we join the member again if it's back in `all` when the roster looks for new nodes.
+    // Reset the join state. If the member returns to `all`, the roster's next search for new nodes joins it again.
     const join = before.join === 'joined' ? 'pending' : before.join;
     return { member: { ...member, join }, action: 'remove' };
   }

@@ -19,7 +19,7 @@ import { callUserFunction } from './user-functions.ts';
  */
 export const INTERNAL_RPC: CallTarget = { service: 'rpc of the node', method: 'call' };
 
-/** The size of each epoch's range of function numbers. This size times any epoch is still a safe integer. */
+/** How many function numbers each epoch has. Multiplying this by any epoch still gives a safe integer. */
 const NUMBERS_PER_EPOCH = 2 ** 20;
 
 interface RpcOptions {
@@ -51,7 +51,7 @@ export class Rpc {
     this.#lastNumber = this.#base;
   }
 
-  /** Creates the service that receives calls. The public one also accepts numbers relative to this epoch's range. */
+  /** Creates the service that receives calls. If `isPublic`, a function number can also be relative to this epoch. */
   service(isPublic: boolean): Methods {
     return {
       call: ([given, args], reply) => {
@@ -106,7 +106,7 @@ export class Rpc {
       : this.#createStub(owner, number);
   }
 
-  /** @param onUse Called whenever the stub is called or serialized. No node can call the stub by number before then. */
+  /** @param onUse Called whenever the stub is called or serialized. Until then, no node can call it by number. */
   #createStub(node: NodeInfo, rpc: number, onUse: () => void = () => undefined): Callable {
     const { send, toApi, snapshot } = this.#options;
     const relay: Method = (args, reply) => send(node, args, reply);

@@ -19,7 +19,7 @@ import { asDurationMs } from './duration.ts';
 /** The default time limit for a node to boot, not counting its time in the queue. */
 const BOOT_MS = 10_000;
 
-/** The timeout and interval for the probes that check whether an earlier node is still running at an address. */
+/** We probe an address to see if an earlier node is still running there. These set the timeout and interval. */
 const PROBE_TIMEOUT_MS = millis(250);
 const PROBE_INTERVAL_MS = millis(20);
 

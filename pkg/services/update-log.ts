@@ -50,11 +50,11 @@ const TIE_BREAKERS = 4096;
 const SYNC_TIMEOUT_MS = millis(5000);
 const SYNC_ATTEMPTS_MAX = 12;
 
-/** How many members to pull updates from before bootstrapping a new process, and how long they have to respond. */
+/** Before bootstrapping a new process, we pull updates from up to this many members, with this timeout. */
 const PULL_PEERS_MAX = 3;
 const PULL_TIMEOUT_MS = millis(300);
 
-/** How long a previously unreachable node waits to receive more updates before offering updates to a new member. */
+/** How long to wait for in-flight updates before offering ours to a new member. See `#offerSoon`. */
 const OFFER_DELAY_MS = millis(1000);
 
 /** How many members send summaries as a backup, even when an update's author appears to be alive. */
@@ -71,7 +71,7 @@ export class UpdateLog implements UpdateObserver {
   readonly #tieBreaker: number;
   readonly #startedAt: number;
   #newestTimestamp = 0;
-  /** The highest timestamp that a peer has reported as newer than one of this node's updates. */
+  /** The highest timestamp that peers have reported for updates that supersede this node's own. */
   #newestConflict = 0;
 
   constructor(ports: ServicePorts, process: ServiceProcess, groups: Groups) {
@@ -149,8 +149,8 @@ export class UpdateLog implements UpdateObserver {
     for (const newer of this.#newerThan(update, update)) this.#apply(newer);
     this.#store(update);
     const { service, method, at } = update;
-    // Learning late about a new member means that it may lack our updates, unless it joined before this process
-    // started.
+    // If we learn about a new member late, it may be missing our updates. That doesn't apply if it joined before this
+    // process started.
     const isLate = at > this.#startedAt && this.#ports.wallMs() - at > PULL_TIMEOUT_MS;
     if (service === 'groups' && method === 'add' && isLate) this.#offerSoon(update);
   }
@@ -320,7 +320,7 @@ export class UpdateLog implements UpdateObserver {
     });
   }
 
-  /** @param lost The members for `node` to mark as lost once it has received the groups that they belong to. */
+  /** @param lost The members that `node` should mark as lost after it receives their groups. */
   #hand(
     node: NodeInfo,
     [batch, ...rest]: ReturnType<typeof inBatches>,
@@ -401,7 +401,8 @@ export class UpdateLog implements UpdateObserver {
     if (this.#isKnown(update)) return;
     const isFirst = !this.#updates.has(subjectOf(update));
     if (update.at === 0 && this.#groups.has(update.name)) return this.#store(update);
-    // Only log a removal whose `put` we never saw. Applying it could remove a built-in service with the same name.
+    // If we never saw the matching `put`, log the removal without applying it. Otherwise, we could remove a built-in
+    // service with the same name.
     if (update.sid === '' && update.method !== 'put' && isFirst) return this.#store(update);
     this.#apply(update);
     this.#recordApplied(update);

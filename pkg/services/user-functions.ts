@@ -69,7 +69,7 @@ function hasNoParameters(fn: Callable): boolean {
  */
 function usesCallback(fn: Callable, count: number): boolean {
   const text = String(fn);
-  // Strip string literals, unless there's a template literal, whose quotation marks would be misread.
+  // Strip string literals. Skip this if there's a template literal, because quotes inside it would be misread.
   const source = text.includes('`') ? text : text.replaceAll(QUOTED, "''");
   const words: readonly string[] = source.match(WORDS) ?? [];
   if (words.includes('arguments')) return true;

@@ -23,7 +23,7 @@ export class MemberChannel {
   #hasAsked = false;
   #mustAsk = false;
   #mustTell = false;
-  /** The epoch of the first process we heard from. A restarted process has lost its state, so we ignore its bodies. */
+  /** The epoch of the member's first process to contact us. We ignore later processes, which have lost its state. */
   #epoch: number | undefined;
 
   constructor(member: Participant, id: NodeId) {

@@ -70,7 +70,7 @@ export function needsRange({ n, f, tolerate }: AgreeSettings): boolean {
   return n <= MEMBERS_PER_FAULT[tolerate].withoutRange * f;
 }
 
-/** How many decisions a member needs to safely adopt their median. The median then lies between honest decisions. */
+/** How many decisions a member must collect to be sure that their median lies between honest decisions. */
 export function adoptionQuorum({ f, tolerate }: AgreeSettings): number {
   return tolerate === 'lies' ? 2 * f + 1 : 1;
 }
