@@ -14,7 +14,7 @@ interface Claim {
 }
 
 export class FolderLock {
-  /** This process's tokens, which distinguish its claims from those of an earlier process with the same PID. */
+  /** The tokens that this process holds. They distinguish its claims from those of an earlier process with its PID. */
   static readonly #held = new Set<string>();
   readonly #path: string;
   readonly #token: string;

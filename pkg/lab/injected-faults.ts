@@ -82,7 +82,7 @@ function scheduleEntryOf({ action, nodes, when, forMs }: ScheduledFault): object
 
 const roundToTenth = (ms: number): number => Math.round(ms * 10) / 10;
 
-/** Permits more than `f` faults, if the kind has that setting. With `all`, also permits leaving the fault model. */
+/** Allows more than `f` faults if the experiment kind supports that. `all` also allows faults outside the model. */
 function withPermissions(
   config: { readonly experiment: string; readonly faults: object },
   what: 'faults' | 'all',

@@ -1,4 +1,4 @@
-/** Collects the parts of a sweep or search from their folders, and checks that each is finished and appears once. */
+/** Collects the shards of a sweep or search from their folders. Checks that none are unfinished or duplicated. */
 import { LabError } from '../core/errors.ts';
 import { shardText, type Shard } from './shard.ts';
 import { groupBy } from '../core/maps.ts';

@@ -24,7 +24,7 @@ export async function withTemporaryFolder<T>(task: (folder: string) => Promise<T
   }
 }
 
-/** Removes the folders and raises the signal again, unless the program has its own handler and decides when to exit. */
+/** Removes the folders and raises the signal again. Does nothing if the program handles the signal itself. */
 function onSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return;
   for (const folder of folders) remove(folder);

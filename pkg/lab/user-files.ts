@@ -1,4 +1,4 @@
-/** Copies the user files that a run needs, such as protocol code, next to the run's experiment file. */
+/** Copies the user files that a run needs, such as protocol code, to the folder that holds its experiment file. */
 import { kindOf } from '../kinds/kind-lookup.ts';
 import type { RunPlan } from '../experiment/plan.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiment/experiment.ts';

@@ -6,7 +6,10 @@ import type { ExperimentPlan, KindName } from '../experiment/experiment.ts';
 import { withoutMessages } from '../trace/messages.ts';
 import { MASTER } from '../core/ids.ts';
 
-/** The limit on events plus node pairs. Bisection checks a run about ten times, which is too slow for larger runs. */
+/**
+ * The largest run to bisect, counted in events plus node pairs. Bisection is slow because it checks a run about ten
+ * times.
+ */
 const SIZE_MAX = 40_000;
 
 interface FirstViolation {
@@ -63,7 +66,10 @@ export function violationIn<K extends KindName>(
   return { step, finding: failure };
 }
 
-/** Finds the last record at or before the time that the check reports. If the check names a node, uses its records. */
+/**
+ * Finds the last record at or before the time of the failure. If the check names a node, only that node's records
+ * count.
+ */
 function violationAtMoment(
   facts: readonly TraceRecord[],
   failure: Finding,
@@ -73,7 +79,7 @@ function violationAtMoment(
     (fact) => fact.at <= at && fact.kind !== 'counts' && (node === undefined || fact.node === node),
   );
   if (step !== undefined) return { step, finding: failure };
-  // The node has no usable record by that time, so take its last record (such as its counts) and give it that time.
+  // The node has no usable record by then. Use its last record, such as its counts, and backdate it to the failure.
   const last = facts.findLast((fact) => fact.node === node);
   return last && { step: { ...last, at }, finding: failure };
 }

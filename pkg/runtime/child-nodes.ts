@@ -40,7 +40,7 @@ export interface ChildFiles {
 const HOST_IGNORED_WARNING =
   "Starting the node on this machine. To start it on the host that you specified, set the launch option (for example, 'ssh {host}').";
 
-/** How many nodes can boot at once per CPU. A booting node often waits for its parent, so several can share one. */
+/** How many nodes can boot at once per CPU. Several can share a CPU because they often wait for their parent. */
 const BOOTING_PER_PROCESSOR = 4;
 
 export class ChildNodes implements SpawnPort {

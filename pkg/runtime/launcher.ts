@@ -1,4 +1,4 @@
-/** Starts and signals local node processes, reports the errors they exit with, and makes sure none are orphaned. */
+/** Starts and signals local node processes, reports their exit errors, and makes sure that none are orphaned. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
 import { errorCode, errorText, LabError, suggestedFixFor } from '../core/errors.ts';
@@ -41,7 +41,7 @@ const watchdog = new Watchdog({ signal: 'KILL', graceS: 3 });
 /** All running children of this process, across all launchers. */
 const living = new Set<ChildProcess>();
 
-/** Signals a child. Skips a child that failed to start, because with no PID, Node.js would signal our process group. */
+/** Signals a child unless it failed to start. Without a PID, Node.js would signal our own process group. */
 function signalChild(child: ChildProcess, name: Signal): boolean {
   return child.pid !== undefined && child.kill(name);
 }
@@ -199,7 +199,7 @@ function lastError(log: string): string {
   return [event, why].filter((text) => typeof text === 'string').join(': ');
 }
 
-/** Returns the text starting at the uncaught error that Node.js printed, or the whole text if there isn't one. */
+/** Drops any output before the uncaught error that Node.js printed. Returns the whole text if there's no such error. */
 function extractThrownError(text: string): string {
   const at = text.search(
     /^\w*Error\b[^\n]*(?:\n {4}at [^\n]*)*\s*(?:\{[^{}]*\}\s*)?(?:Node\.js \S+)?$/m,

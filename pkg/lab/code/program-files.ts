@@ -66,7 +66,7 @@ function importsOf(file: string, roots: readonly string[]): readonly string[] {
     .replaceAll(/^\s*(?:#|\/\/|--)(?!include).*$/gm, '')
     .replaceAll(/>>?\s*[\w./"'-]+\.\w+/g, '')
     .replaceAll(/^.*(?:open\(.*["'][wax][bt+]*["']|(?:write|append)File).*$/gm, '');
-  // Matches relative paths such as './quorum.mjs', '../lib/quorum', or a folder that's added to the search path.
+  // Matches quoted relative paths, such as './quorum.mjs' or '../lib/quorum'. A match can also be a search path folder.
   const quoted = [...code.matchAll(/["'](\.\.?(?:\/[\w.\-/]*)?)["']/g)].map(([, path = '']) =>
     resolve(folder, path),
   );

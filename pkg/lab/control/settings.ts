@@ -59,7 +59,7 @@ export function fieldsForMaster(config: object): Readonly<Record<string, string>
   return Object.fromEntries(fieldsIn(config, ''));
 }
 
-/** Warns if a node's file differs from the master's. This isn't an error, because `--set` often causes differences. */
+/** Warns if a node's experiment file differs from the master's. It's not an error, since `--set` often causes this. */
 export function fileMismatch(
   id: string,
   file: Readonly<Record<string, string>>,

@@ -1,4 +1,4 @@
-/** Model checks an experiment of any kind, and derives a verdict from what was found and what was left out. */
+/** Model checks an experiment of any kind. The verdict depends on what the search found and what it left out. */
 import type { Verdict } from '../../checkers/check.ts';
 import { LabError } from '../../core/errors.ts';
 import { faultsLeftOut, type Coverage, type GivenBounds } from '../../experiment/coverage.ts';
@@ -19,7 +19,7 @@ export interface ExploreSettings extends GivenBounds, ResourceLimits {
 export interface ExploreReport extends Exploration {
   readonly verdict: Verdict;
   readonly covered: Coverage;
-  /** One sentence for each feature that the experiment or its code uses but the model checker left out. */
+  /** The features that the model checker left out even though the experiment uses them, one sentence each. */
   readonly leftOut: readonly string[];
   /** The limit that stopped an incomplete search. */
   readonly stoppedBy?: ExploreLimit;

@@ -1,4 +1,4 @@
-/** Implements `--print-scripts`, which writes one launch script per process to be run manually in any order. */
+/** Implements `--print-scripts`, which writes a launch script for each process. The scripts can run in any order. */
 import { createServer } from 'node:net';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -70,7 +70,7 @@ function removeNodeScripts(folder: string): void {
   }
 }
 
-/** Writes a script that finds the run's files in the script's folder, and Murmuration where it's installed now. */
+/** Writes a launch script. It reads the run's files from its own folder and uses this installation of Murmuration. */
 function writeScript(file: string, launcher: string, options: string): void {
   const program = dirname(dirname(packageFile(`#cmd/${launcher}`)));
   const script = `#!/bin/sh

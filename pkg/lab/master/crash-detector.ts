@@ -32,7 +32,7 @@ export class CrashDetector {
       watched: () => run.nodes.idsIn('ready', 'running').filter((id) => !faults.isPaused(id)),
       ping: (id) => run.port.ping(id, run.options.setup.runMs),
       onSilent: (id, ms) => {
-        // With no fault limit, the run ends at a set time and doesn't wait for the node, so we needn't declare it dead.
+        // Without a fault limit, the run ends at a fixed time, so there's no need to declare a silent node dead.
         if (supervisor.monitor.budget.f < Infinity)
           this.declareDead(id, `it didn't respond for ${ms} ms`);
       },

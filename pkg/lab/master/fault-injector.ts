@@ -47,7 +47,8 @@ export class FaultInjector {
   }
 
   signal(id: NodeId, name: Signal): void {
-    // A failed signal only matters for a live node that was started manually, because the fault can't be applied to it.
+    // A failed signal only matters if the node is alive and was started manually. In that case, we can't apply the
+    // fault.
     if (this.#run.port.signal(id, name) || this.#run.port.launchesNodes) return;
     if (this.#run.nodes.get(id)?.is('dead', 'crashed') === true) return;
     this.#run.waits.abort(

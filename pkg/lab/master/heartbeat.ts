@@ -14,7 +14,7 @@ const BEAT_MS = 1000;
 /** A node is declared dead if it doesn't respond for this many beats. */
 const SILENT_BEATS = 15;
 
-/** The time limit grows to this multiple of the slowest response time from any node, if the result is longer. */
+/** The time limit is at least this multiple of the slowest response time from any node. */
 const SLOWEST_ANSWER_FACTOR = 4;
 
 interface HeartbeatOptions {

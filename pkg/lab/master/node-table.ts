@@ -88,7 +88,7 @@ export class NodeTable {
     return this.in(...states).map(({ id }) => id);
   }
 
-  /** The nodes that have a process that can receive messages. */
+  /** The nodes whose processes can receive messages. */
   get reachable(): NodeId[] {
     return this.idsIn('joined', 'ready', 'running', 'crashed', 'draining', 'drained');
   }

@@ -14,7 +14,7 @@ import type { ChildFiles } from '../../runtime/child-nodes.ts';
 import type { FaultControl } from '../fault-runner.ts';
 import type { RunObserver } from '../../experiment/run-event.ts';
 
-/** How nodes are started: by the master, with an optional folder for their logs, or manually in any order. */
+/** How nodes are started. Either the master launches them, or the user starts them manually in any order. */
 export type NodeStart =
   | {
       readonly by: 'master';

@@ -10,7 +10,7 @@ const TICK_MS = millis(100);
 /** After SIGCONT, we know that the process was stopped, so even a short gap counts. */
 const STOP_MIN_MS = 200;
 
-/** Sleep sends no signal. Unlike a busy master, a sleeping machine leaves a long gap with almost no CPU time. */
+/** No signal reports system sleep. We detect it as a long gap in which, unlike a busy master, we used almost no CPU. */
 const SLEEP = { minMs: 2500, cpuShareMax: 0.02 };
 
 /** Information from the operating system about the master's process. */

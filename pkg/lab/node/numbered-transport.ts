@@ -22,7 +22,7 @@ export class NumberedTransport<M> implements Transport<M> {
   readonly #restartOf: (peer: NodeId) => number;
   readonly #links = new Map<NodeId, Counts>();
 
-  /** @param restartOf Returns the number of the restart that created the current link to a peer, or 0 if none did. */
+  /** @param restartOf Returns which restart created the current link to a peer, or 0 for the original link. */
   constructor(inner: Transport<M>, restartOf: (peer: NodeId) => number) {
     this.#inner = inner;
     this.#restartOf = restartOf;

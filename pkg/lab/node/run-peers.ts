@@ -107,7 +107,7 @@ export class RunPeers {
     this.setPaused(peer.id, false);
   }
 
-  /** The number of the restart (of either node) that created the current link to a peer, or 0 for the original link. */
+  /** Returns which restart, of either node, created the current link to a peer. Returns 0 for the original link. */
   linkRestart(id: NodeId): number {
     return this.#restarts.get(id) ?? this.#ownRestart;
   }

@@ -1,4 +1,4 @@
-/** The playground's data: a run, how many faults its algorithm tolerates, and the command that opened the page. */
+/** Builds the playground's data, which describes a run, its fault tolerance, and the command that opened the page. */
 import { validate } from '../../config/validate.ts';
 import type { PlayedRun } from './play.ts';
 import type { Stage } from './stage.ts';

@@ -39,7 +39,7 @@ export function simCommand(command: string): string {
   return `${command} --engine sim`;
 }
 
-/** Says if shrinking removed nodes, because that can change the problem. For example, a majority of 2 is both nodes. */
+/** Reports any change in node count, which can alter the problem. With two nodes, for example, a majority is both. */
 function nodesText({ config, nodesBefore }: Counterexample): string {
   const now = nodeCount(config);
   return now === nodesBefore ? '' : ` from ${nodesBefore} nodes to ${now}`;

@@ -1,4 +1,4 @@
-/** Keeps the message counts of killed processes. Over TCP, the counts die with the process, but here they survive. */
+/** Preserves the message counts of killed processes in the simulator. Over TCP, those counts are lost. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Counts } from '../../trace/facts.ts';
 

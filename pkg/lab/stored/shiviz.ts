@@ -13,14 +13,14 @@ import { getOrInsert } from '../../core/maps.ts';
 
 const HEAD = String.raw`(?<time>\S+) (?<host>\S+) (?<clock>{[^}]*}) (?<event>.*)`;
 
-/** How long after a receive we keep looking for the matching send in the trace before treating it as missing. */
+/** How long to search for the send that matches a receive. After that, we treat the send as missing. */
 const LATE_MS = 1000;
 
 type VectorClock = Readonly<Record<string, number>>;
 
 interface Host {
   clock: VectorClock;
-  /** Events that can't be written yet, because the first is a receive and we haven't read the matching send. */
+  /** Events that can't be written yet. The first one is a receive whose matching send we haven't read. */
   readonly waiting: TraceRecord[];
 }
 

@@ -19,7 +19,7 @@ function answerTo(query: string | undefined, folder = ''): IsolatedResponse {
   }
 }
 
-// Node.js permissions don't cover every built-in module, so keep code that reaches `process` from loading modules.
+// Node.js permissions don't cover every built-in module. Remove the module loaders in case user code reaches `process`.
 for (const name of ['getBuiltinModule', 'binding', '_linkedBinding', 'dlopen', 'mainModule'])
   Reflect.deleteProperty(process, name);
 

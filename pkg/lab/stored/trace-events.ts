@@ -16,7 +16,7 @@ import { numberOf } from '../../core/rounding.ts';
 
 const [ROUNDS, STEPS, FAULTS] = [1, 2, 3];
 
-/** Slices on one thread must not touch, so each ends this long before the next microsecond that could start another. */
+/** Slices on the same thread must not touch, so we leave this gap at the end of each slice. */
 const GAP_US = 0.5;
 
 /** The maximum number of additional actions listed in a step's description. */

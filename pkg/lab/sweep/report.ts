@@ -68,7 +68,7 @@ export interface CellReport {
   readonly failedChecks?: Readonly<Record<string, number>>;
   /** Quantiles of the spread in each round, starting at round 0. Omits rounds that fewer than half the runs reached. */
   readonly spreadByRound?: readonly RoundQuantiles[];
-  /** For gossip, the axes of `spreadByRound`, which holds coverage or error instead of spread. */
+  /** The axes of `spreadByRound` in a gossip sweep, where that field holds coverage or error instead of spread. */
   readonly spreadAxes?: SpreadAxes;
   /** For gossip, the number of runs that ended while a rumor was still spreading. Absent if none did. */
   readonly truncatedRuns?: number;

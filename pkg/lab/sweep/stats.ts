@@ -1,4 +1,4 @@
-/** Summarizes a metric across one combination's runs with a mean, a confidence interval, and quantiles. */
+/** Computes the mean, confidence interval, and quantiles of a metric across one combination's runs. */
 import { intervalOfMean } from './intervals.ts';
 
 export interface Summary {

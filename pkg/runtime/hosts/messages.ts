@@ -67,6 +67,6 @@ export function encodeAgentLine(message: ToAgent | FromAgent): string {
     .replaceAll('\u2029', String.raw`\u2029`)}\n`;
 }
 
-/** How often the master sends a keep-alive, and how long an agent waits without any message before it exits. */
+/** How often the master sends a keep-alive, and how long an agent can go without a message before it exits. */
 export const KEEP_ALIVE_MS = 10_000;
 export const AGENT_IDLE_MS = 120_000;
