@@ -21,18 +21,18 @@ export const KIND_NAMES: readonly KindName[] = KIND_LIST.map(
   ([, { schema }]) => schema.shape.experiment.value,
 );
 
-/** Explains why a valid experiment is outside its fault model. Undefined if it's inside, or its kind has no model. */
+/** Explains why a valid experiment is outside its fault model. Returns undefined if it isn't, or if it has none. */
 export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): string | undefined {
   return kindOf<K>(experiment).outsideModel?.(experiment);
 }
 
-/** Lists all the metrics used to compare an experiment's runs, in the order that they appear in output files. */
+/** Lists all the metrics for comparing an experiment's runs. The order matches the output files. */
 export function metricsOf<K extends KindName>(experiment: Experiment<K>): readonly Metric[] {
   const own = ownMetricsOf(experiment).map((name): Metric => ({ name, mayLack: true }));
   return [...kindOf<K>(experiment).search.metrics, ...own, { name: 'runMs' }];
 }
 
-/** Lists the names of the metrics that this experiment adds to its kind's built-in metrics. */
+/** Lists the names of the experiment's own metrics, excluding those built into its kind. */
 export function ownMetricsOf<K extends KindName>(experiment: Experiment<K>): readonly string[] {
   return kindOf<K>(experiment).search.ownMetrics?.(experiment) ?? [];
 }

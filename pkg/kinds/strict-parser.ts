@@ -1,4 +1,6 @@
-/** Adapts a parser that returns undefined for malformed messages to `NodeProgram.parse`, which must throw instead. */
+/**
+ * Adapts a parser to `NodeProgram.parse`. For a malformed message, the adapter throws instead of returning undefined.
+ */
 import { badShape } from '../wire/schema.ts';
 
 /** @param expected A description of valid messages, used in the error. */

@@ -62,7 +62,7 @@ function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeHistor
   );
 }
 
-/** Returns the spread of the nodes that must agree, for the last two rounds that all of them reached. */
+/** Returns the spread in each of the last two complete rounds. Only the nodes that must agree are counted. */
 function lastSpreads(history: AgreementHistory): readonly [before: number, last: number] {
   const complete = agreeingSpreads(history).filter(({ isComplete }) => isComplete);
   const [before, last] = complete.slice(-2).map((round) => toNumber(round.spread));

@@ -46,7 +46,7 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   const ids = nodeIds(experiment);
   const cut = findCut(graph, f);
   if (cut === 'none' && ids.length > 3 * f) return undefined;
-  // A cut that arbitrary Byzantine nodes can exploit may not work for nodes that send the same value to everyone.
+  // A cut that works for arbitrary Byzantine nodes may not work if each must send the same value to everyone.
   if (allFaultsSymmetric(experiment)) return symmetricFaultWeakness(graph, ids, f);
   if (cut === 'undecided') return undecidedText(ids.length, f);
   if (cut === 'none') return `${ids.length} nodes can't tolerate f = ${f}`;
@@ -145,7 +145,7 @@ function allFaultsSymmetric(experiment: AgreementExperiment): boolean {
   );
 }
 
-/** Describes two groups that Byzantine nodes can keep apart even while sending every node the same value. */
+/** Describes two groups that Byzantine nodes can keep apart without equivocating. */
 function describeSplit({ left, right, faulty }: Cut, ids: readonly NodeId[], r: number): string {
   const set = setFormatter(ids);
   return (

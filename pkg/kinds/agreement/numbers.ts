@@ -28,7 +28,7 @@ export function isRefusedAnyway(experiment: AgreementExperiment): boolean {
   );
 }
 
-/** Returns the paths of any inputs or epsilon given as strings, which only rational arithmetic allows. */
+/** Returns the paths of any inputs or epsilon written as strings. Only rational arithmetic allows strings. */
 export function invalidStringPaths(experiment: AgreementExperiment): readonly Path[] {
   const { arithmetic, epsilon } = experiment.agreement;
   if (arithmetic === 'rational') return [];

@@ -31,7 +31,7 @@ export function agreementPlan(config: AgreementConfig, context: PlanContext): Ag
     code: bundle(rule.file, 'agreement.rule.file'),
     ...(claimed === undefined ? {} : { claimed: toText(claimed) }),
   } as const;
-  // Load the rule with its file name first. Later loads reuse this cached copy, so their errors can name the file.
+  // Load the rule here first, with its file name. Later loads reuse the cached copy, so their errors name the file.
   UserRule.of(own.code, rule.file);
   const plan = planOf(config, own, context);
   tryRule(plan);

@@ -13,7 +13,7 @@ export class RuleError extends LabError {
   }
 }
 
-/** The number of rules to cache, which matches the realm cache. Only sweeps use more than one rule. */
+/** The maximum number of cached rules, which is the same as for realms. Only sweeps use more than one rule. */
 const CACHED_MAX = 8;
 
 /** The maximum number of values to list in an error message. */

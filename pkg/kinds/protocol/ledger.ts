@@ -27,9 +27,9 @@ export interface RequestOutcome extends PlannedRequest {
   /** When the request reached its node. */
   readonly askedAt: number | undefined;
   readonly answer: LedgerEntry | undefined;
-  /** When the request's node crashed without having responded. A response may still have arrived later. */
+  /** The time that the node crashed with this request unanswered. A response may still have arrived later. */
   readonly lostAt: number | undefined;
-  /** Whether a later response, which the client didn't receive, had a different value. */
+  /** Whether a later response had a different value. The client receives only the first response. */
   readonly isContradicted: boolean;
 }
 
@@ -151,7 +151,7 @@ export class Ledger {
     };
   }
 
-  /** Returns the crash time of the process that received the request, or that should have received it. */
+  /** Returns the time at which the request's target process crashed, whether or not the request reached it. */
   #deathOf({ request, askedAt = Infinity, isDropped }: Account): number | undefined {
     const deaths = this.#timeline.deaths.filter(({ id }) => id === request.node);
     const death = deaths.find(({ from, to }) => from >= askedAt || to === Infinity);

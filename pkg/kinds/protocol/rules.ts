@@ -147,7 +147,7 @@ export const PROTOCOL_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   ...commonScheduleRules,
 ];
 
-/** If the protocol would outlast the default `master.runMs`, adds the protocol's duration to that default. */
+/** Extends the default `master.runMs` by the protocol's duration if the default would be too short. */
 export function addDefaultRunMs(data: unknown): void {
   const forMs = valueAt(data, ['protocol', 'forMs']) ?? valueAt(data, ['protocol', 'settleMs']);
   if (typeof forMs === 'number' && forMs >= RUN_MS)

@@ -55,7 +55,7 @@ export function auditWeights(
   }
 }
 
-/** Reports rounds that started with a checkpoint's weights farther apart than the proven bound. */
+/** Reports rounds in which the nodes' starting weights for a checkpoint differed by more than the proven bound. */
 export function weightSpreadViolations({ plan, honest }: AgreementHistory): readonly string[] {
   const last = Math.max(0, ...honest.map(({ lastRound }) => lastRound));
   return Array.from({ length: last }, (_, index) => index + 1).flatMap((round) => {

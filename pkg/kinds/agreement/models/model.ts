@@ -30,7 +30,7 @@ export interface ModelSupport {
   /** Checks the messages that a node used to compute a value. */
   readonly judgeGathered: (audit: Audit, node: NodeHistory, fact: RoundFact) => void;
   readonly contraction: Contraction;
-  /** The number of rounds proven to bring `spread` within epsilon. Undefined if `limit` rounds aren't enough. */
+  /** How many rounds are guaranteed to shrink `spread` to epsilon. Undefined if `limit` rounds aren't enough. */
   readonly provenRounds: (
     experiment: AgreementExperiment,
     spread: Rational,
@@ -68,7 +68,7 @@ export interface Contraction {
   readonly ratio: (plan: AgreementPlan, rounds: number) => Rational | undefined;
   /** Reports violations of proven bounds other than `roundFactor`. */
   readonly violations?: (history: AgreementHistory, rows: readonly RoundRow[]) => readonly string[];
-  /** Set if `violations` is a complete check, so that the run counts as checked even without a factor. */
+  /** Set if `violations` is a complete check by itself, so that no contraction factor is needed. */
   readonly replacesFactor?: true;
   /** A sentence that states the proven bound, if the bound isn't a contraction factor. */
   readonly proofText?: (plan: AgreementPlan) => string | undefined;

@@ -96,7 +96,7 @@ function provenRounds(
   limit: number,
 ): number | undefined {
   const pace = graphRateOf(experiment);
-  // Exact powers of a factor near 1 get very long, so we don't search beyond the run's round limit.
+  // A factor near 1 has exact powers with very many digits, so we don't search beyond the run's round limit.
   const most = Math.min(limit, experiment.agreement.maxRounds);
   return pace && roundsAtRate(pace, spread, goalSpread(experiment), most);
 }

@@ -42,7 +42,7 @@ export const syncMixedSupport: ModelSupport = {
         if (liars === undefined) return;
         const { asymmetric, symmetric, benign } = faultMixOf(settingOf(experiment));
         const kind = LIARS[liars.strategy].symmetry ?? 'asymmetric';
-        // A weaker fault type can use the budget of a stronger type, because the weaker fault can't do more harm.
+        // A mild fault can use the budget for a more severe type of fault, because it can't do more harm.
         const most = {
           asymmetric,
           symmetric: asymmetric + symmetric,

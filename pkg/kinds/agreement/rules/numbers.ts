@@ -26,7 +26,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
       'With `float`, epsilon must be at least n times the gap between the largest input and the next double. ' +
       'Otherwise, the nodes might never converge.',
     reads: ['nodes', 'agreement.arithmetic', 'agreement.epsilon'],
-    // The mean of two adjacent doubles rounds to one of them, so each node can add an error as large as their gap.
+    // The mean of two adjacent doubles rounds to one of them, so each node can add an error as large as that gap.
     check(experiment, refuse) {
       const { arithmetic, epsilon } = experiment.agreement;
       if (arithmetic === 'rational' || typeof epsilon !== 'number') return;

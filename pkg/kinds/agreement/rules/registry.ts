@@ -33,7 +33,7 @@ export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...numberRules,
 ];
 
-/** Describes the fault model conditions that an experiment deliberately breaks. Undefined if there are none. */
+/** Describes how an experiment deliberately violates its fault model. Returns undefined if it doesn't. */
 export function outsideModel(experiment: AgreementExperiment): string | undefined {
   const broken = conditionsBroken(AGREEMENT_RULES, experiment);
   const excess = overBudget(experiment);

@@ -79,7 +79,7 @@ function explainExhaustion(history: AgreementHistory): string | undefined {
   ].join('');
 }
 
-/** Extends the finding's detail with the values that the two most distant nodes received. */
+/** Adds the two nodes that were farthest apart to the finding's detail, along with the values that they received. */
 function explainWidening(history: AgreementHistory, finding: Finding): string | undefined {
   const { detail, round: after } = finding;
   if (after === undefined) return undefined;
@@ -145,7 +145,9 @@ function heardFor(node: NodeHistory, round: number): Heard | undefined {
   return heard === undefined || heard.length === 0 ? undefined : heard;
 }
 
-/** A sender that's listed more than once is the receiving node, which substitutes its own value for missing values. */
+/**
+ * Lists values by sender. The receiver can repeat in `heard`, because it substitutes its own value for missing ones.
+ */
 function listOf(heard: Heard): string {
   const times = new Map<string, number>();
   for (const [from] of heard) times.set(from, (times.get(from) ?? 0) + 1);

@@ -29,7 +29,7 @@ export function agreementShrinking(failing: AgreementConfig): Shrinking<'agreeme
   return { reductions: REDUCTIONS, admits: (config) => !hasTooFewRounds(config) };
 }
 
-/** With too few rounds, even a correct algorithm fails, and that's usually not the failure we're shrinking. */
+/** Even a correct algorithm fails with too few rounds, but that's usually not the failure that we want to preserve. */
 function hasTooFewRounds(config: AgreementExperiment): boolean {
   const promised = guaranteedRounds(config);
   return promised !== undefined && promised >= config.agreement.maxRounds;
@@ -38,7 +38,7 @@ function hasTooFewRounds(config: AgreementExperiment): boolean {
 /** We try every size up to this node count, smallest first. Larger experiments shrink by removing nodes. */
 const SCOPE_MAX = 6;
 
-/** Enumerates node, fault, and crash counts, smallest first. Prefers to keep honest nodes with extreme inputs. */
+/** Tries small numbers of nodes, faults, and crashes, smallest first. Prefers honest nodes with extreme inputs. */
 function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void> {
   const liars = byzantineIds(config);
   const crashing = (config.faults.plan ?? []).map(({ node }) => node);

@@ -143,7 +143,7 @@ function drawNetwork({ network }: AgreementConfig, model: Model, random: Random)
     loss: !ALGORITHMS[model].retransmits ? 0 : pick([0, 0, 0.05, 0.3], random),
     duplicate: pick([0, 0, 0.1, 1], random),
     reorder: pick([0, 0, 0.1, 1], random),
-    // Long enough for a delayed and reordered message, which takes at most 4 * mean + 10 ms (see link-rules).
+    // A round must outlast a message that's both delayed and reordered: at most 4 * mean + 10 ms (see link-rules).
     roundMs: 1000,
     resendMs: pick([20, 200], random),
   };

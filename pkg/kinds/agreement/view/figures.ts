@@ -285,7 +285,7 @@ function spreadTitle(rows: readonly RoundRow[], bounds: readonly (Rational | und
 /** With more rows than this, the figure is too hard to read at a glance. */
 const NODES_MAX = 12;
 
-/** Equal values are stacked. The first is offset by `FIRST` from the middle of the row, and each next one by `STEP`. */
+/** Equal values are stacked. The stack starts at offset `FIRST` from the middle of the row, with `STEP` spacing. */
 const FIRST = -0.3;
 const STEP = 0.15;
 

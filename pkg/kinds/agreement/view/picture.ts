@@ -19,7 +19,7 @@ export interface DrawOptions {
 
 /** The maximum number of rounds to show. We keep the first round and the most recent ones. */
 const ROWS_MAX = 11;
-/** The maximum height of the display. Any lines left over after the rounds show the most recent faults. */
+/** The maximum height of the display. The rounds come first, and recent faults fill any remaining lines. */
 const LINES_MAX = 20;
 const BAR_MAX = 44;
 const BAR_TITLE = 'Log scale';

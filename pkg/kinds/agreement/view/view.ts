@@ -69,7 +69,7 @@ function agreementSentence(result: AgreementResult): string {
   return `${who} agreed on ${value}${within}${where}`;
 }
 
-/** Describes the spread of the survivors in the last round that all of them reached. */
+/** Describes the spread of the survivors' values in the last round that every survivor reached. */
 function undecidedSentence(
   nodes: readonly NodeResult[],
   rounds: readonly RoundResult[],

@@ -13,7 +13,7 @@ export interface Choice {
 /** We can't try every float, so we use these representative values. */
 export const FLOATS = [0, 0.5, 0.999999];
 
-/** `FLOATS`, plus extra samples that we use to confirm that a random number is only timer jitter. */
+/** `FLOATS` plus extra samples. We use them to confirm that a random number affects only timer jitter. */
 export const SAMPLES = [...FLOATS, 0.13, 0.27, 0.38, 0.62, 0.76, 0.88];
 
 /** The maximum number of branching choices in a step. Without a limit, a random retry loop would never end. */
@@ -33,7 +33,7 @@ export class Choices implements Pick<Random, 'float' | 'integer'> {
     return this.#made;
   }
 
-  /** Starts a step that takes the options in `script`, and then takes the first option of every later choice. */
+  /** Starts a step whose choices follow `script`. After the script runs out, each choice takes its first option. */
   follow(script: readonly number[]): void {
     [this.#script, this.#made, this.#fallback] = [script, [], undefined];
   }

@@ -51,7 +51,7 @@ function* exploreAndLearn(task: Task, guard: HangGuard): KindExploration {
   }
 }
 
-/** @param reads Collects what user code reads. The result is invalid if the code reads something the model omits. */
+/** @param reads Collects what user code reads. If it reads something that the model omits, the result is invalid. */
 function* exploreModel(
   task: Task,
   model: ExploredModel,
@@ -88,8 +88,8 @@ function* exploreModel(
       },
     };
     const { violation, ...found } = yield* searchStates(system, limits);
-    // A replay can get stuck on a message that we skipped as having no effect, but that the original search kept. If
-    // so, stop skipping that message and try again.
+    // A replay can get stuck if we skipped a message that the original search delivered. If so, stop skipping that
+    // message and try again.
     const stuckAt =
       found.complete && violation === undefined ? limits.prefix?.[found.depth] : undefined;
     if (stuckAt !== undefined) idle.keep((message) => isAboutMessage(stuckAt, message, nodes));

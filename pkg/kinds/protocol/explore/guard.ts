@@ -37,8 +37,8 @@ export class HangGuard {
     const hanging = this.#hangingStep;
     if (hanging === undefined || this.#calls < hanging.call) return this.#call(task);
     try {
-      // A step has already hung, and many more may enter the same loop before the search reports it, so use a short
-      // time limit.
+      // A step has already hung. Many more steps may hit the same loop before the search reports the hang, so use a
+      // short time limit.
       return this.#call(() => runOnce(task, userCodeTimeouts.stepMs / 30));
     } catch (error) {
       if (!(error instanceof TimeLimitError)) throw error;
@@ -84,8 +84,8 @@ export class HangGuard {
       else this.#batchMs *= 8;
     } catch (error) {
       if (!(error instanceof TimeLimitError)) throw error;
-      // A check that ran only briefly may not have hung, because our process may have been suspended for the rest of
-      // the time.
+      // If the check itself ran only briefly, the timeout may mean that our process was suspended, not that the check
+      // hung.
       if (hasHung() && error.ranMs >= userCodeTimeouts.stepMs / 2)
         this.#hangingChecks.add(this.#calls);
       else this.#batchMs *= 8;

@@ -9,7 +9,7 @@ import { withVisibleThis } from '../../../user-code/memory-digest.ts';
 /** Prefixes a `Reading` that names a top-level variable modified by handlers. */
 export const CHANGED = 'changed:';
 
-/** Prefixes a `Reading` that contains the source of a stored arrow function that uses `this`. */
+/** Marks a `Reading` that holds an arrow function's source. Applies to stored arrow functions that use `this`. */
 export const ARROW = 'arrow:';
 
 /**

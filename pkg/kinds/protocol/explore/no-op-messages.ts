@@ -11,7 +11,7 @@ export class NoOpMessageFilter {
   readonly #nodes: LocalStateSpace;
   /** The messages that turned out to have an effect later. */
   readonly #acting = new Set<number>();
-  /** A snapshot of `#acting` from the start of this search, because transitions must not change mid-search. */
+  /** A copy of `#acting`, taken when this search started so that transitions can't change mid-search. */
   #kept: ReadonlySet<number> = new Set();
   /** For each local state, the messages that were skipped in that state or an earlier one. */
   readonly #skipped: (Set<number> | undefined)[] = [];
@@ -40,7 +40,7 @@ export class NoOpMessageFilter {
     for (const message of skipped) if (isNeeded(message)) this.#acting.add(message);
   }
 
-  /** Whether to skip the message. A skipped message is also checked for effects in the known later states. */
+  /** Whether to skip the message. If so, also checks whether it would have an effect in any known later state. */
   skips(local: NodeLocalState, message: number): boolean {
     const answers = (this.#answers[local.number] ??= new Map());
     let answer = answers.get(message);

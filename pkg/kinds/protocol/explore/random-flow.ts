@@ -4,7 +4,7 @@
  * conservative: it fails if a random float reaches any unrecognized statement.
  */
 
-/** A name whose value depends on a random float, and the lines in which the name is in scope. */
+/** A name whose value depends on a random float. Includes the range of lines where the name is in scope. */
 interface Source {
   readonly name: string;
   readonly from: number;
@@ -77,7 +77,7 @@ function splitTimerCall(
   return undefined;
 }
 
-/** Finds the variable that a line declares or, for a `return` line, the enclosing function. */
+/** Finds the variable that a line declares. For a `return` line, finds the enclosing function instead. */
 function definitionAt(
   lines: readonly string[],
   index: number,

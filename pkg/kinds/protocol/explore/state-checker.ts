@@ -105,7 +105,7 @@ export class StateChecker {
     return this.#judgeEnds([cluster]);
   }
 
-  /** Checks a set of states that a run can never leave. With `forMs` or `settleMs`, the run can end in any of them. */
+  /** Checks a trap, which is a set of states with no exit. With `forMs` or `settleMs`, a run can end in any of them. */
   judgeTrap(worlds: readonly GlobalState[]): string | undefined {
     // Report nothing if the nodes hold data that we can't compare, because states that seem to repeat may really
     // differ.
@@ -156,7 +156,7 @@ export class StateChecker {
     return verdict === 'fail' ? `linearizable: ${contradictionText(run)}` : undefined;
   }
 
-  /** Describes unfinished work as a clause. As in the simulator, termination isn't required beyond f crashes. */
+  /** Describes unfinished work. As in the simulator, nodes don't have to finish if more than f have crashed. */
   #unfinishedIn({ locals, history }: GlobalState): string | undefined {
     const { plan } = this.#model;
     const living = locals.filter(({ life }) => life !== 'dead');

@@ -50,7 +50,7 @@ export class UserCheckRunner {
   readonly checks: readonly NamedUserFunction[];
   /** The `sometimes` conditions that haven't been true in any run yet. */
   readonly unseen: Set<NamedUserFunction>;
-  /** The reason that a function was inconclusive for some state, keyed by function name. */
+  /** Maps a function's name to the reason that it was inconclusive in some state. */
   readonly doubts = new Map<string, string>();
   readonly #plan: ProtocolPlan;
   readonly #inputs: RecordedState;
@@ -204,7 +204,7 @@ export class UserCheckRunner {
     return (revive) => this.#withReadTracking(runOf(history, revive), stepMs);
   }
 
-  /** Adds getters for the fields that become part of the explored state only once a check has read them. */
+  /** Adds getters to detect reads of certain fields. The explored state omits those fields until a check reads them. */
   #withReadTracking(copy: ReturnType<typeof runOf>, stepMs: number): object {
     const watchTime = (item: UnknownRecord, field: string): void =>
       watchField(item, field, (place) => {

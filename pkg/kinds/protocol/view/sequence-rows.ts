@@ -99,7 +99,7 @@ export function sequenceSteps(
   });
 }
 
-/** Joins descriptions into one line. If the line is too long, truncates the longest descriptions so that all fit. */
+/** Joins descriptions into one line, truncating the longest ones if necessary to make them all fit. */
 function briefLines(texts: readonly string[]): readonly string[] {
   const fits = (max: number): boolean =>
     texts.reduce((sum, { length }) => sum + Math.min(length, max) + 2, 0) <= BRIEF_CHARS_MAX;

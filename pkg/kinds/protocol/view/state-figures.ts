@@ -23,7 +23,7 @@ const LANES_MAX = 30;
 /** The maximum number of handoffs, such as leader changes, to list in a title. */
 const HOLDERS_MAX = 4;
 
-/** We only mention that two nodes held the same role if they overlapped for at least this long. */
+/** Two nodes must hold the same role simultaneously for at least this long before we mention it. */
 const OVERLAP_MS_MIN = 1;
 
 /** A band with the nodes that it affects. */
