@@ -194,7 +194,7 @@ function unmarkingReviver(_key: string, value: BigJson): unknown {
   return FRACTION.test(text) ? new Double(Number(text)) : BigInt(text);
 }
 
-/** @param value If this was a `Double`, `toJSON` has made it a `bigint`, so we check `this[key]` for the original. */
+/** Checks `this[key]` for the original value, because `toJSON` has already turned any `Double` into a `bigint`. */
 function markingReplacer(
   this: Readonly<Record<string, unknown>>,
   key: string,

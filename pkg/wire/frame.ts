@@ -12,7 +12,7 @@ export const LENGTH_BYTES = 4;
 /** The size of the length prefix plus the type byte. */
 export const HEADER_BYTES = LENGTH_BYTES + 1;
 
-/** The tail buffer holds a partial frame. If it grows beyond this size, it's released once the frame is delivered. */
+/** The buffer for partial frames is released after delivery if it has grown beyond this size. */
 const TAIL_RETAINED_BYTES_MAX = 65_536;
 const TAIL_INITIAL_BYTES = 256;
 
@@ -51,7 +51,7 @@ export class FrameDecoder {
     this.#limit = frameBytesMax;
   }
 
-  /** Changes the limit from the next frame on, even if the handler calls this in the middle of a chunk. */
+  /** Changes the limit, starting with the next frame. A handler can call this even in the middle of a chunk. */
   setLimit(frameBytesMax: number): void {
     this.#limit = frameBytesMax;
   }

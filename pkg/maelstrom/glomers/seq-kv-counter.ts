@@ -51,7 +51,7 @@ export function seqKvCounterNode(node: Node): void {
     if (restored) save();
     else restore(save, end);
   };
-  /** Reads the subtotal that this node stored before it restarted, and adds it to `total`. */
+  /** Reads this node's stored subtotal from before the restart and adds it to `total`. */
   const restore = (then: () => void, fail: (answer: Answer) => void): void => {
     store.write(`started:${node.id}`, uniqueText(), (written) => {
       if (!written.ok) return fail(written);

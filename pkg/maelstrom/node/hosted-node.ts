@@ -95,7 +95,7 @@ export class HostedNode {
   }
 }
 
-/** Programs can log anything, including errors, maps, and circular objects, which JSON can't represent. */
+/** Programs can log anything, including values that JSON can't represent, such as errors, maps, and cycles. */
 function logLine(fact: Fact): string {
   try {
     return jsonText({ ...fact, text: printable(fact['text']) });

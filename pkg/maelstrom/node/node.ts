@@ -132,7 +132,7 @@ export class Node implements Process<Envelope> {
         return done({ ok: false, code: 0, text: `The "${body.type}" request to ${to} timed out` });
       }
       this.#setTimer(`call:${id}`, Math.min(retryMs, leftMs), () => {
-        // Don't resend if this timer was set for the deadline. It can fire early, so checking the time isn't enough.
+        // Don't resend on the deadline timer. Timers can fire early, so checking the time isn't enough.
         if (retryMs < leftMs && this.now < endsAt) this.send(to, request);
         wait();
       });

@@ -85,7 +85,9 @@ const UINT32_MAX = 0xffff_ffff;
  * memory. A node usually appends to its set, so its earlier reads are prefixes of its later ones and can share a list.
  */
 class ReadStore {
-  /** For each node, the list that its latest responses share. Each of those responses is a prefix of this list. */
+  /**
+   * The longest recent response from each node. Other recent responses are prefixes of it, so they share its memory.
+   */
   readonly #latest = new Map<string, BigJson[]>();
 
   /** Stores a value and returns a function that produces a fresh copy of it. */
@@ -97,7 +99,7 @@ class ReadStore {
     }
     const fresh = [...value];
     this.#latest.set(node, fresh);
-    // This read doesn't match the node's previous list, so halve its memory by packing it as 32-bit integers if we can.
+    // This read can't share the node's previous list. If possible, pack it as 32-bit integers to halve its size.
     const canPack = latest !== undefined && value.every(isUint32);
     return canPack ? packedReader(Uint32Array.from(value)) : prefixReader(fresh, value.length);
   }

@@ -29,7 +29,7 @@ export interface TestOutcome {
   readonly results: CheckResult;
 }
 
-/** How far the time that a task sees can lag behind the real clock. It prevents a burst of operations after a stall. */
+/** The most that a task's clock can lag behind real time. This limit prevents a burst of operations after a stall. */
 const LATE_MS = 10;
 
 /** The maximum and minimum wait between ticks. */

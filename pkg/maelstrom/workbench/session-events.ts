@@ -13,7 +13,7 @@ export interface NodePort {
   resume(node: string): void;
   /** Returns the number of messages that are waiting for a node to read or send them. */
   backlog?(node: string): number;
-  /** Returns a node's output after its last complete line. Absent if the nodes don't write to a stream. */
+  /** Returns the partial line at the end of a node's output. Omit this method if the nodes don't write to a stream. */
   unfinished?(node: string): string;
 }
 

@@ -254,7 +254,7 @@ export class Session {
     return this.#options.port.unfinished?.(node) ?? '';
   }
 
-  /** Records an oddity if a node sent the message. Services can also respond late, but no node is to blame for that. */
+  /** Records an oddity, but only for messages from nodes. A late response from a service isn't any node's fault. */
   #recordOddity(kind: ProtocolWarning, envelope: RoutedMessage, description: string): void {
     const { src } = envelope.message;
     if (this.#nodes.has(src)) this.oddities.add(src, kind, envelope.line, description);

@@ -37,7 +37,7 @@ interface Worker {
   readonly node: string;
   process: number;
   busy: boolean;
-  /** Created on the worker's first operation, and replaced after an indefinite operation unless it's reusable. */
+  /** Created on the worker's first operation. Unless the client is reusable, an indefinite operation replaces it. */
   client: { readonly rpc: RpcClient; readonly program: WorkloadClient } | undefined;
 }
 

@@ -12,7 +12,7 @@ import { ROOT_PATH, unencodableError, type ValuePath } from './value-path.ts';
 import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 
-/** Caps the output size. Shared objects are written once per reference, so nesting them can grow it exponentially. */
+/** Caps the output size. Shared objects are written once per reference, so the output can grow exponentially. */
 const PARTS_MAX = 1_000_000;
 
 /**

@@ -33,7 +33,7 @@ export function entriesOfError(error: Error): PropertyEntry[] {
   ];
 }
 
-/** Creates an error of the named built-in class, or a plain Error otherwise. Fill it in with `setErrorProperty`. */
+/** Creates an empty error for `setErrorProperty` to fill in. Uses `Error` if `name` isn't a built-in error class. */
 export function createEmptyError(name: unknown): Error {
   return BUILT_IN_ERRORS.get(name)?.() ?? new Error();
 }

@@ -141,7 +141,7 @@ function requireCompiler(
   return port.compile;
 }
 
-/** Reports any error from `create` as a bad value rather than a bug, because malicious input can make a port throw. */
+/** Calls `create` and reports any error as a bad value rather than a bug, since malicious input can make it throw. */
 function tryCreateFunction(path: ValuePath, reason: string, create: () => Callable): Callable {
   try {
     return create();

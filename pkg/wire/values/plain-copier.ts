@@ -6,7 +6,7 @@
 import { type Json, isArray } from '../../core/json.ts';
 import { LEVELS_MAX, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';
 
-/** The maximum number of objects for which searching an array is faster than building a set. */
+/** Up to this many objects, searching an array is faster than building a set. */
 const LINEAR_SEARCH_MAX = 16;
 
 /** Whether a value is already plain, meaning that nothing in it is rich, shared, or nested too deeply. */
@@ -32,7 +32,7 @@ export class PlainCopier {
     return this.#isPlain(copy) ? copy : undefined;
   }
 
-  /** Returns the own properties of an object within the value, reusing any that `copy` has already read. */
+  /** Returns a nested object's own properties. Properties that `copy` has already read aren't read again. */
   entriesOf(value: object): [key: string, value: unknown][] {
     const { copyOf, originalOf } = (this.#lookup ??= this.#buildLookup());
     const read = copyOf.get(value);

@@ -7,7 +7,7 @@
 /// <reference lib="es2024.string" />
 import type { UnknownRecord, Json, JsonObject } from '../../core/json.ts';
 
-/** The key that makes an object a marker. An ordinary object with this key is escaped inside an `object` marker. */
+/** The key that identifies a marker. If an ordinary object has this key, we wrap it in an `object` marker. */
 export const MARKER_KEY = '$';
 
 /**
@@ -38,7 +38,7 @@ export function isPlainPrimitive(value: unknown): value is Json {
   return typeof value === 'boolean' || value === null;
 }
 
-/** Rejects keys that codecs mishandle. Codecs rename `__proto__`, call `toJSON`, and strip a long key's leading BOM. */
+/** Rejects keys that codecs mishandle: `__proto__` is renamed, `toJSON` is called, and long keys lose a leading BOM. */
 export function isPlainKey(key: string): boolean {
   if (key === MARKER_KEY || key === '__proto__' || key === 'toJSON') return false;
   return key.charCodeAt(0) !== BYTE_ORDER_MARK && key.isWellFormed();

@@ -48,8 +48,8 @@ export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch 
       if (parsed === undefined) throw badShape(message, 'messages', 'gossip messages');
       return parsed;
     }),
-    // Don't limit how many IDs the digest covers. It's stored as ranges, and the engine skips its own rumors and those
-    // that it has received without gaps, so a long digest of known rumors is cheap to process.
+    // Don't limit how many IDs the digest covers. Known rumors are cheap to process, because IDs are stored as ranges
+    // and the engine skips both its own rumors and any that it has received without gaps.
     has: asIdSpans(has, 'has', Number.MAX_SAFE_INTEGER),
     round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_ROLES),
   };

@@ -40,7 +40,7 @@ export function hubStrategy(settings: RoundSettings): GossipStrategy {
 
 /** The minimum time between rounds, as a multiple of `pauseMs`. It's less than 1 because timers can fire early. */
 const IN_STEP_PAUSES = 0.95;
-/** If no batch arrives on schedule, the hub sends its rumors anyway after this multiple of `pauseMs`. */
+/** The hub's longest wait for an on-time batch, as a multiple of `pauseMs`. After that, it sends its rumors anyway. */
 const FALLBACK_PAUSES = 1.5;
 
 class HubRounds implements RumorForwarder {
@@ -53,7 +53,7 @@ class HubRounds implements RumorForwarder {
   readonly #lateness: DelayEstimate;
   /** The nodes whose batches the hub will acknowledge with its next result. */
   readonly #collected = new Set<NodeId>();
-  /** Whether the batch being processed treats this node as the hub, in which case we must forward its rumors. */
+  /** Whether the current batch's sender treats this node as the hub. If so, we must forward the batch's rumors. */
   #collecting = false;
   /** When the last batch from the hub arrived. */
   #hubBatchAt = -Infinity;

@@ -45,7 +45,7 @@ export class Rumors implements GossipOutbox {
   /** A cancel function for each of the engine's timers. */
   readonly #timers = new Map<string, () => void>();
   readonly #outgoing = new Map<NodeId, ReliableMessage[]>();
-  /** The peers that have a queued message that must be sent immediately. */
+  /** The peers that have an urgent message queued. These messages must be sent immediately. */
   readonly #urgent = new Set<NodeId>();
   #neighbours: readonly NodeId[] = [];
 

@@ -23,7 +23,7 @@ const FORWARD_MS = 10;
 const REPLICATE_MS = 50;
 const APPENDS_MAX = 100_000;
 
-/** A message that's forwarded to its log's owner, and the client request that's waiting for its offset. */
+/** A message forwarded to the log's owner. The client's request stays open until the message has an offset. */
 interface ForwardedSend {
   readonly key: string;
   readonly message: BigJson;
@@ -106,7 +106,7 @@ export function ownerOf(key: string, ids: readonly NodeId[]): NodeId {
   return owner;
 }
 
-/** Returns the forwarded messages' offsets, in order. Empty if the call failed, which leaves the outcome unknown. */
+/** Returns the offsets of the forwarded messages, in order. A failed call's outcome is unknown, so it has none. */
 function offsetsOf(answer: Answer): readonly number[] {
   if (!answer.ok) return [];
   return asArray(answer.body['offsets'], 'offsets', APPENDS_MAX).map((offset) =>

@@ -24,7 +24,9 @@ export class KafkaLog {
     return this.#messages.push(message) - 1;
   }
 
-  /** Stores a message at an offset that another node assigned. It can't be read until all earlier messages arrive. */
+  /**
+   * Stores a message at an offset assigned by another node. The message is unreadable until all earlier ones arrive.
+   */
   put(offset: number, message: BigJson): void {
     if (offset < this.#messages.length) return;
     this.#outOfOrder.set(offset, message);

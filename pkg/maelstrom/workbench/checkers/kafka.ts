@@ -25,7 +25,7 @@ import { jsonKeyOf } from './values.ts';
 /** The maximum number of errors listed for each type. The largest deviations come first. */
 const LISTED_MAX = 8;
 
-/** The history is valid only if it has no errors, because every error type that can occur here is forbidden. */
+/** Checks a `kafka` history. Any error makes it invalid, because every error type that we detect is forbidden. */
 export function checkKafka(history: OperationHistory): CheckResult {
   const ops = logOpsOf(history);
   const orders = logOrdersOf(ops);

@@ -138,7 +138,7 @@ function matchesExpected(
   return expected.every((element, i) => jsonKeyOf(element) === jsonKeyOf(list[from + i] ?? null));
 }
 
-/** Finds reads that contain an element that the same transaction doesn't append until later. */
+/** Finds transactions that read an element before they append it. */
 function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
     const seen = new Set(jsonListOf(microOp.value).map(jsonKeyOf));
@@ -262,7 +262,7 @@ function statesReadBy({ type, microOps }: Transaction): readonly Pick<MicroOp, '
     .map(({ key, value }) => ({ key, value: jsonListOf(value).at(-1) ?? INITIAL }));
 }
 
-/** Returns the element appended just before `element`. If no read saw `element`, returns the last one read. */
+/** Returns the element that precedes `element`. If no read saw `element`, returns the last known element. */
 function elementBefore(versions: ListVersions | undefined, element: BigJson): BigJson {
   if (versions === undefined) return INITIAL;
   const position = versions.positions.get(jsonKeyOf(element)) ?? versions.elements.length;

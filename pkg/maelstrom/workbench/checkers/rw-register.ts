@@ -128,13 +128,15 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
 interface RegisterVersions {
   readonly key: BigJson;
   readonly values: readonly BigJson[];
-  /** For each value, the numbers of the values that transactions wrote after reading that value. */
+  /**
+   * Maps each value to its successors, by number. A successor is written by a transaction that first read the value.
+   */
   readonly next: readonly ReadonlySet<number>[];
   /** Groups of values whose order forms a cycle. No dependencies can be inferred from such an order. */
   readonly cyclic: readonly (readonly BigJson[])[];
 }
 
-/** Returns the first read of each key that the transaction hadn't yet written. These reads see external state. */
+/** Returns the reads that see external state. A key's first read counts, unless the transaction wrote the key first. */
 function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
   if (type !== 'ok') return [];
   const touched = new Set<ValueKey>();

@@ -33,7 +33,7 @@ interface Element {
   lastPresent: Op | undefined;
   /** The invocation of the latest read that omitted the element, among the first `readsProcessed` reads. */
   lastAbsent: Op | undefined;
-  /** The number of reads, in completion order, that this record reflects. All later reads omitted the element. */
+  /** How many reads have been applied to this record, in completion order. Every later read omitted the element. */
   readsProcessed: number;
 }
 
@@ -55,8 +55,8 @@ class SetFullChecker {
   readonly #elements = new Map<ValueKey, Element>();
   readonly #pendingReads = new Map<Op['process'], Op>();
   /**
-   * The completed reads that were invoked after every read that completed later, in completion order. These reads all
-   * overlap in time, and each client runs one read at a time, so there's at most one per client.
+   * Completed reads, in completion order. We drop a read when one that was invoked later completes. The remaining reads
+   * all overlap in time, so there's at most one per client.
    */
   readonly #latest: { readonly read: number; readonly invoke: Op }[] = [];
   #reads = 0;
@@ -143,7 +143,7 @@ class SetFullChecker {
     element.lastPresent = laterOp(element.lastPresent, invoke);
   }
 
-  /** Returns the invocation of the latest read that omitted the element, including reads since it was last seen. */
+  /** Returns the invocation of the latest read that omitted the element. Checks reads after `readsProcessed` too. */
   #lastAbsent({ readsProcessed, lastAbsent }: Element): Op | undefined {
     if (readsProcessed >= this.#reads) return lastAbsent;
     const lacking = this.#latest.find(({ read }) => read > readsProcessed);

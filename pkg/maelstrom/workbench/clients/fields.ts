@@ -25,7 +25,7 @@ export const textField: FieldType = {
     typeof value === 'string' ? undefined : `must be a string, but got ${fieldText(value)}`,
 };
 
-/** A list field. Null is accepted because some languages encode an empty list that way. */
+/** A list field. It also accepts null, because some languages encode an empty list as null. */
 export function listField(item: FieldType): FieldType {
   return {
     text: `[${item.text}, ...]`,

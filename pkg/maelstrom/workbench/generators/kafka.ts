@@ -121,7 +121,8 @@ class FinalPolls implements Generator {
   next({ index, process, nowMs }: WorkerThread): NextAction {
     this.#endMs ??= nowMs + FINAL_MS;
     if (nowMs >= this.#endMs) return undefined;
-    // Crash the client so that a new process rewinds the logs. Rewinding in the old one would be a nonmonotonic poll.
+    // Crash the client so that a new process rewinds the logs. If the old process rewound them, its next poll would be
+    // nonmonotonic.
     if (!this.#crashed.has(index)) {
       this.#crashed.add(index);
       return { f: 'crash', value: null, final: true };
@@ -144,7 +145,9 @@ class FinalPolls implements Generator {
     for (const [key, offset] of highestOffsets(op.value)) raise(reader.seen, key, offset);
   }
 
-  /** Returns a thread's state, resetting it if the process was replaced, because a new client has no assigned logs. */
+  /**
+   * Returns a thread's state. The state resets when the process is replaced, since a new client has no assigned logs.
+   */
   #reader(index: number, process: number): FinalReader {
     const found = this.#readers.get(index);
     if (found?.process === process) return found;

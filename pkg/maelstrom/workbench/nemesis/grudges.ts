@@ -43,7 +43,7 @@ function split(nodes: readonly string[], size: number): Grudges {
   return new Map(nodes.map((node) => [node, left.has(node) ? right : left]));
 }
 
-/** Arranges the nodes in a ring where each node receives from a majority of consecutive nodes centered on itself. */
+/** Arranges the nodes in a ring. Each node only hears from its nearest neighbors, enough to form a majority. */
 function perfectRing(circle: readonly string[]): Grudges {
   const n = circle.length;
   const majority = Math.floor(n / 2) + 1;

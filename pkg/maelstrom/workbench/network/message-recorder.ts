@@ -64,7 +64,7 @@ export function toNanoseconds(ms: number): number {
   return Math.round(ms * NS_PER_MS);
 }
 
-/** The page size and the number of pages to keep from the start and end of a run. An event takes about 200 bytes. */
+/** Sets the page size, and how many of a run's first and last pages to keep. An event takes about 200 bytes. */
 interface EventLogLimits {
   readonly pageBytes: number;
   readonly first: number;

@@ -39,7 +39,7 @@ export class RoutedMessage {
 
 // Message excerpts for the journal. Only very long lists and strings are truncated.
 
-/** The maximum number of list items to store. It's lower for client messages, whose results are also in the history. */
+/** The maximum number of list items to store. Client messages get fewer, because the history also has their results. */
 const LIST_MAX = { servers: 1000, clients: 50 };
 
 /** If a message's JSON is longer than this many characters, its long fields are omitted. */
@@ -48,7 +48,7 @@ const TEXT_MAX = 200_000;
 /** The length limit for each body field in an oversized message. As a last resort, `src` is truncated to it too. */
 const FIELD_MAX = 1000;
 
-/** Returns a JSON excerpt of the message. `text` supplies the full JSON and isn't called if a list is truncated. */
+/** Returns a JSON excerpt of the message. `text` returns the full JSON, and is only called if no list is truncated. */
 function excerptOf(message: AnyMessage, text: () => string): string {
   const short = truncateLists(message);
   const excerpt = short === message ? text() : jsonText(short);

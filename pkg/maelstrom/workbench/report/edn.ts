@@ -58,7 +58,7 @@ const FRACTION_KEYS: ReadonlySet<string | undefined> = new Set([
 /** The position of a value in the output, and how to lay it out. */
 interface PrintContext {
   readonly indent: number;
-  /** The key that holds the value or its enclosing list. This key determines whether strings print as keywords. */
+  /** The nearest enclosing map key. It determines whether strings are printed as keywords. */
   readonly parentKey: string | undefined;
   /** Whether the value is a list item. */
   readonly inList?: true;

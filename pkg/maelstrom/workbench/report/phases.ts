@@ -1,4 +1,4 @@
-/** Determines when each fault was active from the nemesis operations in the history. */
+/** Uses the history's nemesis operations to determine when each fault was active. */
 import type { BandRole } from '../../../report/page.ts';
 import { jsonText } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';

@@ -9,7 +9,7 @@ import { jsonListOf } from '../checkers/values.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 
 const TIMEOUT_MIN_MS = 1000;
-/** If more `cas` calls than this all fail, it isn't bad luck, because about one in five guesses the right old value. */
+/** About one in five `cas` calls guesses the old value. If more than this many run and all fail, it isn't bad luck. */
 const MISSES_MAX = 100;
 
 export const linKvWorkload: Workload = {

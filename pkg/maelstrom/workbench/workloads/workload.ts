@@ -63,7 +63,7 @@ export interface Workload {
   readonly timeoutMs?: (settings: TestSettings) => number;
   /** Returns an error message with a suggested fix if the settings don't suit this workload, or else undefined. */
   readonly validate?: (settings: TestSettings) => string | undefined;
-  /** Whether a correct node could have rejected every `f` operation. If so, the lack of successes isn't a failure. */
+  /** Whether a correct node could have rejected every `f` operation. If so, the test can pass even if none succeed. */
   readonly mayRejectAll?: (f: string, history: OperationHistory) => boolean;
   readonly client: () => WorkloadClient;
   readonly plan: (settings: TestSettings, random: Random) => WorkloadPlan;

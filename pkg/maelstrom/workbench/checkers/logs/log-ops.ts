@@ -92,7 +92,7 @@ function messageKeyOf(key: string, message: BigJson): ValueKey {
 /** The number of entries that a poll excerpt includes on each side of the message. */
 const CONTEXT_ENTRIES = 3;
 
-/** Returns an excerpt of a poll that has only the entries around one message in one log. */
+/** Trims a poll to the entries surrounding one message in one log. */
 export function pollExcerpt({ op, logs }: Poll, key: string, message: BigJson): BigJson {
   const entries = logs.get(key) ?? [];
   const at = entries.findIndex((entry) => jsonKeyOf(entry.message) === jsonKeyOf(message));

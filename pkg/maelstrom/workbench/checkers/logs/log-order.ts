@@ -4,7 +4,7 @@ import { compareNumbers, type Integer, type BigJson } from '../../../json.ts';
 import { jsonKeyOf, type ValueKey } from '../values.ts';
 import { wasCertainlySent, type LogEntry, type LogOps } from './log-ops.ts';
 
-/** The order of one log. Offsets can have gaps, so each offset in use also gets a consecutive index, starting at 0. */
+/** The message order of one log. Offsets can have gaps, so the used offsets are also indexed consecutively from 0. */
 export interface LogOrder {
   readonly key: string;
   /** For each index, the offset and every message observed there. A correct log has one message per offset. */

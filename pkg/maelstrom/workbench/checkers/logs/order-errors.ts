@@ -56,7 +56,7 @@ export function errorsBetweenPolls(
   return checker;
 }
 
-/** Finds sends by one process that don't move forward. Skips are fine because other processes can send in between. */
+/** Finds consecutive sends by one process that are out of order. Gaps are fine, since other processes also send. */
 export function nonmonotonicSends(
   history: OperationHistory,
   { sends }: LogOps,
@@ -101,7 +101,7 @@ class OrderChecker implements OrderErrors {
   }
 }
 
-/** Yields each process's items in order, along with a map that the caller uses to track the previous item per key. */
+/** Yields each process's items in order. Each comes with a map in which the caller tracks the last item per key. */
 function* withPredecessors<T extends Poll | LogSend>(
   history: OperationHistory,
   items: readonly T[],

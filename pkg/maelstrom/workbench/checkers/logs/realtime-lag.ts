@@ -48,7 +48,7 @@ export function worstRealtimeLag(history: OperationHistory, ops: LogOps): BigJso
   return worst;
 }
 
-/** For each log, lists every new highest offset and the time it became known, in order. */
+/** For each log, lists each increase in the highest known offset and when it happened, in order. */
 function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly KnownOffset[]> {
   const seen = [
     ...sends.flatMap(({ op, key, offset }) => (offset === undefined ? [] : [{ op, key, offset }])),

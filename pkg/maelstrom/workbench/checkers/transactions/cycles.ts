@@ -218,15 +218,15 @@ function isDeadEnd({ base }: CycleSpec, { rw, lastRw, previous }: SearchState): 
   return base === 'G-nonadjacent' && lastRw && previous?.lastRw === true;
 }
 
-/** Returns true if a path that has returned to the anchor's source forms a cycle of this type. */
+/** Whether a closed path is a cycle of this type. */
 function isComplete({ base, order }: CycleSpec, { rw, lastRw, ordered }: SearchState): boolean {
   if (order !== undefined && !ordered) return false;
-  // This cycle type forbids adjacent `rw` edges. The anchor is one, so the edge that closes the cycle can't be.
+  // This cycle type forbids adjacent `rw` edges. The anchor is an `rw` edge, so the closing edge can't be one.
   if (base === 'G-nonadjacent') return rw > 1 && !lastRw;
   return base !== 'G2-item' || rw > 1;
 }
 
-/** Rejects any path that visits a node twice, because it consists of smaller cycles that may have other types. */
+/** Whether the path visits each node only once. If not, it consists of smaller cycles, which may have other types. */
 function isSimple(steps: readonly CycleStep[]): boolean {
   return new Set(steps.map(({ from }) => from)).size === steps.length;
 }

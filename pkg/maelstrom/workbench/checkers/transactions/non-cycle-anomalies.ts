@@ -1,4 +1,4 @@
-/** Finds anomalies common to lists and registers that don't need a dependency graph. Source: `elle.txn`. */
+/** Finds list and register anomalies that can be detected without a dependency graph. Source: `elle.txn`. */
 import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from '../values.ts';
 import { KeyValueIndex, type MicroOp, type Transaction } from './transaction.ts';
