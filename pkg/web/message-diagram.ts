@@ -128,7 +128,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#setFilter({ node });
   }
 
-  /** Shows the filters for message type and for lost messages, but only if they'd have an effect. */
+  /** Shows the message type and lost message filters. A filter is hidden if it would have no effect. */
   #renderFilters(): void {
     const { nodes, messages } = this.#figure;
     const kinds = [...new Set(messages.texts.map(kindOfMessageText))];

@@ -13,7 +13,7 @@ export class TimeWindow {
     this.move(fromMs, untilMs);
   }
 
-  /** Updates the length of the run. A window that showed the whole run is resized so that it still does. */
+  /** Updates the length of the run. If the window was showing the whole run, it's resized to match. */
   setRunLength(endMs: number): void {
     const showsAll = this.fromMs === 0 && this.untilMs === this.#endMs;
     this.#endMs = Math.max(endMs, LENGTH_MIN_MS);

@@ -64,11 +64,14 @@ export interface BroadcastMeasures {
   readonly broadcasts: number;
   /** Messages between nodes per client operation, including reads. */
   readonly messagesPerOp: number;
-  /** A value is `neverRead` if no read returned it, `lost` if a survivor's final read missed it, or else `stable`. */
+  /**
+   * A value is `neverRead` if no read returned it, and `lost` if a survivor's final read missed it. All other values
+   * are `stable`.
+   */
   readonly stable: number;
   readonly lost: number;
   readonly neverRead: number;
-  /** Quantiles of the time in ms from a broadcast to the last read that missed it. Empty if no value is stable. */
+  /** Quantiles of how long reads kept missing a value after its broadcast, in ms. Empty if no value is stable. */
   readonly stableLatencies: Readonly<Record<string, number>>;
 }
 

@@ -1,4 +1,4 @@
-/** The schema for broadcast experiments (challenge 3), which sets the client load and how values are propagated. */
+/** The schema for broadcast experiments (challenge 3). Its settings control client load and value propagation. */
 import * as z from 'zod';
 import {
   commonFields,

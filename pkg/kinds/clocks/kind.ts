@@ -1,4 +1,4 @@
-/** The clock synchronization experiment kind, which generates a plan from the seed and supports simulation testing. */
+/** Defines clock synchronization experiments. Generates a plan from the seed and supports simulation testing. */
 import { conditionsBroken, outsideModelLabel } from '../../experiment/schema/rules/rule.ts';
 import type { Kind } from '../../experiment/kind.ts';
 import { LastFactMonitor } from '../../experiment/run-monitor.ts';

@@ -118,7 +118,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       if (hasUnboundedDelays(experiment)) return;
       const { rounds, periodMs } = experiment.clocks;
       const setting = worstSetting(experiment);
-      // Skip this check if the period is too short, because the bounds that we use to estimate the run time don't hold.
+      // Skip this check if the period is too short. The run time estimate relies on bounds that don't hold then.
       if (!(requiredPeriodMs(setting) <= periodMs)) return;
       const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
       const longest = roundBounds(setting, rounds).reduce(

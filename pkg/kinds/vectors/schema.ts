@@ -1,4 +1,4 @@
-/** The schema for vector agreement experiments, which sets the input points and how the nodes converge. */
+/** The schema for vector agreement experiments. Its settings control the input points and how nodes converge. */
 import * as z from 'zod';
 import {
   commonFields,

@@ -131,7 +131,7 @@ function vectorsOutcome(result: VectorsResult, width: number): string[] {
   return titledLines(rows, width);
 }
 
-/** The smallest distance that printed coordinates must resolve: the smaller of epsilon and the input diameter. */
+/** The resolution needed to print coordinates: epsilon or the input diameter, whichever is smaller. */
 function visibleDistance(epsilon: ValueJson, [inputs]: readonly VectorRoundResult[]): number {
   return smallestDistance(toNumber(exactValue('rational', epsilon)), inputs?.diameter ?? 0);
 }
@@ -148,7 +148,6 @@ function pointText(point: PointJson, resolution: number): string {
   return `(${coordinates.join(', ')})`;
 }
 
-/** Returns figures for each point's path, the diameter and its bound, and the messages. */
 function vectorsFigures(plan: VectorsPlan, records: readonly TraceRecord[]): readonly Figure[] {
   const history = VectorsHistory.of(plan, records);
   const rounds = roundResults(history);

@@ -1,4 +1,4 @@
-/** Lays out a message diagram for drawing and hit testing: which messages are visible, and where their lines go. */
+/** Computes which messages in a diagram are visible and where their lines go. Used for drawing and hit testing. */
 import type { MessageColumns, MessagesFigure } from '../page.ts';
 import type { Rectangle } from './drawing.ts';
 import { memoizeWeakly } from '../../core/memoize.ts';
@@ -110,7 +110,7 @@ export function kindOfMessageText(text: string): string {
 /** The kind of each entry of `texts`. */
 const kindsOf = memoizeWeakly(({ texts }: MessageColumns) => texts.map(kindOfMessageText));
 
-/** The mean latency, which determines the slope of the lines for undelivered messages. */
+/** The mean latency. Undelivered messages use it for the slope of their lines. */
 const meanLatencyMs = memoizeWeakly(({ messages, endMs }: MessagesFigure): number => {
   let [sum, count] = [0, 0];
   for (const [i, received] of messages.receivedMs.entries()) {

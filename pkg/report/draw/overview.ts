@@ -1,4 +1,4 @@
-/** Draws a message diagram's overview strip: a message histogram for the whole run, the faults, and the viewport. */
+/** Draws the overview strip of a message diagram. It shows a histogram of all messages, faults, and the viewport. */
 import { px } from '../markup.ts';
 import type { MessageColumns, MessagesFigure } from '../page.ts';
 import type { Drawing } from './drawing.ts';

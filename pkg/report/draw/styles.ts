@@ -1,4 +1,4 @@
-/** Defines each role's style for all figures: a color, plus a dash pattern or shape that also identifies the role. */
+/** Defines how each role is drawn in all figures. A role has a color and its own dash pattern or shape. */
 import { px } from '../markup.ts';
 import type { Mark, Role, Series } from '../page.ts';
 import { paint, type Colour } from './palette.ts';

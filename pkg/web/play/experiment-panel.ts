@@ -1,4 +1,4 @@
-/** The experiment panel: a YAML editor, buttons to open, save, and share the file, and the command to run it. */
+/** The experiment panel. It has a YAML editor, the command to run the file, and buttons to open, save, and share. */
 import { describeIssue, type ConfigIssue } from '../../core/errors.ts';
 import type { PlayLaunch } from '../../lab/play/scene.ts';
 import { button, element, download } from '../dom.ts';

@@ -27,7 +27,9 @@ const MESSAGES_MAX = 250;
 /** Messages are only labeled with their values if there are at most this many nodes. */
 const MESSAGE_LABEL_NODES_MAX = 9;
 
-/** A label appears once its message has traveled this fraction of the way, so a broadcast's labels don't overlap. */
+/**
+ * A message is labeled only after traveling this fraction of the way. Otherwise, a broadcast's labels would overlap.
+ */
 const LABEL_FROM_SHARE = 0.25;
 
 /**

@@ -93,7 +93,7 @@ function nodeStyleOf(
     : { text: `estimate ${held.text}`, fill };
 }
 
-/** Returns blue for values below the mean and orange for those above. Square-root scaling makes small errors show. */
+/** Returns blue below the mean and orange above it. A square-root scale keeps small errors visible. */
 function divergingColour(
   value: number,
   { low, mean, high }: NonNullable<GraphStage['inputs']>,

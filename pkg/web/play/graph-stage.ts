@@ -1,4 +1,4 @@
-/** The data that the graph view needs in addition to `Stage`: the layout and when each node stopped. */
+/** Extra data for the graph view that isn't in `Stage`: the layout, and the time when each node stopped. */
 import type { PlayedRun } from '../../lab/play/play.ts';
 import { layoutOf, type Layout } from '../../algorithms/topology/layout.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';

@@ -152,7 +152,7 @@ function rumorTheory(
   if (!isRoundBased(mode) || history.isDisturbed || ids.length > EXACT_NODES_MAX) return null;
   if (plan.topology !== undefined || stop.kind === 'heard' || wasStillSpreading(history))
     return null;
-  // The model assumes that a message and its feedback both arrive in the round when the message was sent.
+  // The model assumes that a message is sent, received, and answered within one round.
   if (4 * (history.plan.timing?.delayMs ?? 0) >= roundMs) return null;
   if (stop.kind !== 'never') {
     // The model ignores `roundsMax`, so that limit must leave the stop rule time to act. A node pushes for about

@@ -91,7 +91,10 @@ export class MembershipFaults {
     return [...this.#timeline.pauses, ...this.#timeline.burns].filter((span) => span.id === id);
   }
 
-  /** Whether the faults that overlap this window add up to a probe timeout. Fault time before the window counts too. */
+  /**
+   * Whether the faults that overlap this window last at least one probe timeout in total. This includes any part of
+   * them that came before the window.
+   */
   #failsProbes(faults: readonly Span[], window: Span): boolean {
     const touching = faults.filter((span) => overlaps(span, window));
     return coveredMs(touching, { from: 0, to: window.to }) >= this.#timeoutMs;

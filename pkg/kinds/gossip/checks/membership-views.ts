@@ -31,7 +31,7 @@ interface ViewCount {
 }
 
 export interface ViewsReport {
-  /** The number of distinct sets of live members that nodes saw after discovering all members. */
+  /** The number of distinct views (sets of live members). A node's views count once it has discovered all members. */
   readonly ever: number;
   /** The number of distinct views over time, limited to the first `CHANGES_MAX` changes. */
   readonly overTime: readonly ViewCount[];

@@ -1,4 +1,4 @@
-/** Computes the deadline in `reliable` mode for a rumor to reach every node and for the origin to confirm delivery. */
+/** Computes the deadline for a rumor to reach every node and be confirmed by its origin, in `reliable` mode. */
 import { duration } from '../../../core/rounding.ts';
 import { RELIABLE_DEFAULTS } from '../../../algorithms/gossip/reliable/settings.ts';
 import { lackOfTimeExcuse, neededMs } from '../../../checkers/time-left.ts';
@@ -42,7 +42,7 @@ export class RumorDeadline {
     return dueAfterFaults(this.#history.timeline, at + SPREAD_MS + slack, times);
   }
 
-  /** Explains why a rumor that started at this time could still be incomplete. Undefined if it had enough time. */
+  /** Explains why a rumor started at time `at` could still be incomplete. Undefined if it had enough time. */
   excuseFor(at: number): string | undefined {
     const due = this.dueOf(at);
     const cutReason = lackOfTimeExcuse(this.#history, due);

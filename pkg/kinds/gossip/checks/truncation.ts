@@ -1,4 +1,4 @@
-/** Detects whether a run ended while a rumor was still spreading, in which case we underestimate coverage and times. */
+/** Detects whether a run ended while a rumor was still spreading. If so, coverage and times are underestimates. */
 import type { GossipPlan } from '../../../algorithms/gossip/plan.ts';
 import type { Outcome } from '../../../checkers/check.ts';
 import { duration } from '../../../core/rounding.ts';
@@ -35,7 +35,7 @@ export function isTruncated({ plan, endsAt }: EndedRun, rumors: readonly FinalRu
   });
 }
 
-/** Notes that a run was truncated. The coverage check only becomes inconclusive if the user didn't set the limit. */
+/** Adds a note that the run was truncated. A pass becomes inconclusive unless the user set the time limit. */
 export function asTruncated(outcome: Outcome, { plan, endsAt }: EndedRun): Outcome {
   if (outcome.verdict !== 'pass') return outcome;
   const detail = `${outcome.detail} Gossip was still spreading when the run ended after ${duration(endsAt)}.`;

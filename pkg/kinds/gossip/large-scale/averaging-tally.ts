@@ -24,7 +24,7 @@ export class AveragingTally {
   readonly #magnitude = new CompensatedSum();
   #ended = 0;
   #weightMin = Infinity;
-  /** The largest amount that any node held, sent, or received, and the largest error in any node's mass balance. */
+  /** The largest amount that any node held, sent, or received. `#balanceError` is the largest mass balance error. */
   #largest = 0;
   #balanceError = 0;
 

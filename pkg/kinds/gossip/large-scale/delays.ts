@@ -16,7 +16,7 @@ export function fitsSteps(plan: GossipPlan): boolean {
   return !hasMillisecondSteps(plan) && 4 * (delayMs + crowd.latencyMs) < (rumors?.roundMs ?? 0);
 }
 
-/** Returns a delay sampler. Each link has a fixed latency, so messages with equal injected delays stay in order. */
+/** Returns a delay sampler. Each link's latency is fixed, so only injected delays can reorder its messages. */
 export function delaysOf(
   delays: LinkDelays,
   latencyMs: number,

@@ -1,4 +1,4 @@
-/** Aggregates a custom mode's events and log lines in runs that are too large to record them individually. */
+/** Aggregates a custom mode's events and log lines when a run is too large to record each one. */
 import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
 import type { Fact } from '../../../core/process.ts';
 import { quote } from '../../../core/wording.ts';

@@ -6,7 +6,7 @@ export class LargeScaleLinks {
   /** The number of messages dropped by `network.loss` and by cuts, respectively. */
   lost = 0;
   cut = 0;
-  /** The number of messages from idle nodes that were counted as received without being simulated. */
+  /** The number of messages that idle nodes sent. These are counted as received without being simulated. */
   skipped = 0;
   /** A protocol has only a few message kinds, so a list is faster than a map. */
   readonly sent: { readonly kind: string; count: number }[] = [];

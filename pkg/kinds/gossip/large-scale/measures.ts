@@ -81,7 +81,7 @@ export function spreadingModelOf(history: LargeScaleHistory): SpreadingModel | u
   return { mode, n, loss, fanOut: 1 };
 }
 
-/** The rumors on a graph, with the expected deliveries that the simulator recorded for each step. */
+/** The rumors on a graph. Each step includes the expected number of deliveries, as recorded by the simulator. */
 export function graphRumors({ rumors, plan }: LargeScaleHistory): readonly GraphRumor[] {
   const hasRounds = isRoundBased(plan.rumors?.mode ?? 'spec');
   return [...rumors.values()].map(

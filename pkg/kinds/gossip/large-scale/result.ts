@@ -39,7 +39,7 @@ interface LargeScaleRumorResult {
   /** The number of nodes that received the rumor (excluding its origin), and the number of live nodes that didn't. */
   readonly delivered: number;
   readonly missed: number;
-  /** Quantiles of the step in which nodes received the rumor, in rounds, hops, or ms (see `hasMillisecondSteps`). */
+  /** Quantiles of the time to receive the rumor. The unit is rounds, hops, or ms (see `hasMillisecondSteps`). */
   readonly steps: { readonly p50: number; readonly p99: number; readonly max: number };
   /**
    * Deliveries per step, starting with step 1. On a graph, or when steps are milliseconds, steps after 1,024 are merged

@@ -37,7 +37,7 @@ import { LargeScaleLinks } from './links.ts';
 import { averagersOf, spreadersOf } from './processes.ts';
 import { isRoundBased } from '../schema.ts';
 
-/** To keep exchanges from overlapping, only one in this many nodes acts at a time (at most `CONCURRENT_TURNS_MAX`). */
+/** To keep exchanges from overlapping, we allow one concurrent turn per this many nodes, up to the maximum below. */
 const NODES_PER_CONCURRENT_TURN = 10_000;
 const CONCURRENT_TURNS_MAX = 64;
 
@@ -78,7 +78,7 @@ class LargeScaleSimulation {
   readonly #processes: CyclesOptions<SubProtocolMessage>['processes'];
   /** The reason that the run can't continue. */
   #failure: string | undefined;
-  /** On a graph, a rumor sent by a stopped or crashed node could still be in flight until this time. */
+  /** On a graph, messages from nodes that have stopped or crashed can still be in flight until this time. */
   #underWayUntil = 0;
   /** When a rumor last started or reached a new node. */
   #newsAt = 0;

@@ -118,7 +118,7 @@ export function averagingTitle(report: AveragingReport): string {
   }
 }
 
-/** Formats a mean with enough digits to distinguish it from the inputs and from the value the nodes converged to. */
+/** Formats a mean with enough digits to distinguish it from both the inputs and the converged value. */
 export function formatMean(value: number, report: AveragingReport): string {
   const bias = averagingOutcome(report) === 'biased' ? Math.abs(report.bias) : 0;
   return formatShort(value, digitsFor(value, smallestDistance(bias, report.range / 100), 5));

@@ -1,4 +1,4 @@
-/** Figures that compare each node's actual state with when other nodes suspected it or declared it dead. */
+/** Figures that compare each node's actual state with what the other nodes believed about it over time. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Figure, SpansFigure } from '../../../report/page.ts';
 import { namesOrCount } from '../../../experiment/view/fault-text.ts';
@@ -17,7 +17,7 @@ import { viewChanges } from '../checks/membership-views.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 import { wasOrWere } from '../../../core/wording.ts';
 
-/** The figure has a group per member and a row per observer. With more than these, they'd be hard to compare. */
+/** The figure has a group per member and a row per observer. These limits keep them easy to compare. */
 const GROUPS_MAX = 24;
 const ROWS_MAX = 60;
 

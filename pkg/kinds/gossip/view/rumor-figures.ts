@@ -1,4 +1,4 @@
-/** Rumor figures, which show how many nodes know each rumor over time and the tree along which it spread. */
+/** Rumor figures, which show each rumor's propagation tree and how many nodes know the rumor over time. */
 import { count } from '../../../core/wording.ts';
 import type { Figure, LinesFigure, Series, TreesFigure } from '../../../report/page.ts';
 import { durationRoundedUp } from '../../../core/rounding.ts';
