@@ -22,7 +22,7 @@ interface BudgetFields {
   /** A node still counts as faulty after it restarts. */
   readonly countsRestarts?: true;
   readonly outsideModel?: string;
-  /** If set, f limits the number of faulty in-neighbors of each nonfaulty node. `speaksTo` lists the edges. */
+  /** If set, f is a per-node limit: each nonfaulty node can have f faulty in-neighbors. `speaksTo` has the edges. */
   readonly fPer?: 'neighbourhood';
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
 }

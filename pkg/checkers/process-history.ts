@@ -28,7 +28,9 @@ export class ProcessHistory {
     return this.crash !== undefined || this.gone !== undefined;
   }
 
-  /** The schedule or something external killed the node without warning, so its last events and counts are lost. */
+  /**
+   * Whether the node was killed without warning, by the schedule or externally. Its last events and counts are lost.
+   */
   get diedAbruptly(): boolean {
     return this.crash === undefined && this.gone !== undefined;
   }

@@ -26,7 +26,7 @@ export interface ConfigIssue {
   readonly source?: string;
   /** The offending value, formatted as a string. */
   readonly value?: string;
-  /** What's wrong and how to fix it. A message that starts with `must` or `is missing` has `path` as its subject. */
+  /** What's wrong and how to fix it. If it starts with `must` or `is missing`, `path` is the sentence's subject. */
   readonly message: string;
 }
 
@@ -86,7 +86,7 @@ export function errorText(error: unknown): string {
   return code === UNKNOWN_CODE ? error.name || 'Error' : code;
 }
 
-/** Converts a thrown value to a string. The conversion can produce an empty string or throw an error itself. */
+/** Converts a thrown value to a string. Handles values whose string conversion throws or returns an empty string. */
 function thrownText(value: unknown): string {
   try {
     return String(value) || 'An empty string was thrown';

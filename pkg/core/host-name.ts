@@ -1,5 +1,5 @@
 /** Host names that are safe to pass to other programs, such as `ssh`. */
-/** Excludes shell metacharacters, which `ssh` would pass to a shell, and a leading hyphen, which marks an option. */
+/** A host name that's safe to pass to `ssh`: no shell metacharacters, and no leading hyphen, which marks an option. */
 export const HOST_NAME = /^[A-Za-z0-9_][\w.:@-]{0,252}$/;
 
 /** Describes `HOST_NAME` for error messages. */

@@ -4,7 +4,7 @@
  * although views truncate some messages at a period or a colon.
  */
 
-/** Reads the `cause` in the last record of a trace that predates the fields `plannedMs` and `timedOut`. */
+/** Parses the `cause` in an older trace's last record, which has no `plannedMs` or `timedOut` field. */
 export function parseStoredCause(cause: string): {
   readonly plannedMs: number | undefined;
   readonly timedOut: boolean;
@@ -16,12 +16,12 @@ export function parseStoredCause(cause: string): {
   };
 }
 
-/** Removes the label that early versions appended to each finding of a run outside its fault model. */
+/** Removes the "outside its model" label that early versions appended to findings. */
 export function withoutModelLabel(detail: string): string {
   return detail.replace(/ \[outside its model .*\]$/, '');
 }
 
-/** The `seen` key (in `sim` and sweep output) for the built-in condition that some request got a response. */
+/** The `seen` key for the built-in condition "some request got a response". It appears in `sim` and sweep output. */
 export const SEEN_ANSWER = 'an answer';
 
 /** Quotes a service name in `ERR_NO_METHOD` errors. Nodes from earlier releases search those errors for this text. */

@@ -26,9 +26,9 @@ export interface Coverage extends FaultBounds {
   readonly ordered: boolean;
   /** Any message could be lost. */
   readonly loss: boolean;
-  /** The cap on identical in-flight messages from a node that resends them. Absent if no node reached the cap. */
+  /** The cap on how many copies of a resent message can be in flight. Absent if no node reached the cap. */
   readonly copies?: number;
-  /** The settings for which the model checker tried only one value, which was generated from the seed. */
+  /** The settings that were generated from the seed. The model checker tried only one value for each. */
   readonly drawn: readonly string[];
   readonly checks: readonly string[];
 }

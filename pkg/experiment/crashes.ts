@@ -26,7 +26,7 @@ export function roomForCrashes(experiment: Experiment): number {
   return Math.max(0, Math.min(spare, honest - dead - 1, honest - sizeOf(kills)));
 }
 
-/** Returns the crashes triggered by send counts: `faults.plan`, or random crashes within the remaining budget. */
+/** Returns the crashes that send counts trigger. They come from `faults.plan` or are picked at random within budget. */
 export function sendCountCrashes(
   schedule: readonly ScheduledFault[],
   experiment: Experiment,

@@ -47,7 +47,7 @@ export type CommonExperiment = Pick<Experiment, 'experiment' | 'seed' | 'nodes' 
   readonly faults: CommonFaults;
 };
 
-/** The plan that every node receives before the run, and that the checks compare the run against. */
+/** The plan for a run. Every node receives it in advance, and the checks compare the run against it. */
 export type ExperimentPlan<K extends KindName = KindName> = TypeOfKind<K, 'plan'>;
 
 /** The contents of `result.json`. */

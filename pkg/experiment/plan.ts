@@ -25,7 +25,7 @@ export interface RunSetup<P extends ExperimentPlan = ExperimentPlan> {
   readonly trace: TraceLevel;
   /** How long the nodes have to connect to each other. */
   readonly joinMs: number;
-  /** A node exits on its own this long after `joinMs` has elapsed, no matter what happens to the master. */
+  /** How long a node can run once `joinMs` has elapsed. It then exits, no matter what happens to the master. */
   readonly runMs: number;
 }
 

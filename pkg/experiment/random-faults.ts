@@ -25,10 +25,10 @@ type TimeTrigger = Extract<Trigger, { readonly kind: 'time' }>;
 /** The minimum fault duration. */
 const SHORTEST_MS = 1;
 
-/** The length of the narrowest window in which a run's faults can be clustered, as a fraction of `forMs`. */
+/** The length of the shortest window for a cluster of faults, as a fraction of `forMs`. */
 const BURST_SHARE_MIN = 0.03;
 
-/** The probability that a restart happens right after each activity. The remaining restarts happen at a fixed time. */
+/** For each activity, the fraction of restarts that it triggers. The remaining restarts happen at a fixed time. */
 const ACTIVITY_SHARES: readonly (readonly [NodeActivity, number])[] = [
   ['send', 0.2],
   ['turn', 0.3],

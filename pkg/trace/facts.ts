@@ -86,7 +86,7 @@ export const MASTER_FACTS = declareFacts({
     cause: optional(anyText),
     /** The run ended because this planned duration elapsed. */
     plannedMs: optional(asNumber),
-    /** The run was stopped because a wait, such as `master.runMs`, timed out. Older traces say so only in `cause`. */
+    /** Whether a timeout, such as `master.runMs`, stopped the run. Older traces record this only in `cause`. */
     timedOut: optional(asBoolean),
     /** When the experiment ended. Missing from older traces. */
     runMs: optional(asNumber),
@@ -124,7 +124,7 @@ export const HOST_FACTS = declareFacts({
     duplicatedByFault: natural,
     /** The total size of the frames passed to links. */
     bytes: natural,
-    /** The counts also cover this node's killed processes, which is only possible in the simulator. */
+    /** Whether the counts include this node's killed processes. Only the simulator can count those. */
     isComplete: optional(asBoolean),
     byKind: byName(natural),
     peers: byName(peerCounts),

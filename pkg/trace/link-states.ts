@@ -1,4 +1,4 @@
-/** The link-related part of the timeline, which computes the combined effect of overlapping link faults. */
+/** Computes the combined effect of overlapping link faults for the timeline. */
 import type { NodeId } from '../core/ids.ts';
 import { affects, REORDER_MS, type LinkFault } from '../faults/link-switch.ts';
 import { mergeSpans, overlaps, type Span } from './spans.ts';

@@ -10,7 +10,7 @@ import { HOST_FACTS, MESSAGE_FACTS } from './facts.ts';
 import { Timeline } from './timeline.ts';
 import { WHOLE_RUN } from './spans.ts';
 
-/** `lost`: an endpoint crashed or had a link closed. `open`: the message was still in flight when the run ended. */
+/** `lost` means that an endpoint crashed or had a link closed. `open` means still in flight when the run ended. */
 type Fate = 'received' | 'dropped' | 'lost' | 'open';
 
 /** One copy of a message. There can be several if a fault duplicates it. */

@@ -162,7 +162,7 @@ export class Forger {
   }
 }
 
-/** Makes up a replacement when we haven't seen any other value. Returns undefined for types that it can't alter. */
+/** Makes up a replacement when we haven't seen any other value. Returns undefined for unsupported types. */
 function invent(value: Json): Json | undefined {
   if (typeof value === 'boolean') return !value;
   if (typeof value === 'number') return value + 1;
@@ -371,7 +371,7 @@ function handlerCall(name: string, args: readonly Json[]): Event<UserMessage> {
  * Order doesn't matter, so a message that's merely late doesn't count.
  */
 class LieCounter {
-  /** For each receiver and message, the number of times it was expected minus the number of times it was sent. */
+  /** The expected count minus the sent count, for each combination of receiver and message. */
   readonly #balance = new Map<string, number>();
 
   countExpected(send: Send): void {

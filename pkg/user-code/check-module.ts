@@ -51,7 +51,7 @@ export class CheckModule {
   /** Caches, for each function and constant, whether the function might compare a value to that constant. */
   readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();
   #judge: UserFunction | undefined;
-  /** Errors that the current call caught and that wouldn't have occurred with the original state. */
+  /** Errors that user code caught during this call. Only includes those that the original state wouldn't cause. */
   #caught: unknown[] = [];
   #isCalling = false;
   #unreadable: UnreadableError | undefined;
@@ -147,7 +147,7 @@ export class CheckModule {
       this.#caught.push(error);
   }
 
-  /** Whether the current function might compare a value to this constant. Searches all code but the other checks. */
+  /** Whether the current function might compare a value to this constant. The search skips the other checks' code. */
   #isCompared(name: string): boolean {
     const known = getOrInsert(this.#compared, this.#judge, () => new Map());
     return getOrInsert(known, name, () => {
@@ -210,7 +210,7 @@ function isTypeError(error: unknown): boolean {
   return Reflect.get(Object(error), 'name') === 'TypeError';
 }
 
-/** Returns the protocol's values, preferring the checks file's copy of any class or constant that both files share. */
+/** Returns the protocol's values. If the checks file shares a class or constant, its copy is used instead. */
 function withSharedValues(
   protocol: string,
   own: ReadonlyMap<string, unknown>,

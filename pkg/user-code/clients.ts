@@ -6,7 +6,7 @@ import { isRecord, type Json } from '../core/json.ts';
 
 type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 
-/** The command that tells a node that another node responded to one of its clients. The argument is the request ID. */
+/** Tells a node that one of its clients got a response from another node. The argument is the request ID. */
 export const ANSWERED = 'answered';
 
 /** Tells a restarted node where its waiting clients should resume. The argument `{ids}` has a request ID per client. */
@@ -84,7 +84,7 @@ export class Clients {
     return this.#requests.filter(({ id }) => ids.includes(id)).map((it) => timerOf(it, now, 0));
   }
 
-  /** Handles a response. Returns a timer for the client's next request, which no longer has to wait for the timeout. */
+  /** Handles a response. The client can now stop waiting, so this returns a timer for its next request. */
   onAnswer(id: unknown, now: Millis): readonly Timer[] {
     const request = this.#requests.find((each) => each.id === id);
     if (request?.client === undefined || this.#latestRequests.get(request.client) !== id) return [];

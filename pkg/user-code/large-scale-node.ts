@@ -52,7 +52,7 @@ export class LargeScaleNodes {
     return Object.create(this.#shared);
   }
 
-  /** Returns a virtual array of all nodes or all peers, because a real array for each of a million nodes won't fit. */
+  /** Returns a virtual array of all nodes or all peers. A million nodes can't each keep a real array in memory. */
   #view(name: 'ids' | 'peers'): readonly NodeId[] {
     const { cursor } = this;
     const length = name === 'ids' ? cursor.count : cursor.count - 1;

@@ -1,4 +1,4 @@
-/** Limits on how much a user's process can do at a time, so that a bug is reported instead of hanging Murmuration. */
+/** Limits how much work a user's process can do at once, so that we report a bug instead of hanging. */
 import { type Json, isArray } from '../core/json.ts';
 import type { Millis } from '../core/ids.ts';
 import { encode } from '../wire/codec.ts';

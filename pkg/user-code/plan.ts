@@ -45,7 +45,7 @@ export interface ProtocolPlan {
   readonly forMs?: number;
   /** The run ends this long after the last request and the last fault. */
   readonly settleMs?: number;
-  /** The time limit for a response, measured from when the request arrives or from when the last fault ends. */
+  /** The time limit for a response. It starts when the request arrives or when the last fault ends. */
   readonly answerMs?: number;
   /** What the run waits for if neither `forMs` nor `settleMs` is set. */
   readonly until: 'decided' | 'answered';
@@ -77,7 +77,7 @@ export function isTimed({ forMs, settleMs }: Pick<ProtocolPlan, 'forMs' | 'settl
   return forMs !== undefined || settleMs !== undefined;
 }
 
-/** With clock jumps, wall clocks start at this time, so that a backward jump can't give a date before 1970. */
+/** The initial wall-clock time in runs that have clock jumps. It keeps a backward jump from going before 1970. */
 const JUMPING_CLOCK_START_MS = 1e12;
 
 /** Returns a node's wall-clock time when its monotonic clock reads `now`. */

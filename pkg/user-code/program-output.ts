@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { isRecord, tryParseJson } from '../core/json.ts';
 import { asRecord } from '../wire/schema.ts';
 
-/** Matches a string, a number that isn't valid JSON, or a number that may have too many digits for JavaScript. */
+/** Matches a string or a problematic number: one that isn't valid JSON or may have too many digits for JavaScript. */
 const TOKEN = /"(?:[^"\\]+|\\.)*"|-?Infinity|NaN|-?\d[\d.eE+-]{15,}/g;
 const MAY_BE_INEXACT = /\d{16}|Infinity|NaN/;
 const MARK = '\u{E000}';

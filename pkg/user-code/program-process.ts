@@ -26,7 +26,7 @@ export class ProgramProcess implements Process<UserMessage> {
   #state: Json | undefined;
   #recordedState: Json | undefined;
 
-  /** @param copy Distinguishes between copies of the same node, each of which runs its own instance of the program. */
+  /** @param copy Identifies this copy of the node. Each copy runs its own instance of the program. */
   constructor(options: UserProcessOptions, copy: string) {
     this.#options = options;
     const { self, plan, random, saved, isReal } = options;

@@ -52,7 +52,7 @@ export function toStoredState(
   return { state, ...(types && { types }), ...(variables.length > 0 && { variables }) };
 }
 
-/** Doesn't validate `types`. Malformed types make the user's function throw later, which gives an `unknown` verdict. */
+/** Doesn't validate `types`. If it's malformed, the user's function throws later, and the verdict is `unknown`. */
 export function fromStoredState({
   state = null,
   types,

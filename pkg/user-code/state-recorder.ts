@@ -26,7 +26,7 @@ interface Slot {
   recorded: RecordedState;
 }
 
-/** A value with an identity: an object, or a function or symbol that has no name in the module. */
+/** A value that we track by identity. It's either an object or a function or symbol that the module doesn't name. */
 interface Entry {
   readonly value: WeakKey;
   /** The same value, typed for reading its fields. */

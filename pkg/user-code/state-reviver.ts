@@ -37,7 +37,7 @@ interface Revival {
     readonly path: StatePath;
   }[];
   readonly containers: object[];
-  /** The number of values that can't be frozen. Later calls can't share these values or anything that contains them. */
+  /** Counts the values that can't be frozen. Neither they nor their containers can be reused in later calls. */
   unfrozen: number;
 }
 
@@ -220,7 +220,7 @@ export class StateReviver {
   }
 }
 
-/** Follows one key in an alias path. Paths index Sets and Maps by position, so real Sets and Maps become arrays. */
+/** Follows one key in an alias path. Paths refer to Set and Map items by position, so we convert those to arrays. */
 function partOf(value: unknown, key: string | number): unknown {
   const isCollection = typeof key === 'number' && (is.isSet(value) || is.isMap(value));
   return Reflect.get(isCollection ? [...value] : Object(value), key);

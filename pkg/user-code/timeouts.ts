@@ -4,7 +4,7 @@ export const userCodeTimeouts = {
   stepMs: 3000,
   /** The limit for a response from an external program, which may be slow to start. */
   answerMs: 10_000,
-  /** The load average per CPU above which a slow response doesn't necessarily mean that the program hung. */
+  /** If the load average per CPU exceeds this, a slow response doesn't necessarily mean that the program hung. */
   load: 2,
 };
 

@@ -75,7 +75,7 @@ export function isLargeScale(experiment: Pick<Experiment, 'nodes' | 'trace'>): b
   return nodeCount(experiment) > NODES_MAX || experiment.trace.level === 'sums';
 }
 
-/** Sets the trace level, unless it's `sums`. Changing that level would switch simulators and give a different run. */
+/** Sets the trace level, but leaves `sums` unchanged. Changing it would switch simulators and give a different run. */
 export function withTrace<E extends Pick<Experiment, 'trace'>>(
   experiment: E,
   level: 'facts' | 'full',
@@ -83,7 +83,7 @@ export function withTrace<E extends Pick<Experiment, 'trace'>>(
   return experiment.trace.level === 'sums' ? experiment : { ...experiment, trace: { level } };
 }
 
-/** Returns the inputs for experiment kinds where they're optional. Returns undefined unless every node has one. */
+/** Returns the inputs, or undefined unless every node has one. Use it for kinds whose inputs are optional. */
 export function inputsIfAny({ nodes }: WithNodes): Inputs | undefined {
   if ('count' in nodes) return 'inputs' in nodes ? nodes.inputs : undefined;
   const inputs = nodes.flatMap((node) =>

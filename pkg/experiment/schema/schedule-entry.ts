@@ -93,7 +93,7 @@ export function selectionSize(selection: NodeSelection, experiment: Experiment):
   }
 }
 
-/** The nodes that are affected by ID, plus the number of additional nodes that are chosen at random. */
+/** The affected nodes: the ones listed by ID, plus a count of the ones chosen at random. */
 export interface AffectedNodes {
   readonly named: ReadonlySet<NodeId>;
   readonly drawn: number;

@@ -12,7 +12,7 @@ export const ADD_ENTRY = 'add entries to faults.schedule';
 /** Returns the hint for a fault type that `faults.random` can generate. */
 export function addRandom(config: Pick<CommonExperiment, 'faults'>, kind: CountedFault): string {
   const random = randomFaultsOf(config);
-  // Suggest `all` unless it's already set (it skips some types in each seed) or this type's own count overrides it.
+  // Suggest `all` unless it's already set or this type's own count overrides it. Each seed skips some types in `all`.
   const isLeftOut = random?.[kind] !== undefined || (random?.all ?? 0) > 0;
   return `--set faults.random.${isLeftOut ? kind : 'all'}=5`;
 }

@@ -18,7 +18,7 @@ export interface ExportShape {
   readonly unsupported?: readonly string[];
 }
 
-/** Caches exports, because a search plans thousands of runs, and evaluating a bundle starts a watchdog thread. */
+/** Cached exports. A search plans thousands of runs, and each evaluation of a bundle starts a watchdog thread. */
 const evaluated = new WeakMap<Realm, Readonly<Record<string, unknown>>>();
 
 /**

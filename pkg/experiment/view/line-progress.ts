@@ -1,4 +1,4 @@
-/** A minimal progress view: one line per event for a pipe, or two redrawn lines for a terminal. */
+/** A minimal progress view. In a terminal, it redraws two lines. When piped, it prints one line per event. */
 import type { RunEvent } from '../run-event.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { faultText } from './fault-text.ts';

@@ -12,7 +12,7 @@ export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[]
   ).filter((item) => item !== undefined);
 }
 
-/** Returns a caption sentence, with a leading space, that says how many items are shown. Empty if all are shown. */
+/** Returns a caption sentence that says how many items are shown, or '' if all are. It starts with a space. */
 export function samplingNote(shown: number, all: number, nouns: string): string {
   return shown === all ? '' : ` Showing ${shown} of ${all} ${nouns}.`;
 }

@@ -12,7 +12,7 @@ type Field = readonly [path: string, values: readonly (Json | undefined)[]];
 const NODES_MAX = 9;
 const CHARS_MAX = 300;
 
-/** How many characters of a cell a terminal shows. Longer values are split up if they differ between nodes. */
+/** The width of a cell in a terminal, in characters. Longer values are split up if they differ between nodes. */
 export const STATE_CELL_CHARS = 36;
 
 /** The maximum number of rows for the differences within one field. */

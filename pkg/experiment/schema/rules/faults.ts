@@ -1,4 +1,4 @@
-/** Validation for `faults.plan` and `faults.liars` that's shared by several experiment kinds. */
+/** Validates `faults.plan` and `faults.liars`. Several experiment kinds share these rules. */
 import { count } from '../../../core/wording.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Experiment } from '../../experiment.ts';

@@ -22,7 +22,7 @@ export interface ConfigRule<E = Experiment> {
 
 /** A problem with a setting, for callers that need the description and the fix separately. */
 export interface RuleViolation extends Pick<Problem, 'code'> {
-  /** What's wrong, without the fix. This text also labels a run that is outside its fault model. */
+  /** What's wrong, without the fix. If a run is outside its fault model, this text is also used as its label. */
   readonly text: string;
   readonly fix?: string | undefined;
 }
@@ -34,7 +34,7 @@ export interface Reject {
   withoutValue(field: FieldName | Path, message: string | RuleViolation): void;
 }
 
-/** Runs a rule and returns its problems, with each message ending in a complete sentence. */
+/** Runs a rule and returns the problems that it finds. Each message ends with a complete sentence. */
 export function checkRule<E>(rule: ConfigRule<E>, experiment: E): readonly Problem[] {
   return ruleViolationsOf(rule, experiment).map(({ text, fix, ...problem }) => ({
     ...problem,

@@ -184,7 +184,7 @@ export function scheduleEntries({
   return faults.schedule.map((entry, i) => [entry, ['faults', 'schedule', i]]);
 }
 
-/** Checks that every entry uses `atMs` and that none selects `f` nodes. For kinds without rounds, decisions, or f. */
+/** Checks a schedule for a kind that has no rounds, decisions, or f. Entries must use `atMs` and can't select `f`. */
 export function checkTimedSchedule(experiment: Experiment, refuse: Reject): void {
   const kind = experiment.experiment;
   for (const [entry, path] of scheduleEntries(experiment)) {
@@ -255,7 +255,7 @@ function topologiesOf(experiment: Experiment): readonly TopologyConfig[] {
   );
 }
 
-/** Rejects edges that no graph contains in either direction, because cutting such an edge wouldn't test anything. */
+/** Rejects a cut edge unless some graph contains it, in either direction. Otherwise, the cut would test nothing. */
 function checkCutEdges(
   path: Path,
   edges: readonly string[],

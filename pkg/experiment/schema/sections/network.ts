@@ -46,7 +46,7 @@ const delayMs = z
     unit: 'ms',
   });
 
-/** The message delay in ms, which is constant, uniform, exponential, or based on the sender and receiver regions. */
+/** The message delay in ms. It can be constant, uniform, exponential, or based on the two nodes' regions. */
 export type DelayMs = DeepReadonly<z.output<typeof delayMs>>;
 
 export type RegionalMs = Extract<DelayMs, { readonly regions: unknown }>;

@@ -22,7 +22,7 @@ export const traceSchema = z
   .prefault({})
   .meta(about);
 
-/** Adds the `sums` level for gossip, where the simulator can record totals instead of each node (see `isLargeScale`). */
+/** Adds the `sums` level for gossip, which records totals instead of per-node data (see `isLargeScale`). */
 export const gossipTraceSchema = z
   .strictObject({
     level: z

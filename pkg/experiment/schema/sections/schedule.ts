@@ -11,7 +11,7 @@ const CHOICES = ['one', 'minority', 'f', 'all'] as const;
 /** The maximum number of entries in a schedule, including the ones that `faults.random` generates. */
 const ENTRIES_MAX = 3000;
 
-/** The maximum number of explicit entries when `faults.random` is set, and the maximum number of edges in a cut. */
+/** The maximum number of edges in a cut. It also limits the number of explicit entries if `faults.random` is set. */
 export const LISTED_MAX = 1000;
 
 const EXAMPLE = 'an entry such as {fault: pause, nodes: [n2], atMs: 50, forMs: 300}';
