@@ -4,7 +4,7 @@
 // address or configuration: --ip, --port, or --config TEXT.
 const { basename, join } = require('node:path');
 
-// True if the main script is this file or a student's one-line wrapper. Other programs have their own options.
+// True if the main script is this file or a student's one-line wrapper. If not, the command line isn't ours to parse.
 const isProgram = /^distribution\.c?js$/.test(basename(require.main?.filename ?? ''));
 const isJest = !isProgram && process.env['JEST_WORKER_ID'] !== undefined;
 const describesNode = isProgram

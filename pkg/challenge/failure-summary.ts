@@ -143,7 +143,7 @@ function summarizeNode(
   const before = decided < 0 ? own : own.slice(0, decided);
   const received = before.filter(({ kind }) => kind === 'receive');
   const copies = groupBy(received, (record) => JSON.stringify([record['from'], bodyOf(record)]));
-  // Nodes start within the first millisecond, so a later decision that no message triggered must come from a timer.
+  // Nodes start in the first millisecond. After that, a decision must come from a timer if no message triggered it.
   const decidedAt = own[decided]?.at ?? 0;
   return {
     id,

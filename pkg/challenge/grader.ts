@@ -80,7 +80,7 @@ export async function gradeAttempt(
   );
 }
 
-/** Finds the program's file name if grading stopped during the first scenario, when no result names the file yet. */
+/** Looks up the program's file name. This is needed if grading stops before any scenario has a result. */
 function programNameIn(submission: string, challenge: Attempt['challenge']): Promise<string> {
   return withTemporaryFolder(
     async (scratch) => programIn(submission, challenge, scratch).file,
@@ -103,7 +103,7 @@ export function notGraded({ challenge, program }: Attempt): Grade {
   };
 }
 
-/** @param folder The working directory, which isolates this submission's output files from other submissions. */
+/** @param folder The working directory. Each submission has its own, which keeps their output files apart. */
 async function runInProcessGroup(
   command: readonly string[],
   {

@@ -37,7 +37,7 @@ export interface ScenarioResult {
   readonly failure?: { readonly config: ExperimentConfig };
 }
 
-/** Describes each built-in check as a requirement. A challenge's own checks are already named that way. */
+/** Phrases each built-in check as a requirement. The names of a challenge's own checks are already phrased that way. */
 const BUILT_IN_REQUIREMENTS: Readonly<Record<string, string>> = {
   termination: 'every living node decides',
   'no-errors': 'the program runs without an error',
@@ -159,7 +159,7 @@ async function confirmFailure(
   return verdict === 'fail' ? { ...result, failure: { config } } : result;
 }
 
-/** Returns a finding's detail without the advice on settings, and with the command line shortened to the file name. */
+/** Returns a finding's detail. Removes the advice on settings, and shortens the command line to the file name. */
 export function reasonOf(
   { detail, advice = '' }: Pick<Finding, 'detail' | 'advice'>,
   program: string,

@@ -31,7 +31,7 @@ const SIGNATURES: readonly (readonly [RegExp, Language])[] = [
   [/^\s*(?:murmuration\.)?run\(\s*\w/m, 'python'],
 ];
 
-/** Files and folders that editors, archivers, and `--start` leave next to a program. */
+/** Matches the extra files and folders that come from editors, archivers, and `--start`. */
 export const CLUTTER =
   /^(?:\..*|__MACOSX|__pycache__|node_modules|runs|venv|murmuration\.py|.*\.config\.[cm]?[jt]s)$/;
 

@@ -22,7 +22,10 @@ const TAKES_SERVER = /^(?:[^(=]*\(\s*|async\s+)?server\b/;
  */
 export function bootGlobal(startsItself: boolean): object {
   const node = new RestartableNode(Reflect.get(globalThis, 'nodeConfig') ?? {});
-  /** Programs that call `distribution()` (2026) expect an error or null from `start`. Older ones expect a server. */
+  /**
+   * Whether the program called `distribution()`, as 2026 programs do. If so, its `start` callback expects an error or
+   * null. Older programs expect a server.
+   */
   let wasCalled = false;
 
   const startSoon = (): void => {

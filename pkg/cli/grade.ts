@@ -99,7 +99,7 @@ export const main = defineCommand('grade', async (argv, script) => {
 
 const MOODLE_NOTE = /_assignsubmission_(?:onlinetext|comments)/;
 
-/** Keeps one path per student. Canvas exports each file separately, and Moodle adds a folder for typed comments. */
+/** Keeps one path per student. A student can have several Canvas files, or an extra Moodle folder for comments. */
 function onePerStudent(paths: readonly string[]): readonly string[] {
   const students = paths.map((path) => canvasStudentOf(path));
   const isNote = (path: string): boolean =>

@@ -1,4 +1,4 @@
-/** `--ui`: serves a page that shows a TCP run live through server-sent events, and lets the user inject faults. */
+/** `--ui`: serves a live view of a TCP run, where the user can inject faults. Updates use server-sent events. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -26,7 +26,7 @@ const REFRESH_MS = 250;
 /** The maximum fraction of the master's time to spend building snapshots. */
 const CPU_SHARE_MAX = 0.1;
 
-/** How long to wait for the user to open the page, and for the final snapshot to be sent. */
+/** The timeouts for opening the page and for sending the final snapshot. */
 const OPEN_TIMEOUT_MS = 60_000;
 const FLUSH_TIMEOUT_MS = 1000;
 

@@ -16,7 +16,7 @@ export function withSecretOption<T>(argv: Argv<T>) {
   });
 }
 
-/** @throws {ConfigError} unless the engine is `tcp`, the only one with processes to start. */
+/** @throws {ConfigError} unless the engine is `tcp`. Other engines have no processes to start. */
 export function requireTcp({ engine }: ExperimentConfig, file: string): void {
   if (engine === 'tcp') return;
   const message = `A simulated run has no processes to start manually. Use ${commandText('run')}, or set engine: tcp.`;
@@ -32,7 +32,7 @@ export function requireFixedPort({ master }: ExperimentConfig, file: string): vo
   throw new ConfigError(file, [{ path: 'master.port', value: '0', message }]);
 }
 
-/** Rejects experiments that kill or pause nodes, because Murmuration can only signal processes that it started. */
+/** Rejects experiments that kill or pause nodes, because Murmuration can't signal manually started processes. */
 export function rejectSignalFaults(config: ExperimentConfig, file: string): void {
   const kinds = planRun(config, config.seed ?? 0).schedule.map(({ action }) => action.kind);
   const kind = kinds.find((each) => ['crash', 'restart', 'pause'].includes(each));

@@ -89,7 +89,7 @@ export const main = defineCommand('run', async (argv, script) => {
   return runAndReport({ ...args, config, folder, engine });
 });
 
-/** Returns multi-machine security settings, because `--print-scripts` output can be copied to other machines. */
+/** Returns the security settings for a multi-machine run, since the printed scripts may be copied to other machines. */
 function portableSecurity(
   { security }: ExperimentConfig,
   args: ExperimentArguments,

@@ -51,7 +51,7 @@ export function combinationsOf(experiment: Experiment): readonly Combination[] {
     [[]],
   );
   return choices.map((values) => {
-    // Replace values that refer to files with the data that was read from those files.
+    // If a value refers to a file, replace it with the file's data.
     const files = read.find((each) =>
       values.every(
         ({ name, value }) =>

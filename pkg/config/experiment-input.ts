@@ -1,4 +1,4 @@
-/** The experiment type that programs pass to `murmuration/lab`: the file's settings before defaults are applied. */
+/** The type of an experiment passed to `murmuration/lab`. It has an experiment file's settings, before defaults. */
 import type * as z from 'zod';
 import type { DeepReadonly } from '../experiment/schema/sections/common.ts';
 import type { KindName, KindTypes } from '../experiment/experiment.ts';

@@ -3,7 +3,7 @@
 /** Long enough to tell experiments apart, and short enough for every file system. */
 const LENGTH_MAX = 64;
 
-/** Strips accents, and replaces characters that a file system or shell might reject with "-". */
+/** Strips accents. If a file system or shell might reject a character, replaces it with "-". */
 export function folderName(name: string): string {
   const safe = name
     .normalize('NFD')

@@ -81,7 +81,7 @@ function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): E
   return withAbsolutePaths(config, folder);
 }
 
-/** Returns readers that cache their results, because a sweep can refer to the same file many times. */
+/** Returns file readers that cache their results, because a sweep can refer to the same file many times. */
 function tablesAt(folder: string): Tables {
   const remembered = <Options, Result>(read: (text: string, options: Options) => Result) => {
     const results = new Map<string, Result | TableError>();

@@ -118,7 +118,7 @@ function fixCase(value: string, path: Path, root: unknown): string {
   return names.find((name): name is string => String(name).toLowerCase() === lower) ?? value;
 }
 
-/** Attaches a problem's source: either the last option that set the value, or a line in the file. */
+/** Adds a location to a problem: either the last option that set the value, or a line in the file. */
 function locate(problem: Problem, yaml: YamlSource, applied: readonly Override[]): ConfigIssue {
   const { path, value, message } = problem;
   const override = applied.findLast((entry) => isUnder(path, entry.path));

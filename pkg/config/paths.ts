@@ -1,4 +1,4 @@
-/** Converts the paths of user code files, which are relative in an experiment file and absolute in memory. */
+/** Converts paths to user code. They're relative in an experiment file, but absolute in memory. */
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ExperimentConfig, KindName } from '../experiment/experiment.ts';

@@ -1,7 +1,10 @@
 /** Suggests corrections for mistyped names. */
 import { closest, distance } from 'fastest-levenshtein';
 
-/** Returns `; did you mean ...?` if a known name is within two edits (or a third of the typed length), or else ''. */
+/**
+ * Returns `; did you mean ...?` if a known name is close to `name`, or '' if none is. The limit is two edits, or a
+ * third of the length of `name` if that's more.
+ */
 export function suggest(name: string, names: readonly string[], prefix = ''): string {
   if (names.length === 0) return '';
   const typed = name.toLowerCase();
@@ -11,7 +14,7 @@ export function suggest(name: string, names: readonly string[], prefix = ''): st
   return near ? `; did you mean ${prefix}${nearest}?` : '';
 }
 
-/** Finds the key or value that `text` is probably a typo for. At most two in five letters can differ. */
+/** Finds the key or value that the user probably meant by `text`. At most two in five letters can differ. */
 export function nearestSetting(text: string, candidates: readonly string[]): string | undefined {
   if (candidates.length === 0) return undefined;
   const near = closest(text, [...candidates]);

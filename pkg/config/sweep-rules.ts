@@ -1,4 +1,4 @@
-/** Validates the paths that a sweep varies. Each swept value must take effect, because it labels the results. */
+/** Validates the paths that a sweep varies. Results are labeled by swept value, so each value must take effect. */
 import { isUnder, pathText, type Path, type Problem } from '../experiment/schema/problem.ts';
 import { axesOf } from './combinations.ts';
 import { parsePath } from './overrides.ts';

@@ -81,7 +81,7 @@ function placeOf(offset: number, lines: LineCounter): { line: number; column: nu
   return { line, column: col };
 }
 
-/** Returns the offset of an undefined alias. Failing that, finds the first key with circular or excessive aliases. */
+/** Returns the offset of an undefined alias, or else of the first key with circular or excessive aliases. */
 function badAlias(document: Document): number | undefined {
   let offset: number | undefined;
   visit(document, {
@@ -107,7 +107,7 @@ function isData(node: Node, document: Document): boolean {
   }
 }
 
-/** The first stage of the parser keeps its own stack, so it can measure the depth without overflowing. */
+/** Measures depth with the parser's first stage, which isn't recursive and so can't overflow the call stack. */
 function isTooDeep(text: string): boolean {
   const parser = new Parser();
   for (const lexeme of new Lexer().lex(text)) {

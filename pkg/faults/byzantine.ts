@@ -61,7 +61,7 @@ export class ByzantineProcess<M, V> implements Process<M> {
   readonly #rush: SendTiming;
   readonly #knowledge: Knowledge<V>;
   readonly #behaviour: StrategyInstance<M>;
-  /** Outgoing messages that are withheld until the honest nodes have sent theirs, by round. */
+  /** The outgoing messages for each round, held until the honest nodes have sent theirs. */
   readonly #held = new Map<number, Send<M>[]>();
   /** The number of messages changed, omitted, or added. */
   #lies = 0;

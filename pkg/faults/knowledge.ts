@@ -12,7 +12,7 @@ export class Knowledge<V> {
   /** Nodes that sent nothing in a completed step. We don't wait for them until they send again. */
   readonly #missing = new Set<NodeId>();
 
-  /** On a graph, the inputs of honest nodes that don't send to this node. This node never learns their later values. */
+  /** The inputs of honest nodes that have no edge to this node. This node never learns their later values. */
   readonly unheard: ReadonlyMap<NodeId, V>;
 
   /** @param correct The honest nodes that send to this node. Byzantine nodes know which nodes are Byzantine. */
@@ -64,7 +64,7 @@ export class Knowledge<V> {
     return this.#latest.get(id)?.value ?? this.unheard.get(id);
   }
 
-  /** Reports whether every honest node that isn't missing has sent a message for this step or a later one. */
+  /** Reports whether all honest nodes, except missing ones, have sent a message for this step or a later one. */
   isComplete(step: number): boolean {
     for (const id of this.#correct) {
       if (!this.#missing.has(id) && this.#isBehind(id, step)) return false;

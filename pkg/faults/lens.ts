@@ -58,7 +58,7 @@ export interface Lens<M, V> {
   isInitOrEcho?(body: M): boolean;
   /** Returns the broadcast's origin if this is a READY message (the last phase of reliable broadcast). */
   readyOriginOf?(body: M): NodeId | undefined;
-  /** Returns the nodes whose values the sender says it has, or undefined if the message isn't a report. */
+  /** Returns the nodes that a report lists. The sender claims to have their values. Undefined for other messages. */
   reported?(body: M): readonly NodeId[] | undefined;
   /** Returns a copy of the report with a different list of nodes. */
   report?(body: M, nodes: readonly NodeId[]): M;

@@ -34,7 +34,7 @@ export class RuleLists implements OutgoingLinks {
   }
 }
 
-/** Applies the equivalent of `linkRules` to each link from a node to `ids`. Undefined if no link has any rules. */
+/** Returns the links from one node to `ids`, with faults as in `linkRules`. Undefined if no link has any rules. */
 export function networkLinks(
   faults: NetworkFaults,
   random: Random,
@@ -60,7 +60,10 @@ interface SharedRuleLinksParts {
   readonly rules: readonly LinkRule[];
   /** The label of each rule's random stream. */
   readonly labels: readonly string[];
-  /** One generator for all links. We load a link's stream into it before use. Shared rules can't keep other state. */
+  /**
+   * The generator that all links share. Before each use, we load the link's random stream into it. This is the only
+   * state that a shared rule can have.
+   */
   readonly cursor: Random;
   readonly random: Random;
   readonly from: NodeId;

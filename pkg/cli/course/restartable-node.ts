@@ -16,7 +16,7 @@ const DEFAULT_ADDRESS = { ip: '127.0.0.1', port: 8080 };
 
 /** A single runtime node, from creation to shutdown. */
 interface Incarnation {
-  /** The configuration that the program passed, without the secret that's read from the working directory. */
+  /** The configuration that the program passed. It doesn't include the secret from the working directory. */
   readonly config: NodeInfo;
   readonly distribution: Distribution;
   server?: Server;

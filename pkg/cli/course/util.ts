@@ -24,7 +24,7 @@ export function createCourseUtil(node: RestartableNode): CourseUtil {
   };
 }
 
-/** Converts a function that returns or throws into one that reports its result to a trailing callback. */
+/** Wraps a synchronous function so that it reports its result or error to a trailing callback. */
 function toAsync(fn: Callable): Callable {
   return (...args) => {
     const callback = args.at(-1);

@@ -16,7 +16,7 @@ export const START_DATE_MS = Date.UTC(2026, 0, 1);
 /** Modules and globals that don't perform I/O. */
 const PURE_MODULES = /^(?:assert(?:\/strict)?|events|path|util)$/;
 const PURE_GLOBALS = { Buffer, TextDecoder, TextEncoder, URL, URLSearchParams, atob, btoa };
-/** Functions in the pure modules that return promises. Virtual time can't wait for these promises. */
+/** The promise-returning functions in the pure modules. Virtual time can't wait for their promises. */
 const ASYNC_FUNCTIONS = /^(?:once|on|promisify|callbackify|rejects|doesNotReject)$/;
 const USE_LIBRARY = `Use the functions in '${NODE_LIBRARY}' instead`;
 const USE_RANDOM = 'Use Math.random() instead';

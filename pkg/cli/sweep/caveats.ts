@@ -52,7 +52,7 @@ export function withNotes(name: string, notes: readonly string[]): string {
   return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
 }
 
-/** Finds the curve whose error bars are lowest at every point in every panel, provided that the comparison is fair. */
+/** Finds the curve whose error bars are below all the others in every panel. Only fair comparisons count. */
 export function lowestCurve(
   { panels, omission }: PlotLayout,
   estimateOf: (cell: CellReport) => Estimate,

@@ -1,4 +1,4 @@
-/** Fits a power law to a curve, such as gossip time on a line or a grid. The exponent is the log-log slope. */
+/** Fits a power law to a curve (for example, gossip time on a line or grid). The exponent is the log-log slope. */
 
 type Points = readonly (readonly [x: number, y: number])[];
 
@@ -8,7 +8,7 @@ const POINTS_MIN = 3;
 /** The largest root-mean-square deviation from the power law, relative to the values. */
 const RESIDUAL_MAX = 0.2;
 
-/** The smallest exponent to report. Over a typical sweep, logarithmic growth can pass for a smaller exponent. */
+/** The smallest exponent to report. In a typical sweep, a smaller one could really be logarithmic growth. */
 const EXPONENT_MIN = 0.25;
 
 /** Fitting a power law to noisy linear growth gives an exponent below this value. */
@@ -37,7 +37,10 @@ export function exponentOf(points: Points): number | undefined {
   return power.slope > LINEAR_MAX && exponentOf(perX) === undefined ? undefined : power.slope;
 }
 
-/** Whether y / x grows like log x by much more than its noise, and x log x fits better than a straight line. */
+/**
+ * Whether y grows like x log x. The growth in y / x must be much larger than the noise, and x log x must fit better
+ * than a straight line.
+ */
 function isLinearithmic(points: Points): boolean {
   const logarithm = fitLine(points.map(([x, y]) => [Math.log(x), y / x, y / x]));
   const ratios = points.toSorted(([a], [b]) => a - b).map(([x, y]) => y / x);

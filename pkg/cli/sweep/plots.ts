@@ -271,7 +271,7 @@ function namedMeasure(report: SweepReport, wanted: string): Measure {
   );
 }
 
-/** Prefers the numeric setting with the most values, then any setting that isn't better shown as curves. */
+/** Prefers the numeric setting with the most values. Avoids settings that are better shown as curves. */
 function chooseXField(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],
@@ -290,7 +290,7 @@ function axisOf(field: PlottedField, cells: readonly CellReport[]): SweptAxis {
   return { field, names, positionOf: (cell) => names.indexOf(field.labelOf(cell)) };
 }
 
-/** The curves' points are offset so that they don't overlap. The offsets span this fraction of a category's width. */
+/** Points are shifted sideways so that curves don't overlap. The shifts span this fraction of a category's width. */
 const DODGE_SHARE = 0.6;
 
 function seriesOf(

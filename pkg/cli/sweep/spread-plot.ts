@@ -1,4 +1,4 @@
-/** The sweep plots that show progress during a run: spread, coverage, or error, with a band over the seeds. */
+/** Plots how spread, coverage, or error changes during a sweep's runs. A band shows the variation across seeds. */
 import { capitalize, count } from '../../core/wording.ts';
 import { valueAt } from '../../experiment/schema/problem.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';

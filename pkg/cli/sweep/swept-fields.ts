@@ -161,7 +161,7 @@ export interface PlotLayout {
     readonly name: string;
     readonly curves: readonly PlottedCurve[];
   }[];
-  /** A title suffix, set if some curves are omitted. It goes in the title because exported figures have no caption. */
+  /** A title suffix that says some curves are omitted. We use the title because exported figures have no caption. */
   readonly omission: string | undefined;
   /** Sentences for the caption. */
   readonly remarks: readonly string[];
@@ -176,7 +176,7 @@ export interface PlottedCurve {
   readonly allCells: readonly CellReport[];
 }
 
-/** Picks the setting for the curves. Prefers commonly compared settings, such as rules, then those with few values. */
+/** Picks the setting for the curves. Prefers commonly compared settings (such as rules), and then fewer values. */
 export function chooseCurveField(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],

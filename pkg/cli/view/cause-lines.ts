@@ -7,7 +7,7 @@ import { fittedTable } from './table.ts';
 
 const LINE_CHARS_MAX = 200;
 
-/** Returns '' if the page has no sequence diagram or can't be built. Writing the report shows any build error. */
+/** Returns '' if the page has no sequence diagram or can't be built. The report writer shows build errors. */
 export async function causeOf(page: Promise<Page>, columns: number | undefined): Promise<string> {
   const { figures } = await page.catch(() => ({ figures: [] }));
   const diagrams = figures.flatMap((figure: Figure) =>

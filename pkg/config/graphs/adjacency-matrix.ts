@@ -22,7 +22,7 @@ export function isHollow({ entries }: Matrix): boolean {
   return entries.length > 2 && entries.every((row, i) => roughValue(row[i]) === 0);
 }
 
-/** Whether the rows look so much like a matrix, even a malformed one, that it's unsafe to read them as edges. */
+/** Whether the rows look too much like a matrix to be read safely as edges. The matrix may be malformed. */
 export function resemblesMatrix(rows: readonly Row[]): boolean {
   if (isLabeledTwice(rows) || isSquareOfTwoWords(rows)) return true;
   const body = rows.filter(({ cells }) => cells.slice(1).some(isMatrixEntry));

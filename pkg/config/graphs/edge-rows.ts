@@ -15,7 +15,7 @@ import {
 const COMMENT = /^\s*(?:#(?!N\/A|[A-Z/0]+[!?])|%|\/\/)[#%/]*/;
 const ARROW = / (?:<?-*>|--) |<?-+>|<>|--/;
 const ARROW_OR_SPACE = /\s*(?:<?-+>|<>|--)\s*|\s+(?:<?>\s+)?/;
-/** Matches NetworkX attributes, a comment, or a final semicolon. Quoted text is matched only so we can skip it. */
+/** Matches NetworkX attributes, a comment, or a final semicolon. It also matches quoted text, but only to skip it. */
 const TRAILER = /("[^"]*")|[\s,;]\{.*|\s# .*|;\s*$/g;
 /** `a: b, c` and `a: [b, c]` list the neighbors of a. */
 const NEIGHBOR_LIST = /^\s*(?:"[^"]*"|[^\s,;"]+):(?:\s|$)/;

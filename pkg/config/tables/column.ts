@@ -62,7 +62,7 @@ export function columnIn(text: string, selection: Selection): Column {
   return agreedResult(readings, ({ values }) => values);
 }
 
-/** Whether lines such as `21,5` or `12 500`, which could each be a single number, could also be several columns. */
+/** Whether lines such as `21,5` or `12 500` could be several columns rather than a single number. */
 function couldBeSeveralColumns(table: Table, single: Table): boolean {
   if (hasHeader(table)) return true;
   const body = table.rows.filter(({ cells }) => isNumber(cells[0]));
@@ -275,8 +275,8 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
   const numeric = [...counts.keys()].filter(
     (place) => 2 * (counts[place] ?? 0) >= most && !(place === 0 && table.rowLabels === true),
   );
-  // If the only numeric column just numbers the rows, the user probably meant another column, whose values weren't
-  // recognized as numbers because some have units or are missing.
+  // If the only numeric column just numbers the rows, the user probably meant another column. We wouldn't recognize
+  // that column as numeric if some of its values have units or are missing.
   const body = rows.filter(({ cells }) => isNumber(cells[0]));
   const meant = [...counts.keys()].find(
     (place) =>

@@ -33,7 +33,7 @@ export interface Matrix {
 
 export type MatrixUse = 'delays' | 'weights' | 'graph';
 
-/** For each matrix type, the accepted non-numeric entries and the off-diagonal placeholders that mean 0. */
+/** For each matrix type, `other` matches valid non-numeric entries, and `zero` matches off-diagonal stand-ins for 0. */
 const ENTRIES: Readonly<Record<MatrixUse, { readonly other?: RegExp; readonly zero?: RegExp }>> = {
   delays: {},
   weights: { other: /^-?\d+ ?\/ ?[1-9]\d*$|%$/, zero: /^-?$/ },
@@ -106,7 +106,7 @@ function areDistinctIds(cells: readonly string[]): boolean {
   return cells.every((cell) => /^\d+$/.test(cell)) && new Set(cells).size === cells.length;
 }
 
-/** Removes headings above the matrix and empty columns around it, and separates a header that has no numbers. */
+/** Removes the headings and empty columns around a matrix. If the header has no numbers, it's returned separately. */
 function cropped(table: Table): {
   readonly header: Row | undefined;
   readonly rows: readonly Row[];
@@ -159,7 +159,7 @@ interface Parts {
 
 function squareOf({ header, body, hasLabels }: Parts, table: Table, use: MatrixUse): Matrix {
   const n = body.length;
-  // A graph may be written as a triangle, or without the empty cells at the end of each row.
+  // A graph's matrix may be triangular, or may omit the empty cells at the end of each row.
   const isTrimmed =
     use === 'graph' &&
     header !== undefined &&
@@ -284,7 +284,7 @@ function entriesOf(
       cells.every((cell, j) => Math.sign(j - i) !== side || cell === ''),
     ),
   );
-  // A blank is probably a forgotten entry rather than a zero if it's the only blank, or if zeros are written out.
+  // A blank probably means a forgotten entry, not 0, if it's the only blank or if the file writes out its zeros.
   const standsForZero = (cell: string, i: number, j: number): boolean => {
     if (i === j && isMissingValue(cell) && (hasNoDiagonal || use === 'graph')) return true;
     if (!hasBlanks || zero?.test(cell) !== true) return false;

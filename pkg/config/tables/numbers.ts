@@ -9,7 +9,7 @@ export interface Cell {
   readonly text: string;
 }
 
-/** Matches a sign, digits that may be in groups of three, decimals, and an exponent. */
+/** Matches a number's sign, integer part (possibly in groups of three digits), decimals, and exponent. */
 const NUMBER: Readonly<Record<DecimalMark, RegExp>> = {
   '.': /^([+-]?)(?=\.?\d)(\d*|[1-9]\d{0,2}([, '\u2019\u00a0\u202f])\d{3}(?:\3\d{3})*)(?:\.(\d*))?(e[+-]?\d+)?$/i,
   ',': /^([+-]?)(?=,?\d)(\d*|[1-9]\d{0,2}([. '\u2019\u00a0\u202f])\d{3}(?:\3\d{3})*)(?:,(\d+))?(e[+-]?\d+)?$/i,
@@ -130,7 +130,7 @@ function markShownBy({ rows }: Table): DecimalMark | undefined {
   return other === undefined ? only : undefined;
 }
 
-/** Mixing 1.500 with 950 suggests a thousands separator, since a program that pads decimals would write 950.000. */
+/** Whether the cells mix forms like 1.500 and 950. That suggests a thousands separator, or 950 would be 950.000. */
 function mixesPrecisions(numbers: readonly Cell[]): boolean {
   return [/[.,]\d\d0$/, /^-?[1-9]\d*$/].every((form) =>
     numbers.some(({ text }) => form.test(text)),

@@ -1,4 +1,4 @@
-/** Splits text into rows and cells. Inputs, delays, weights, and graphs are all read through this file. */
+/** Splits text into rows and cells. The readers for inputs, delays, weights, and graphs all use this module. */
 import type { DecimalMark, Delimiter } from '../../experiment/schema/sections/table-reference.ts';
 import { countsUp, isNumber } from './numbers.ts';
 import { DataFileError } from './readings.ts';
@@ -91,7 +91,7 @@ export function linesIn(text: string, commentMarker: RegExp = COMMENT): Lines {
   return { content, comments };
 }
 
-/** Removes a comment after the last number, and the semicolon that ends a row in MATLAB. */
+/** Removes a trailing comment that follows a number. Also removes the semicolon at the end of a MATLAB row. */
 function withoutTrailer(text: string): string {
   const bare = text.includes('# ') ? text.replace(/(?<=\d)\s+# [^"]*$/, '') : text;
   const isTerminated = bare.endsWith(';') && bare.indexOf(';') === bare.length - 1;

@@ -15,7 +15,10 @@ export function summaryColumn(title: string): DataFileError {
   );
 }
 
-/** Finds the first summary row. `Max` can be a name, so a `Max` row counts only if another row has the same value. */
+/**
+ * Finds the first summary row. Because `Max` can also be a name, a `Max` row is a summary only if its value appears in
+ * another row.
+ */
 export function findSummary(rows: readonly Row[], place: number): Row | undefined {
   const labelsOf = ({ cells }: Row): readonly string[] =>
     cells.filter((cell, i) => i !== place && cell !== '');

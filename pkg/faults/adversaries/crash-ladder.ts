@@ -36,7 +36,7 @@ export function planCrashLadder(options: {
   return rungs.flatMap((count, round) => {
     const crashing = ranked.slice(taken, taken + count);
     taken += count;
-    // The next round's crashing nodes receive the outlier. If there are none, one live node receives it instead.
+    // Send the outlier to the nodes that crash in the next round. If there are none, send it to one live node.
     const receivers = ranked.slice(taken, taken + Math.max(1, rungs[round + 1] ?? 0));
     const last = Math.max(...receivers.map((id) => sendOrder.get(id) ?? 0));
     return crashing.map((node) => {

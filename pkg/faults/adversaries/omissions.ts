@@ -48,7 +48,7 @@ export const ownSide: ByzantineStrategy = {
   },
 };
 
-/** Withholds a round's messages until the receiver has sent a message for a later round, then sends them in a burst. */
+/** Holds a round's messages until the receiver moves on to a later round, and then sends them in a burst. */
 export const lateBurst: ByzantineStrategy = {
   kind: 'liar',
   doc: 'withholds its messages to each node until that node has moved on to a later round',

@@ -1,4 +1,4 @@
-/** The adversary plan that every node receives, and the send timing and link rules derived from it. */
+/** The adversary plan that every node receives. It determines the send timing and the link rules. */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Copies, DirectedLink, LinkRule } from '../link-rules.ts';
 import type { Lens } from '../lens.ts';

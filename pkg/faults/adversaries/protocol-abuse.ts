@@ -17,7 +17,7 @@ export const duplicateStuffing: ByzantineStrategy = {
   }),
 };
 
-/** `future-flood` sends messages for this many future rounds, and for one round that no run ever reaches. */
+/** `future-flood` sends messages for this many future rounds. It also sends them for one unreachable round. */
 const ROUNDS_AHEAD = 8;
 const UNREACHABLE_ROUND = Number.MAX_SAFE_INTEGER;
 

@@ -33,7 +33,7 @@ export interface StepOutcome {
 
 interface LocalStep {
   readonly whole: StepOutcome;
-  /** The outcome of crashing after each send in the step and, for the start event, before the first send. */
+  /** The outcomes of crashing after each of the step's sends. The start event can also crash before its first send. */
   readonly crashes: readonly StepOutcome[];
   /** True if the step had no effects and didn't change the state. */
   readonly idle: boolean;

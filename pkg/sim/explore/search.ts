@@ -107,7 +107,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
   /** The state from which each state was first reached. */
   readonly #parents = new IntList();
   readonly #graph = new StateGraph();
-  /** States numbered below this follow only the next event in `prefix`, so their other edges are missing. */
+  /** States below this number are part of the `prefix` replay. Only the replayed event is explored from them. */
   #firstFree = 0;
   #transitions = 0;
   #endings = 0;

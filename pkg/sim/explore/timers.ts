@@ -37,7 +37,7 @@ const sum = (a: number, b: number): number => a + b - (a % 2 === 0 && b % 2 === 
 export class PendingTimers {
   /** The pending timers, in the order that they were set. */
   readonly timers: readonly Timer[];
-  /** One possible clock reading, which assumes that only this process's own timers take time. */
+  /** One possible clock reading. It assumes that time passes only while this process waits for its own timers. */
   readonly now: Millis;
   readonly #zone: Zone;
 
@@ -107,7 +107,7 @@ export class PendingTimers {
     return new PendingTimers(this.timers.toSpliced(index, 1), zone, this.now);
   }
 
-  /** Returns the zone when this timer fires, or undefined if it can't fire next. Ties go to the timer set first. */
+  /** Returns the zone at this timer's firing, or undefined if it can't fire next. In a tie, the older timer wins. */
   #zoneAtFiring(index: number): Zone | undefined {
     const limit = (j: number): number => (j > 0 && j < index ? BELOW_ZERO : AT_MOST_ZERO);
     const row = (this.#zone[index] ?? []).map((bound, j) => Math.min(bound, limit(j)));
