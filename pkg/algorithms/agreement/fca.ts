@@ -69,7 +69,7 @@ export function fcaInputMargin(plan: FcaParameters): Rational {
   return kept <= 0 ? ZERO : mul(fcaSpreadBound(plan, 0), fraction(BigInt(plan.f), BigInt(kept)));
 }
 
-/** Returns t d_r / n, which bounds how far the next round's honest values can leave the honest range of `round`. */
+/** Returns t d_r / n, the farthest that the next round's honest values can be from the honest range of `round`. */
 export function fcaRoundMargin(plan: FcaParameters, round: number): Rational {
   return mul(fcaSpreadBound(plan, round + 1), HALF);
 }

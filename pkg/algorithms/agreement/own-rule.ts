@@ -17,7 +17,7 @@ export interface RuleContext {
   readonly heard: readonly number[];
   /** The node's ID when running on a graph (`sync-graph`). Otherwise, an empty string. */
   readonly self: string;
-  /** On a graph, each in-neighbor's value by ID, with `own` substituted for silent neighbors. Otherwise, empty. */
+  /** On a graph, each in-neighbor's value by ID. A silent neighbor's value is `own`. Empty if there's no graph. */
   readonly neighbours: Readonly<Record<string, number>>;
 }
 

@@ -24,7 +24,7 @@ type BuiltInRule = AverageName | NeighbourRuleName;
 /** `own` means a custom rule (see `own-rule.ts`). */
 export type RuleName = BuiltInRule | 'own';
 
-/** How a run stops: when the master (an oracle) says so, after a fixed number of rounds, or by each node's estimate. */
+/** How a run stops: on the master's command, after a fixed number of rounds, or after a locally estimated number. */
 export type StopKind = 'master' | 'rounds' | 'local';
 
 /** Each model is described in the `models` folder. */
@@ -107,7 +107,7 @@ export interface AgreementPlan {
    * remaining weight goes to the node's own value. If absent, all weights are equal.
    */
   readonly weights?: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** If set, f limits the Byzantine in-neighbors of each honest node instead of the total number of faulty nodes. */
+  /** If set, f applies to each honest node's in-neighbors, rather than to the whole network. */
   readonly fPer?: 'neighbourhood';
   /** Each node's initial value, keyed by ID. */
   readonly inputs: Readonly<Record<string, ValueJson>>;

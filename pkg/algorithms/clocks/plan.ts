@@ -7,7 +7,7 @@ export interface ClocksPlan extends ClockSetting {
   readonly experiment: 'clocks';
   /** All nodes, sorted by ID. */
   readonly ids: readonly NodeId[];
-  /** How many milliseconds each node's logical clock starts ahead of its hardware clock, keyed by ID. */
+  /** Each node's initial offset, keyed by ID: how far its logical clock is ahead of its hardware clock, in ms. */
   readonly inputs: Readonly<Record<string, number>>;
   /** R, the number of times that the clocks are corrected. */
   readonly rounds: number;
@@ -15,7 +15,7 @@ export interface ClocksPlan extends ClockSetting {
   readonly firstMs: number;
   /** The time W that a node spends collecting a round's messages, as measured by its own clock. */
   readonly waitMs: number;
-  /** The two-faced (Byzantine) nodes. At most f nodes in total are two-faced or crash. */
+  /** The two-faced (Byzantine) nodes. Together with the nodes that crash, there are at most f. */
   readonly liars: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
   /** If the experiment deliberately runs outside the fault model, this says why. */

@@ -27,7 +27,9 @@ export class RumorFrontier {
     for (const node of nodes) this.#nodes.push(node);
   }
 
-  /** Whether the rumor has died out. Nodes never regain an audience, so we drop those with none. O(edges) per run. */
+  /**
+   * Whether the rumor has died out. Drops any node it finds with no audience, since that's permanent. O(edges) per run.
+   */
   get isOver(): boolean {
     if (!this.#options.hasUninformed()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {

@@ -82,7 +82,7 @@ export function deadClaim({ incarnation }: MemberClaim): MemberClaim {
   return { state: 'dead', incarnation };
 }
 
-/** Whether the sender claims that a dead member is alive, or repeats an accusation that has been refuted. */
+/** Whether the sender's claim revives a dead member or repeats a refuted accusation. */
 function contradicts(known: MemberClaim, received: MemberClaim): boolean {
   if (compareClaims(received, known) >= 0) return false;
   return received.state === 'alive' ? !isLiving(known) : known.state === 'alive';

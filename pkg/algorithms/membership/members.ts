@@ -12,7 +12,7 @@ import { isLiving } from './claims.ts';
 export const MEMBERS_MAX = 16_384;
 
 export interface Member extends MemberStatus {
-  /** When the member entered this state, by this node's clock, adjusted for the age that peers reported. */
+  /** When the member entered this state, by this node's clock. Backdated by the age that peers reported. */
   readonly since: number;
 }
 

@@ -173,7 +173,7 @@ export class Membership implements Process<MembershipMessage> {
       if (this.#view.applyUpdate(update)) corrections.push(update.id);
     }
     if (this.#members.living.has(from)) this.#view.markContact(from, isNew);
-    // If the sender restarted with a lower incarnation, tell the sender, so that it can move past its predecessor.
+    // If the sender restarted with a lower incarnation than before, tell it so that it can pick a higher one.
     const known = this.#members.get(from);
     if (known !== undefined && known.incarnation > body.me.incarnation) corrections.push(from);
     switch (body.kind) {

@@ -70,11 +70,11 @@ export interface MembershipSettings {
    * many members join or leave together. For example, 100 joins take 0.5 s with a limit of 64, and 3.6 s with 16.
    */
   readonly updatesMax: number;
-  /** The minimum time between full view exchanges that are triggered by an unexplained checksum mismatch. */
+  /** An unexplained checksum mismatch triggers a full view exchange at most once in this interval. */
   readonly syncMs: number;
   /** The number of members with which a joining node exchanges views. */
   readonly joinSyncs: number;
-  /** The interval between pings to dead members, which is roughly how long it takes to notice a healed partition. */
+  /** The interval between pings to dead members. It takes roughly this long to notice that a partition has healed. */
   readonly announceMs: number;
   /**
    * How long to remember members that are dead or have left. If a partition lasts longer than this, the two sides won't

@@ -62,7 +62,7 @@ export class MembershipView {
     this.#parts.members.markContact(id);
   }
 
-  /** Introduces newly connected members, which already know each other, to this node's other contacts. */
+  /** Introduces newly connected members to this node's other contacts. The new members already know each other. */
   introduce(ids: readonly NodeId[]): void {
     const { composer, members } = this.#parts;
     const introduced = new Set(ids);

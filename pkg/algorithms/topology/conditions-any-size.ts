@@ -10,7 +10,10 @@ import type { Cut } from './conditions.ts';
 import { hopsFrom, inNeighbours, type Graph } from './graph.ts';
 import { searchFromEach } from './reachability.ts';
 
-/** Returns two groups that f Byzantine nodes can keep apart, 'none', or undefined if a full search is needed. */
+/**
+ * Finds two groups that f Byzantine nodes can keep apart. Returns 'none' if no such groups exist, or undefined if a
+ * full search is needed to tell.
+ */
 export function cutAtAnySize(graph: Graph, f: number): Cut | 'none' | undefined {
   if (f === 0) return cutWithoutFaults(graph) ?? 'none';
   const n = graph.length;

@@ -36,9 +36,11 @@ export interface VectorRule {
   readonly snaps: boolean;
   /** The strongest validity condition that the rule guarantees. */
   readonly validity: VectorValidity;
-  /** The square of the measure of size that the rule shrinks. The result is never less than the squared diameter. */
+  /**
+   * Returns the squared size of a set of points, by the measure that this rule shrinks. At least the squared diameter.
+   */
   readonly sizeSquared: (points: readonly Point[]) => Rational;
-  /** The worst-case contraction of `sizeSquared` in a non-split round, where every two nodes share a sender. */
+  /** The worst-case contraction of `sizeSquared` in a non-split round (one in which every two nodes share a sender). */
   readonly factorSquared: Rational;
 }
 
@@ -169,7 +171,9 @@ export function nextPoint(
   return snaps ? snapToGrid(point, gridStep(epsilon)) : point;
 }
 
-/** Returns how far grid snapping can push a coordinate outside the guaranteed range: half a step per round. */
+/**
+ * Returns how far a coordinate can end up outside the guaranteed range. Snapping adds up to half a grid step per round.
+ */
 export function snappingMargin({
   rule,
   epsilon,

@@ -27,7 +27,7 @@ export interface Algorithm {
   /** The paper and section that describe the algorithm. */
   readonly source: string;
   readonly timing: 'synchronous' | 'asynchronous';
-  /** The most severe fault type tolerated. Byzantine faults (`lies`) include omissions, which include crashes. */
+  /** The most severe fault type tolerated. From least to most severe: crashes, omissions, and lies (Byzantine). */
   readonly tolerates: 'crashes' | 'omissions' | 'lies';
   /** Whether nodes request missing messages and resend their own, which lets them survive loss and restarts. */
   readonly retransmits: boolean;
@@ -61,7 +61,7 @@ export interface Algorithm {
    *   round 0. That requires trimming f values, or 2f in async-byzantine.
    */
   trim(setting: AgreementSetting, estimating: boolean): number;
-  /** The k in select_k: the number of values in which two nodes' multisets can differ. 0 selects every value. */
+  /** The k in select_k. Two nodes' multisets can differ by up to k values. If k is 0, every value is selected. */
   selectStep(setting: AgreementSetting): number;
   /**
    * The largest possible spread(after) / spread(before) in a single round, assuming that f > 0 and the resilience

@@ -175,14 +175,14 @@ function mixedResilience(setting: AgreementSetting): Resilience {
   };
 }
 
-/** After removing benign nodes and trimming a + s values from each end, at most `a` remaining values differ. */
+/** Once benign nodes are removed and a + s values are trimmed from each end, at most `a` values can differ. */
 function mixedFactor(setting: AgreementSetting): Rational {
   const { asymmetric, benign } = faultMixOf(setting);
   if (asymmetric === 0) return ZERO;
   return steadyFactor(setting.rule, setting.n - benign - 2 * byzantineCountOf(setting), asymmetric);
 }
 
-/** Synchronous Byzantine agreement with a known bound on the distance between honest values. */
+/** Synchronous Byzantine agreement that assumes a known bound on the distance between honest values. */
 export const syncFca: Algorithm = {
   model: 'sync-fca',
   doc: 'Byzantine faults, n > 3f: keeps only values that are close to at least n - f values',
@@ -223,7 +223,7 @@ export const syncGradecast: Algorithm = {
   rules: ['mean'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
-  // A node uses one value per sender that got a grade. Any peer might get no grade, so the count can be as low as 1.
+  // A node uses only the values of senders that got a grade. If none of its peers get one, it has just its own value.
   valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'zero',
   trim: ({ f }) => f,

@@ -21,7 +21,7 @@ import { valueOfRound } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** ECHO carries the sender's value or a value echoed by t + 1 nodes. ECHO2 carries a value echoed by n - t nodes. */
+/** ECHO carries the sender's own value, or one that t + 1 nodes echoed. ECHO2 carries one that n - t nodes echoed. */
 const binaryMessage = messages({ echo: valueOfRound, echo2: valueOfRound });
 export type BinaryMessage = TypeOf<typeof binaryMessage>;
 

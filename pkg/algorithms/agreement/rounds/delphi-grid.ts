@@ -60,7 +60,7 @@ export type Weights = ReadonlyMap<Checkpoint, Rational>;
 
 const CHECKPOINT = /^(\d{1,4}):(-?\d{1,400})$/;
 
-/** How many more rounds we run than the authors' implementation. See the comment at the top of this file. */
+/** We run this many more rounds than the authors' implementation does. See the comment at the top of this file. */
 const EXTRA_ROUNDS = 4;
 
 export function isCheckpoint(value: unknown): value is Checkpoint {

@@ -29,7 +29,7 @@ import { aValue } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** This limit is higher than the number of checkpoints that an honest node ever lists in one message. */
+/** An honest node never lists this many checkpoints in one message. */
 const CHECKPOINTS_MAX = 100_000;
 
 const aCheckpoint = that(isCheckpoint, 'a checkpoint');
@@ -230,7 +230,7 @@ export class BundleRound {
     return getOrInsert(this.#named, checkpoint, () => this.#rest.copy());
   }
 
-  /** Combines the votes on the shared state and on individual checkpoints into at most one message of each kind. */
+  /** Combines the shared state's votes with the per-checkpoint votes. Returns at most one message of each kind. */
   #bundleVotes(rest: Votes, votes: ReadonlyMap<Checkpoint, Votes>): readonly Bundle[] {
     return (['echo', 'echo2'] as const).flatMap((kind): readonly Bundle[] => {
       const coversRest = rest.some((vote) => vote.kind === kind);

@@ -84,7 +84,7 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
     this.#send([to], 'again', this.round);
   }
 
-  /** Responds to a peer that's missing this node's value for `round`, if this node has reached that round. */
+  /** Resends this node's value for `round` to a peer that's missing it, if this node has reached that round. */
   #resendValue(to: NodeId, round: number): void {
     if (this.hasDecided && this.plan.stop === 'local' && round >= this.round) {
       this.#send([to], 'halted', this.round);

@@ -23,7 +23,7 @@ export type MongeringMode = 'push' | 'pull' | 'push-pull';
  */
 export type StopRule =
   | { readonly kind: 'never' }
-  /** Stops in the round after the rumor's kth arrival, where the first arrival counts too. k must be at least 2. */
+  /** Stops one round after the node has received the rumor k times in total. k must be at least 2. */
   | { readonly kind: 'heard'; readonly k: number }
   | { readonly kind: 'counter'; readonly k: number; readonly feedback: boolean }
   | { readonly kind: 'coin'; readonly k: number; readonly feedback: boolean };

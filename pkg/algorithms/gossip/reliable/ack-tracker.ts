@@ -43,7 +43,7 @@ interface SilentPeer {
 
 /** After each new ack, hold off on requests for this fraction of `askMs`. */
 const QUIET_SHARE = 1 / 4;
-/** A rumor's acks are overdue after this multiple of the typical time for half of the acks to arrive. */
+/** Acks are overdue after this many times the typical delay, measured as the time until half of the acks arrive. */
 const LATE_FACTOR = 3;
 
 interface AckRequest {

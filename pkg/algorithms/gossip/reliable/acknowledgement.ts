@@ -97,7 +97,7 @@ export class Acknowledgement {
     this.#scheduleAckRequests();
   }
 
-  /** Handles an origin's `ask` by acknowledging the stored rumors and treating the remaining IDs as an offer. */
+  /** Handles an origin's `ask`. Acknowledges the rumors that are in the store, and treats the other IDs as an offer. */
   receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
     const { store } = this.#context;
     const [stored, lacking]: [ParsedRumorId[], ParsedRumorId[]] = [[], []];

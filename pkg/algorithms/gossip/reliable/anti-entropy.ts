@@ -62,7 +62,9 @@ export class AntiEntropy {
     effects.send(from, { kind: 'digest', ids: store.ids.spans });
   }
 
-  /** Records which rumors in a peer's digest this node is missing, and announces the ones that the peer is missing. */
+  /**
+   * Compares a peer's digest with the store. Records the rumors this node lacks, and announces those the peer lacks.
+   */
   receiveDigest(from: NodeId, theirs: readonly IdSpan[]): void {
     const { effects, store } = this.#context;
     this.#repair.receiveAnnouncement(from, store.ids.missingFrom(theirs));

@@ -57,7 +57,7 @@ export class TreeBroadcast {
     return Object.freeze({ kind: 'rumor', id, root, hops, ageMs, pushed, direct, has, payload });
   }
 
-  /** Adopts the peer that pushed a new rumor as this node's parent, unless the peer has already been pruned. */
+  /** Called when a peer pushes a new rumor. That peer becomes this node's parent, unless it's already been pruned. */
   onFreshPush(rumor: StoredRumor, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
     if (this.#recordPush(this.#treeOf(rumor), from, true)) this.#prune(rumor.name.origin, from);
@@ -66,7 +66,7 @@ export class TreeBroadcast {
   /** Counts a duplicate pushed by a peer, and prunes the peer after `pruneThreshold` duplicates. */
   onDuplicatePush(origin: string, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
-    // If the rumor is this node's own, or its root's tree has been evicted, there's no parent to keep, so prune now.
+    // There's no parent to keep if this node published the rumor or the tree has been evicted, so prune right away.
     const tree = origin === this.#context.origin ? undefined : this.#trees.get(origin);
     if (tree === undefined || this.#recordPush(tree, from, false)) this.#prune(origin, from);
   }
@@ -82,7 +82,7 @@ export class TreeBroadcast {
     this.#treeOf(rumor).addChild(child, settings.childrenMax);
   }
 
-  /** Called when this node asks a peer to become this node's parent in the tree of `origin`. */
+  /** Called when this node asks a peer to be its parent in the tree rooted at `origin`. */
   onGraftSent(origin: string, peer: NodeId): void {
     this.#trees.get(origin)?.resetPusher(peer);
   }

@@ -1,4 +1,4 @@
-/** Adaptive timeouts and delays for reliable gossip's payloads, responses, acks, and control messages. */
+/** Adaptive timing for reliable gossip: timeouts for payloads, responses, and acks, and delays for control messages. */
 import type { ReliableSettings } from './settings.ts';
 
 /** The weight given to the newest sample in each moving average. */

@@ -42,7 +42,7 @@ const reliableMessage = messages({
     pushed: asBoolean,
     /** Whether the root sends the rumor directly to every node. If so, other nodes only forward it on request. */
     direct: asBoolean,
-    /** A piggybacked announcement of the sender's other rumors, which doubles as an ack to their origins. */
+    /** Announces the sender's other rumors. This also serves as an ack to the nodes that published them. */
     has: asIdSpans,
     payload: rumorFields.payload,
   },

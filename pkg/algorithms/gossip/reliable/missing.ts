@@ -62,13 +62,13 @@ const [LAG_HALF_LIFE_MS, REPLY_HALF_LIFE_MS] = [10_000, 1000];
 /** Marks a peer that was asked more than once, so its response time is ambiguous (P. Karn, C. Partridge 1987). */
 const AMBIGUOUS = -1;
 
-/** The maximum number of grafted rumors whose first announcement time is remembered. */
+/** The maximum number of entries in `#grafted`. */
 const GRAFTED_MAX = 64;
 
 export class MissingRumors {
   readonly #settings: ReliableSettings;
   readonly #rumors = new Map<RumorId, MissingRumor>();
-  /** The first announcement time of each rumor that arrived through a graft before it was pushed. */
+  /** For rumors that a graft fetched before any push arrived, the time when each was first announced. */
   #grafted: Map<RumorId, number> | undefined;
   /** Estimates of how far payloads lag behind announcements, and how long responses take. */
   readonly #lag: DelayEstimate;
@@ -150,7 +150,7 @@ export class MissingRumors {
     this.#rumors.delete(id);
   }
 
-  /** Samples the lag of a push that arrived after a request, which shows that the request was unnecessary. */
+  /** Records the lag of a late push. The rumor had already been requested, so that request was unnecessary. */
   recordLatePush(id: RumorId, now: number): void {
     const announcedAt = this.#grafted?.get(id);
     if (announcedAt === undefined) return;

@@ -21,7 +21,7 @@ export class Repair {
   readonly #missing: MissingRumors;
   /** The rumors received since the last announcement. */
   #unannounced: ParsedRumorId[] = [];
-  /** The roots of the unannounced direct rumors. The announcement doubles as the ack to these roots. */
+  /** The roots of direct rumors that haven't been announced yet. The announcement also serves as their ack. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
   grafts = 0;
@@ -57,7 +57,7 @@ export class Repair {
    */
   scheduleAnnouncement(direct: boolean): void {
     const { effects, controlDelay, peers, settings } = this.#context;
-    // A direct rumor never causes an announcement that is already scheduled to be sent earlier.
+    // If an announcement is already scheduled, a direct rumor doesn't move it earlier.
     if (direct && effects.isSet('lazy')) return;
     const { ackMs, lazyMs } = settings;
     effects.wakeAfter(

@@ -48,7 +48,7 @@ export interface ReliableSettings {
    * request. This limits the size of a request storm.
    */
   readonly graftsMax: number;
-  /** The maximum payload bytes to send in response to one request. A single larger payload is still sent. */
+  /** The maximum total payload size in a response, in bytes. A payload that exceeds this by itself is still sent. */
   readonly answerBytesMax: number;
   /** The number of announcers remembered for each missing rumor. */
   readonly announcersMax: number;
@@ -63,7 +63,7 @@ export interface ReliableSettings {
    */
   readonly paceMs: number;
   readonly paceMsMax: number;
-  /** Acks to the same origin are batched for this many ms, as are other control messages about direct rumors. */
+  /** How long to batch acks to the same origin, in ms. Also applies to other control messages about direct rumors. */
   readonly ackMs: number;
   /**
    * The origin requests missing acks after this many ms plus the control delay (`paceMs`), or after three times the

@@ -153,7 +153,7 @@ export function expectedReachOf(
   };
 }
 
-/** A network size at which a rumor's first rounds behave the same as in any larger network. */
+/** At this many nodes or more, a rumor's first rounds no longer depend on the size of the network. */
 const CALIBRATION_NODES = 256;
 
 /**

@@ -26,7 +26,7 @@ interface PushMongeringModel {
   readonly loss: number;
 }
 
-/** The outcomes of a message, given that it changes the state. The three probabilities sum to 1. */
+/** The probability of each outcome of a message, given that the message changes the state. They sum to 1. */
 interface Outcomes {
   /** The rumor is new to the receiver, and the sender keeps its interest. */
   readonly gain: number;
