@@ -32,7 +32,7 @@ export function isSameJson(a: unknown, b: unknown): boolean {
   );
 }
 
-/** Makes a deep copy several times faster than `structuredClone` does. Nested `undefined` values are preserved. */
+/** Returns a deep copy that keeps nested `undefined` values. This is several times faster than `structuredClone`. */
 export function copyJson<T>(value: T): T;
 export function copyJson(value: unknown): unknown {
   if (isArray(value)) return value.map(copyJson);

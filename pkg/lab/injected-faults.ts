@@ -42,8 +42,8 @@ export function applyFaultRequest(request: FaultRequest, faults: FaultControl): 
 
 /**
  * Adds the injected faults to the schedule so that the run can be reproduced. If necessary, this also permits two
- * things that validation would normally reject: more than `f` faulty nodes, and faults outside the fault model. The
- * result reports both conditions.
+ * things that validation would normally reject: more than `f` faulty nodes, and faults outside the fault model. If either
+ * happens, the run's result says so.
  * @param config The experiment, with all random choices resolved.
  * @throws {LabError} `ERR_INJECTED` if no valid experiment has these faults, so the run can't be reproduced.
  */

@@ -9,7 +9,7 @@ type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 /** Tells a node that one of its clients got a response from another node. The argument is the request ID. */
 export const ANSWERED = 'answered';
 
-/** Tells a restarted node where its waiting clients should resume. The argument `{ids}` has a request ID per client. */
+/** Tells a restarted node where its closed-loop clients should resume. `{ids}` has one request ID per client. */
 export const RESUME_CLIENTS = 'go-on';
 
 const TIMER_PREFIX = 'request#';
@@ -49,9 +49,9 @@ export class Clients {
   }
 
   /**
-   * Returns the timers to set at startup: one for each waiting client's first request, and one per independent request.
+   * Returns the timers to set at startup, for each closed-loop client's first request and for every open-loop request.
    * @param restarted Whether the node was restarted, in which case the requests that came due while it was down are
-   *   lost. Only the master knows how far each waiting client got (see `RESUME_CLIENTS`).
+   *   lost. Only the master knows how far each closed-loop client got (see `RESUME_CLIENTS`).
    */
   initialTimers(now: Millis, restarted: boolean): readonly Timer[] {
     const due = this.#requests.filter(

@@ -55,7 +55,7 @@ export class ProgramError extends Error {
 /** Matches files that aren't the user's: Python's standard library, installed packages, and `murmuration.py`. */
 const FOREIGN_FILE = /^<|[/\\]lib[/\\]python\d|(?:site|dist)-packages|(?:^|[/\\])murmuration\.py$/i;
 
-/** Extracts the error from a Python traceback. Its location is the last frame in user code. Undefined if there's no traceback. */
+/** Extracts the error from a Python traceback, if there is one. Its location is the last frame in user code. */
 export function tracebackError(log: readonly string[]): ProgramError | undefined {
   const lines = log.map((line) => stripVTControlCharacters(line));
   const frames = lines.flatMap((line, place) => {

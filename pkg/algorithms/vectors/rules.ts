@@ -121,9 +121,9 @@ export const VECTOR_RULES = {
    * n - 1 points, including their own, so they have n - 2 senders in common. Of those, n - 3 are honest and sent the
    * same point to both nodes. If n > d + 4, that's at least d + 2 points, from which both nodes compute the same safe
    * point. The `mid-extremes` proof only requires that the nodes share a point and that all points are within the
-   * honest diameter D, so that proof gives sqrt(6/7) D. Snapping to a grid with step g changes the distance between two
-   * points by at most g sqrt(d) <= 2 g. With g <= epsilon / 256, the result is at most the larger of sqrt(7/8) D and
-   * epsilon.
+   * honest diameter D, so the new diameter is at most sqrt(6/7) D. Snapping to a grid with step g changes the distance
+   * between two points by at most g sqrt(d) <= 2 g. With g <= epsilon / 256, the result is at most the larger of
+   * sqrt(7/8) D and epsilon.
    *
    * This resilience condition is for plain messages, like n > 5f in one dimension. With reliable broadcast,
    * n > (d + 2) f would be enough. Source: Mendes, Herlihy 2013; Vaidya, Garg 2013. The derivation above is our own.

@@ -49,7 +49,7 @@ export const witnessLies: ByzantineStrategy = {
  */
 export const gradeSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'makes only the higher-valued half of the nodes accept its value (grade 1), and is then detected',
+  doc: 'gets its value accepted with grade 1 by only the higher-valued nodes, and is then detected',
   needs: 'quote',
   create: splitGrades,
 };
@@ -85,7 +85,7 @@ function splitGrades<M, V>(context: AdversaryContext<M, V>): StrategyInstance<M>
  */
 export const quoteSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'gives two halves of the cluster conflicting reports of what the Byzantine nodes sent, in every phase',
+  doc: 'in every phase, tells each half of the cluster a different story about what the Byzantine nodes sent',
   needs: 'quote',
   create: (context) => ({
     send(to, body) {

@@ -86,7 +86,7 @@ function describeFailures({ lie, crash }: FaultyNodes, f: number | undefined): r
   return [`${clauses.join(', and ')}.${set}`];
 }
 
-/** For example, `7 nodes can tolerate at most 2 faulty nodes, because n must be greater than 3f.` */
+/** For example, `7 nodes can tolerate at most 2 faulty nodes (n > 3f).` */
 function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes): string {
   const setting = settingOf(config);
   const { model, stop } = config.agreement;
@@ -99,6 +99,6 @@ function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes)
   if (failures > setting.f && failures <= most) {
     return `With f set to ${failures}, the same ${n} nodes would tolerate these faults.`;
   }
-  const condition = `n must be greater than ${factor === 1 ? '' : factor}f`;
-  return `${n} nodes can tolerate at most ${counted(most, 'faulty node')}, because ${condition}.`;
+  const condition = `n > ${factor === 1 ? '' : factor}f`;
+  return `${n} nodes can tolerate at most ${counted(most, 'faulty node')} (${condition}).`;
 }

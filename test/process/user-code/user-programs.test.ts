@@ -128,7 +128,7 @@ describe('a setting of a node that is started by hand', () => {
     const settings = settingsForMaster(own, ['nodes.inputs[0]=21.5', 'master.ip=alpha']);
     expect(settingMismatch('n1', settings, { nodes: { inputs: [21.5, 7] } })).to.equal(undefined);
     expect(settingMismatch('n1', settings, { nodes: { inputs: [0, 0] } })).to.include(
-      'nodes.inputs.0 = 21.5',
+      'nodes.inputs.0 set to 21.5',
     );
   });
 });

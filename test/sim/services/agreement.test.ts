@@ -194,7 +194,7 @@ describe('agreement.agree', () => {
     const { of, outcomes } = calmGroup(4);
     const [error] = await outcomes(of(0).agree('x', 1, OPTIONS), of(1).agree('x', 2, OPTIONS));
     expect(errorCode(error)).to.equal('ERR_TIMEOUT');
-    expectTold(errorText(error), 'm2', 'm3', '3 of 4');
+    expectTold(errorText(error), 'm2', 'm3', '3 of the 4');
   });
 
   it('shows both sets of options if more than f members have other ones', async () => {

@@ -142,7 +142,7 @@ export const asyncDelphi: Algorithm = {
   messagesPerRound: (setting) => 2 * allToAll(setting),
   page: {
     update:
-      'Level l has a checkpoint at every multiple of 2^l `rho0`. On each level, a node gives weight 1 to the two checkpoints on either side of its input and weight 0 to the rest. The nodes then agree on each weight, as in `async-binary`. Let w_l be the largest weight on level l, and let x_l be the weighted mean of its checkpoints. The result is the mean of all x_l, weighted by w_l |w_l - w_(l-1)|.',
+      'Level l has a checkpoint at every multiple of `rho0` × 2^l. On each level, a node gives weight 1 to the two checkpoints that bracket its input and weight 0 to the rest. The nodes then agree on each weight, as in `async-binary`. Let w_l be the largest weight on level l, and let x_l be the weighted mean of its checkpoints. The result is the mean of all x_l, weighted by w_l |w_l - w_(l-1)|.',
     messages:
       '2 n (n - 1), or more if checkpoints reach a quorum at different times (each message covers many checkpoints)',
     caveats: [

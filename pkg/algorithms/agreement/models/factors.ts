@@ -10,11 +10,11 @@ import { HALF, ONE, ZERO, fraction, max, type Rational } from '../../../core/rat
  * Returns the factor for an algorithm whose worst case is the same in every round. After trimming, any two nodes each
  * average `kept` values, and at most `differing` of those values differ.
  * - mean: differing/kept.
- * - select: 1/c(kept, differing), because only one of the selected values differs.
+ * - select: 1/selectedCount(kept, differing), because only one of the selected values differs.
  * - midpoint: 1/2, because the nodes have at least one value in common.
- * - median: 1, except that the factor is 1/2 if `kept` is even and one value differs. In that case, the two nodes'
- *   counts of values above any threshold differ by at most 1, but it takes a difference of 2 to move both middle values
- *   across the threshold.
+ * - median: 1, except that the factor is 1/2 if `kept` is even and one value differs. In that case, for any
+ *   threshold, one node has at most one more value above it than the other node does. It would take two more to move
+ *   both middle values across the threshold.
  * - neighbor rules: 1.
  */
 export function steadyFactor(rule: RuleName, kept: number, differing: number): Rational {

@@ -109,7 +109,7 @@ function failuresText({ nodes, faults }: AgreementResult): string {
   const crashed = nodes.filter(({ fate, decision }) => fate === 'crashed' && decision === null);
   const parts = [
     ...(crashed.length === 0 ? [] : [`${crashed.length} crashed`]),
-    ...(lied === 0 ? [] : [`${lied} showed Byzantine behavior`]),
+    ...(lied === 0 ? [] : [`${lied} ${lied === 1 ? 'was' : 'were'} Byzantine`]),
     ...(omitted === 0 ? [] : [`${count(omitted, 'node')} omitted messages`]),
   ];
   return parts.length === 0 ? '' : ` (${joinWords(parts)})`;

@@ -147,7 +147,7 @@ function doubtsAbout(
     reads.has('clock') &&
       'The protocol reads the clock, but the checker only tried one timing, in which messages arrive instantly.',
     choices.hasDrawnFloats &&
-      `The only random numbers tried were ${joinWords(FLOATS.map(String))}. Use node.pick instead, so that the checker can try every option. Jitter is fine if the number goes straight into one timer, as in node.after(100 + 50 * Math.random(), name).`,
+      `The only random numbers tried were ${joinWords(FLOATS.map(String))}. To let the checker try every option, use node.pick instead of Math.random(). You can still add random jitter to a single timer, as in node.after(100 + 50 * Math.random(), name).`,
     choices.isPartial && 'A step makes too many random choices to try every combination.',
     ...[...digest.opaque].map(
       (kind) =>
