@@ -65,7 +65,9 @@ export const TEST_OPTIONS = {
     choices: MAELSTROM_TOPOLOGIES,
     default: 'grid',
   },
-  availability: stringOption('Require this fraction of operations to succeed (0 to 1, or "total" for all)'),
+  availability: stringOption(
+    'Require this fraction of operations to succeed (0 to 1, or "total" for all)',
+  ),
   'consistency-models': {
     ...stringOption('Check transactions against these consistency models (comma-separated)'),
     default: 'strict-serializable',

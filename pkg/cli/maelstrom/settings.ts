@@ -95,7 +95,9 @@ function workloadOf(name: string): Workload {
 function nodesOf(args: TestArguments): readonly string[] {
   const nodes = nodeNamesOf(args);
   if (nodes.length === 0 || nodes.length > NODES_MAX) {
-    throw new UsageError(`A run must have 1 to ${NODES_MAX} nodes, but this one has ${nodes.length}.`);
+    throw new UsageError(
+      `A run must have 1 to ${NODES_MAX} nodes, but this one has ${nodes.length}.`,
+    );
   }
   const duplicate = nodes.find((node, i) => nodes.indexOf(node) < i);
   if (duplicate !== undefined) throw new UsageError(`Node ${duplicate} is listed more than once.`);

@@ -179,6 +179,13 @@ describe('the view of broadcast', () => {
     ).to.equal(true);
     const figures = broadcastOutcome(result, Infinity).join('\n');
     const { operations, broadcasts, messagesPerOp, stableLatencies } = result.measures;
-    expectTold(figures, operations, broadcasts, messagesPerOp, 'median', stableLatencies['0.5'] ?? NaN);
+    expectTold(
+      figures,
+      operations,
+      broadcasts,
+      messagesPerOp,
+      'median',
+      stableLatencies['0.5'] ?? NaN,
+    );
   });
 });
