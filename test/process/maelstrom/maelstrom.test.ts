@@ -102,6 +102,15 @@ describe('maelstrom test', () => {
     expectTold(stdout, 'Error: given a,-b');
   });
 
+  it('keeps the released criterion names in the JSON output of a challenge', async () => {
+    const bin = writeNode(folder(), `throw new Error('stop');`);
+    const args = ['challenge', '2', '--json', '--bin', bin];
+    const { stdout, stderr } = await call('maelstrom', args, { cwd: folder() });
+    const rows: { criterion: string }[] = JSON.parse(stdout);
+    expect(rows.map(({ criterion }) => criterion)).to.include('duplicated ids');
+    expect(stderr).to.include('duplicate IDs');
+  });
+
   it('kills, pauses and restarts real nodes, and leaves none behind', async () => {
     const marker = '7654321';
     const bin = writeShell(folder(), marker);

@@ -1,13 +1,27 @@
 import { runInNewContext } from 'node:vm';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { errorCode, errorText, suggestedFixFor } from '../../../pkg/core/errors.ts';
+import { describeIssue, errorCode, errorText, suggestedFixFor } from '../../../pkg/core/errors.ts';
 import { expectTold } from '../../support/facts.ts';
 
 /** As Node makes them. */
 function systemError(code: string, message = ''): Error {
   return Object.assign(new Error(message), { code });
 }
+
+describe('describeIssue', () => {
+  for (const [message, value, expected] of [
+    ['must be below 1', '5', 'loss must be below 1, but got 5.'],
+    ['must be below 0.5. Use 0.05.', '5', 'loss must be below 0.5, but got 5. Use 0.05.'],
+    ['must be a number.', '"$&"', 'loss must be a number, but got "$&".'],
+    ['is missing. Add it.', undefined, 'loss is missing. Add it.'],
+    ['This model has no loss.', '5', 'loss = 5: This model has no loss.'],
+  ] as const) {
+    it(`combines the setting, the message, and the value: ${expected}`, () => {
+      expect(describeIssue({ path: 'loss', message, ...(value && { value }) })).to.equal(expected);
+    });
+  }
+});
 
 describe('errorCode', () => {
   it('reads errors of any context, and no other objects', () => {

@@ -1,9 +1,11 @@
 import { CUT_SHORT } from '../../../../support/texts.ts';
-import { describe } from 'mocha';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
 import { declareDead, edit, interrupt, renumber } from '../../../../support/agreement/doctor.ts';
 import {
   graphRounds,
   asyncCrash,
+  finding,
   exactRounds,
   fcaRounds,
   itJudges,
@@ -52,6 +54,13 @@ const stuck = scenario({
 });
 
 describe('contraction', () => {
+  it('rounds a bound of 1/3 up, so that "or less" stays true', () => {
+    const percentages = finding('contraction', exactRounds.plan, exactRounds.records).detail.match(
+      /[\d.]+%/g,
+    );
+    expect(percentages?.at(-1)).to.equal('34%');
+  });
+
   itJudges('contraction', 'pass', [
     {
       name: 'every round shrinks the spread',

@@ -1,0 +1,29 @@
+import { appendFileSync, copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { challengeFolder, loadChallenge } from '../../../pkg/challenge/definition.ts';
+import { programIn } from '../../../pkg/challenge/submission.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+describe('a starter file from version 0.2.0', () => {
+  const folder = temporaryFolders();
+
+  for (const name of ['hello', 'rumor', 'suspect']) {
+    for (const starter of [`${name}.mjs`, `${name}.py`]) {
+      it(`is ignored until the student edits it: ${starter}`, async () => {
+        const challenge = await loadChallenge(challengeFolder(name) ?? '');
+        const submission = folder();
+        copyFileSync(
+          join(TOP, 'test/fixtures/stored/starters', starter),
+          join(submission, starter),
+        );
+        writeFileSync(join(submission, 'attempt.mjs'), 'export default { start() {} };\n');
+        expect(programIn(submission, challenge, folder()).file).to.equal('attempt.mjs');
+        appendFileSync(join(submission, starter), 'edited = 1\n');
+        expect(programIn(submission, challenge, folder()).file).to.equal(starter);
+      });
+    }
+  }
+});
