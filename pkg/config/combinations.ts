@@ -67,7 +67,7 @@ export function combinationsOf(experiment: Experiment): readonly Combination[] {
   });
 }
 
-/** Reapplies the dependent defaults, which are lost when a sweep replaces a whole section. */
+/** Reapplies defaults that depend on other settings, because they're lost when a sweep replaces a whole section. */
 function withDefaults(data: unknown): unknown {
   if (!isMapping(data)) return data;
   const copy = mapValues(data, (section) => (isMapping(section) ? { ...section } : section));

@@ -1,4 +1,4 @@
-/** The type of an experiment passed to `murmuration/lab`. It has an experiment file's settings, before defaults. */
+/** Defines the type of an experiment passed to `murmuration/lab`, before defaults are applied. */
 import type * as z from 'zod';
 import type { DeepReadonly } from '../experiment/schema/sections/common.ts';
 import type { KindName, KindTypes } from '../experiment/experiment.ts';

@@ -1,9 +1,9 @@
 /** Converts an experiment name to a folder name. */
 
-/** Long enough to tell experiments apart, and short enough for every file system. */
+/** The maximum name length. It's long enough to tell experiments apart, and short enough for every file system. */
 const LENGTH_MAX = 64;
 
-/** Strips accents. If a file system or shell might reject a character, replaces it with "-". */
+/** Strips accents, and replaces characters that a file system or shell might reject with "-". */
 export function folderName(name: string): string {
   const safe = name
     .normalize('NFD')

@@ -31,7 +31,7 @@ interface Overridden {
 /** Applies `sets`, then `seed`, then `engine`. Doesn't modify `value`. */
 export function applyOverrides(value: unknown, overrides: Overrides): Overridden {
   const { sets = [], seed, engine, prefix = '--' } = overrides;
-  // Validation will reject this data outright, so there's no point in reporting problems with individual options.
+  // Skip the overrides if the experiment isn't a mapping, because validation will reject it anyway.
   const isScalar = typeof value !== 'object' && value !== undefined;
   if (isScalar || Array.isArray(value)) return { value, applied: [], issues: [] };
   const parsed = sets.map((text) => parseSet(text, prefix));
@@ -71,7 +71,7 @@ function parseSet(text: string, prefix: string): Override | ConfigIssue {
   return { source, path, value: yaml.value };
 }
 
-/** Treats `sweep.agreement.f` as the single key `agreement.f` in the `sweep` section. */
+/** Joins the path segments after `sweep`, because a swept setting such as `agreement.f` is a single key. */
 function withSweptField(path: Path | undefined): Path | undefined {
   if (path === undefined || path[0] !== 'sweep' || path.length < 3) return path;
   return ['sweep', path.slice(1).join('.')];

@@ -22,7 +22,7 @@ import { validate } from './validate.ts';
 import type { YamlSource } from './yaml-source.ts';
 import { inlineWithSweep } from './tables/swept-files.ts';
 
-// The web pages compile against declaration files, and this export gives them the types for every experiment kind.
+// Re-export the types for every experiment kind, because the web pages compile against our declaration files.
 export type * from '../kinds/registry.ts';
 
 export interface ParseOptions {
@@ -56,9 +56,9 @@ export function parseExperiment(
   if (experiment !== undefined && issues.length === 0 && unread.length === 0) {
     return { ...experiment, name: experiment.name ?? name };
   }
-  // If a data file can't be read, any other problems in the same section are just side effects.
+  // If a data file can't be read, hide the other problems in the same section, because they're just side effects.
   const sections = unread.map(({ path }) => path.slice(0, -1));
-  // The same goes for unknown nodes when the graph that defines them can't be read.
+  // If a graph file can't be read, also hide problems caused by missing nodes, because the graph defines the nodes.
   const lacksGraph = unread.some(({ path }) => path.at(-1) === 'topology');
   const others = problems.filter(
     ({ path, code }) =>

@@ -1,4 +1,4 @@
-/** Converts paths to user code. They're relative in an experiment file, but absolute in memory. */
+/** Converts the paths of user code between relative form (in an experiment file) and absolute form (in memory). */
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ExperimentConfig, KindName } from '../experiment/experiment.ts';

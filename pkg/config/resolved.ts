@@ -20,7 +20,7 @@ import type { ExperimentConfig } from '../experiment/experiment.ts';
  */
 export function resolveDraws<C extends ExperimentConfig>(config: C, drawn: RunDraws): C;
 export function resolveDraws(config: ExperimentConfig, drawn: RunDraws): object {
-  // A run is a single combination from a sweep, so drop the `sweep` section.
+  // Drop the `sweep` section, because the resolved experiment describes a single run.
   const {
     name,
     experiment,

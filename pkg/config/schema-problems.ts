@@ -35,7 +35,7 @@ function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
     const more = issue.keys.length - keys.length;
     return [
       ...keys.map((key) => unknownKey(path, key, root)),
-      ...(more === 0 ? [] : [{ path, message: `Unknown settings not listed here: ${more}.` }]),
+      ...(more === 0 ? [] : [{ path, message: `Additional unknown settings not shown: ${more}.` }]),
     ];
   }
   if (issue.code === 'invalid_union') {
@@ -121,7 +121,7 @@ function siblingAccepting(value: string, path: Path, root: unknown): string | un
     .map(pathText)[0];
 }
 
-/** People often enter a fraction as a percentage, so suggest the equivalent fraction. */
+/** Suggests the equivalent fraction if the value looks like a percentage, which is a common mistake. */
 function percentHint(issue: Issue, value: unknown): string {
   const isShare = issue.code === 'too_big' && issue.maximum === 1;
   if (!isShare || typeof value !== 'number' || value > 100) return '';

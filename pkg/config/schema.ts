@@ -109,7 +109,7 @@ export function rangeText(node: SchemaNode): string {
 
 /** Returns the branches of a union. For any other schema node, returns a list containing just that node. */
 export function branches(node: SchemaNode): readonly SchemaNode[] {
-  // A mapping can also use `oneOf` to say which keys go together, but such a mapping isn't a union.
+  // Ignore `oneOf` on a mapping, where it lists the keys that go together instead of defining a union.
   return node.anyOf ?? (node.properties === undefined ? node.oneOf : undefined) ?? [node];
 }
 

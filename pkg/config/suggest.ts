@@ -2,8 +2,8 @@
 import { closest, distance } from 'fastest-levenshtein';
 
 /**
- * Returns `; did you mean ...?` if a known name is close to `name`, or '' if none is. The limit is two edits, or a
- * third of the length of `name` if that's more.
+ * Returns `; did you mean ...?` if one of `names` is close to `name`, or '' otherwise. "Close" means an edit distance
+ * of at most 2, or a third of the length of `name` if that's more.
  */
 export function suggest(name: string, names: readonly string[], prefix = ''): string {
   if (names.length === 0) return '';

@@ -32,7 +32,7 @@ export function sweptPathProblems(experiment: Experiment): readonly Problem[] {
   return [...pathProblems(experiment), ...kindProblems(experiment), ...seedProblems(experiment)];
 }
 
-/** A sweep can't mix experiment kinds, because each kind has its own metrics and would need its own columns. */
+/** Rejects a sweep that mixes experiment kinds, because each kind has its own metrics and needs its own columns. */
 function kindProblems(experiment: Experiment): readonly Problem[] {
   return axesOf(experiment).flatMap(({ name, values }) => {
     if (name !== 'experiment' || values.every((kind) => kind === experiment.experiment)) return [];
@@ -41,7 +41,7 @@ function kindProblems(experiment: Experiment): readonly Problem[] {
   });
 }
 
-/** Seeds above the largest safe integer would collide. */
+/** Rejects a seed so large that the sweep's seeds would exceed the largest safe integer and collide. */
 function seedProblems({ seed = 0, sweep }: Experiment): readonly Problem[] {
   const repeat = sweep?.repeat ?? 1;
   if (seed <= Number.MAX_SAFE_INTEGER - (repeat - 1)) return [];

@@ -5,7 +5,7 @@ import { basename, dirname } from 'node:path';
 import { ConfigError, errorCode, errorText } from '../core/errors.ts';
 import { suggest } from './suggest.ts';
 
-/** The maximum file size. It allows for the experiment file in a run folder, where every graph edge is inlined. */
+/** The maximum file size. It's large because the experiment file saved in a run folder lists every graph edge. */
 const FILE_MIB_MAX = 128;
 const FILE_BYTES_MAX = FILE_MIB_MAX * 2 ** 20;
 

@@ -49,7 +49,7 @@ export function validate(data: unknown): Validated {
   }
   const parsed = experimentSchema.safeParse(data);
   if (parsed.success) {
-    // Rules that involve swept settings are checked per combination instead.
+    // Skip rules that involve swept settings here, because `sweepProblems` checks them for each combination.
     const replaced = axesOf(parsed.data).map(({ name }) => name);
     const problems = checkConfig(parsed.data, replaced);
     if (problems.length > 0) return { problems };

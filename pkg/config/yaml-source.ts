@@ -28,7 +28,7 @@ const ALIASES_MAX = 10_000;
  * in the thousands would overflow the stack and crash the process.
  */
 const DEPTH_MAX = 100;
-/** One syntax error makes the parser report many more, and only the first few are useful. */
+/** The maximum number of syntax errors to report. One mistake causes many errors, and only the first few help. */
 const SYNTAX_ISSUES_MAX = 5;
 
 export interface YamlSource {
@@ -46,7 +46,7 @@ const OTHER_SPACES = /[\u00a0\u2007\u202f]/g;
 
 /** Parses a single YAML document, and returns either its data or its syntax errors. */
 export function parseYaml(original: string): YamlSource | readonly ConfigIssue[] {
-  // Older Mac programs end lines with a bare \r.
+  // Normalize spaces and line endings, including the bare \r that older Mac programs write.
   const text = original.replaceAll(OTHER_SPACES, ' ').replaceAll(/\r\n?/g, '\n');
   if (isTooDeep(text)) return [{ path: '', message: 'The YAML is nested too deeply.' }];
   const lines = new LineCounter();

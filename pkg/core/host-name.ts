@@ -1,5 +1,5 @@
-/** Host names that are safe to pass to other programs, such as `ssh`. */
-/** A host name that's safe to pass to `ssh`: no shell metacharacters, and no leading hyphen, which marks an option. */
+/** Defines which host names are safe to pass to other programs, such as `ssh`. */
+/** Rejects shell metacharacters, and a leading hyphen, which `ssh` would parse as an option. */
 export const HOST_NAME = /^[A-Za-z0-9_][\w.:@-]{0,252}$/;
 
 /** Describes `HOST_NAME` for error messages. */

@@ -55,7 +55,7 @@ function diffObjects(before: JsonObject, after: JsonObject, path: string): Opera
   return operations;
 }
 
-/** JavaScript always enumerates integer keys in numeric order, regardless of insertion order. */
+/** Whether a key is an integer. JavaScript enumerates such keys in numeric order, regardless of insertion order. */
 function isIndex(key: string): boolean {
   return /^(?:0|[1-9]\d{0,8})$/.test(key);
 }

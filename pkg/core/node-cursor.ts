@@ -1,7 +1,7 @@
 /**
- * Lets a single process object simulate many nodes, one at a time. Per-node state is stored in columns (a struct of
- * arrays), and the `NodeCursor` selects the current row. Columns are contiguous in memory. With a million separate
- * objects, each nested object would cause a cache miss. A real node is the special case with one row.
+ * Lets a single process object simulate many nodes, one at a time. Each state field is an array with one entry per
+ * node, and the `NodeCursor` selects the current node. Contiguous arrays avoid the cache misses that a million separate
+ * objects would cause. Outside such simulations, a process represents one node, so each array has one entry.
  */
 import type { NodeId } from './ids.ts';
 
@@ -25,8 +25,8 @@ export function nodeCursorOf(
 /** The `NodeCursor` of a process that represents a single node. */
 export const SINGLE_NODE: Pick<NodeCursor, 'count' | 'number'> = { count: 1, number: 0 };
 
-/** Creates a preallocated, filled array. This is ten times faster than `Array.from`. */
+/** Creates an array filled with `initial`. `new Array` is ten times faster than `Array.from` for this. */
 export function column<T>(length: number, initial: T): T[] {
-  // oxlint-disable-next-line unicorn/no-new-array -- See above.
+  // oxlint-disable-next-line unicorn/no-new-array -- It's faster than `Array.from`.
   return new Array<T>(length).fill(initial);
 }

@@ -1,4 +1,4 @@
-/** Assigns request IDs and tracks pending requests. `take` returns a request once, so duplicates are ignored. */
+/** Assigns request IDs and tracks pending requests. `take` removes the request, so duplicate responses are ignored. */
 export class RequestTable<Request> {
   readonly #open = new Map<number, Request>();
   #lastId: number;

@@ -30,15 +30,15 @@ export function formatShort(value: number, digits = 4): string {
 /** Rounds up to `digits` significant digits, so that the result is still an upper bound. */
 export function formatRoundedUp(value: number, digits = 2): string {
   const rounded = Number(value.toPrecision(digits));
-  // Tolerates floating-point error: 2.00021 - 2 is slightly above 0.00021.
+  // Don't round up just because of floating-point error. For example, 2.00021 - 2 is slightly above 0.00021.
   if (!(rounded < value * (1 - 1e-9))) return formatShort(rounded, digits);
   const unit = 10 ** (Math.floor(Math.log10(value)) - digits + 1);
   return formatShort(rounded + unit, digits);
 }
 
 /**
- * Formats the number between `low` and `high` that has the fewest digits. This number stands in for values that are too
- * close together to list, and is within `high - low` of each value. If `low` equals `high`, `low` is rounded instead.
+ * Formats the number with the fewest digits between `low` and `high`. Use it to summarize values that are too close
+ * together to list. The result is within `high - low` of each value. If `low` equals `high`, `low` is rounded instead.
  * @param resolution The smallest difference that must remain visible, such as epsilon.
  */
 export function shortestBetween(low: number, high: number, resolution = 0): string {

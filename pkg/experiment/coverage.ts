@@ -22,9 +22,9 @@ export type GivenBounds = { readonly [Name in keyof FaultBounds | 'copies']?: nu
 export interface Coverage extends FaultBounds {
   readonly nodes: number;
   readonly requests: number;
-  /** Links delivered messages in order. */
+  /** Whether links delivered messages in order. */
   readonly ordered: boolean;
-  /** Any message could be lost. */
+  /** Whether the model checker tried losing messages. */
   readonly loss: boolean;
   /** The cap on how many copies of a resent message can be in flight. Absent if no node reached the cap. */
   readonly copies?: number;

@@ -1,6 +1,6 @@
 /**
- * Allocates a custom protocol's budget of f faulty nodes. Byzantine nodes, `faults.plan`, and `faults.schedule` come
- * first, followed by `faults.random.crashes` and then `faults.crash`. Restarts don't count.
+ * Allocates a custom protocol's budget of f faulty nodes. Byzantine nodes, `faults.plan`, and `faults.schedule` have
+ * priority. Any remaining budget goes to `faults.random.crashes` and then to `faults.crash`. Restarts don't count.
  */
 import type { CrashPoint } from '../core/crash-point.ts';
 import { compareNodeIds, type NodeId } from '../core/ids.ts';
@@ -26,7 +26,7 @@ export function roomForCrashes(experiment: Experiment): number {
   return Math.max(0, Math.min(spare, honest - dead - 1, honest - sizeOf(kills)));
 }
 
-/** Returns the crashes that send counts trigger. They come from `faults.plan` or are picked at random within budget. */
+/** Returns the crashes that occur after a set number of sends, either from `faults.plan` or chosen at random. */
 export function sendCountCrashes(
   schedule: readonly ScheduledFault[],
   experiment: Experiment,

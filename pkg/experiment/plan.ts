@@ -15,7 +15,7 @@ import type { ValueJson } from '../algorithms/agreement/arithmetic.ts';
 import type { NodeId } from '../core/ids.ts';
 import { randomCrashPlan } from '../faults/crash-plan.ts';
 
-/** Everything that a node needs to know about the experiment. It's the same for every node in a run. */
+/** The experiment details that are sent to the nodes. Every node in a run gets the same setup. */
 export interface RunSetup<P extends ExperimentPlan = ExperimentPlan> {
   readonly plan: P;
   readonly network: NetworkFaults;

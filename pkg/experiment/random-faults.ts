@@ -28,7 +28,7 @@ const SHORTEST_MS = 1;
 /** The length of the shortest window for a cluster of faults, as a fraction of `forMs`. */
 const BURST_SHARE_MIN = 0.03;
 
-/** For each activity, the fraction of restarts that it triggers. The remaining restarts happen at a fixed time. */
+/** The fraction of restarts triggered by each kind of node activity. The remaining restarts happen at a fixed time. */
 const ACTIVITY_SHARES: readonly (readonly [NodeActivity, number])[] = [
   ['send', 0.2],
   ['turn', 0.3],
@@ -39,7 +39,7 @@ const ACTIVITY_SHARES: readonly (readonly [NodeActivity, number])[] = [
 /** The fraction of network splits that start only when a node emits an event, such as winning an election. */
 const WAITING_SHARE = 0.8;
 
-/** How long a fault waits for an activity before it starts anyway. */
+/** How long a fault waits for the node activity that triggers it. After this time, the fault starts anyway. */
 export const WAIT_MS_MAX = 1000;
 
 /** The period in which random faults start. */
@@ -178,7 +178,7 @@ export function drawFaults(
     .toSorted((a, b) => startMs(a) - startMs(b));
 }
 
-/** Without `forMs`, the window is clipped to the end of the run, so that all faults start during the run. */
+/** Returns the period in which faults start. Unless `forMs` is set, the period is cut off at the end of the run. */
 function windowOf({ fromMs, forMs }: RandomFaults, lengthMs: number): Window {
   const leftMs = lengthMs - fromMs;
   if (forMs !== undefined || leftMs < 0 || leftMs >= WINDOW_MS)
@@ -248,7 +248,7 @@ export function scheduleEntryOf(fault: ScheduledFault): ScheduleEntry {
   };
 }
 
-/** Picks `size` nodes at random. Each node gets a number from its own stream, and the lowest numbers win. */
+/** Picks `size` nodes at random. Each node gets a number from its own stream, and the lowest numbers are picked. */
 export function drawNodes(ids: readonly NodeId[], size: number, random: Random): readonly NodeId[] {
   return ids
     .map((id) => ({ id, key: random.fork(id).float() }))

@@ -28,11 +28,11 @@ import { valueAt } from './schema/problem.ts';
  * Returns a valid experiment's schedule with all nodes resolved: one fault per entry, in order, followed by the faults
  * from `faults.random`.
  *
- * For each entry, every node gets a number from its own random stream, and the lowest numbers win. As a result, adding
- * an entry doesn't affect other choices, and a new node can only displace one chosen node. An entry's stream is named
- * after its fault type and its position among entries of that type. Only crashes depend on each other: they skip nodes
- * that already fail permanently (Byzantine nodes, `faults.plan`, and other crash entries), so that the requested number
- * of nodes actually crash.
+ * To choose an entry's nodes, we give every node a number from its own random stream and take the lowest numbers. As a
+ * result, adding an entry doesn't affect other choices, and adding a node replaces at most one chosen node. An entry's
+ * stream is named after its fault type and its position among entries of that type. Only crashes depend on each other:
+ * they skip nodes that already fail permanently (Byzantine nodes, `faults.plan`, and other crash entries), so that the
+ * requested number of nodes actually crash.
  *
  * @param random The run's root stream.
  * @param lengthMs See `drawFaults`.

@@ -1,6 +1,6 @@
 /**
- * A Byzantine node, implemented as a decorator that rewrites the messages of an honest process. The wrapped process is
- * unaware of this, so every strategy works with any protocol that has a lens.
+ * A Byzantine node, implemented as a decorator that rewrites the messages of an unmodified honest process. Every
+ * strategy therefore works with any protocol that provides a `Lens` for reading and editing its messages.
  *
  * In synchronous models, the node is a rushing adversary, because the strongest adversary sends last. It withholds its
  * messages for a round until it has heard from every honest node, or until the wrapped process moves on. In
@@ -22,7 +22,7 @@ import type { Lens } from './lens.ts';
 /**
  * When a Byzantine node sends its messages for a round. With `at-once`, it doesn't wait. Otherwise, it waits to hear
  * from every honest node, for up to half of the round (`in-round`) or until the wrapped process is two rounds ahead
- * (`last`). If an honest node stays silent, the Byzantine node stops waiting for it until it sends again.
+ * (`last`). If an honest node stays silent, later rounds don't wait for that node until it sends again.
  */
 export type SendTiming = 'at-once' | 'in-round' | 'last';
 
@@ -46,8 +46,8 @@ interface LiarOptions<M, V> extends Pick<
 type Send<M> = Extract<Effect<M>, { kind: 'send' }>;
 
 /**
- * The timer that stops a rushing node from waiting. It fires halfway through the wrapped process's timeout. Messages
- * that haven't arrived by then probably never will, and there's still time for the node's own messages to arrive.
+ * The timer that limits how long a Byzantine node waits for honest messages. It fires halfway through the wrapped
+ * process's timeout, when missing messages are unlikely to arrive but the node's own can still arrive in time.
  */
 const DEADLINE_TIMER = 'liar-latest';
 

@@ -15,7 +15,7 @@ export class Knowledge<V> {
   /** The inputs of honest nodes that have no edge to this node. This node never learns their later values. */
   readonly unheard: ReadonlyMap<NodeId, V>;
 
-  /** @param correct The honest nodes that send to this node. Byzantine nodes know which nodes are Byzantine. */
+  /** @param correct The honest nodes that send to this node. We assume that the adversary can tell who is honest. */
   constructor(
     correct: readonly NodeId[],
     numbers: Numbers<V>,

@@ -18,7 +18,7 @@ export interface Numbers<V> {
   readonly toNumber: (value: V) => number;
 }
 
-/** The value that a message says its sender has. */
+/** A sender's current value, as stated in one of its messages. */
 export interface Claim<V> {
   /**
    * The protocol step that the claim belongs to. A node that sends a message for a step has completed all earlier
@@ -58,7 +58,7 @@ export interface Lens<M, V> {
   isInitOrEcho?(body: M): boolean;
   /** Returns the broadcast's origin if this is a READY message (the last phase of reliable broadcast). */
   readyOriginOf?(body: M): NodeId | undefined;
-  /** Returns the nodes that a report lists. The sender claims to have their values. Undefined for other messages. */
+  /** Returns the nodes whose values the sender of a witness report claims to have. Undefined for other messages. */
   reported?(body: M): readonly NodeId[] | undefined;
   /** Returns a copy of the report with a different list of nodes. */
   report?(body: M, nodes: readonly NodeId[]): M;

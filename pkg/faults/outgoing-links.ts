@@ -34,7 +34,7 @@ export class RuleLists implements OutgoingLinks {
   }
 }
 
-/** Returns the links from one node to `ids`, with faults as in `linkRules`. Undefined if no link has any rules. */
+/** Applies the faults from `linkRules` to the links from one node to `ids`. Returns undefined if there are no rules. */
 export function networkLinks(
   faults: NetworkFaults,
   random: Random,
@@ -61,8 +61,8 @@ interface SharedRuleLinksParts {
   /** The label of each rule's random stream. */
   readonly labels: readonly string[];
   /**
-   * The generator that all links share. Before each use, we load the link's random stream into it. This is the only
-   * state that a shared rule can have.
+   * The generator that all links share. Before each use, we load the link's random stream into it. Shared rules must
+   * not keep any other state.
    */
   readonly cursor: Random;
   readonly random: Random;

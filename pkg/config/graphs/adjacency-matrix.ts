@@ -29,8 +29,8 @@ export function resemblesMatrix(rows: readonly Row[]): boolean {
   const width = usualWidth(body);
   const entries = body.flatMap(({ cells }) => cells.slice(1));
   if (width < 3 || body.length < 2) return false;
-  // If several cells aren't matrix entries, this could still be a matrix with an extra column of text. In that case,
-  // every row would contain a 0 from the diagonal.
+  // Several cells aren't valid entries, but this could still be a matrix with an extra column of text. If so, every
+  // row contains a 0, because the diagonal is all zeros.
   if (entries.filter((cell) => !isEntry(cell)).length > 1)
     return (
       body.length > 2 &&
@@ -42,7 +42,7 @@ export function resemblesMatrix(rows: readonly Row[]): boolean {
       )
     );
   const isSquarish = Math.abs(body.length - width) <= 1;
-  // A header or row labels would shift the diagonal, and a label can be two words.
+  // Look for the diagonal at several offsets, because a header or row labels (of one or two words) shift it.
   const hasZeroDiagonal = (width > 4 ? [-1, 0, 1, 2] : [-1, 0, 1]).some((shift) => {
     const zeros = body.filter(({ cells }, i) => isZero(cells[i + shift]));
     return zeros.length >= Math.max(isSquarish ? 2 : 3, Math.min(body.length, width) - 1);
@@ -55,7 +55,7 @@ export function resemblesMatrix(rows: readonly Row[]): boolean {
   );
 }
 
-/** Each nonzero entry is an edge from its row to its column. */
+/** Converts a matrix to a graph. A nonzero entry in row i and column j is an edge from node i to node j. */
 export function graphOfMatrix(
   { titles, entries }: Pick<Matrix, 'titles' | 'entries'>,
   { directed, reversed, format }: GraphOptions,

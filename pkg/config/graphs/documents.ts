@@ -40,7 +40,7 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
       ? [edge['source'] ?? edge['from'], edge['target'] ?? edge['to']]
       : [edge].flat();
   });
-  // Older versions of D3 refer to nodes by index.
+  // Detect endpoints that are indexes into the node list, which is how older versions of D3 refer to nodes.
   const arePlaces =
     known.size > 0 &&
     ends.some(([from, to]) =>
@@ -117,7 +117,6 @@ export function readGml(text: string, options: GraphOptions): NamedGraph {
 
 /** Reads GraphML or GEXF. Both use the same elements for nodes and edges. */
 export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
-  // Load the parser only when it's needed.
   const { parser }: typeof sax = createRequire(import.meta.url)('sax');
   const xml = parser(true);
   const graph = new GraphBuilder();

@@ -18,7 +18,7 @@ const SYMBOL = /--|->|[{}[\]=;,:+]/y;
 const WORD = /[a-z_\u0080-\uffff][\w\u0080-\uffff]*|-?(?:\.\d+|\d+(?:\.\d*)?)/iy;
 const KEYWORD = /^(?:strict|graph|digraph|subgraph|node|edge)$/i;
 
-/** Matches the rest of `{a b c}`. The nodes in such a list are numbered in the order that their edges appear. */
+/** Matches a plain node list such as `{a b c}`, after its `{`. Its nodes are numbered as their edges are added. */
 const PLAIN_LIST = /(?:"[^"\\]*"|-(?![->])|[^{}[\]=<>/#"-]){0,100000}\}/y;
 
 class DotTokens {
@@ -124,7 +124,7 @@ class DotTokens {
   }
 }
 
-/** The context that a graph or subgraph provides to its statements. */
+/** The state shared by the statements in one graph or subgraph. */
 interface Scope {
   /** The default `dir` attribute for edges. */
   direction: string | undefined;

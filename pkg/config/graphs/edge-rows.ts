@@ -11,16 +11,16 @@ import {
   type Table,
 } from '../tables/rows.ts';
 
-/** Unlike in a table, `#1 2` is a comment, because that's how people disable an edge. */
+/** Matches a comment. Unlike the table reader, we treat `#1 2` as a comment, because that's how to disable an edge. */
 const COMMENT = /^\s*(?:#(?!N\/A|[A-Z/0]+[!?])|%|\/\/)[#%/]*/;
 const ARROW = / (?:<?-*>|--) |<?-+>|<>|--/;
 const ARROW_OR_SPACE = /\s*(?:<?-+>|<>|--)\s*|\s+(?:<?>\s+)?/;
-/** Matches NetworkX attributes, a comment, or a final semicolon. It also matches quoted text, but only to skip it. */
+/** Matches trailing NetworkX attributes, comments, and semicolons. Quoted text is captured so that it can be kept. */
 const TRAILER = /("[^"]*")|[\s,;]\{.*|\s# .*|;\s*$/g;
 /** `a: b, c` and `a: [b, c]` list the neighbors of a. */
 const NEIGHBOR_LIST = /^\s*(?:"[^"]*"|[^\s,;"]+):(?:\s|$)/;
 const LIST_SEPARATOR = /(?::(?=\s|$)|[\s,;[\]])+/;
-/** NumPy writes 12 as 1.200e+01, and pandas as 12.0. */
+/** Matches an integer written as a decimal. For example, NumPy writes 12 as 1.200e+01, and pandas writes 12.0. */
 const WHOLE_DECIMAL = /^\d+\.(?:0+|\d+e\+\d+)$/;
 const SAMPLE_LINES = 200;
 
@@ -36,8 +36,8 @@ export function edgeTable(text: string, given?: Delimiter): Table {
   const hasArrows =
     2 * sample.filter((line) => cellsIn(line.text, ARROW).length > 1).length >= sample.length;
   const [likely] = delimitersOf({ content: sample, comments });
-  // If every line starts with two space-separated node numbers, split on spaces. In `1 2 0,5`, the comma is a decimal
-  // mark.
+  // If every line starts with two space-separated node numbers, split on spaces. This keeps us from splitting a line
+  // such as `1 2 0,5` at its decimal comma.
   const isNumbered = sample.every((line) => /^\s*n?\d+ +n?\d+\b/.test(line.text));
   const delimiter =
     given ?? (isNumbered || likely === undefined || likely === 'none' ? 'space' : likely);

@@ -31,7 +31,7 @@ const BEGINNING_CHARS = 16_384;
 /** @param file The file name, whose extension can imply a format. */
 export function graphIn(text: string, file: string, options: GraphOptions): NamedGraph {
   const beginning = text.trimStart().slice(0, BEGINNING_CHARS);
-  // An array of numbers is a matrix or a list of pairs, whether or not it's valid JSON.
+  // Pass an array of numbers (a matrix or a list of pairs) to the line reader, because it may not be valid JSON.
   if (isArrayText(text) && !/["{]/.test(text)) return readLines(text, options);
   const read = beginsAsDot(text)
     ? readDot

@@ -16,7 +16,7 @@ export function readMatrixMarket(text: string, { directed = false }: GraphOption
     throw new DataFileError(`Dense Matrix Market files aren't supported. Use "coordinate" format.`);
   }
   const { rows, comments } = edgeTable(text);
-  // The size line is sometimes commented out so that other programs can read the file as an edge list.
+  // Look for the size line in the comments too. Some files comment it out so that they can be read as edge lists.
   const hidden = comments.findLast(
     ({ cells }) => isSquareSize(cells) && Number(cells[2]) === rows.length,
   );

@@ -26,7 +26,7 @@ import { findSummary, isSummaryTitle, summaryColumn } from './summaries.ts';
 
 export interface Column {
   readonly values: readonly unknown[];
-  /** The other columns (or the header, when reading a row). One of these lists might hold the node names. */
+  /** Lists that might hold the node names: the other columns, or the header if the values came from a row. */
   readonly labels: readonly (readonly string[])[];
   /** Where the values were found, and what was skipped. */
   readonly place: string;
@@ -150,7 +150,7 @@ function mayBeHeader({ cells }: Row): boolean {
   return filledWidth(cells) > 1;
 }
 
-/** Whether the delimiter could be a decimal comma, as in `a,21,5`. Only the header can rule that out. */
+/** Whether splitting on commas may have split a decimal number, as in `a,21,5`. Only a header can rule that out. */
 function maySplitNumbers(body: readonly Row[], { delimiter }: Table): boolean {
   return delimiter === 'comma' && body.some(({ text }) => /(?:^|[,\s])-?\d+,\d+(?:,|$)/.test(text));
 }
@@ -228,7 +228,7 @@ interface ColumnPosition {
 function columnTitled({ rows, comments }: Table, title: string): ColumnPosition {
   const wanted = title.trim().replace(/^[#%]\s*/, '');
   const firstData = rows.find(({ cells }) => cells.some(isNumber))?.line ?? 0;
-  // NumPy and gnuplot write the header as a comment.
+  // Search the comments above the data too, because NumPy and gnuplot write the header as a comment.
   const candidates = [...rows, ...comments.filter(({ line }) => line < firstData).toReversed()];
   for (const key of [(cell: string) => cell, (cell: string) => cell.toLowerCase()]) {
     const isWanted = (cell: string): boolean => key(cell.replace(/^[#%]\s*/, '')) === key(wanted);
@@ -275,8 +275,8 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
   const numeric = [...counts.keys()].filter(
     (place) => 2 * (counts[place] ?? 0) >= most && !(place === 0 && table.rowLabels === true),
   );
-  // If the only numeric column just numbers the rows, the user probably meant another column. We wouldn't recognize
-  // that column as numeric if some of its values have units or are missing.
+  // If the only numeric column holds row numbers, look for the column that the user probably meant. That column may
+  // have been missed above because some of its values have units or are missing.
   const body = rows.filter(({ cells }) => isNumber(cells[0]));
   const meant = [...counts.keys()].find(
     (place) =>
@@ -319,8 +319,8 @@ function numericHeader({ rows, header }: Table): Row | undefined {
   const next = below[0];
   if (head === undefined || next === undefined) return undefined;
   const [corner = '', ...titles] = head.cells;
-  // pandas labels unnamed columns 0, 1, 2, and so on. In a one-column file, we only suspect that a leading 0 is a
-  // header if none of the values below it are integers.
+  // A first row of 0, 1, 2, ... may be the default header that pandas writes. In a one-column file, treat a leading 0
+  // as ambiguous only if none of the values below it are integers.
   if (
     corner === '0' &&
     countsUp(head.cells) &&

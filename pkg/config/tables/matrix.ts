@@ -33,7 +33,7 @@ export interface Matrix {
 
 export type MatrixUse = 'delays' | 'weights' | 'graph';
 
-/** For each matrix type, `other` matches valid non-numeric entries, and `zero` matches off-diagonal stand-ins for 0. */
+/** For each matrix type, `other` matches valid non-numeric entries, and `zero` matches cells that can mean 0. */
 const ENTRIES: Readonly<Record<MatrixUse, { readonly other?: RegExp; readonly zero?: RegExp }>> = {
   delays: {},
   weights: { other: /^-?\d+ ?\/ ?[1-9]\d*$|%$/, zero: /^-?$/ },
@@ -114,7 +114,7 @@ function cropped(table: Table): {
   const start = table.rows.findIndex(({ cells }) => cells.length > 1 && cells.some(isMatrixEntry));
   if (start < 0) return { header: undefined, rows: [] };
   const above = table.rows.slice(0, start);
-  // MATLAB prints `A =` above a matrix.
+  // Find the header row, skipping the `A =` line that MATLAB prints above a matrix.
   const index = above.findLastIndex((row) => titleCount(row) > 1 && row.cells.at(-1) !== '=');
   const rows = table.rows.slice(index < 0 ? start : index + 1);
   const size = above.at(-1);
@@ -126,7 +126,7 @@ function cropped(table: Table): {
   const namesRows = (row: Row): boolean =>
     row.cells.some((cell) => labels.has(cell) && !isNumber(cell));
   const comment = table.comments.findLast(({ line }) => line < (rows[0]?.line ?? 0));
-  // NumPy writes its header as a comment, but most comments are prose rather than headers.
+  // Accept a comment as the header (which is how NumPy writes it), unless the comment looks like ordinary prose.
   const isCommentedHeader =
     comment !== undefined &&
     (table.header === true ||
@@ -284,7 +284,7 @@ function entriesOf(
       cells.every((cell, j) => Math.sign(j - i) !== side || cell === ''),
     ),
   );
-  // A blank probably means a forgotten entry, not 0, if it's the only blank or if the file writes out its zeros.
+  // Decide whether a blank cell means 0. It's probably a mistake if it's the only blank or the file has explicit zeros.
   const standsForZero = (cell: string, i: number, j: number): boolean => {
     if (i === j && isMissingValue(cell) && (hasNoDiagonal || use === 'graph')) return true;
     if (!hasBlanks || zero?.test(cell) !== true) return false;
@@ -337,7 +337,7 @@ function isZero(cell: string): boolean {
   return roughValue(cell) === 0 || /^(?:0%|false)$/i.test(cell);
 }
 
-/** R replaces punctuation in column names, and puts a V or an X before numbers. */
+/** Normalizes a name for matching, because R replaces punctuation in column names and prefixes numbers with V or X. */
 function looseName(name: string): string {
   return name.toLowerCase().replaceAll(/^[vx](?=\d)|[^\p{L}\d]/gu, '');
 }

@@ -28,7 +28,7 @@ const MISSING = /^(?:nan|na|#?n\/a|#[A-Z/0]+[!?]|null|none|nil|missing|err(?:or)
 /** Converts a cell to JavaScript number notation. Returns undefined if it isn't a number with this decimal mark. */
 export function standardNumber(cell: string, mark: DecimalMark): string | undefined {
   if (PLAIN[mark].test(cell)) return cell;
-  // A leading $ or £ implies English notation.
+  // Rule out a decimal comma, because amounts that start with $ or £ use a decimal point.
   if (mark === ',' && /^-?[$\u00a3]/.test(cell)) return undefined;
   const match = NUMBER[mark].exec(cell.replace(/^[\u2212\u2013]/, '-').replace(CURRENCY, ''));
   if (match === null) return undefined;
@@ -105,7 +105,7 @@ export function decimalMarkOf(numbers: readonly Cell[], table: Table): DecimalMa
   const isCertain =
     grouped === undefined
       ? elsewhere !== undefined || (currencies.size === 0 && !mixesPrecisions(numbers))
-      : // Some numbers seem to use the other mark to group thousands. If all have three decimals, that may be a typo.
+      : // Some numbers seem to group thousands with the other mark, but it may be a typo if all have three decimals.
         [...points, ...commas].some(({ text }) => !/^[+-]?\d+[.,]\d{3}$/.test(text)) ||
         (shown === undefined && elsewhere === conventional);
   const doubtful = grouped ?? open[0];
@@ -130,7 +130,7 @@ function markShownBy({ rows }: Table): DecimalMark | undefined {
   return other === undefined ? only : undefined;
 }
 
-/** Whether the cells mix forms like 1.500 and 950. That suggests a thousands separator, or 950 would be 950.000. */
+/** Whether the cells mix forms like 1.500 and 950. If the point were a decimal mark, we'd expect 950.000. */
 function mixesPrecisions(numbers: readonly Cell[]): boolean {
   return [/[.,]\d\d0$/, /^-?[1-9]\d*$/].every((form) =>
     numbers.some(({ text }) => form.test(text)),

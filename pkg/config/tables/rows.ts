@@ -36,7 +36,7 @@ export interface Table extends FileLayout {
   readonly comments: readonly Row[];
 }
 
-/** In order of precedence. Tab-separated cells may contain commas, but comma-separated cells don't contain tabs. */
+/** Delimiters in order of precedence. Tabs come before commas, because tab-separated cells may contain commas. */
 const SEPARATORS: Readonly<Record<Delimiter, string | RegExp>> = {
   tab: '\t',
   semicolon: ';',
@@ -46,11 +46,11 @@ const SEPARATORS: Readonly<Record<Delimiter, string | RegExp>> = {
   none: '\n',
 };
 
-/** Spreadsheet errors such as `#N/A` and `#DIV/0!` aren't comments, and neither is the name `#1`. */
+/** Matches a comment marker, but not spreadsheet errors (`#N/A`, `#DIV/0!`) or names such as `#1`. */
 const COMMENT = /^\s*(?:#(?!N\/A|[A-Z/0]+[!?]|\d)|%|\/\/)[#%/]*/;
 /** A quoted cell, or a tuple as NetworkX writes it. */
 const ENCLOSED = /(?<![\p{L}\d])"[^"]*(?:""[^"]*)*"|\([^()]*\)/gu;
-/** Stands in for enclosed text while a line is split. */
+/** A placeholder that hides quoted cells and tuples while a line is split. */
 const MASK = '\u{E000}';
 /** The number of lines sampled to rule out delimiters. The remaining candidates are tried on the whole file. */
 const SAMPLE_LINES = 200;
@@ -144,7 +144,7 @@ export function splitLines(
 export const CORNER =
   /^(?:time(?:stamp)?|date(?:time)?|day|year|id|sensor|station|node|name|index)?$/i;
 
-/** R and pandas don't name the row label column, so the header is one cell shorter than the data rows. */
+/** Whether the header has no cell above the row labels, which is how R and pandas write tables. */
 function lacksCorner({ cells }: Row, body: readonly Row[], layout: FileLayout): boolean {
   if (cells.length !== usualWidth(body) - 1) return false;
   if (layout.rowLabels !== undefined) return layout.rowLabels;
@@ -168,7 +168,7 @@ export function isSpaced({ delimiter }: FileLayout): boolean {
 export function delimitersOf({ content }: Lines): readonly Delimiter[] {
   const head = { content: content.slice(0, SAMPLE_LINES), comments: [] };
   const start = head.content.findIndex(({ text }) => /(?:^|[\s,;"])[-+.]?\d/.test(text));
-  // Whitespace around a lone number may indicate an empty column. Around any other line, whitespace is padding.
+  // Trim padding from each line, unless the line is a lone number, where whitespace may indicate an empty column.
   const sample = head.content
     .slice(Math.max(0, start))
     .map(({ text }) => (isNumber(text.trim()) ? text : text.trim()));
@@ -212,7 +212,7 @@ export function hasHeader({ rows, comments, delimiter }: Table): boolean {
   const first = rows[index];
   if (first === undefined) return false;
   const comment = comments.findLast(({ line }) => line < first.line);
-  // Most comments are prose, which may happen to split into the right number of cells.
+  // Ignore a comment that looks like prose, because it could split into the right number of cells by coincidence.
   const isProse = (delimiter === 'none' ? /\S \S/ : /[,;] /).test(comment?.text ?? '');
   const above = index > 0 || isProse || comment === undefined ? rows.slice(0, index) : [comment];
   const width = usualWidth(rows.slice(index));

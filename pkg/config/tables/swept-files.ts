@@ -1,4 +1,4 @@
-/** Reads the data files that a sweep's values refer to. Doing this up front means combinations need no file access. */
+/** Reads the data files that a sweep refers to up front, so that expanding the sweep needs no file access. */
 import { mapValues } from '../../core/maps.ts';
 import { parsePath, setAt } from '../overrides.ts';
 import { isMapping, isUnder, valueAt, type Problem } from '../../experiment/schema/problem.ts';

@@ -65,7 +65,7 @@ export function durationOf(entry: ScheduleEntry): number | undefined {
   return 'forMs' in entry ? entry.forMs : undefined;
 }
 
-/** Whether an action loses messages. A pause only delays messages. A restart loses those sent to the old process. */
+/** Whether an action can lose messages. A restart loses messages sent to the old process, but a pause loses none. */
 export function losesMessages(action: ScheduledAction): boolean {
   const { kind } = action;
   if (kind === 'cut') return action.edges !== 0;

@@ -12,7 +12,7 @@ export const ADD_ENTRY = 'add entries to faults.schedule';
 /** Returns the hint for a fault type that `faults.random` can generate. */
 export function addRandom(config: Pick<CommonExperiment, 'faults'>, kind: CountedFault): string {
   const random = randomFaultsOf(config);
-  // Suggest `all` unless it's already set or this type's own count overrides it. Each seed skips some types in `all`.
+  // Suggest `all` unless it or this type's own count is already set. Raising `all` would still skip types at random.
   const isLeftOut = random?.[kind] !== undefined || (random?.all ?? 0) > 0;
   return `--set faults.random.${isLeftOut ? kind : 'all'}=5`;
 }
@@ -29,7 +29,7 @@ export function raiseF({ experiment }: Pick<Experiment, 'experiment'>): string {
 }
 
 export function addCrashes(config: Experiment): string {
-  // If `faults.plan` is set, even to an empty list, no random crashes are generated.
+  // Suggest editing `faults.plan` if it's set, because even an empty plan turns off random crashes.
   const isPlanned = config.faults.plan !== undefined;
   return addFaulty(
     config,

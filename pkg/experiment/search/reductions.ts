@@ -95,7 +95,7 @@ function* fewerNodes<C extends CommonExperiment>(config: C): Generator<C, void> 
   for (let size = Math.floor(ids.length / 2); size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < ids.length; from += size) {
       const keep = new Set(ids.toSpliced(from, size));
-      // Many protocols hang without a peer, which would be a different failure from the one we're shrinking.
+      // Keep at least two nodes, because many protocols hang without a peer, and that would be a different failure.
       if (keep.size < 2 && config.experiment === 'protocol') continue;
       for (let less = 0; less <= Math.min(f, size); less++)
         yield restrictToNodes(config, keep, f - less);
@@ -145,7 +145,7 @@ function withSchedule<C extends CommonExperiment>(
   return { ...config, faults: { ...config.faults, schedule } };
 }
 
-/** Different seeds produce different message orders. */
+/** Extra seeds to try with each candidate, because the failure may depend on a particular message order. */
 const OTHER_SEEDS = [1, 2, 3, 4, 5] as const;
 
 /** Extends a reduction so that each of its candidates is also tried with other seeds. */

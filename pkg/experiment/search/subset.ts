@@ -17,7 +17,7 @@ import { isArray } from '../../core/json.ts';
 
 /**
  * Rewrites an experiment to list its nodes, their regions, and its Byzantine nodes by ID. Random streams are named
- * after IDs, so removing a node afterward doesn't affect the others.
+ * after IDs, so removing a node afterward doesn't change the random choices of the remaining nodes.
  * @param config An experiment whose inputs have already been generated.
  */
 export function withExplicitNodes<C extends CommonExperiment>(config: C): C;

@@ -18,7 +18,7 @@ export interface ExportShape {
   readonly unsupported?: readonly string[];
 }
 
-/** Cached exports. A search plans thousands of runs, and each evaluation of a bundle starts a watchdog thread. */
+/** Caches exports, because a search plans thousands of runs and each bundle evaluation starts a watchdog thread. */
 const evaluated = new WeakMap<Realm, Readonly<Record<string, unknown>>>();
 
 /**
@@ -41,7 +41,7 @@ export function exportsOf(
     throw protocolError(`${where ?? file}: ${text}`);
   }
   const known = [...handlers, ...others];
-  // If the export is a class instance, its methods are inherited and `Object.keys` misses them.
+  // Look up known names directly, because `Object.keys` misses inherited methods if the export is a class instance.
   const inherited = [...known, ...(shape.unsupported ?? [])].filter((name) => name in parts);
   const names = [...new Set([...Object.keys(parts), ...inherited])];
   for (const name of names) {

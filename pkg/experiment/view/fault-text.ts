@@ -35,7 +35,7 @@ const NAMES_MAX = 6;
 /**
  * Describes a `fault` record, such as `2.0 s: n2 is paused`, naming only the nodes that it actually affects. Returns
  * undefined for other records, or if nothing changes.
- * @param timeline Must have read the trace up to this record.
+ * @param timeline The run's timeline, which must already include this record.
  */
 export function faultText(record: TraceRecord, timeline: Timeline): string | undefined {
   const fact = record.kind === 'fault' ? MASTER_FACTS.read(record) : undefined;
@@ -71,8 +71,8 @@ function changesNode(
   if (timeline.isDead(id)) return false;
   if (begins || kind === 'cut') return true;
   const spans = timeline.disturbances.filter((it) => it.kind === kind && it.nodes.includes(id));
-  // Report the end only if the node's last fault of this kind ends now. Another fault may still be in effect, or a
-  // restart may have ended this one early.
+  // Report the end only if the node's last fault of this kind ends now. Otherwise, another fault is still in effect,
+  // or a restart already ended the fault.
   return spans.length === 0 || Math.max(...spans.map(({ to }) => to)) === atMs;
 }
 

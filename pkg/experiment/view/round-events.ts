@@ -11,7 +11,7 @@ import { numberOf, formatShort } from '../../core/rounding.ts';
 import { indicesById, roundPageMs } from './time-axis.ts';
 import type { ReceivedValueJson } from '../../algorithms/agreement/facts.ts';
 
-/** Longer round numbers do not fit inside a marker. */
+/** The maximum number of digits in a round number that fits inside a marker. */
 const LABEL_CHARS_MAX = 2;
 
 /** The default number of digits. More are shown if they're needed to tell values apart. */

@@ -48,7 +48,7 @@ export function statesFigures(
 
 function cellsOf(field: Field, format: Format): readonly string[] {
   const [path, values] = field;
-  // Rounding must not hide a difference.
+  // If formatting would round different values to the same text, show the raw JSON instead.
   const looksEqual = !hasConflict([path, values.map((value) => value && format(value))]);
   const text = looksEqual && hasConflict(field) ? JSON.stringify : format;
   return [

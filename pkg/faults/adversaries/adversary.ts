@@ -10,8 +10,8 @@ import type { Lens, LensFeature } from '../lens.ts';
 import type { SchedulerName } from './names.ts';
 
 /**
- * The two groups of nodes that an adversary tries to keep apart, each sorted by ascending input. A node doesn't have to
- * be on either side, and Byzantine nodes are included only if their strategy needs every node to have a side.
+ * The two groups of nodes (sides) that an adversary tries to keep from converging, each sorted by ascending input. A
+ * node can be on neither side. Byzantine nodes are included only if their strategy needs every node to have a side.
  */
 export interface Sides {
   readonly low: readonly NodeId[];
@@ -27,7 +27,7 @@ export interface AdversaryContext<M, V> {
   readonly correct: readonly NodeId[];
   /** The Byzantine nodes, including this one. */
   readonly liars: readonly NodeId[];
-  /** The range of the honest inputs. The adversary knows it up front, before receiving any messages. */
+  /** The range of the honest inputs. It's available to the adversary before any messages arrive. */
   readonly inputs: { readonly min: V; readonly max: V } | undefined;
   /** Fixed sides for the whole run. If undefined, strategies that need sides derive them from the latest values. */
   readonly sides: Sides | undefined;
@@ -65,8 +65,8 @@ export interface ByzantineStrategy extends Documented {
   /** Set if the strategy never sends a wrong value, which makes it an omission fault. */
   readonly truthful?: true;
   /**
-   * `symmetric` means that all nodes receive the same value, and `benign` that no node receives one. If unset, values
-   * can differ.
+   * `symmetric` means that all nodes receive the same value, and `benign` means that no node receives a value. If
+   * unset, different nodes can receive different values.
    */
   readonly symmetry?: 'symmetric' | 'benign';
   /** Set if some nodes can receive a value while others receive nothing. */
@@ -86,7 +86,7 @@ export interface ByzantineStrategy extends Documented {
 /** The information available to a scheduler. It doesn't change during a run. */
 export interface SchedulerContext {
   readonly sides: Sides;
-  /** The number of nodes that an honest node can't afford to wait for. */
+  /** The number of faults tolerated. An honest node finishes a round without waiting for this many nodes. */
   readonly f: number;
   /** The node that `slow-node` slows down. */
   readonly node: NodeId | undefined;

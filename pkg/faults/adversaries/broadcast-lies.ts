@@ -20,7 +20,7 @@ export const broadcastSplit: ByzantineStrategy = {
   }),
 };
 
-/** Misreports which broadcasts it has delivered. */
+/** Sends false witness reports, which misstate the broadcasts that the Byzantine node has delivered. */
 export const witnessLies: ByzantineStrategy = {
   kind: 'liar',
   doc: "reports values that it hasn't accepted, claiming to have them from all nodes or from a random subset",
@@ -39,11 +39,11 @@ export const witnessLies: ByzantineStrategy = {
 /**
  * Does the only damage that a Byzantine node can do in gradecast: half of the honest nodes see its value with grade 1,
  * while the rest see grade 0 and count the value as 0. All Byzantine nodes do this together in round 0, which gives a
- * contraction factor of t / (n - 2t). After that, every honest node has detected them, so they have no further effect.
+ * contraction factor of t / (n - 2t). The honest nodes then detect the Byzantine nodes, so later rounds are unaffected.
  *
  * Each Byzantine node sends its value to only n - 2t honest nodes. The Byzantine nodes also echo the value to one of
- * those nodes, which has now seen it from n - t nodes and votes for it. Together with the Byzantine votes, that gives
- * the targeted nodes t + 1 votes.
+ * those honest nodes. That node has then seen the value from n - t nodes, so it votes for the value. Its vote plus the
+ * t Byzantine votes gives the targeted nodes t + 1 votes.
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */
@@ -77,9 +77,9 @@ function splitGrades<M, V>(context: AdversaryContext<M, V>): StrategyInstance<M>
 
 /**
  * Tries to make honest nodes see different values from the same Byzantine node, each with grade 2. In all three phases,
- * the node tells each half that every Byzantine node sent the value that keeps that half in place. With n = 3t, half of
- * the honest nodes plus the Byzantine nodes add up to n - t, so the attack succeeds in every round. With n = 3t + 1,
- * the attack has no effect.
+ * it tells the high half of the nodes that every Byzantine node sent the maximum, and tells the low half that they sent
+ * the minimum. With n = 3t, half of the honest nodes plus the Byzantine nodes add up to n - t, so the attack succeeds
+ * in every round. With n = 3t + 1, the attack has no effect.
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */

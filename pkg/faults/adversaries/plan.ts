@@ -23,7 +23,7 @@ export interface AdversaryPlan {
   /** The value that `constant` sends. */
   readonly value?: number;
   /**
-   * Fixed for the run. Present if there's a scheduler, the strategy needs sides, or the experiment sets their sizes.
+   * The two groups to keep apart. Set if there's a scheduler, the strategy needs them, or the experiment sets a size.
    */
   readonly sides?: Sides;
   readonly scheduler?: SchedulerPlan;

@@ -80,7 +80,7 @@ const ODD_VALUES: readonly unknown[] = [
 export const malformed: ByzantineStrategy = {
   kind: 'liar',
   doc: 'sends unusual values (NaN, Infinity, 1e308, "string", -0) and messages with missing fields',
-  // Nodes receive different values: some are valid numbers, and some make the receiver close the link.
+  // Receivers can see different outcomes: some get a valid number, while others get nothing and close the link.
   partial: true,
   create: ({ lens, random }) => ({
     send: (_to, body) => [lens.raw(body, ODD_VALUES[random.integer(ODD_VALUES.length)])],

@@ -3,10 +3,9 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Scheduler, SchedulerContext } from './adversary.ts';
 
 /**
- * Delays messages based on sides. Each node gets its own value and the values closest to its side on time, while the f
- * farthest values always arrive late. No node is faulty, yet this reaches the proven bound of the asynchronous crash
- * model in every round if m of the n inputs are 0 and the rest are 1 (m = 1 for `select` and `midpoint`, and m = f for
- * `mean`).
+ * Delays, for each receiver, the messages from the f nodes whose inputs are farthest from the receiver's side (low or
+ * high). No node is faulty, yet this reaches the proven bound of the asynchronous crash model in every round. That
+ * requires m of the n inputs to be 0 and the rest to be 1 (m = 1 for `select` and `midpoint`, and m = f for `mean`).
  */
 export const slowSide: Scheduler = {
   kind: 'scheduler',
@@ -45,10 +44,10 @@ export const slowNode: Scheduler = {
  * the proven bound in every round if n - 2f inputs are 0 and the rest are 1.
  *
  * It delays every READY message for the broadcasts of the f highest nodes, so all nodes first deliver and report the
- * other n - f values. Those reports let the low side finish its round. The low side trims the f ones and f of the
- * n - 2f zeros, and stays at 0. Reports to the high side are delayed even longer. By the time they arrive, the high
- * side has delivered every value (n - 2f zeros and 2f ones), so it moves to 1/2. The next round repeats this pattern
- * with half the spread.
+ * other n - f values. Those reports let the low side finish its round. The low side trims the f highest values (all 1)
+ * and the f lowest (all 0), and stays at 0. Reports to the high side are delayed even longer. By the time they arrive,
+ * the high side has delivered every value (n - 2f zeros and 2f ones), so it moves to 1/2. The next round repeats this
+ * pattern with half the spread.
  */
 export const coreSplit: Scheduler = {
   kind: 'scheduler',

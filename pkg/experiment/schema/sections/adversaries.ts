@@ -10,7 +10,7 @@ import { DEFAULT_LAST_ROUND } from '../../../faults/byzantine.ts';
 import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema } from './values.ts';
 
-/** The default time that a scheduler holds a message, which is many times longer than a round. */
+/** The default time that an adversarial scheduler delays a message. It's many times longer than a round. */
 export const HOLD_MS = 1000;
 
 export const liarNodes = z

@@ -91,14 +91,14 @@ export const drawnCrash = z.strictObject({ probability }).prefault({}).meta({
   description: CRASHES,
 });
 
-/** Allows crashes and Byzantine nodes. A separate rule requires the schedule to be empty. */
+/** Allows crashes and Byzantine nodes. `schedule` is accepted here, but a validation rule requires it to be empty. */
 export const vectorsFaultsSchema = faults
   .pick({ plan: true, schedule: true })
   .extend({ crash: drawnCrash, liars: pointLiarsSchema })
   .prefault({})
   .meta(about);
 
-/** Allows crashes and two-faced clocks. A separate rule requires the schedule to be empty. */
+/** Allows crashes and Byzantine clocks. `schedule` is accepted here, but a validation rule requires it to be empty. */
 export const clocksFaultsSchema = faults
   .pick({ plan: true, schedule: true })
   .extend({ crash: drawnCrash, liars: twoFacedSchema })

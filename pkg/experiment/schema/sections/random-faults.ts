@@ -3,7 +3,7 @@ import type { DeepReadonly } from './common.ts';
 import { millisSchema } from './values.ts';
 import * as z from 'zod';
 
-/** The default for `forMs`, provided that the run lasts long enough. */
+/** The default length of the window in which random faults start (`forMs`). A shorter run gets a shorter window. */
 export const WINDOW_MS = 1000;
 
 const times = z.int().min(0).max(100).optional();

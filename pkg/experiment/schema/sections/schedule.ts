@@ -11,7 +11,7 @@ const CHOICES = ['one', 'minority', 'f', 'all'] as const;
 /** The maximum number of entries in a schedule, including the ones that `faults.random` generates. */
 const ENTRIES_MAX = 3000;
 
-/** The maximum number of edges in a cut. It also limits the number of explicit entries if `faults.random` is set. */
+/** The maximum number of edges in a cut, and of `faults.schedule` entries when `faults.random` is also set. */
 export const LISTED_MAX = 1000;
 
 const EXAMPLE = 'an entry such as {fault: pause, nodes: [n2], atMs: 50, forMs: 300}';
@@ -30,7 +30,7 @@ const nodes = z
       '`all`. For `cut`, `loss`, `duplicate`, `reorder`, and `delay`, the default is `all`.',
   });
 
-/** An entry must have exactly one trigger. A rule enforces this, and `oneTrigger` states it in the JSON Schema. */
+/** Each entry needs exactly one of these triggers. A validation rule enforces this, as does `oneTrigger` in editors. */
 const trigger = {
   atMs: millisSchema.optional().meta({
     description: 'Starts the fault this long after the run starts.',

@@ -54,7 +54,7 @@ export const shareSchema = z.number().min(0).max(1);
 
 export const millisSchema = z.number().min(0).max(TIME_MS_MAX);
 
-/** What to do with an experiment that violates an assumption of its fault model. */
+/** Sets how to handle an experiment that violates an assumption of its fault model. */
 export const outsideModelSchema = z
   .enum(['refuse', 'label'])
   .default('refuse')
