@@ -10,7 +10,6 @@ import { replaceFile } from '../trace/folder.ts';
 
 const DATA = /(<script type="application\/gzip\+base64" id="data">)(<\/script>)/;
 
-/** @returns the path of the file. */
 export function writeReport(folder: string, page: Page): string {
   const path = join(folder, 'report.html');
   replaceFile(path, reportHtml(page));

@@ -11,7 +11,7 @@ import { WINDOW_MS } from '../experiment/schema/sections/random-faults.ts';
 import { kindOf } from '../kinds/kind-lookup.ts';
 import { planRun, type PlanOptions } from './planner.ts';
 
-/** The same experiment and seed give the same plan, in both engines. */
+/** Plans a run. The same experiment and seed give the same plan in the simulator and over TCP. */
 export async function resolveRun<K extends KindName>(
   config: ExperimentConfig<K>,
   seed: number,
@@ -21,9 +21,9 @@ export async function resolveRun<K extends KindName>(
 }
 
 /**
- * Returns how long the run lasts at minimum without random faults, so that the faults can be scheduled within that
- * time. If the plan doesn't determine the length, we simulate the start of the run without those faults. The real run
- * is identical up to its first fault.
+ * Returns the run's minimum length without random faults, so that the faults can be scheduled within that time. If the
+ * plan doesn't determine the length, we measure it by simulating the start of the run without random faults. This works
+ * because the real run is identical to that simulation until the first fault.
  */
 async function lengthMsOf(config: ExperimentConfig, seed: number): Promise<number> {
   const random = randomFaultsOf(config);
@@ -49,7 +49,7 @@ function withoutRandomFaults<C extends ExperimentConfig>(config: C): C {
 
 /** Returns how long a run takes in virtual time, up to a limit. */
 async function simulatedMs(plan: RunPlan, limitMs: number): Promise<number> {
-  // Import lazily, because this is the only reason that a TCP run needs the simulator.
+  // Import the simulator lazily, because TCP runs don't need it for anything else.
   const { simEngine } = await import('./sim/simulate.ts');
   const engine = simEngine({ fast: true, untilMs: limitMs });
   const { signal } = new AbortController();

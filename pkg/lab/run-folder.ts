@@ -111,7 +111,7 @@ export class RunFolder {
     try {
       appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
     } catch {
-      // Disk problems are reported when the trace is written.
+      // Ignore the error. Disk problems are reported when the trace is written.
     }
   }
 
@@ -149,8 +149,8 @@ export function assertOwnFolder(path: string, { mark, source }: Ownership): void
 }
 
 /**
- * Guards against overwriting a run's result, or a report that belongs to a different kind of output. An interrupted
- * sweep can still resume in its folder, and an interrupted search can still start over.
+ * Throws if the folder holds a run's result or a different kind of output. A sweep or search may reuse a folder of its
+ * own kind, so that it can resume or start over after an interruption.
  */
 function assertNoResults(path: string, holds: OutputKind): void {
   const found = outputKindIn(path);
@@ -174,7 +174,7 @@ interface MasterLog {
 
 export function openMasterLog({ logs }: RunFolder): MasterLog {
   const stream = createWriteStream(join(logs, 'master.log'));
-  // Failing to write the log doesn't end the run.
+  // Ignore write errors, so that a logging failure doesn't end the run.
   stream.on('error', () => undefined);
   const closed = new Promise<void>((done) => void stream.once('close', done));
   return {

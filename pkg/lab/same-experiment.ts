@@ -53,8 +53,8 @@ function withoutPaths(config: ExperimentConfig): ExperimentConfig {
 }
 
 /**
- * Fills in a missing `faults.random.forMs`, so that we can compare with experiments from older releases. Those releases
- * stored the longest default explicitly.
+ * Fills in a missing `faults.random.forMs` with `WINDOW_MS`, the longest default. Older releases stored that value
+ * explicitly, so their experiments wouldn't match otherwise.
  */
 function withFullWindow<C extends ExperimentConfig>(config: C): C {
   const random = randomFaultsOf(config);
@@ -64,8 +64,8 @@ function withFullWindow<C extends ExperimentConfig>(config: C): C {
 }
 
 /**
- * Compares sweep axes as a list, because their order determines how the combinations are numbered. Ignores the notes
- * about data read from files, because those notes are only for display.
+ * Normalizes an experiment for comparison. Sweep axes become a list, because their order determines how combinations
+ * are numbered. Notes about data read from files are dropped, because they're only for display.
  */
 function comparableForm(config: ExperimentConfig): unknown {
   const fromFiles = config.fromFiles?.combinations;

@@ -5,7 +5,7 @@ import { groupBy } from '../core/maps.ts';
 
 export interface ShardResult {
   readonly shard: Shard;
-  /** The number of runs remaining. */
+  /** The number of this shard's runs that haven't finished. */
   readonly missing: number;
 }
 

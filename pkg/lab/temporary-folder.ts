@@ -9,7 +9,7 @@ const folders = new Set<string>();
 
 /** Runs a task with a new folder, which is removed before the promise settles. */
 export async function withTemporaryFolder<T>(task: (folder: string) => Promise<T>): Promise<T> {
-  // Install the handlers first: a signal may arrive as soon as the folder exists.
+  // Install the handlers first, because a signal may arrive as soon as the folder exists.
   if (folders.size === 0) for (const signal of SIGNALS) process.on(signal, onSignal);
   try {
     const folder = mkdtempSync(join(tmpdir(), 'murmuration-run-'));

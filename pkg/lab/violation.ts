@@ -7,8 +7,8 @@ import { withoutMessages } from '../trace/messages.ts';
 import { MASTER } from '../core/ids.ts';
 
 /**
- * The largest run to bisect, counted in events plus node pairs. Bisection is slow because it checks a run about ten
- * times.
+ * The size limit for bisection, where a run's size is its event count plus its node count squared. Bisection is slow
+ * because it checks the run about ten times.
  */
 const SIZE_MAX = 40_000;
 
@@ -22,9 +22,9 @@ interface FirstViolation {
 }
 
 /**
- * Bisects the trace to find the first record after which the check fails. This only works for checks whose violations
- * are final (`Check.final`). Any check that the kind doesn't list comes from a custom protocol, and is treated as
- * final, like an invariant.
+ * Bisects the trace to find the first record after which the check fails. This only works if later records can't undo a
+ * violation (`Check.final`). A check that the experiment kind doesn't list comes from a custom protocol, and we assume
+ * that its violations are also permanent.
  * @param records The whole trace, in time order.
  * @param finding The finding for the whole run, which may already say when the violation happened.
  * @returns undefined if the check passes, if it only applies to a complete run, or if the run is too large.
@@ -43,8 +43,8 @@ export function violationIn<K extends KindName>(
   const atMoment = (failure: Finding, moment: ViolationMoment): FirstViolation | undefined => {
     const found = violationAtMoment(facts, failure, moment);
     if (found === undefined || known !== undefined) return found;
-    // Recheck with the nodes' records up to that moment. Keep all the master's records, or the run would look
-    // unfinished and its faults unhealed, which would excuse the failure.
+    // Recheck using the nodes' records up to the violation. Keep all the master's records. Without them, the run would
+    // look unfinished and its faults still active, so the check wouldn't report a failure.
     const earlier = facts.filter(({ at, node }) => at <= moment.at || node === MASTER);
     return { ...found, needsLaterSteps: failureIn(earlier) === undefined };
   };
@@ -79,7 +79,7 @@ function violationAtMoment(
     (fact) => fact.at <= at && fact.kind !== 'counts' && (node === undefined || fact.node === node),
   );
   if (step !== undefined) return { step, finding: failure };
-  // The node has no usable record by then. Use its last record, such as its counts, and backdate it to the failure.
+  // The node has no record before the failure. Use its last record (such as `counts`), backdated to the failure time.
   const last = facts.findLast((fact) => fact.node === node);
   return last && { step: { ...last, at }, finding: failure };
 }

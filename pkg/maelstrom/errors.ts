@@ -1,6 +1,6 @@
 /**
- * The protocol's error codes. A definite error means that the operation didn't happen. After an indefinite error, it
- * may or may not have happened. Source: Maelstrom, `resources/errors.edn`.
+ * The Maelstrom protocol's error codes. A definite error means that the operation didn't happen. After an indefinite
+ * error, the operation may or may not have happened. Source: Maelstrom, `resources/errors.edn`.
  */
 import type { Body } from './message.ts';
 

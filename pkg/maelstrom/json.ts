@@ -41,7 +41,7 @@ export class Double {
     return `${this.#value}.0`;
   }
 
-  /** Returns a `bigint` so that `JSON.stringify` throws instead of dropping the `.0`. Use `jsonText` instead. */
+  /** Returns a `bigint`, which makes `JSON.stringify` throw rather than drop the `.0`. Serialize with `jsonText`. */
   toJSON(): bigint {
     return BigInt(this.#value);
   }
@@ -52,13 +52,13 @@ export function isJsonObject(value: unknown): value is BigJsonObject {
   return isRecord(value) && !(value instanceof Double);
 }
 
-/** An unsafe integer has at least this many digits. */
+/** An integer outside JavaScript's safe range has at least this many digits. */
 const UNSAFE_DIGITS_MIN = 16;
 
 /**
- * Protects numbers that `JSON.parse` or `JSON.stringify` would alter, by encoding them as strings that start with this
- * marker. Real strings that start with the marker are escaped with a second one. It's a control character, so in JSON
- * text it always appears as `ESCAPED_MARK`.
+ * A prefix for numbers that `JSON.parse` or `JSON.stringify` would alter. We temporarily encode such numbers as strings
+ * that start with this marker, and escape real strings that start with it by doubling it. The marker is a control
+ * character, so in JSON text it always appears as `ESCAPED_MARK`.
  */
 const MARK = '\u0001';
 const ESCAPED_MARK = '\\u0001';
@@ -68,7 +68,7 @@ const STRINGS_AND_NUMBERS =
   /"(?<text>[^"\\]*(?:\\.[^"\\]*)*)"(?<key>\s*:)?|-?\d+(?:\.\d+(?:[eE][+-]?\d+)?|[eE][+-]?\d+)|-?\d{16,}/g;
 /** A quick test for whether the input might contain an integral value with a decimal point or exponent. */
 const WHOLE_DOUBLE = /\d(?:\.0+(?!\d)|[eE][+-]?\d|\.\d+[eE])/;
-/** Matches strings that start with the marker. An escaped quote doesn't start a string. */
+/** Matches strings that start with the marker. The lookbehind skips escaped quotes, which don't start a string. */
 const MARKED_STRINGS =
   /(?<!\\)"\\u0001(?:(?<number>-?\d+(?:\.0)?)|(?<text>\\u0001(?:[^"\\]|\\.)*))"(?!:)/g;
 
@@ -101,7 +101,7 @@ export function jsonText(value: unknown, indent?: number): string {
   try {
     return JSON.stringify(value, null, indent);
   } catch (error) {
-    // `bigint` and `Double` values are rare, so ordinary messages take the fast path above.
+    // `JSON.stringify` throws a `TypeError` on a `bigint` or `Double`. Those are rare, so only then use the slow path.
     if (!(error instanceof TypeError)) throw error;
     return JSON.stringify(value, markingReplacer, indent).replaceAll(
       MARKED_STRINGS,
@@ -194,7 +194,7 @@ function unmarkingReviver(_key: string, value: BigJson): unknown {
   return FRACTION.test(text) ? new Double(Number(text)) : BigInt(text);
 }
 
-/** Checks `this[key]` for the original value, because `toJSON` has already turned any `Double` into a `bigint`. */
+/** Adds markers while serializing. Reads `this[key]` because `toJSON` has already made any `Double` a `bigint`. */
 function markingReplacer(
   this: Readonly<Record<string, unknown>>,
   key: string,

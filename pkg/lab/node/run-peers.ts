@@ -1,4 +1,4 @@
-/** A node's view of its peers: which aren't connected yet, which are alive, and which may still send messages. */
+/** Tracks a node's peers: which aren't connected yet, which are alive, and which may still send messages. */
 import type { NodeId } from '../../core/ids.ts';
 import { isPreferredDialer } from '../../net/dialer.ts';
 import type { TcpNode } from '../../runtime/tcp-node.ts';
@@ -15,7 +15,7 @@ const LAST_MESSAGES_MS = 1000;
  */
 const REFUSALS: ReadonlySet<string> = new Set(['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH']);
 
-/** Give up after dialing has failed with the same error for this many ms. */
+/** A node gives up on a peer after dialing it has failed with the same error for this many ms. */
 const REFUSED_MS = 5000;
 
 /** The maximum number of unreachable nodes to list in a message. */
@@ -38,7 +38,7 @@ export class RunPeers {
   readonly #dialFailures = new Map<NodeId, { readonly reason: string; readonly since: number }>();
   /** Dead nodes whose last messages may still arrive, each with a function that ends the wait. */
   readonly #lastMessages = new Map<NodeId, () => void>();
-  /** The number of the restart that created this process, or 0 for the node's first process. */
+  /** The sequence number of the restart that created this process, or 0 for the node's first process. */
   #ownRestart = 0;
   /** The latest restart number of each peer that has restarted since this process started. */
   readonly #restarts = new Map<NodeId, number>();
@@ -64,7 +64,7 @@ export class RunPeers {
 
   /**
    * Adds the peers from the setup. Any node in `ids` that has no address is down, either temporarily or permanently.
-   * @param restart Greater than 0 if this process replaces a dead process. The peers may not know about it yet.
+   * @param restart Greater than 0 if this process replaces a dead one. Peers may not have heard of the restart yet.
    */
   addAll(ids: readonly NodeId[], addresses: readonly NodeAddress[], restart: number): void {
     this.#ownRestart = restart;
@@ -107,7 +107,7 @@ export class RunPeers {
     this.setPaused(peer.id, false);
   }
 
-  /** Returns which restart, of either node, created the current link to a peer. Returns 0 for the original link. */
+  /** Returns the number of the restart (of either node) that created the link to a peer, or 0 for the first link. */
   linkRestart(id: NodeId): number {
     return this.#restarts.get(id) ?? this.#ownRestart;
   }
@@ -140,7 +140,6 @@ export class RunPeers {
     return isLong && REFUSALS.has(reason) && this.#connecting.has(id);
   }
 
-  /** Why the last attempt to dial a peer failed, if it did. */
   dialFailure(id: NodeId): string | undefined {
     return this.#dialFailures.get(id)?.reason;
   }
@@ -150,7 +149,7 @@ export class RunPeers {
     const found = [...this.#connecting].flatMap((id) => {
       const address = this.#living.get(id);
       if (address === undefined || !isPreferredDialer(this.#self, id)) return [];
-      // If a firewall drops the packets, an attempt fails without an error.
+      // There's no error to report if a firewall silently drops the packets.
       return `${id} at ${addressText(address)} (${this.dialFailure(id) ?? 'no response'})`;
     });
     return found.slice(0, NAMED_MAX).join(', ');
@@ -161,17 +160,17 @@ export class RunPeers {
     this.#dialFailures.delete(id);
   }
 
-  /** If the peer is dead, this ends the wait for its last messages. */
+  /** Handles a closed link. If the peer is dead, stops waiting for its last messages. */
   linkDown(id: NodeId): void {
     this.#lastMessages.get(id)?.();
   }
 
-  /** The peer has sent `fin`. */
+  /** Records that the peer has sent `fin`. */
   markFinished(id: NodeId): void {
     this.#unfinished.delete(id);
   }
 
-  /** The link to the peer has failed permanently. */
+  /** Records that the link to the peer has failed permanently. */
   linkFailed(id: NodeId): void {
     this.remove(id, false);
     this.#failedLinks.add(id);
@@ -185,7 +184,7 @@ export class RunPeers {
     const disconnect = (): void => {
       clearTimeout(timer);
       this.#lastMessages.delete(id);
-      // The peer's replacement may connect before the master has announced the restart.
+      // Pass `mayReturn`, because the peer's replacement may connect before the master announces the restart.
       this.#node.mesh.removePeer(id, mayReturn);
     };
     const timer = setTimeout(disconnect, LAST_MESSAGES_MS).unref();

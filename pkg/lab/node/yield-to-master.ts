@@ -8,7 +8,7 @@ import { availableParallelism, getPriority, setPriority } from 'node:os';
 /** Nodes lower their priority when there are more than this many per CPU. */
 const NODES_PER_PROCESSOR_MAX = 8;
 
-/** How much to add to the master's nice value, and the maximum nice value. */
+/** A node's nice value is the master's plus `NICE_INCREMENT`, up to `NICE_MAX`. */
 const NICE_INCREMENT = 5;
 const NICE_MAX = 19;
 
@@ -27,6 +27,6 @@ export function yieldToMaster(nodes: number): void {
   try {
     setPriority(nice);
   } catch {
-    // If the system doesn't allow this, the run just takes longer.
+    // Ignore the error, because running at the same priority only makes the run take longer.
   }
 }

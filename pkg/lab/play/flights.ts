@@ -18,7 +18,7 @@ export interface Flight {
 
 /**
  * @param records All of a simulated run's records, in order.
- * @returns the messages that are in flight during the retained steps.
+ * @returns the messages that are in flight during the steps in `kept`.
  */
 export function flightsOf(records: readonly TraceRecord[], { kept }: Steps): readonly Flight[] {
   const [fromMs, untilMs] = [kept[0]?.atMs ?? 0, kept.at(-1)?.atMs ?? 0];

@@ -30,7 +30,7 @@ export interface PlayedRun {
   readonly page: Page;
   readonly stage: Stage;
   readonly steps: Steps;
-  /** The messages in flight during these steps. */
+  /** The messages in flight during `steps`. */
   readonly flights: readonly Flight[];
   /** True if there were too many messages to show. */
   readonly crowded: boolean;
@@ -62,7 +62,7 @@ export async function play(
     },
   );
   const crowded = messages > MESSAGES_MAX;
-  // Drop all message records, because keeping only some would make messages look lost. The checks don't use them.
+  // If over the limit, drop all message records, or some messages would look lost. The checks don't use them.
   const records = sortRecords(crowded ? withoutMessages(kept) : kept);
   const resolved = resolveDraws(config, drawsOf(plan));
   const result = buildResult({ plan, resolved, records, ending });

@@ -65,7 +65,7 @@ function describeGuarantees(config: ExperimentConfig, faulty: FaultyNodes): read
 
 type FaultyNodes = Readonly<Record<'lie' | 'crash', readonly NodeId[]>>;
 
-/** Uses the run rather than the plan, because a run can end before a planned crash. */
+/** Lists the nodes that actually failed. We don't use the plan, because a run can end before a planned crash. */
 function faultyNodesOf({ nodes }: Stage): FaultyNodes {
   return {
     lie: nodes.filter(({ lies }) => lies).map(({ id }) => nodeId(id)),
@@ -86,7 +86,7 @@ function describeFailures({ lie, crash }: FaultyNodes, f: number | undefined): r
   return [`${clauses.join(', and ')}.${set}`];
 }
 
-/** For example, `7 nodes can tolerate at most 2 faulty nodes (n > 3f).` */
+/** Says how many faults the cluster tolerates, such as `7 nodes can tolerate at most 2 faulty nodes (n > 3f).` */
 function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes): string {
   const setting = settingOf(config);
   const { model, stop } = config.agreement;

@@ -4,7 +4,7 @@ import { decimalsFor, digitsFor } from '../../core/digits.ts';
 /** The number of digits that fit inside a node's circle. */
 const DIGITS = 3;
 
-/** Longer labels would be too small to read. */
+/** The maximum label length. A longer label would need a font that's too small to read. */
 const CHARS_MAX = 6;
 
 const MILLION = 1e6;

@@ -6,7 +6,7 @@ import { shardField, type Shard } from '../shard.ts';
 import { outcomeOfPart, readPart, type MergedSearch, type SearchTask } from './merge.ts';
 import type { SearchOutcome } from './search.ts';
 
-/** A crash loses at most this much work, plus the seeds that were in progress. */
+/** How often to save. A crash loses at most this much work, plus the seeds that were in progress. */
 const SAVE_EVERY_MS = 1000;
 
 export class SearchCheckpoint {
@@ -40,7 +40,7 @@ export class SearchCheckpoint {
     }
   }
 
-  /** @param outcome The outcome for a contiguous range that starts at the first seed. */
+  /** @param outcome The outcome for a contiguous range of seeds that starts at the first seed. */
   note(outcome: SearchOutcome, seconds: number): void {
     this.#unsaved = { outcome, seconds };
     if (performance.now() - this.#savedAt >= SAVE_EVERY_MS) this.save();

@@ -77,7 +77,7 @@ export function mergeSearch(folders: readonly string[], task: SearchTask): Merge
 export function outcomeOfPart(part: SearchPart): SearchOutcome {
   const { failed, unknown, exercised } = part;
   const unreported = exercised === undefined ? runCount(part) : 0;
-  // Joining strips the fields that aren't part of an outcome.
+  // Join with an empty outcome to strip the fields that aren't part of `SearchOutcome`.
   return joinOutcomes(NO_SEEDS, {
     ...part,
     failed,
@@ -134,7 +134,6 @@ export function readPart(
   return { ...part, missing: last - firstSeed + 1 - tally.pass - tally.fail - tally.unknown };
 }
 
-/** @returns undefined if the file is missing or isn't valid JSON. */
 function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));

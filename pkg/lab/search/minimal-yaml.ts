@@ -5,7 +5,7 @@ import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { type UnknownRecord, isRecord } from '../../core/json.ts';
 
-/** The sections common to all experiment kinds. Each can be omitted partly or entirely. */
+/** The configuration sections that all experiment kinds share. Each can be omitted partly or entirely. */
 const COMMON_SECTIONS = ['network', 'trace', 'faults', 'master', 'security'] as const;
 
 /**

@@ -63,7 +63,7 @@ export async function shrink<K extends KindName>({
       }
     }
     const smaller = await findFirst(candidates(), fails, width);
-    // Candidates after the one that failed ran speculatively, so don't count them.
+    // Count tries only up to the accepted candidate, because any later candidates ran speculatively.
     for (const [text, candidate] of offered) {
       known.add(text);
       tries += 1;
@@ -79,7 +79,7 @@ export async function shrink<K extends KindName>({
   return { config: await withShortNames(current, fails, width), tries };
 }
 
-/** Renaming nodes changes their random streams, so the failure might need a different seed. */
+/** Extra seeds to try after renaming nodes. Renaming changes their random streams, which can hide the failure. */
 const SHRINK_OTHER_SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
 /** Renames the nodes to n1, n2, and so on, provided that the experiment still fails with one of a few seeds. */

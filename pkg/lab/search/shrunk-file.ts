@@ -34,18 +34,17 @@ export function shrunkFile(counterexample: Counterexample, command: string): str
   return `${comment}\n${minimalYaml(config)}`;
 }
 
-/** Adds the flag that selects the simulator. */
 export function simCommand(command: string): string {
   return `${command} --engine sim`;
 }
 
-/** Reports any change in node count, which can alter the problem. With two nodes, for example, a majority is both. */
+/** Mentions any change in node count, which can change the bug. For example, a majority of two needs every node. */
 function nodesText({ config, nodesBefore }: Counterexample): string {
   const now = nodeCount(config);
   return now === nodesBefore ? '' : ` from ${nodesBefore} nodes to ${now}`;
 }
 
-/** Returns undefined if shrinking finished. */
+/** Warns that a smaller test case may exist. Returns undefined if shrinking finished. */
 export function unfinishedSentence({
   outOfTime,
   unfinished,

@@ -30,12 +30,12 @@ export class Stalls<M> {
       this.#paused.add(node);
       node.suspend(() => this.#onHold(id));
     } else if (this.#paused.delete(node) && !this.#burning.has(node)) {
-      // If the node is also burning CPU, it resumes in its next idle period instead.
+      // Don't resume a node that's also under a `burn` fault. It resumes in its next idle period instead.
       node.resume();
     }
   }
 
-  /** Starts or ends a burn, in which the machine alternately runs for `IDLE_MS` and stalls for `BUSY_MS`. */
+  /** Starts or ends a `burn` fault, in which the machine alternately runs for `IDLE_MS` and stalls for `BUSY_MS`. */
   burn(id: NodeId, on: boolean): void {
     const node = this.#network.get(id);
     if (node === undefined || node.dead) return;

@@ -8,15 +8,14 @@ export interface PendingStep {
   readonly node: NodeId;
   /** Virtual time. */
   readonly atMs: number;
-  /** The process might modify this event when it takes the step. */
+  /** The event to handle. The process might modify this object when it takes the step. */
   readonly event: Event<ExperimentMessage>;
-  /** Takes the step. */
   readonly take: () => readonly Effect<ExperimentMessage>[];
   /** Returns the node's state. */
   readonly view: () => JsonObject;
 }
 
-/** Must take the step exactly once and return its effects. */
+/** An interceptor must call `step.take` exactly once and return the resulting effects. */
 export type StepInterceptor = (step: PendingStep) => readonly Effect<ExperimentMessage>[];
 
 export function interceptSteps(

@@ -126,7 +126,7 @@ function exportLines(
   });
 }
 
-/** An export can overwrite an earlier export, but never one of the run's own files. */
+/** Throws if `path` is one of the run's own files. Overwriting an earlier export is allowed. */
 function assertNotRunFile({ folder }: StoredRun, path: string): void {
   if (!exists(path)) return;
   const own = OWN_FILES.map((name) => join(folder, name)).filter(exists);

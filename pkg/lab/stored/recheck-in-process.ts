@@ -10,7 +10,7 @@ import type { Result } from '../../experiment/experiment.ts';
 /** Rechecks a run from its trace and rebuilds its result. */
 export function recheckInProcess(run: StoredRun): Result {
   const { summary: _, ...stored } = run.result;
-  // Only recompute what the run exercised if the result has that field. Older traces don't record enough to do so.
+  // Recompute `exercised` only if the stored result has it, because older traces don't record enough to compute it.
   const report =
     stored.exercised === undefined
       ? reportOf(run.setup(), run.records())

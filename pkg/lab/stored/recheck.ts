@@ -1,4 +1,4 @@
-/** Rechecks a stored run with the current version, even if its folder is untrusted. */
+/** Rechecks a stored run with the current version. Any user code runs in a sandbox, so the folder can be untrusted. */
 import { worstOf } from '../../checkers/check.ts';
 import type { Metrics } from '../../experiment/search/kind-search.ts';
 import type { Page } from '../../report/page.ts';

@@ -20,7 +20,7 @@ type VectorClock = Readonly<Record<string, number>>;
 
 interface Host {
   clock: VectorClock;
-  /** Events that can't be written yet. The first one is a receive whose matching send we haven't read. */
+  /** Events that can't be written yet, because the first one is a receive whose matching send we haven't read. */
   readonly waiting: TraceRecord[];
 }
 
@@ -63,7 +63,7 @@ class ShivizLog {
     }
   }
 
-  /** Loops because one node's events can unblock another's. */
+  /** Yields the events that aren't waiting for a send. Loops because one node's events can unblock another's. */
   *#flushReady(): Generator<string> {
     for (let madeProgress = true; madeProgress;) {
       madeProgress = false;

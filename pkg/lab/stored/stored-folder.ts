@@ -26,7 +26,7 @@ export interface StoredFolder {
 export function findStoredFolder(path: string): StoredFolder | undefined {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   const parent = dirname(path);
-  // Log files are one level deeper.
+  // For a file, also try the grandparent folder, because log files are in a subfolder.
   for (const folder of isFolder ? [path] : [parent, dirname(parent)]) {
     const holds = outputKindIn(folder);
     if (holds !== undefined) return { path: folder, holds, page: join(folder, 'report.html') };

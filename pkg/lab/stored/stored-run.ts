@@ -80,7 +80,7 @@ export class StoredRun {
   #plan(): ExperimentPlan {
     for (const { kind, plan } of this.records()) {
       if (kind !== 'run') continue;
-      // The plan was valid when it was written, and later versions only add fields.
+      // The cast is safe because the plan was valid when it was written, and later versions only add fields.
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion
       return this.#withCode(plan as unknown as ExperimentPlan);
     }

@@ -1,6 +1,6 @@
 /**
- * Converts a trace to tidy tables, with one row per message, per node and round, per node and rumor, and per remaining
- * event. Tables with no rows are omitted.
+ * Converts a trace to tables: `messages`, `rounds` (a row per node and round), `rumors` (a row per node and rumor), and
+ * `events` (everything else). Tables with no rows are omitted.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -57,14 +57,13 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
 class RumorReader {
   readonly #add: (cells: ExportRow['cells']) => void;
   readonly #publishedAt = new Map<Json | undefined, number>();
-  /** Deliveries that were recorded before the rumor was published, because of clock skew between processes. */
+  /** Deliveries that appear in the trace before their rumor's publication, because of clock skew between processes. */
   #early: TraceRecord[] = [];
 
   constructor(add: (cells: ExportRow['cells']) => void) {
     this.#add = add;
   }
 
-  /** @returns whether the record is about a rumor. */
   observe(record: TraceRecord): boolean {
     const { kind, at, id } = record;
     if (kind === 'publish') {

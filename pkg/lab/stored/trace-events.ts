@@ -1,6 +1,6 @@
 /**
  * Exports a trace in the Trace Event Format used by Perfetto, speedscope, and other profile viewers. Each node is a
- * process with one thread for rounds and one for steps, where a slice covers everything the node did at one instant.
+ * process with one thread for rounds and one for steps. A step's slice covers everything the node did at one instant.
  * Values are counters, faults are async slices, and messages are flows between steps.
  *
  * https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU
@@ -128,7 +128,7 @@ class Writer {
     this.#add(node, { ph: 'i', s: 'p', name: recordText(record), tid: ROUNDS, ts });
   }
 
-  /** Faults are async slices because they can overlap. */
+  /** Adds the faults as async slices, because faults can overlap. */
   #addFaults(): void {
     for (const [index, { kind, nodes, from, to }] of this.#timeline.disturbances.entries()) {
       for (const node of nodes) {
@@ -149,7 +149,7 @@ class Writer {
     this.#steps.delete(node);
   }
 
-  /** A zero-length round (as when several rounds end together) becomes an instant event instead of a slice. */
+  /** Ends a node's round. A zero-length round (when several end together) becomes an instant event, not a slice. */
   #endRound(node: NodeId): void {
     const begun = this.#rounds.get(node);
     if (begun === undefined) return;

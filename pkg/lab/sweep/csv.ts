@@ -42,7 +42,7 @@ const LAST_COLUMNS: readonly Column[] = [
   { name: 'failedChecks', of: ({ failedChecks = {} }) => Object.keys(failedChecks).join(', ') },
 ];
 
-/** New columns go last, because scripts might read the existing ones by position. */
+/** Lists the columns. New columns go last, because scripts might read the existing ones by position. */
 function columnsOf(figures: readonly Metric[]): readonly Column[] {
   const first = figures.filter(({ addedLater, addedLast }) => (addedLater ?? addedLast) !== true);
   const later = figures.filter(({ addedLater }) => addedLater === true);
@@ -67,7 +67,7 @@ function summaryColumns(
   }));
 }
 
-/** The output includes a header row. Numbers keep full precision, and missing values are left empty. */
+/** Formats `sweep.csv`, including a header row. Numbers keep full precision, and missing values are left empty. */
 export function sweepCsv({ cells, config }: SweepReport): string {
   const columns = columnsOf(metricsOf(config));
   const swept = Object.keys(cells[0]?.values ?? {});

@@ -52,7 +52,7 @@ export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells 
   );
 }
 
-/** Measures can't use these field names, because measures are stored next to them in `runs.jsonl` and `sweep.json`. */
+/** The built-in fields of `runs.jsonl` and `sweep.json`. Measures are stored next to them, so names must not clash. */
 const RESERVED_NAMES =
   /^(?:cell|repeat|seed|verdict|exercised|spreads|values|outsideModel|runs|verdicts|vacuous|passShare|failedSeeds|failedChecks|spreadByRound|replay)$/;
 
@@ -62,7 +62,7 @@ function experimentOf(found: Combination, name: string, folder: string): Experim
   if (experiment === undefined) return combinationProblems(found);
   const config = withAbsolutePaths({ ...experiment, name }, folder);
   try {
-    // User code can reject an experiment (through `needs`, for example), but we only find out by planning it.
+    // Plan the experiment, because that's when user code can reject it (through `needs`, for example).
     assertPlannable(config);
     const reserved = metricsOf(config).find((metric) => RESERVED_NAMES.test(metric.name));
     return reserved === undefined

@@ -35,7 +35,7 @@ export function intervalOfShare(successes: number, trials: number): Interval | u
   const centre = share + square / 2;
   const halfWidth = Z * Math.sqrt((share * (1 - share) + square / 4) / trials);
   const end = (at: number): number => Math.min(1, Math.max(0, at / (1 + square)));
-  // Return exactly 0 and 1 at the extremes, which rounding errors would otherwise miss.
+  // Return exactly 0 or 1 at the extremes, because the formula can be slightly off due to rounding.
   const low = successes === 0 ? 0 : end(centre - halfWidth);
   return [low, successes === trials ? 1 : end(centre + halfWidth)];
 }

@@ -20,9 +20,9 @@ export interface PlannedRun {
 }
 
 /**
- * Yields a shard's runs in execution order. Repetition k of every cell uses the same seed (common random numbers), so
- * differences between cells come from the swept settings rather than from chance. Cells are interleaved, so an
- * interrupted sweep has some runs for each one.
+ * Yields a shard's runs in execution order. Repetition k of every combination uses the same seed (common random
+ * numbers), so differences between combinations come from the swept settings rather than from chance. Combinations are
+ * interleaved, so an interrupted sweep has some runs for each one.
  */
 export function* plannedRuns({
   cells,
@@ -31,8 +31,8 @@ export function* plannedRuns({
   shard = UNSHARDED,
 }: SweepPlan): Generator<PlannedRun, void> {
   const { part, of } = shard;
-  // Runs are also assigned to shards round-robin. If the two cycles lined up, a shard would always get the same cells,
-  // possibly the slowest ones. To avoid that, shift the assignment by one after each common period.
+  // Runs cycle through both the combinations and the shards. If the cycles lined up, a shard would always get the same
+  // combinations, possibly the slowest. To avoid that, shift the shard assignment by one after each common period.
   const period = (cells.length * of) / gcd(cells.length, of);
   // Generate the runs lazily, because there can be millions.
   for (let index = 0; index < cells.length * repeat; index++) {

@@ -19,7 +19,7 @@ export interface SweepReport {
   readonly version: 1;
   readonly name: string;
   readonly engine: string;
-  /** The base seed. Repetition k of every cell used `seed + k`. */
+  /** The base seed. Repetition k of every combination used `seed + k`. */
   readonly seed: number;
   readonly repeat: number;
   /** The shard that this report covers. Absent if it covers the whole sweep. */
@@ -58,7 +58,7 @@ export interface CellReport {
   readonly outsideModel?: string;
   readonly runs: number;
   readonly verdicts: Readonly<Record<Verdict, number>>;
-  /** How many of the `unknown` runs were merely vacuous. Absent if none were. */
+  /** How many of the `unknown` runs were vacuous (didn't test enough). Absent if none were. */
   readonly vacuous?: number;
   /** The 95% confidence interval for the pass rate of non-vacuous runs, or null if there are no such runs. */
   readonly passShare: Interval | null;
@@ -204,7 +204,7 @@ function curveOf(runs: readonly SweepRun[]): Pick<CellReport, 'spreadByRound' | 
   const [axes] = runs
     .flatMap((run) => run.spreadAxes ?? [])
     .toSorted((a, b) => b.at.length - a.at.length);
-  // For rumor coverage, keep every round. Even if most rumors die out early, the chart must show how far the rest got.
+  // For rumor coverage, keep every round, so that the chart shows the longest-lived rumors even if most die out early.
   const spreadByRound = quantilesByRound(spreads, axes?.y === 'coverage' ? 0 : 0.5);
   const spreadAxes = axes && { ...axes, at: axes.at.slice(0, spreadByRound.length) };
   return { spreadByRound, ...(spreadAxes && { spreadAxes }) };

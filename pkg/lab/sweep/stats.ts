@@ -6,7 +6,7 @@ export interface Summary {
   readonly count: number;
   /** The number of runs that have no value because the measured event never happened. These runs sort last. */
   readonly missing: number;
-  /** Null if any values are missing, because the mean of the rest would look better as more runs failed. */
+  /** Null if any values are missing, because averaging only the known values would look better as more runs failed. */
   readonly mean: number | null;
   /** The 95% confidence interval for the mean. Null if it can't be estimated, such as from a single value. */
   readonly low: number | null;
@@ -17,7 +17,7 @@ export interface Summary {
   readonly median: number | null;
   readonly q75: number | null;
   readonly q95: number | null;
-  /** The mean of the runs that have a value, ignoring the rest. Null if no run has one. */
+  /** The mean over only the runs that have a value. Null if no run has one. */
   readonly meanOfCounted: number | null;
 }
 
@@ -38,7 +38,7 @@ export function summarize(values: readonly number[], missing = 0): Summary | und
     count: values.length,
     missing,
     mean: missing === 0 ? meanOfCounted : null,
-    // If no value is negative, clamp the interval at 0.
+    // If no value is negative, don't let the interval extend below 0.
     low:
       interval === undefined ? null : Math.max((sorted[0] ?? 0) < 0 ? -Infinity : 0, interval[0]),
     high: interval?.[1] ?? null,

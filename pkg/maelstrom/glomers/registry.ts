@@ -21,9 +21,9 @@ import { uniqueIdsNode } from './unique-ids.ts';
 /** The solutions to one challenge, by variant name. The first is the default. */
 export type Variants = ReadonlyMap<string, Program>;
 
-/** Tuned for 3d, to keep the median latency under 150 ms when the network latency is 100 ms. */
+/** Tuned for challenge 3d, to keep the median latency under 150 ms when the network latency is 100 ms. */
 const DIRECT_WINDOW_MS = 50;
-/** Tuned for 3e. With 100 ms of network latency, a round takes 1.5 s, which keeps the median latency under 1 s. */
+/** Tuned for challenge 3e. With 100 ms network latency, a round takes 1.5 s and the median latency is under 1 s. */
 const BATCHED = { pauseMs: 1250, gatherMs: { minMs: 25, maxMs: 300 }, hubTimeoutMs: 2500 };
 const STAR = { pauseMs: 0, gatherMs: { minMs: 0, maxMs: 0 }, hubTimeoutMs: 1000 };
 

@@ -8,13 +8,13 @@
  * Reads are the hard part. The store is only sequentially consistent, so it can return any past state that's no older
  * than what the client has already seen. However, a write brings the client up to the latest state, and the client
  * never reads an older state after that. So a node writes its own key before it reads the other nodes' keys. Every
- * write includes a unique string, because the store could apply a write that changes nothing to a past state, which
- * wouldn't bring the node up to date.
+ * write includes a unique string so that it changes the value. Otherwise, the store could apply the write to a past
+ * state, which wouldn't bring the node up to date.
  *
  * After a restart, the node's key may already hold a subtotal, so a process reads that key before first writing to it.
  * To make sure that this read is up to date, the process first writes a different key.
  *
- * Partitions don't affect services. If the store doesn't respond in time, the client gets an error.
+ * Partitions don't cut nodes off from `seq-kv`. If the store doesn't respond in time, the client gets an error.
  */
 import { asArray, asInteger } from '../../wire/schema.ts';
 import { errorBody } from '../errors.ts';

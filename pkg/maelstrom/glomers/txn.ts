@@ -11,8 +11,8 @@
  *   timestamp order and can't form a cycle (G1c).
  * - Total availability: A transaction doesn't involve any other node, so it never blocks.
  *
- * This doesn't prevent lost updates, where two nodes read the same value and then write different ones. Preventing them
- * requires consensus, and therefore a majority.
+ * This design doesn't prevent lost updates, where two nodes read the same value and then write different values.
+ * Preventing lost updates requires consensus, and therefore a majority.
  */
 import { asArray, asInteger, asOneOf, asRecord, asString } from '../../wire/schema.ts';
 import { asJson, jsonText, type BigJson } from '../json.ts';

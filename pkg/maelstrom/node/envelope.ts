@@ -1,4 +1,4 @@
-/** Wraps a message body in an envelope for the host. `kind` is set to the body's type so the host can count by type. */
+/** Wraps a message body for the host. `kind` is set to the body's type, so that the host can count messages by type. */
 import { isPayload } from '../../algorithms/gossip/rumor.ts';
 import { isBody, type Body } from '../message.ts';
 import { isRecord } from '../../core/json.ts';

@@ -43,7 +43,7 @@ interface NodeDriver {
   readonly now: () => Millis;
   /** Requests a step so that the host performs any pending effects. */
   readonly flush: () => void;
-  /** In virtual time, a program has its own `Promise` class and microtask queue. */
+  /** The `Promise` class to use. In virtual time, each program has its own class and microtask queue. */
   readonly Promise: PromiseConstructor;
 }
 
@@ -76,7 +76,7 @@ export class Node implements Process<Envelope> {
   #timerCount = 0;
   #effects: Effect<Envelope>[] = [];
   #now = millis(0);
-  /** The program's setup counts as part of the first step. */
+  /** Starts as true, because the program's setup counts as part of the first step. */
   #isInStep = true;
 
   constructor({ self, ids, incarnation, random, driver }: NodeOptions, program: Program) {
@@ -132,7 +132,7 @@ export class Node implements Process<Envelope> {
         return done({ ok: false, code: 0, text: `The "${body.type}" request to ${to} timed out` });
       }
       this.#setTimer(`call:${id}`, Math.min(retryMs, leftMs), () => {
-        // Don't resend on the deadline timer. Timers can fire early, so checking the time isn't enough.
+        // Resend only on a retry timer. Checking the time isn't enough, because the deadline timer can fire early.
         if (retryMs < leftMs && this.now < endsAt) this.send(to, request);
         wait();
       });
@@ -193,7 +193,7 @@ export class Node implements Process<Envelope> {
 
   #perform(effect: Effect<Envelope>): void {
     this.#effects.push(effect);
-    // If other effects are pending, a step has already been requested.
+    // Request a step only for the first pending effect, because that step performs all of them.
     if (!this.#isInStep && this.#effects.length === 1) this.#driver?.flush();
   }
 

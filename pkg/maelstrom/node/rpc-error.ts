@@ -22,7 +22,7 @@ export class RpcError extends LabError {
 /** Converts a handler's exception to `malformed-request` if the request was invalid, or to `crash` otherwise. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
-  // In virtual time, a program's errors come from another realm and fail `instanceof Error`.
+  // Don't use `instanceof Error`, because in virtual time a program's errors come from another realm.
   const text = String(Object(error).message ?? error);
   const malformed = error instanceof LabError && error.code === 'ERR_BAD_SHAPE';
   return new RpcError(malformed ? 'malformed-request' : 'crash', text);

@@ -10,7 +10,7 @@ import { HostedNode, type NodeSetup } from './hosted-node.ts';
 import type { Program } from './node.ts';
 import { parseMessage } from './parse-message.ts';
 
-/** Longer input lines are reported and skipped. */
+/** The maximum length of an input line. Longer lines are reported and skipped. */
 const LINE_CHARACTERS_MAX = 16_777_216;
 
 /** When the output buffer exceeds this size, the node stops reading input and defers its timers. */

@@ -1,6 +1,6 @@
 /**
- * Tracks oddities, which are protocol violations and other unexpected node behavior. We count them by node and kind,
- * and keep the first few with their line numbers. They don't affect the verdict, but they show where to look for bugs.
+ * Tracks protocol violations and other unexpected node behavior. We count these warnings by node and kind, and keep the
+ * first few with their line numbers. They don't affect the verdict, but they show where to look for bugs.
  */
 import { getOrInsert } from '../../core/maps.ts';
 import type { BigJsonObject } from '../json.ts';
@@ -54,7 +54,7 @@ export class ProtocolWarnings {
     this.#observe(node, kind, example);
   }
 
-  /** Returns the tallies by node and kind, for the results. The object is empty if there were no oddities. */
+  /** Returns the tallies by node and kind, for the results. The object is empty if there were no warnings. */
   summary(): Readonly<Record<string, BigJsonObject>> {
     return Object.fromEntries(this.#nodes);
   }

@@ -22,8 +22,8 @@ export interface GossipBatch {
 }
 
 /**
- * A `collect` batch goes from a node to the hub, which forwards its rumors. A `spread` batch goes from the hub to every
- * node. An `answer` batch is like `spread`, but goes to a node whose `collect` batch the hub received.
+ * A node sends a `collect` batch to the hub, and the hub forwards the rumors in it. The hub sends an `answer` batch to
+ * each node that it received a `collect` batch from, and a `spread` batch to the other nodes.
  */
 export type RoundRole = (typeof ROUND_ROLES)[number];
 const ROUND_ROLES = ['collect', 'spread', 'answer'] as const;
@@ -48,8 +48,8 @@ export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch 
       if (parsed === undefined) throw badShape(message, 'messages', 'gossip messages');
       return parsed;
     }),
-    // Don't limit how many IDs the digest covers. Known rumors are cheap to process, because IDs are stored as ranges
-    // and the engine skips both its own rumors and any that it has received without gaps.
+    // Don't limit how many IDs the digest covers. A large digest is cheap to process, because IDs are stored as ranges
+    // and the engine skips its own rumors and any that it has already received without gaps.
     has: asIdSpans(has, 'has', Number.MAX_SAFE_INTEGER),
     round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_ROLES),
   };

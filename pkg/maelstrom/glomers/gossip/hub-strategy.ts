@@ -40,7 +40,7 @@ export function hubStrategy(settings: RoundSettings): GossipStrategy {
 
 /** The minimum time between rounds, as a multiple of `pauseMs`. It's less than 1 because timers can fire early. */
 const IN_STEP_PAUSES = 0.95;
-/** The hub's longest wait for an on-time batch, as a multiple of `pauseMs`. After that, it sends its rumors anyway. */
+/** The hub sends its rumors anyway if no on-time batch arrives within this multiple of `pauseMs`. */
 const FALLBACK_PAUSES = 1.5;
 
 class HubRounds implements RumorForwarder {
@@ -51,7 +51,7 @@ class HubRounds implements RumorForwarder {
   readonly #laggards: LaggardDetector;
   /** Estimates how long the remaining batches take to arrive after the first batch of a round. */
   readonly #lateness: DelayEstimate;
-  /** The nodes whose batches the hub will acknowledge with its next result. */
+  /** The nodes whose batches the hub will acknowledge in its next merged batch. */
   readonly #collected = new Set<NodeId>();
   /** Whether the current batch's sender treats this node as the hub. If so, we must forward the batch's rumors. */
   #collecting = false;
@@ -59,7 +59,7 @@ class HubRounds implements RumorForwarder {
   #hubBatchAt = -Infinity;
   /** When this node last sent a batch to the hub. */
   #sentAt = -Infinity;
-  /** When this node, as the hub, last sent a result. */
+  /** When this node, acting as the hub, last sent a merged batch. */
   #spreadAt = -Infinity;
   #roundBeganAt = -Infinity;
   #cancelSend: (() => void) | undefined;
@@ -118,7 +118,7 @@ class HubRounds implements RumorForwarder {
     if (now - this.#roundBeganAt > gatherMs.maxMs) this.#roundBeganAt = now;
     else this.#lateness.sample(now - this.#roundBeganAt, now);
     this.#collected.add(from);
-    // Make an early node wait for the other nodes. Otherwise, its batch would pull the hub out of sync with them.
+    // If a batch arrives early, keep waiting for the other nodes' batches, so that the hub stays in sync with them.
     const inStep = now >= this.#spreadAt + IN_STEP_PAUSES * pauseMs;
     this.#scheduleSpread(inStep ? now + this.#lateness.waitMs(now) : this.#fallbackAt);
   }
@@ -177,7 +177,7 @@ class HubRounds implements RumorForwarder {
     this.#sendToHub();
   }
 
-  /** Ensures that the hub sends its result no later than `at`. */
+  /** Ensures that the hub sends its merged batch no later than `at`. */
   #scheduleSpread(at: number): void {
     if (this.#nextSpread !== undefined) {
       if (this.#nextSpread.at <= at) return;
@@ -202,9 +202,9 @@ class HubRounds implements RumorForwarder {
  * have to agree on the hub, because any node that's treated as the hub forwards rumors to all the others.
  *
  * No node is suspected until the hub times out. At that point, we suspect every node that's been silent since we sent
- * the unacknowledged batch. A node that's partitioned from the hub thus becomes its own hub and sends to all nodes. The
- * nodes on its side of the partition soon settle on the first of them in the list as their hub. We stop suspecting a
- * node as soon as we receive any message from it.
+ * the unacknowledged batch. A node that's partitioned from the hub thus becomes its own hub and sends to all nodes. On
+ * that side of the partition, whichever node comes first in the list soon becomes the hub. We stop suspecting a node as
+ * soon as we receive any message from it.
  */
 class HubSelector {
   readonly #self: NodeId;

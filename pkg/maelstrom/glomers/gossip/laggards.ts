@@ -1,7 +1,7 @@
 /**
- * Detects laggards, which are peers that missed old rumors because of a partition. Anti-entropy would eventually find
- * them, but it checks only one peer at a time, whereas the digest in a laggard's batch reveals the gap immediately.
- * This node then sends the laggard a digest, and the laggard requests the missing rumors.
+ * Detects laggards, which are peers that missed old rumors because of a partition. Anti-entropy would find laggards
+ * eventually, but it checks only one peer at a time. Instead, we check the digest in each incoming batch. If old rumors
+ * are missing from it, we send our own digest so that the laggard can request them.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { spansCover, type IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';

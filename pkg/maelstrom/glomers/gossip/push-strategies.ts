@@ -15,7 +15,7 @@ import type { Node } from '../../node/node.ts';
 import { LaggardDetector } from './laggards.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts';
 
-/** Flooding a tree never produces duplicates. On other graphs, the engine ignores them. */
+/** Floods rumors to the neighbors. This produces duplicates unless the topology is a tree, and they're ignored. */
 export const floodStrategy: GossipStrategy = {
   settings: { syncMs: Infinity },
   sendsDigests: false,

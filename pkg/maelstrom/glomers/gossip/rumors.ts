@@ -27,7 +27,7 @@ import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts
 const RUMOR_SETTINGS: Partial<ReliableSettings> = {
   receipts: false,
   lazyPeers: 0,
-  // All missing rumors fit in one batch, so request them all at once.
+  // Set a high limit so that a node requests all its missing rumors at once. They fit in a single batch.
   graftsMax: 4096,
   graftMs: 200,
   graftAgainMs: 400,
@@ -45,7 +45,7 @@ export class Rumors implements GossipOutbox {
   /** A cancel function for each of the engine's timers. */
   readonly #timers = new Map<string, () => void>();
   readonly #outgoing = new Map<NodeId, ReliableMessage[]>();
-  /** The peers that have an urgent message queued. These messages must be sent immediately. */
+  /** The peers whose queue has a message that must be sent immediately. */
   readonly #urgent = new Set<NodeId>();
   #neighbours: readonly NodeId[] = [];
 
@@ -184,7 +184,7 @@ function isPacked(payload: Payload): payload is { readonly json: string } {
   return typeof payload['json'] === 'string';
 }
 
-/** A node that isn't in the topology has no neighbors. This happens with a single-node line topology. */
+/** Returns a node's neighbors, or none if the topology omits the node, as a single-node line topology does. */
 function neighboursOf(self: NodeId, topology: unknown): readonly NodeId[] {
   const list = asRecord(topology, 'topology')[self] ?? [];
   return asArray(list, `topology.${self}`, 100_000).map((id) => asNodeId(id, `topology.${self}`));

@@ -106,7 +106,7 @@ export function ownerOf(key: string, ids: readonly NodeId[]): NodeId {
   return owner;
 }
 
-/** Returns the offsets of the forwarded messages, in order. A failed call's outcome is unknown, so it has none. */
+/** Returns the offsets of the forwarded messages, in order. Returns none if the call failed (outcome unknown). */
 function offsetsOf(answer: Answer): readonly number[] {
   if (!answer.ok) return [];
   return asArray(answer.body['offsets'], 'offsets', APPENDS_MAX).map((offset) =>

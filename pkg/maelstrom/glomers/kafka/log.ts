@@ -24,9 +24,7 @@ export class KafkaLog {
     return this.#messages.push(message) - 1;
   }
 
-  /**
-   * Stores a message at an offset assigned by another node. The message is unreadable until all earlier ones arrive.
-   */
+  /** Stores a message at an offset assigned by another node. It can't be read until all earlier messages arrive. */
   put(offset: number, message: BigJson): void {
     if (offset < this.#messages.length) return;
     this.#outOfOrder.set(offset, message);
@@ -60,7 +58,7 @@ export class KafkaLogs {
   }
 }
 
-/** Committed offsets only increase, so reordered or duplicated updates are harmless. */
+/** Tracks each log's committed offset. Offsets only increase, so reordered or duplicated updates are harmless. */
 export class CommittedOffsets {
   readonly #offsets = new Map<string, number>();
 

@@ -3,7 +3,7 @@
  * append is a compare-and-set. This assigns the offset and writes the message atomically. With a separate counter,
  * there would be a gap between those two steps, and readers would have to wait for it to be filled.
  *
- * This design is expensive, which is what motivates 5c. Every request goes to the service and carries the whole list,
+ * This design is expensive, which motivates challenge 5c. Every request goes to `lin-kv` and carries the whole list,
  * and when several nodes append concurrently, all but one have to retry.
  */
 import type { BigJson } from '../../json.ts';

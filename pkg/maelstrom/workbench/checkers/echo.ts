@@ -4,7 +4,7 @@ import { callsOf, type OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { jsonKeyOf, jsonObjectOf, opToJson } from './values.ts';
 
-/** A request that gets no response also counts as an error. */
+/** Compares each response with its request. A request that gets no response also counts as an error. */
 export function checkEcho(history: OperationHistory): CheckResult {
   const errors: BigJson[] = [];
   for (const { invoke, completion } of callsOf(history)) {

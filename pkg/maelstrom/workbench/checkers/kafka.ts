@@ -4,7 +4,7 @@
  *
  * Jepsen also looks for anomalies in multi-step transactions (`int-send-skip`, `int-nonmonotonic-send`,
  * `precommitted-read`, G0, and other cycles). These can't occur here because each operation is a single send or poll.
- * We also report `garbage-read`, which makes Jepsen's checker abort.
+ * We also report `garbage-read` (a polled message that was never sent), whereas Jepsen's checker aborts on it.
  */
 import type { BigJson, BigJsonObject } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
@@ -68,7 +68,7 @@ function stepSizeOf({ delta }: BigJsonObject): number {
   return Math.abs(Number(delta ?? 0));
 }
 
-/** Returns the distinct errors that left a send or poll indefinite. */
+/** Returns the distinct errors that left the outcome of a send or poll unknown. */
 function indefiniteCauses(history: OperationHistory): readonly BigJson[] {
   const causes = history
     .filter(({ type, f }) => type === 'info' && (f === 'send' || f === 'poll'))

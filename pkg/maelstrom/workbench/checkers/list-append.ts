@@ -26,7 +26,7 @@ import { type BigJson, jsonText } from '../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
-/** The history is valid if it has no anomaly that the consistency models forbid. The result uses Elle's keys. */
+/** Checks that a history has no anomaly that the consistency models forbid. The result uses Elle's field names. */
 export function checkListAppend(
   history: OperationHistory,
   options: TransactionCheckOptions,
@@ -51,7 +51,7 @@ export function checkListAppend(
   return transactionResult(transactions, findings, options);
 }
 
-// List anomalies that can be detected without a dependency graph. Source: `elle.list-append`.
+// The functions below find anomalies that don't require a dependency graph. Source: `elle.list-append`.
 
 /** Finds reads of elements that a failed transaction appended (G1a) or that were never appended (garbage reads). */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
@@ -255,7 +255,7 @@ function explainListEdge(
 
 /** Returns the list versions that a transaction read, each identified by its key and last element. */
 function statesReadBy({ type, microOps }: Transaction): readonly Pick<MicroOp, 'key' | 'value'>[] {
-  // We don't know what an indefinite transaction read.
+  // Skip transactions that didn't complete successfully, because we don't know what they read.
   if (type !== 'ok') return [];
   return microOps
     .filter(({ isRead }) => isRead)
@@ -271,7 +271,6 @@ function elementBefore(versions: ListVersions | undefined, element: BigJson): Bi
 
 // The order in which elements were appended to each key, as inferred from reads. Source: `elle.list-append`.
 
-/** The version order for one key. */
 interface ListVersions {
   readonly key: BigJson;
   /** The longest list that was read, with duplicates removed. This is the append order. */

@@ -14,7 +14,7 @@ export class NetCounter {
   readonly #clients: Traffic = { sends: 0, receives: 0 };
   readonly #servers: Traffic = { sends: 0, receives: 0 };
 
-  /** Every message has exactly one send event, even if it's dropped or duplicated. */
+  /** Counts an event. Every message has exactly one send event, even if it's dropped or duplicated. */
   observe({ kind, message }: JournalEvent): void {
     const traffic = involvesClient(message) ? this.#clients : this.#servers;
     if (kind === 'send') traffic.sends += 1;

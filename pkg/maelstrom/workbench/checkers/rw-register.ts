@@ -31,7 +31,7 @@ import { DependencyGraph, type EdgeReason } from './transactions/dependency-grap
 import { Numbering } from './numbering.ts';
 
 /**
- * The history is valid if it has no anomaly that the consistency models forbid. The result uses Elle's keys. Elle
+ * Checks that a history has no anomaly that the consistency models forbid. The result uses Elle's field names. Elle
  * allows reads of values that were never written, such as 0 for an unwritten key, so such reads only get a `warning`.
  */
 export function checkRwRegister(
@@ -61,7 +61,7 @@ export function checkRwRegister(
   return { ...result, warning };
 }
 
-// Register anomalies that can be detected without a dependency graph. Source: `elle.rw-register`.
+// The functions below find anomalies that don't require a dependency graph. Source: `elle.rw-register`.
 
 /** Finds reads of values that a failed transaction wrote (G1a) or that were never written (garbage reads). */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
@@ -128,15 +128,13 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
 interface RegisterVersions {
   readonly key: BigJson;
   readonly values: readonly BigJson[];
-  /**
-   * Maps each value to its successors, by number. A successor is written by a transaction that first read the value.
-   */
+  /** Each value's successors, by number. B succeeds A if a transaction read A and then wrote B. */
   readonly next: readonly ReadonlySet<number>[];
   /** Groups of values whose order forms a cycle. No dependencies can be inferred from such an order. */
   readonly cyclic: readonly (readonly BigJson[])[];
 }
 
-/** Returns the reads that see external state. A key's first read counts, unless the transaction wrote the key first. */
+/** Returns the reads that see external state: each key's first read, unless the transaction already wrote that key. */
 function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
   if (type !== 'ok') return [];
   const touched = new Set<ValueKey>();
@@ -217,8 +215,8 @@ function cyclicVersions(versions: readonly RegisterVersions[]): readonly Anomaly
 }
 
 /**
- * Builds the dependency graph for register transactions. Transactions that definitely failed get no edges. Writes by
- * indefinite transactions count if they were read. Source: `elle.rw-register`.
+ * Builds the dependency graph for register transactions. Transactions that definitely failed get no edges. If a
+ * transaction's outcome is unknown, its writes count if they were read. Source: `elle.rw-register`.
  */
 function registerGraph(
   transactions: readonly Transaction[],

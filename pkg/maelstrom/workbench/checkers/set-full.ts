@@ -33,7 +33,7 @@ interface Element {
   lastPresent: Op | undefined;
   /** The invocation of the latest read that omitted the element, among the first `readsProcessed` reads. */
   lastAbsent: Op | undefined;
-  /** How many reads have been applied to this record, in completion order. Every later read omitted the element. */
+  /** The number of reads applied to this element, in completion order. All later reads omitted the element. */
   readsProcessed: number;
 }
 
@@ -47,16 +47,16 @@ export function checkSetFull(history: OperationHistory, options: SetFullOptions)
  * Processes operations one at a time in history order, so it doesn't have to store read results.
  *
  * A naive implementation compares every element with every read. Here, a read only touches the elements it returned.
- * Every read since an element was last seen must have omitted that element, and the `#latest` stack tells us which of
- * them was invoked last. A read thus takes time proportional to its length, however many elements it omits.
+ * Every read since an element was last seen must have omitted that element, and the `#latest` stack gives the last of
+ * those reads to be invoked. A read thus takes time proportional to its length, however many elements it omits.
  */
 class SetFullChecker {
   readonly #options: SetFullOptions;
   readonly #elements = new Map<ValueKey, Element>();
   readonly #pendingReads = new Map<Op['process'], Op>();
   /**
-   * Completed reads, in completion order. We drop a read when one that was invoked later completes. The remaining reads
-   * all overlap in time, so there's at most one per client.
+   * Completed reads, in completion order. We drop a read as soon as a read that started after it completes. The
+   * remaining reads all overlap in time, so there's at most one per client.
    */
   readonly #latest: { readonly read: number; readonly invoke: Op }[] = [];
   #reads = 0;
@@ -143,7 +143,7 @@ class SetFullChecker {
     element.lastPresent = laterOp(element.lastPresent, invoke);
   }
 
-  /** Returns the invocation of the latest read that omitted the element. Checks reads after `readsProcessed` too. */
+  /** Returns the invocation of the latest read that omitted the element, including reads after `readsProcessed`. */
   #lastAbsent({ readsProcessed, lastAbsent }: Element): Op | undefined {
     if (readsProcessed >= this.#reads) return lastAbsent;
     const lacking = this.#latest.find(({ read }) => read > readsProcessed);

@@ -8,7 +8,7 @@ import { groupBy } from '../../../core/maps.ts';
 /** The maximum number of duplicates listed in the result. The most frequent ones are kept. */
 const LISTED_MAX = 48;
 
-/** In the result, `range` holds the lowest and highest IDs, with numbers ordered before strings. */
+/** Checks for duplicate IDs. The result's `range` holds the lowest and highest IDs, with numbers before strings. */
 export function checkUniqueIds(history: OperationHistory): CheckResult {
   const generates = history.filter(({ f }) => f === 'generate');
   const ids = generates.filter(({ type }) => type === 'ok').map(({ value }) => value);

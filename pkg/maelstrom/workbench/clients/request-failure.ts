@@ -1,4 +1,4 @@
-/** The error for a request that got no valid response. It's thrown into the operation that sent the request. */
+/** The error for a request that got no valid response. The operation that sent the request sees it as an exception. */
 import type { BigJson } from '../../json.ts';
 import { ERROR_KINDS } from '../../errors.ts';
 import type { AnyBody } from '../../message.ts';
@@ -29,13 +29,13 @@ export class RequestFailure extends Error {
     const { code, text } = body;
     const [name = 'unknown', kind] =
       Object.entries(ERROR_KINDS).find(([, known]) => known.code === code) ?? [];
-    // Treat unknown error codes as indefinite.
+    // Treat an unknown error code as indefinite, meaning that the operation may or may not have happened.
     return new RequestFailure([name, code ?? null, text ?? ''], {
       definite: kind?.definite ?? false,
     });
   }
 
-  /** Creates the failure for a response that violates the protocol. We can't tell what the node did in that case. */
+  /** Creates the failure for a response that violates the protocol. The operation's outcome is then unknown. */
   static malformed(problem: string): RequestFailure {
     return new RequestFailure(['malformed-reply', problem], { malformed: true });
   }

@@ -7,7 +7,7 @@ import type { Invocation } from '../workloads/workload.ts';
 export interface WorkerThread {
   /** Ranges from 0 to concurrency - 1. */
   readonly index: number;
-  /** The worker's current process. It gets a new process after each indefinite operation. */
+  /** The worker's current process ID. The worker gets a new ID after any operation whose outcome is unknown. */
   readonly process: number;
   /** Milliseconds since the start of the run. */
   readonly nowMs: number;

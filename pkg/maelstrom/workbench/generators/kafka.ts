@@ -22,7 +22,7 @@ const ASSIGN_CHANCE = 1 / 64;
 const UNPOLLED_CHANCE = 1 / 3;
 /** The mean time between crashes for each client, in milliseconds. */
 const CRASH_EVERY_MS = 30_000;
-/** The time limit and polling interval for the final phase. Without a limit, a lost message would stall it forever. */
+/** The final phase's time limit and polling interval. Without a limit, a lost message would keep it polling forever. */
 const FINAL_MS = 10_000;
 const FINAL_POLL_EVERY_MS = 200;
 
@@ -86,7 +86,7 @@ class LogOperations implements Generator {
     this.#logs.observe(op);
   }
 
-  /** Usually assigns a single log, which keeps poll sizes and message counts comparable to Maelstrom's. */
+  /** Creates an `assign` operation. It usually has one log, to keep poll sizes and message counts like Maelstrom's. */
   #assign(): Invocation {
     const key = String(this.#keys.draw());
     const unpolled = this.#random.chance(UNPOLLED_CHANCE) ? this.#logs.unpolledKeys() : [];
@@ -121,8 +121,8 @@ class FinalPolls implements Generator {
   next({ index, process, nowMs }: WorkerThread): NextAction {
     this.#endMs ??= nowMs + FINAL_MS;
     if (nowMs >= this.#endMs) return undefined;
-    // Crash the client so that a new process rewinds the logs. If the old process rewound them, its next poll would be
-    // nonmonotonic.
+    // Crash the client first, so that a new process rereads the logs from the start. If the old process did so, the
+    // checker would report its next poll as nonmonotonic.
     if (!this.#crashed.has(index)) {
       this.#crashed.add(index);
       return { f: 'crash', value: null, final: true };
@@ -145,9 +145,7 @@ class FinalPolls implements Generator {
     for (const [key, offset] of highestOffsets(op.value)) raise(reader.seen, key, offset);
   }
 
-  /**
-   * Returns a thread's state. The state resets when the process is replaced, since a new client has no assigned logs.
-   */
+  /** Returns a thread's state, resetting it if the process was replaced, because a new client has no assigned logs. */
   #reader(index: number, process: number): FinalReader {
     const found = this.#readers.get(index);
     if (found?.process === process) return found;

@@ -8,7 +8,7 @@ import type { Generator } from './generator.ts';
 
 /** Values range from 0 to 4, so that a compare-and-set often finds the value it expects. */
 const VALUES = 5;
-/** A key is replaced after this many processes have used it, which keeps the checker's searches short. */
+/** A key is replaced after this many processes have used it, which keeps the linearizability check fast. */
 const PROCESSES_PER_KEY = 20;
 
 interface Group {

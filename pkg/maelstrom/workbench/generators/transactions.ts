@@ -54,7 +54,7 @@ export class ActiveKeys {
   /**
    * Picks a read or a write with equal probability. Writes to a key use the values 1, 2, 3, and so on. If the key has
    * reached its write limit, we replace the key and pick the whole step again. This makes reads slightly more common
-   * than writes, as they are in published runs.
+   * than writes, which matches published runs.
    */
   drawStep(): TransactionStep {
     for (;;) {

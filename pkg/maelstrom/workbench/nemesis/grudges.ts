@@ -43,7 +43,7 @@ function split(nodes: readonly string[], size: number): Grudges {
   return new Map(nodes.map((node) => [node, left.has(node) ? right : left]));
 }
 
-/** Arranges the nodes in a ring. Each node only hears from its nearest neighbors, enough to form a majority. */
+/** Arranges the nodes in a ring. Each node hears from just enough of its nearest neighbors to form a majority. */
 function perfectRing(circle: readonly string[]): Grudges {
   const n = circle.length;
   const majority = Math.floor(n / 2) + 1;
@@ -59,8 +59,8 @@ function perfectRing(circle: readonly string[]): Grudges {
 }
 
 /**
- * Links randomly chosen nodes with the lowest degree until every node can reach a majority, counting itself. Different
- * nodes can end up with different majorities.
+ * Repeatedly links the least-connected nodes, breaking ties at random, until every node can reach a majority (counting
+ * itself). Different nodes can end up with different majorities.
  */
 function stochasticRing(nodes: readonly string[], random: Random): Grudges {
   const majority = Math.floor(nodes.length / 2) + 1;

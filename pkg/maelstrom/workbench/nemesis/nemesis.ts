@@ -1,7 +1,7 @@
 /**
  * The nemesis starts and stops faults during a run and chooses their partitions and target nodes. Faults are scheduled
- * independently. Each fault first starts at the same time as the first operation, so nodes have to find each other on
- * an already faulty network. The time between a fault's starts and stops is uniformly distributed in [0, 2 * interval].
+ * independently. Every fault starts along with the first client operation, so nodes have to find each other on a faulty
+ * network. Each fault then alternates between off and on, at random intervals drawn uniformly from [0, 2 * interval].
  * Source: Jepsen, `nemesis/combined.clj`.
  */
 import type { BigJson } from '../../json.ts';

@@ -11,8 +11,8 @@ export interface Latency {
 }
 
 /**
- * Samples a message's latency in whole milliseconds. Messages to and from clients aren't delayed, because that would
- * hide anomalies. `uniform` picks an integer in [0, 2 * mean). Unlike in Maelstrom, `exponential` accepts a mean of 0.
+ * Samples a message's latency in whole milliseconds. Client messages aren't delayed, because extra latency would hide
+ * consistency anomalies. `uniform` picks an integer in [0, 2 * mean). Unlike in Maelstrom, `exponential` allows mean 0.
  */
 export function sampleLatency(latency: Latency, src: string, dest: string, random: Random): number {
   const { mean, distribution } = latency;

@@ -47,7 +47,7 @@ export class Network {
   readonly #faultRandom: Random;
   readonly #endpoints = new Map<string, Endpoint>();
   #nextId = 0;
-  /** The grudges for each active fault. */
+  /** For each active fault, the senders whose messages each node drops. */
   readonly #cuts = new Map<string, Grudges>();
   /** The loss and duplication probabilities for messages between nodes. */
   loss = 0;
@@ -87,7 +87,7 @@ export class Network {
     }
   }
 
-  /** Cuts links on behalf of a fault, until `heal` is called for that fault. */
+  /** Cuts the links in `grudges` until `heal` is called with the same fault name. */
   cut(fault: string, grudges: Grudges): void {
     this.#cuts.set(fault, grudges);
   }

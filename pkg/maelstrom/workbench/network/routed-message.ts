@@ -39,13 +39,13 @@ export class RoutedMessage {
 
 // Message excerpts for the journal. Only very long lists and strings are truncated.
 
-/** The maximum number of list items to store. Client messages get fewer, because the history also has their results. */
+/** The maximum number of list items to store. It's lower for client messages, whose results are also in the history. */
 const LIST_MAX = { servers: 1000, clients: 50 };
 
 /** If a message's JSON is longer than this many characters, its long fields are omitted. */
 const TEXT_MAX = 200_000;
 
-/** The length limit for each body field in an oversized message. As a last resort, `src` is truncated to it too. */
+/** The length limit for each body field in an oversized message. As a last resort, it also applies to `src`. */
 const FIELD_MAX = 1000;
 
 /** Returns a JSON excerpt of the message. `text` returns the full JSON, and is only called if no list is truncated. */

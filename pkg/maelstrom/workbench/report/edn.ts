@@ -1,6 +1,6 @@
 /**
- * Prints results and histories in an approximation of EDN, the format that Maelstrom uses, because people and scripts
- * search for strings like `:valid? true`. The output isn't meant to be parsed.
+ * Prints results and histories in an approximation of EDN, Maelstrom's output format, because people and scripts search
+ * the output for strings like `:valid? true`. The output isn't meant to be parsed.
  */
 import {
   isJsonObject,
@@ -19,7 +19,7 @@ const COLUMNS = 70;
 /** How to print a long list of numbers or keywords: one entry per line, or as many per line as will fit. */
 type LongLists = 'lines' | 'filled';
 
-/** Maps whose keys are workload data and shouldn't be printed as keywords. */
+/** The names of maps whose keys are workload data, which shouldn't be printed as keywords. */
 const DATA_MAPS = new Set(['duplicated', 'duplicates']);
 
 /** Keys whose string values Maelstrom writes as keywords. */
@@ -70,8 +70,8 @@ const VALID: BigJsonObject = { 'valid?': true };
 const PERF: BigJsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
 
 /**
- * Prints a run's results the way Maelstrom does, because scripts read them line by line. Keys that Maelstrom doesn't
- * have are omitted, but they're available in `results.json`.
+ * Prints a run's results the way Maelstrom does, because scripts read the output line by line. Keys that Maelstrom
+ * doesn't have are omitted here, but are available in `results.json`.
  */
 export function printResults(results: CheckResult, longLists: LongLists = 'lines'): string {
   const { exceptions = VALID, stats = {}, availability = {}, net, workload = {} } = results;
@@ -160,7 +160,7 @@ function printKey(key: string, parentKey: string | undefined): string {
   return word ? `:${key}` : jsonText(key);
 }
 
-/** Returns a map's entries, sorting numeric keys. JavaScript lists integer keys first, which misorders quantiles. */
+/** Returns a map's entries, sorting numeric keys. Otherwise, JavaScript would list quantile 1 before quantile 0.5. */
 function entriesOf(map: BigJsonObject): readonly (readonly [string, BigJson])[] {
   const entries = Object.entries(map);
   const allNumbers = entries.every(([key]) => isNumericKey(key));

@@ -26,7 +26,6 @@ export const JEPSEN_VERDICTS: ReadonlyMap<Validity, string> = new Map<Validity, 
 
 const NS_PER_MS = 1e6;
 
-/** Formats the log line for an operation. */
 export function jepsenLogLine(op: Op, options: JepsenLogOptions): string {
   const { process, time } = op;
   const thread =

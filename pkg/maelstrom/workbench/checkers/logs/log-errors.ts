@@ -51,8 +51,8 @@ export function abortedAndGarbagePolls({ polls, findSend }: LogOps): {
 
 /**
  * Finds messages that were never polled even though a later message in the log was. If a message has several offsets,
- * we pick the one that reports the fewest losses: the first offset for a message that was polled, and the last offset
- * for a message that wasn't.
+ * we pick the offset that yields the fewest lost writes: the first for a message that was polled, and the last for a
+ * message that wasn't.
  */
 export function lostWrites(
   ops: LogOps,

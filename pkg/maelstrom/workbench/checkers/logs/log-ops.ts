@@ -60,7 +60,7 @@ export function logOpsOf(history: OperationHistory): LogOps {
   };
 }
 
-/** Returns true if the send was acknowledged, or if it was indefinite but a poll returned its message. */
+/** Whether the send was acknowledged, or its outcome was unknown but a poll returned its message. */
 export function wasCertainlySent({ wasRead }: LogOps, { op, key, message }: LogSend): boolean {
   return op.type === 'ok' || (op.type === 'info' && wasRead(key, message));
 }

@@ -8,7 +8,7 @@ import { jsonListOf, opToJson } from '../values.ts';
 import { opsByProcess, pollExcerpt, type LogOps, type Poll, type LogSend } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
 
-/** Steps that skip messages, and steps that repeat a message or move backward. */
+/** Ordering errors between consecutive messages. A step can skip messages, or it can repeat one or move backward. */
 interface OrderErrors {
   readonly skips: readonly BigJsonObject[];
   readonly nonmonotonic: readonly BigJsonObject[];
@@ -33,7 +33,7 @@ export function errorsWithinPolls({ polls }: LogOps, orders: Orders): OrderError
   return checker;
 }
 
-/** Finds ordering errors between consecutive polls by one process. A newly assigned key has no previous poll. */
+/** Finds ordering errors between consecutive polls by one process. Tracking starts over when a key is reassigned. */
 export function errorsBetweenPolls(
   history: OperationHistory,
   { polls }: LogOps,
@@ -101,7 +101,7 @@ class OrderChecker implements OrderErrors {
   }
 }
 
-/** Yields each process's items in order. Each comes with a map in which the caller tracks the last item per key. */
+/** Yields each process's items in order, along with a map that the caller uses to track the last item for each key. */
 function* withPredecessors<T extends Poll | LogSend>(
   history: OperationHistory,
   items: readonly T[],
@@ -110,7 +110,7 @@ function* withPredecessors<T extends Poll | LogSend>(
   for (const ops of opsByProcess(history)) {
     const last = new Map<string, T>();
     for (const op of ops) {
-      // A client keeps its position only for keys that stay assigned to it.
+      // Forget the keys that are no longer assigned to the client, because it loses its position in those logs.
       if (op.f === 'assign' && (op.type === 'ok' || op.type === 'info'))
         for (const key of last.keys()) if (!jsonListOf(op.value).includes(key)) last.delete(key);
       const item = itemOf.get(op);

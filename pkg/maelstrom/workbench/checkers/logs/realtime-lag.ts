@@ -11,8 +11,8 @@ interface KnownOffset {
 }
 
 /**
- * Returns the poll that lagged the most. The lag is the time in seconds from when the process's first unread offset
- * was known to exist until the poll started. All fields are 0 if no poll lagged.
+ * Returns the poll that lagged the most. A poll's lag is how long, in seconds, the process's first unread offset had
+ * been known to exist when the poll started. All fields are 0 if no poll lagged.
  */
 export function worstRealtimeLag(history: OperationHistory, ops: LogOps): BigJsonObject {
   const known = knownOffsets(ops);

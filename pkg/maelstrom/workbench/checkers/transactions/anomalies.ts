@@ -58,7 +58,7 @@ const IMPLIES = new Map<AnomalyFamily, readonly AnomalyFamily[]>([
   ),
   ['G1a', ['G1']],
   ['G1b', ['G1']],
-  // We don't know what the transaction read, so we can't rule out a read of uncommitted data (G1a).
+  // We can't tell what a transaction with a malformed response read, so assume that it read uncommitted data (G1a).
   ['unexpected-steps', ['G1a']],
   // A value that was never written was never committed either, so it counts as a read of uncommitted data.
   ['garbage-read', ['G1a']],

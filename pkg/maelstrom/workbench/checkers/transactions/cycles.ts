@@ -35,13 +35,12 @@ interface CycleSearch {
 /** The maximum number of edges to follow when searching one component for one cycle type. */
 const EDGES_MAX = 3_000_000;
 
-/** Defines a cycle type. */
 interface CycleSpec {
   readonly name: CycleAnomaly;
   readonly base: CycleType;
   readonly order: 'process' | 'realtime' | undefined;
   readonly relations: ReadonlySet<Relation>;
-  /** Every cycle of this type has an edge with this relation. The search starts from such an edge, the anchor. */
+  /** A relation that every cycle of this type contains. The search starts from one such edge, called the anchor. */
   readonly anchor: Relation;
 }
 
@@ -226,7 +225,7 @@ function isComplete({ base, order }: CycleSpec, { rw, lastRw, ordered }: SearchS
   return base !== 'G2-item' || rw > 1;
 }
 
-/** Whether the path visits each node only once. If not, it consists of smaller cycles, which may have other types. */
+/** Whether the path visits each node only once. Any other path is made of smaller cycles, possibly of other types. */
 function isSimple(steps: readonly CycleStep[]): boolean {
   return new Set(steps.map(({ from }) => from)).size === steps.length;
 }

@@ -22,7 +22,7 @@ export interface TransactionCheckOptions {
 /** The maximum number of cases listed for each anomaly. */
 const CASES_MAX = 8;
 
-/** The output of the list or register checker: non-cycle anomalies, the dependency graph, and an edge explainer. */
+/** The output of the list or register checker, before the search for cycles. */
 interface Findings {
   readonly cases: ReadonlyMap<Anomaly, readonly AnomalyCase[]>;
   readonly graph: DependencyGraph;
@@ -120,8 +120,8 @@ function linkProcesses(graph: DependencyGraph, transactions: readonly Transactio
 
 /**
  * Links each successful transaction to the transactions that started after it completed, omitting transitive edges.
- * The frontier holds the completed transactions that a new one links from. When T completes, it replaces its
- * predecessors there, since they reach later transactions through T. This bounds each in-degree by the concurrency.
+ * `frontier` holds the completed transactions that get an edge to each new transaction. When T completes, it replaces
+ * its predecessors in `frontier`, because paths through T cover them. In-degrees are thus bounded by the concurrency.
  */
 function linkRealtime(graph: DependencyGraph, transactions: readonly Transaction[]): void {
   const frontier = new Set<Transaction>();

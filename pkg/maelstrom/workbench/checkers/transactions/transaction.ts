@@ -69,7 +69,7 @@ export class KeyValueIndex<T> {
   }
 }
 
-/** Returns the reads from successful transactions. We don't know what the other transactions read. */
+/** Returns the reads from successful transactions only, because we don't know what other transactions read. */
 export function successfulReadsIn(
   transactions: readonly Transaction[],
 ): readonly (readonly [Transaction, MicroOp])[] {

@@ -4,8 +4,8 @@ import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
 /**
- * A plain description of each anomaly, for readers who don't know the literature. The clearest and most serious
- * anomalies come first, so those that show up in a single read are listed before cycles.
+ * A plain description of each anomaly, for readers who don't know the literature. The order determines which anomaly we
+ * explain. The clearest and most serious come first, so anomalies in a single read are listed before cycles.
  */
 const MEANINGS: Readonly<Record<string, string>> = {
   'unexpected-steps': "a response whose steps don't match the request",

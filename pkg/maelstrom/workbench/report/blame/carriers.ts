@@ -8,9 +8,9 @@ import { jsonKeyOf, jsonListOf, type ValueKey } from '../../checkers/values.ts';
 import { partsOfBody, type BlameContext } from './evidence.ts';
 
 /**
- * Returns the carrier fields. A field is a carrier if a node's read returned a value that arrived only in that field.
- * The set is empty if a node learned a value that isn't in any recorded message, because values must then also be
- * traveling in a form that we can't see.
+ * Returns the message fields that carry broadcast values. A field counts if a node's read returned a value that had
+ * arrived only in that field. Returns an empty set if a node learned a value that isn't in any recorded message,
+ * because the nodes must then also be sending values in a form that we can't recognize.
  */
 export function carrierFields({ history, journal }: BlameContext): ReadonlySet<string> {
   // Record when each value first appeared in a read on each node. Skip values that the node got from a client.
