@@ -18,7 +18,7 @@ function studentIn(name: string): string | undefined {
   return student === undefined ? undefined : `${student}_${id}`;
 }
 
-/** Requires at least two different student prefixes, because names like `hw_1_1001_alice.mjs` also fit the pattern. */
+/** Detects an export by requiring two student prefixes, because `hw_1_1001_alice.mjs` also fits the pattern. */
 function isExport(folder: string): boolean {
   const words = readdirSync(folder).flatMap(
     (name) => CANVAS_NAME.exec(name)?.groups?.['student'] ?? [],
@@ -43,7 +43,7 @@ function ownNameOf(path: string): string {
   );
 }
 
-/** Restores the original names in the copies so that imports work. Skips `murmuration.py`, since we supply our own. */
+/** Copies files under their original names so that imports work. Skips `murmuration.py`, since we supply our own. */
 export function copyCanvasFiles(
   paths: readonly string[],
   scratch: string,

@@ -36,13 +36,13 @@ const FIRST_LINES = 4;
 /** A message counts as large if it's at least this many times the size of the smallest message. */
 const HEAVY_FACTOR = 20;
 
-/** Shrinking has a small budget because the student is waiting for the result. */
+/** Limit the time spent shrinking, because the student is waiting for the result. */
 const SHRINKING = { triesMax: 100, seconds: 15 };
 
 /**
  * Shrinks a failed run and describes it. To be fair to the student, the shrunk run keeps the task's node count and
- * doesn't slow down any additional nodes. The reference solution must also pass it. Returns undefined if the failure
- * can't be reproduced.
+ * doesn't slow down any additional nodes. The reference solution must also pass the shrunk run. Returns undefined if
+ * the failure can't be reproduced.
  */
 export async function summarizeFailure(
   challenge: Challenge,
@@ -107,7 +107,7 @@ function regionsOf({ network: { delayMs } }: ExperimentConfig) {
   return typeof delayMs === 'object' && 'regions' in delayMs ? delayMs : undefined;
 }
 
-/** We mention a link if it's at least this many times slower than the fastest link. */
+/** The summary reports a link as slow if it's at least this many times slower than the fastest link. */
 const SLOW_FACTOR = 10;
 
 /** Describes the slow links, for example `Messages between n3 and the others take about 27 s.` */
@@ -143,7 +143,7 @@ function summarizeNode(
   const before = decided < 0 ? own : own.slice(0, decided);
   const received = before.filter(({ kind }) => kind === 'receive');
   const copies = groupBy(received, (record) => JSON.stringify([record['from'], bodyOf(record)]));
-  // Nodes start in the first millisecond. After that, a decision must come from a timer if no message triggered it.
+  // Startup takes up to 1 ms. We attribute any later decision to a timer, unless a message arrived at the same time.
   const decidedAt = own[decided]?.at ?? 0;
   return {
     id,
@@ -170,7 +170,7 @@ interface SummaryStep {
   readonly node: string;
   readonly at: number;
   readonly event: string;
-  /** The node's actions, in order. An action that has `to` is a send. */
+  /** The node's actions, in order. Only send actions have a `to` field. */
   readonly actions: { readonly kind: string; readonly text: string; readonly to?: Recipient[] }[];
   /** Whether this step is a fault or a decision. We keep such steps when we omit the middle of a run. */
   isLandmark: boolean;
@@ -234,8 +234,8 @@ const ACTION_TEXTS: Readonly<Record<string, (record: TraceRecord) => string>> = 
 };
 
 /**
- * Shortens a long run. Keeps the faults, plus the steps of the nodes that the finding names (or, failing that, the
- * steps that send large messages). If that's still too long, omits steps from the middle.
+ * Shortens a long run. Keeps the faults and the steps of any nodes that the failure mentions. If there are no such
+ * steps, keeps the steps that send large messages instead. If the result is still too long, omits the middle.
  */
 function abridge(
   steps: readonly SummaryStep[],

@@ -19,7 +19,7 @@ export interface Grade {
   /** The number of scenarios passed (`points`) and the total number of scenarios (`of`). */
   readonly points: number;
   readonly of: number;
-  /** The first scenario that didn't pass, the check that it failed (`promise`), and the reason. */
+  /** The first scenario that didn't pass (`world`), the check that failed (`promise`), and the reason. */
   readonly world: string;
   readonly promise: string;
   readonly reason: string;
@@ -80,14 +80,14 @@ export async function gradeAttempt(
   );
 }
 
-/** Looks up the program's file name. This is needed if grading stops before any scenario has a result. */
+/** Looks up the program's file name, for when grading stopped before any scenario result reported the name. */
 function programNameIn(submission: string, challenge: Attempt['challenge']): Promise<string> {
   return withTemporaryFolder(
     async (scratch) => programIn(submission, challenge, scratch).file,
   ).catch(() => '');
 }
 
-/** Returns the row for a submission that wasn't graded because grading was interrupted. */
+/** Returns a placeholder grade for a submission that was skipped because grading was interrupted. */
 export function notGraded({ challenge, program }: Attempt): Grade {
   const reason = 'Grading was interrupted before it reached this submission.';
   const of = Object.keys(challenge.worlds).length;

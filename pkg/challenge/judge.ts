@@ -37,7 +37,7 @@ export interface ScenarioResult {
   readonly failure?: { readonly config: ExperimentConfig };
 }
 
-/** Phrases each built-in check as a requirement. The names of a challenge's own checks are already phrased that way. */
+/** Describes each built-in check as a requirement. Checks that a challenge defines are already named that way. */
 const BUILT_IN_REQUIREMENTS: Readonly<Record<string, string>> = {
   termination: 'every living node decides',
   'no-errors': 'the program runs without an error',
@@ -69,7 +69,7 @@ export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<ScenarioRe
   }
 }
 
-/** Plans every scenario without the student's program, so that the student isn't blamed for a challenge's errors. */
+/** Validates each scenario without the student's program, so that errors in the challenge aren't blamed on it. */
 export function validateChallenge(challenge: Challenge): void {
   for (const world of Object.keys(challenge.worlds)) {
     try {
@@ -116,7 +116,7 @@ async function checkScenario(
       : "Every run ended before this scenario's faults started.";
     return { world, verdict: 'unknown', reason };
   }
-  // Each `sometimes` condition must hold in some run. We exempt `SEEN_ANSWER`, because not all requests need responses.
+  // Each `sometimes` condition must hold in at least one run, except `SEEN_ANSWER`, since responses can be optional.
   const missing = Object.keys(rows[0]?.seen ?? {}).find(
     (name) => name !== SEEN_ANSWER && !rows.some(({ seen }) => seen?.[name]),
   );
@@ -159,7 +159,7 @@ async function confirmFailure(
   return verdict === 'fail' ? { ...result, failure: { config } } : result;
 }
 
-/** Returns a finding's detail. Removes the advice on settings, and shortens the command line to the file name. */
+/** Formats a finding for a student, removing any advice about settings and shortening the command to a file name. */
 export function reasonOf(
   { detail, advice = '' }: Pick<Finding, 'detail' | 'advice'>,
   program: string,

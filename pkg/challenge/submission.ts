@@ -37,7 +37,7 @@ export const CLUTTER =
 
 const BYTES_MAX = 20 * 2 ** 20;
 const FILES_MAX = 1000;
-/** The size limit for a zip file. We read all of it into memory, even the parts we skip, such as `node_modules`. */
+/** The size limit for a zip file. We read the whole file into memory, including entries such as `node_modules`. */
 const ARCHIVE_BYTES_MAX = 256 * 2 ** 20;
 
 /** @returns undefined if the file isn't a program that Murmuration can run. */
@@ -133,7 +133,7 @@ function programsAmong(entries: readonly FoundProgram[]): readonly FoundProgram[
   return [code.filter(isMain), code, others].find(({ length }) => length > 0) ?? [];
 }
 
-/** Matches names loosely, because browsers and learning platforms add suffixes, as in `hello (1).mjs`. */
+/** Prefers programs named after the challenge. Matching is loose because of suffixes like `hello (1).mjs`. */
 function namedAfter(challenge: string, programs: readonly FoundProgram[]): readonly FoundProgram[] {
   const usual = ['solution', 'main', 'index'];
   const tests = [

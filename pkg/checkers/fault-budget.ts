@@ -9,17 +9,17 @@ export interface NodeFailures {
   /** The node is down, but a restart is in progress. */
   readonly isRestarting: boolean;
   readonly restarts: number;
-  /** The node is down, and the experiment didn't kill it. */
+  /** Whether the node crashed unexpectedly, rather than because of an injected fault. */
   readonly diedUnplanned: boolean;
 }
 
-/** The plan fields that define the budget. Most experiment kinds have them. */
+/** The plan fields that define how many nodes can fail. Most experiment kinds have these fields. */
 interface BudgetFields {
   readonly f: number;
   readonly liars: readonly NodeId[];
   /** Defaults to `liars`. */
   readonly byzantine?: readonly NodeId[];
-  /** A node still counts as faulty after it restarts. */
+  /** If set, a node still counts as faulty after it restarts. */
   readonly countsRestarts?: true;
   readonly outsideModel?: string;
   /** If set, f is a per-node limit: each nonfaulty node can have f faulty in-neighbors. `speaksTo` has the edges. */
@@ -39,7 +39,7 @@ export class FaultBudget {
   /** Why the guarantees don't apply, if the experiment is deliberately outside the fault model. */
   readonly outsideModel: string | undefined;
   readonly #countsRestarts: boolean;
-  /** Each node's out-neighbors, if f is per neighborhood. */
+  /** Each node's out-neighbors. Only set if f limits the number of faults per neighborhood. */
   readonly #receivers: BudgetFields['speaksTo'];
 
   constructor({
@@ -67,7 +67,7 @@ export class FaultBudget {
     return nodes.filter(isFaulty).map(({ id }) => id);
   }
 
-  /** Returns the count that f limits: all faulty nodes, or the largest number of faulty nodes in one neighborhood. */
+  /** Returns the number to compare with f: the total number of faulty nodes, or the maximum in any neighborhood. */
   countAmong(nodes: readonly NodeFailures[]): number {
     const faulty = this.faultyAmong(nodes);
     const receivers = this.#receivers;
@@ -78,11 +78,11 @@ export class FaultBudget {
     return Math.max(0, ...heard.values());
   }
 
-  /** Returns a clause that explains how unplanned crashes broke the budget, or undefined if they didn't. */
+  /** Returns a clause that explains how unplanned crashes violated the fault limit, or undefined if they didn't. */
   excessAmong(nodes: readonly NodeFailures[]): string | undefined {
     const killed = nodes.filter(({ diedUnplanned }) => diedUnplanned).map(({ id }) => id);
     if (killed.length > 0 && this.#receivers !== undefined)
-      return `${names(killed)} crashed unexpectedly, and the check that the graph tolerates f faults counts only the nodes in faults.liars`;
+      return `${names(killed)} crashed unexpectedly, and the graph's fault tolerance was only checked for the nodes in faults.liars`;
     const faulty = killed.length === 0 ? 0 : this.faultyAmong(nodes).length;
     if (faulty <= this.f) return undefined;
     return `${names(killed)} crashed unexpectedly, which brought the total to ${count(faulty, 'faulty node')} (limit: ${this.f})`;

@@ -28,9 +28,7 @@ export class ProcessHistory {
     return this.crash !== undefined || this.gone !== undefined;
   }
 
-  /**
-   * Whether the node was killed without warning, by the schedule or externally. Its last events and counts are lost.
-   */
+  /** Whether the node was killed without warning (planned or not), losing its last events and message counts. */
   get diedAbruptly(): boolean {
     return this.crash === undefined && this.gone !== undefined;
   }

@@ -6,7 +6,7 @@ import { duration } from '../core/rounding.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
 
-/** A missing event counts as a violation only if a correct program would miss it with less than this probability. */
+/** We report a missing event as a violation only if the probability of a false positive is below this value. */
 export const FALSE_ALARM_PROBABILITY = 1e-6;
 
 /** How quickly a protocol produces an expected event. */

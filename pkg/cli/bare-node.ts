@@ -41,7 +41,7 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
       ip: stringOption('Listen on this IP address (default: 127.0.0.1)'),
       port: stringOption('Listen on this port (0 picks a free port)'),
       config: stringOption(
-        'Configure the node from util.serialize output, such as {"ip":"127.0.0.1","port":7001}, which can include an onStart function',
+        'Configure the node with util.serialize output, such as {"ip":"127.0.0.1","port":7001} (can include an onStart function)',
       ),
     })
     .group(['ip', 'port', 'config', 'secretFile'], 'Options:')
@@ -62,7 +62,7 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
       return isCallable(onStart) ? onStart(server) : undefined;
     },
   });
-  // The process hosts only this node, so the node can be a global.
+  // It's safe to expose the node as a global, because this process hosts no other nodes.
   Reflect.set(globalThis, 'distribution', distribution);
   const server = await distribution.node.start();
   const { ip, port } = server.address;

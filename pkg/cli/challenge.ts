@@ -44,7 +44,7 @@ import { flagOption, numberOption, stringOption } from './option-types.ts';
 const WIDTH = 79;
 
 export const main = defineCommand('challenge', async (argv, script) => {
-  // Without a number, `--hint` shows one more hint than the default.
+  // Treat a bare `--hint` as `--hint=2`, which shows one more hint than the default.
   const typed = argv.map((arg, i) =>
     arg === '--hint' && !/^-?\d+$/.test(argv[i + 1] ?? '') ? '--hint=2' : arg,
   );
@@ -187,7 +187,7 @@ interface CheckOptions {
   readonly hints: number;
   /** The program's file name within the submission. */
   readonly file: string;
-  /** Whether the program is a temporary copy, which won't exist for later commands. */
+  /** Whether the program is a temporary copy. If so, we can't print follow-up commands that refer to it. */
   readonly isUnpacked: boolean;
   /** The command that reproduces the same runs. */
   readonly repeatCommand: string;

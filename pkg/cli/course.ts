@@ -10,9 +10,9 @@ import { createCourseUtil } from './course/util.ts';
 type StartCallback = (serverOrError: unknown) => void;
 
 /**
- * Matches the source of a function whose first parameter is `server`. The course's 2026 tests call `distribution()` and
- * expect `start` to pass its callback an error or null. Some 2025 tests make the same call but expect the server, and
- * the callback's parameter name is the only way to tell them apart.
+ * Matches the source of a function whose first parameter is `server`. The course's 2026 tests expect `start` to pass
+ * an error or null to its callback, but some 2025 tests expect the server. Both call `distribution()`, so the name of
+ * the callback's parameter is the only way to tell them apart.
  */
 const TAKES_SERVER = /^(?:[^(=]*\(\s*|async\s+)?server\b/;
 
@@ -23,8 +23,8 @@ const TAKES_SERVER = /^(?:[^(=]*\(\s*|async\s+)?server\b/;
 export function bootGlobal(startsItself: boolean): object {
   const node = new RestartableNode(Reflect.get(globalThis, 'nodeConfig') ?? {});
   /**
-   * Whether the program called `distribution()`, as 2026 programs do. If so, its `start` callback expects an error or
-   * null. Older programs expect a server.
+   * Whether the program called `distribution()`, as programs for the 2026 course do. If so, the program's `start`
+   * callback expects an error or null. Older programs expect a server.
    */
   let wasCalled = false;
 
@@ -76,7 +76,7 @@ export function bootGlobal(startsItself: boolean): object {
   return distribution;
 }
 
-/** Wraps `call` in a proxy that looks up properties in `own`, then in `base()`. The groups in `base()` can change. */
+/** Wraps `call` in a proxy that looks up properties in `own`, then in `base()`, whose properties can change. */
 function overlay(call: () => object, base: () => object, own: object): object {
   const holderOf = (key: string | symbol): object => (Object.hasOwn(own, key) ? own : base());
   // `console.log` inspects the proxy's target, so without a custom inspector it would show only a function.

@@ -85,10 +85,10 @@ export function chosenFigures(
 
 const MM_PER_UNIT: Readonly<Record<string, number>> = { mm: 1, cm: 10, in: 25.4, pt: 25.4 / 72 };
 
-/** The scale at which text prints at 8 pt, the size that journals require. */
+/** The scale at which text prints at 8 pt, which is the font size that journals require. */
 const MM_PER_PX = (8 * 25.4) / 72 / FONT_PX;
 
-/** Smaller figures have no room for their axes. */
+/** The allowed range for a figure's width and height. Below the minimum, there's no room for the axes. */
 const SIDE_PX = { min: 180, max: 10_000 };
 
 /** @throws {UsageError} if the width or height is invalid. */
@@ -104,7 +104,7 @@ export function fileOptionsOf({
     height: height === undefined ? undefined : pixelsOf(height, 'height'),
     mmPerPx: isOnPaper ? MM_PER_PX : undefined,
     title: noTitle !== true,
-    // The off-white background would show on paper.
+    // Omit the background for print sizes, because its off-white color would be visible on paper.
     background: noBackground !== true && !isOnPaper,
   };
 }

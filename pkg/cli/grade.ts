@@ -20,7 +20,7 @@ import { numberOption, stringOption } from './option-types.ts';
 
 const COLUMNS = ['submission', 'verdict', 'points', 'of', 'world', 'promise', 'reason'] as const;
 
-/** Files that match `submissions/*` but aren't submissions. */
+/** Files to skip because they aren't submissions, even though they match `submissions/*`. */
 const IGNORED = new Set(['murmuration.py', '__pycache__']);
 
 export const main = defineCommand('grade', async (argv, script) => {

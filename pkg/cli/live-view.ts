@@ -30,7 +30,7 @@ const CPU_SHARE_MAX = 0.1;
 const OPEN_TIMEOUT_MS = 60_000;
 const FLUSH_TIMEOUT_MS = 1000;
 
-/** Notifies a page that faults can now be injected. */
+/** The event that notifies the browser that faults can now be injected. */
 const BEGIN_EVENT = 'event: begin\ndata: now\n\n';
 
 const REQUEST_BYTES_MAX = 100_000;
@@ -136,7 +136,7 @@ export class LiveView {
     this.#isStale = false;
     const begun = performance.now();
     const text = eventText('page', this.#snapshot());
-    // A slow client skips this snapshot and gets a later one.
+    // Skip clients whose write buffers are full. They'll get a later snapshot instead.
     for (const client of this.#clients) if (!client.writableNeedDrain) client.write(text);
     const tookMs = performance.now() - begun;
     this.#timer = setTimeout(
@@ -156,10 +156,10 @@ export class LiveView {
       runMs: performance.now() - this.#startedAt,
     };
     const parts = { plan: this.#plan, resolved: this.#resolved, records: this.#records, ending };
-    // The checks can't be evaluated until the run ends.
+    // Leave out the checks, because they can't be evaluated until the run ends.
     const soFar = { ...buildResult(parts), verdict: 'unknown', checks: [] } as const;
     const page = pageOf(soFar, this.#plan.setup.plan, this.#records);
-    // Drop the last sentence, which describes how the run ended.
+    // Drop the last sentence of `about`, because it describes how the run ended and the run is still in progress.
     return { ...page, about: page.about.slice(0, -1) };
   }
 

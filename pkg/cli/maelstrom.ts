@@ -5,7 +5,7 @@ import { createParser } from './parser.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 
-/** Subcommands are loaded on demand because `compare` needs most of Murmuration, but `test` doesn't. */
+/** Subcommands are loaded on demand, so that `test` doesn't load the many modules that only `compare` needs. */
 const COMMANDS: Readonly<
   Record<string, (argv: readonly string[], script: string) => Promise<number>>
 > = {

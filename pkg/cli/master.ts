@@ -39,7 +39,7 @@ export const main = defineCommand('master', async (argv, script) => {
   rejectSignalFaults(config, args.config);
   warnIfUnencrypted(config);
   const secret = readSecret(args.secretFile, args.config);
-  // Update `runs/latest` only once we're listening. If another master already has the port, this run won't start, and
+  // Don't update `runs/latest` until we're listening. If another master is using the port, this run won't start, and
   // the link must keep pointing to that master's run.
   const folder = RunFolder.create(args.out, config.name, {
     source: args.config,

@@ -6,7 +6,7 @@ import { errorText } from '../core/errors.ts';
 const OPENERS: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer.exe' };
 const DEFAULT_OPENER = 'xdg-open';
 
-/** How long to wait for the opener to fail. A successful opener can keep running until the browser exits. */
+/** If the opener hasn't failed within this time, we assume that it worked. It may run until the browser exits. */
 const OPENER_TIMEOUT_MS = 2000;
 
 /** Launches the browser in the background, without a shell. If the launch fails, returns the reason. */
@@ -24,7 +24,7 @@ export function openInBrowser(
     };
     child.once('error', (error) => end(errorText(error)));
     child.once('exit', (code) => {
-      // Windows Explorer always exits with 1.
+      // Ignore the exit code on Windows, because Explorer always exits with 1.
       const failed = code !== 0 && platform !== 'win32';
       end(failed ? `${opener} exited with code ${code}` : undefined);
     });

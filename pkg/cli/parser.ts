@@ -49,7 +49,7 @@ export function createParser(argv: readonly string[], script: string, positional
       .wrap(Math.min(100, knownWidth(process.stdout.columns) ?? 100))
       .exitProcess(false)
       .fail((message, error) => {
-        // Thrown by one of the checks above.
+        // Rethrow errors from the `check` callback above, which are already usage errors.
         if (error instanceof UsageError) throw error;
         const text = error instanceof Error ? error.message : message;
         if (!text.startsWith(MISSING_PREFIX)) throw usageErrorOf(text, instance);
@@ -68,7 +68,7 @@ export class UnknownArgumentError extends UsageError {
   }
 }
 
-/** Converts a yargs error to a `UsageError` with a suggestion. We parse the message, since yargs reports only text. */
+/** Converts a yargs error to a `UsageError` with a suggestion. yargs has no error codes, so we parse its message. */
 function usageErrorOf(message: string, instance: Argv): UsageError {
   const { key, choices } = optionsOf(instance);
   const [, unknown] = /^Unknown arguments?: ([^,]+)/.exec(message) ?? [];
@@ -94,7 +94,7 @@ interface KnownOptions {
   readonly choices: Readonly<Record<string, readonly string[] | undefined>>;
 }
 
-/** yargs has a `getOptions` method, but its type declarations omit it. */
+/** Calls `getOptions` through a cast, because the yargs type declarations omit that method. */
 function optionsOf(instance: Argv): KnownOptions {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   return (instance as unknown as { getOptions(): KnownOptions }).getOptions();
@@ -110,13 +110,13 @@ function isInformational(args: Arguments): boolean {
   return isHelpOrVersion(args) || args['list'] !== undefined;
 }
 
-/** yargs would turn a repeated option into an array, even where one value is expected. */
+/** Rejects a repeated single-value option, which yargs would otherwise turn into an array. */
 function rejectRepeatedOptions(args: Arguments): void {
   const twice = Object.keys(args).find((key) => !REPEATABLE.has(key) && Array.isArray(args[key]));
   if (twice !== undefined) throw new UsageError(`--${kebabCase(twice)} can only be used once.`);
 }
 
-/** yargs would parse an empty value, such as an unset shell variable, as 0. */
+/** Rejects empty values, such as from an unset shell variable, which yargs would otherwise parse as 0. */
 function rejectEmptyValues(argv: readonly string[]): void {
   const end = argv.indexOf('--');
   for (const [index, text] of argv.slice(0, end < 0 ? undefined : end).entries()) {
@@ -127,7 +127,7 @@ function rejectEmptyValues(argv: readonly string[]): void {
   }
 }
 
-/** yargs would parse any unrecognized value after `--json=` as false. */
+/** Rejects invalid flag values such as `--json=yes`, which yargs would otherwise parse as false. */
 function rejectInvalidBooleans(argv: readonly string[], args: Arguments): void {
   for (const text of argv) {
     const [, name = '', value = ''] = /^--([^=]+)=(.*)$/.exec(text) ?? [];

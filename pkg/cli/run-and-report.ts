@@ -74,7 +74,7 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
       unwritten === undefined ? await tryWriteReport(folder.path, withCommand) : undefined;
     if (!quiet) out.write(runFooter(path, screen, report));
     if (unwritten !== undefined) throw unwritten;
-    // With the live view, a browser is already open.
+    // Don't open the report if the live view is already open in a browser.
     if (report !== undefined && open && live === undefined) await openReport(report);
     return EXIT[result.verdict];
   } finally {

@@ -21,8 +21,8 @@ export interface MemberClaim {
 }
 
 /**
- * How to react to a claim: disseminate the claim because it's new, correct the sender because the sender's view is
- * stale in a way that matters, or do nothing.
+ * How to react to a claim: disseminate it because it's new, send a correction because it contradicts newer information,
+ * or do nothing.
  */
 export type ClaimReaction = 'pass on' | 'correct' | 'nothing';
 
@@ -55,9 +55,9 @@ export function applyClaim(
 
 /**
  * Handles a claim about this node. If the claim says that the node isn't alive in its current incarnation, or if the
- * claim has a higher incarnation, the node refutes the claim by moving to an even higher incarnation. This rule applies
- * to claims in any state, so a process that restarts with a lower incarnation moves past its predecessor. A node that
- * has left doesn't react.
+ * claim has a higher incarnation, the node refutes the claim by moving to an even higher incarnation. Even `alive`
+ * claims trigger this, so a restarted process overtakes the incarnation of its previous process. A node that has left
+ * ignores all claims.
  */
 export function applyClaimAboutSelf(
   own: MemberClaim,

@@ -17,6 +17,6 @@ export interface MembershipContext {
   readonly suspicions: Map<NodeId, Suspicion>;
   readonly probeOrder: ProbeOrder;
   readonly health: LocalHealth;
-  /** Each component has its own random stream. */
+  /** A separate random stream for each component. */
   readonly random: Random;
 }

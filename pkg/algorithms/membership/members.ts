@@ -12,7 +12,7 @@ import { isLiving } from './claims.ts';
 export const MEMBERS_MAX = 16_384;
 
 export interface Member extends MemberStatus {
-  /** When the member entered this state, by this node's clock. Backdated by the age that peers reported. */
+  /** When the member entered this state, on this node's clock. If a peer reported the state, its age is subtracted. */
   readonly since: number;
 }
 
@@ -97,8 +97,8 @@ export class MemberTable {
   }
 
   /**
-   * Picks up to `count` other members at random, preferring contacts and using suspects last. Non-contacts need a new
-   * connection, and if every node looked for helpers at the same time, connection setup would overload the nodes.
+   * Picks up to `count` other members at random, starting with `contacts` and using suspects last. We prefer contacts
+   * because other members need a new connection, and opening many connections at once would overload the nodes.
    */
   sample(count: number, random: Random, except?: NodeId): readonly NodeId[] {
     const contacts = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));

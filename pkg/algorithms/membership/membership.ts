@@ -78,7 +78,7 @@ interface LiveMember {
   readonly info: JsonObject;
 }
 
-/** A leaving node notifies at most this many members directly. The rest find out through gossip. */
+/** A leaving node notifies at most this many members directly. Other members find out through gossip. */
 const LEAVE_NOTICES_MAX = 64;
 
 export class Membership implements Process<MembershipMessage> {
@@ -173,7 +173,7 @@ export class Membership implements Process<MembershipMessage> {
       if (this.#view.applyUpdate(update)) corrections.push(update.id);
     }
     if (this.#members.living.has(from)) this.#view.markContact(from, isNew);
-    // If the sender restarted with a lower incarnation than before, tell it so that it can pick a higher one.
+    // If the sender restarted with a lower incarnation, send a correction so that it moves to a higher incarnation.
     const known = this.#members.get(from);
     if (known !== undefined && known.incarnation > body.me.incarnation) corrections.push(from);
     switch (body.kind) {

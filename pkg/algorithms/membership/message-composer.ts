@@ -18,8 +18,8 @@ export class MessageComposer {
   }
 
   /**
-   * Sends a message. Any claim against the receiver goes first, so that the receiver can refute it right away
-   * (Lifeguard's buddy system). Corrections to the receiver's view come next, followed by queued updates.
+   * Sends a message. If the receiver isn't marked alive, that claim goes first so that the receiver can refute it right
+   * away (Lifeguard's buddy system). Corrections to the receiver's view come next, followed by queued updates.
    * @param corrections The members for which the receiver has stale information.
    */
   send(to: NodeId, header: MessageHeader, corrections: readonly NodeId[] = []): void {
@@ -35,7 +35,7 @@ export class MessageComposer {
     ]);
   }
 
-  /** Sends a member the current claims about the given members, without piggybacking any queued updates. */
+  /** Sends `to` the current claims about the members in `about`, without piggybacking any queued updates. */
   sendUpdates(to: NodeId, about: readonly NodeId[]): void {
     const { updatesMax } = this.#parts.settings;
     const others = about.filter((id) => id !== to);

@@ -37,7 +37,7 @@ import {
   badShape,
 } from '../../wire/schema.ts';
 
-/** Far above the wall-clock time in ms, but low enough that adding 1 to refute a claim doesn't lose precision. */
+/** This limit is far above the wall-clock time in ms, but low enough that adding 1 doesn't lose precision. */
 export const INCARNATION_MAX = 2 ** 52;
 /** The maximum number of claims in a full-view message. For larger views, a random subset is sent. */
 export const SYNC_UPDATES_MAX = 4096;

@@ -1,6 +1,6 @@
 /**
  * SWIM's dissemination buffer. It tracks the members that have pending updates, and how many times each update has been
- * sent. Each update is piggybacked on lambda * ceil(log10(n + 1)) messages (SWIM, section 4.1). The updates that have
+ * sent. Each update is piggybacked on `retransmit` * ceil(log10(n + 1)) messages (SWIM, section 4.1). Updates that have
  * been sent the fewest times go first, with ties broken in favor of the newest.
  *
  * The queue only holds IDs, and each member's current state is looked up at send time. A newer update therefore

@@ -1,6 +1,6 @@
 /**
- * Chooses the next member to probe. Each pass visits all of the members that this node monitors once, in a new random
- * order, so no member goes more than two passes without a probe (SWIM, section 4.3).
+ * Chooses the next member to probe. Each pass probes every monitored member once, in a new random order, so no member
+ * goes more than two passes without a probe (SWIM, section 4.3).
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';

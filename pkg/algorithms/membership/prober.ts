@@ -14,7 +14,7 @@ import type { MembershipContext } from './context.ts';
 export const PERIOD_TIMER = 'period';
 /** Fires if the target doesn't respond to the direct ping in time. */
 export const DIRECT_TIMER = 'direct';
-/** The prefix for check timer names. The member's ID follows the prefix. */
+/** The name prefix for the timers that `check` sets. The member's ID follows the prefix. */
 export const CHECK_TIMER = 'check:';
 
 interface ProberParts extends MembershipContext {
@@ -26,7 +26,7 @@ export class Prober {
   readonly #parts: ProberParts;
   readonly #relays: Relays;
   #probe: Probe | undefined;
-  /** Checks in progress, which run outside the regular probe order. */
+  /** The pending probes that `check` started, outside the regular probe order. */
   readonly #checks = new Map<NodeId, Probe>();
   #sequence = 0;
 
@@ -61,7 +61,7 @@ export class Prober {
     const [late, probe] = [health.recordLateness(lateMs), this.#probe];
     if (probe !== undefined && !probe.answered && members.living.has(probe.target)) {
       if (late && !probe.prolonged) {
-        // This node was running late, so the response could be queued behind the timer. Extend the probe once.
+        // The timer fired late, so the response may have arrived but not been processed yet. Extend the probe once.
         probe.prolonged = true;
         effects.setTimer(PERIOD_TIMER, settings.directMs);
         return;
@@ -104,7 +104,7 @@ export class Prober {
     effects.setTimer(CHECK_TIMER + id, health.scale(settings.directMs));
   }
 
-  /** Suspects a member that didn't respond to a check. If this node was running late, first extends the check once. */
+  /** Suspects a member that didn't respond to `check`. If the timer fired late, extends the timeout once instead. */
   onCheckTimeout(id: NodeId, lateMs: number): void {
     const { effects, settings, health, view } = this.#parts;
     const probe = this.#checks.get(id);
@@ -177,7 +177,7 @@ class Probe {
 
   /**
    * Records a pong from the target, or one relayed by a helper.
-   * @returns whether that ends the probe.
+   * @returns whether the pong ends the probe.
    */
   recordPong(from: NodeId): boolean {
     if (this.answered || (from !== this.target && !this.helpers.has(from))) return false;
@@ -196,9 +196,9 @@ class Probe {
 
   /**
    * The local health penalty for a failed probe. It's one point if there were no helpers, or one point per helper if
-   * none of them responded. Even one response shows that this node is healthy, and suggests that the silent helpers
-   * have failed too. Lifeguard (section IV.A) always counts silent helpers. But if half of the members hang at the same
-   * time, that rule slows down the healthy members just when they're needed most.
+   * none of them responded. Even one response shows that this node is healthy, and suggests that the other helpers have
+   * failed too. Lifeguard (section IV.A) adds a point for every unresponsive helper. We don't, because if half of the
+   * members hang at once, that rule slows failure detection on the healthy members.
    */
   get healthPenalty(): number {
     if (this.helpers.size === 0) return 1;

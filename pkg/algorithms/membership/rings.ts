@@ -23,8 +23,7 @@ const FACTORS = Array.from({ length: RINGS }, (_, ring) => (hashedFloat(ring, 0,
 export function watchedBy(self: NodeId, others: ReadonlySet<NodeId>): readonly NodeId[] {
   if (others.size <= RINGS) return [...others];
   const own = textHash(self);
-  // Order members by hash rather than by name, because nodes with similar names might share a machine and fail
-  // together.
+  // Order members by hash, because nodes with similar names might share a machine and fail together.
   const members = Array.from(others, (id) => ({ id, offset: textHash(id) - own }));
   const watched = new Set<NodeId>();
   for (const factor of FACTORS) {

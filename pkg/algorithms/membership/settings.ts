@@ -1,6 +1,6 @@
 /** Settings for the membership protocol, and their trade-offs. All times are in milliseconds. */
 
-/** At most this many members are notified directly when a member joins. The rest find out through gossip. */
+/** At most this many members are notified directly when a member joins. Other members find out through gossip. */
 export const INTRODUCTIONS_MAX = 256;
 
 export interface MembershipSettings {
@@ -35,9 +35,7 @@ export interface MembershipSettings {
    * periods, because the member has to learn of the suspicion and the member's refutation has to spread.
    */
   readonly suspicionMinMs: number;
-  /**
-   * An unconfirmed suspicion lasts this multiple of the minimum time, which limits the harm from one unhealthy node.
-   */
+  /** The timeout for an unconfirmed suspicion, as a multiple of the minimum. This limits false failure detections. */
   readonly suspicionFactor: number;
   /** The number of additional accusers needed to reduce the suspicion timeout to its minimum. */
   readonly confirmations: number;
@@ -70,7 +68,7 @@ export interface MembershipSettings {
    * many members join or leave together. For example, 100 joins take 0.5 s with a limit of 64, and 3.6 s with 16.
    */
   readonly updatesMax: number;
-  /** An unexplained checksum mismatch triggers a full view exchange at most once in this interval. */
+  /** The minimum interval between full view exchanges that are triggered by a checksum mismatch. */
   readonly syncMs: number;
   /** The number of members with which a joining node exchanges views. */
   readonly joinSyncs: number;

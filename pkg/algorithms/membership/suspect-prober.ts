@@ -35,9 +35,9 @@ export class SuspectProber {
   }
 
   /**
-   * Pings the suspects that are among this node's contacts. Any other suspect would have to accept a new connection
-   * from every node that probes it. So instead of pinging those suspects, this node reports its suspicions to a single
-   * random member, which responds with a correction if it has newer information.
+   * Pings each suspect that has already sent this node a message. Other suspects aren't pinged, because they would have
+   * to accept a new connection from every node that probes them. Instead, this node reports them to one random member,
+   * which responds with a correction if it has newer information.
    */
   probeSuspects(): void {
     const { members, suspicions, composer, prober, random } = this.#parts;

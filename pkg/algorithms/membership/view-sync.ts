@@ -30,8 +30,8 @@ export class ViewSync {
   }
 
   /**
-   * Exchanges views with the connected members and a sample of the rest. This lets many members discover each other
-   * quickly when they all know only one node, such as the node that launched them.
+   * Exchanges views with the connected members and a sample of the unconnected members. This speeds up discovery when
+   * many members initially know about only one node, such as the node that launched them.
    */
   join(connected: readonly NodeId[], unconnected: readonly NodeId[]): void {
     const { settings, random } = this.#parts;
@@ -39,7 +39,7 @@ export class ViewSync {
     for (const id of [...connected.slice(0, INTRODUCTIONS_MAX), ...sample]) this.#sync(id);
   }
 
-  /** Starts an exchange if the checksum in a ping differs from this node's, and nothing explains the difference. */
+  /** Starts a view exchange if a ping's checksum differs from this node's and no updates or suspicions are pending. */
   compareChecksum(from: NodeId, checksum: number): void {
     const { effects, settings, members, news, suspicions } = this.#parts;
     if (checksum === members.checksum) return;

@@ -23,8 +23,8 @@ export const PUSH_TIMER = 'push';
 export const SUSPICION_TIMER = 'suspect:';
 
 /**
- * A push is delayed by at least this many ms per queued update. When many members join and every node has updates for
- * every other node, the delay gives the nodes time to keep up.
+ * A push is delayed by at least this many ms per queued update. The delay keeps nodes from being overloaded with
+ * updates when many members join at once.
  */
 const PUSH_MS_EACH = 2;
 
@@ -44,7 +44,7 @@ export class MembershipView {
   #joined: NodeId[] = [];
   /** New members that contacted this node directly, so other nodes might not know about them yet. */
   #newcomers: NodeId[] = [];
-  /** Whether there are updates other than joins. A join alone doesn't justify opening new connections. */
+  /** Whether any pending update is something other than a join. Only such updates justify opening new connections. */
   #urgent = false;
   /** The number of times that this node has refuted a claim about itself. */
   refutations = 0;
@@ -62,7 +62,7 @@ export class MembershipView {
     this.#parts.members.markContact(id);
   }
 
-  /** Introduces newly connected members to this node's other contacts. The new members already know each other. */
+  /** Announces newly connected members to this node's other contacts. The new members already know about each other. */
   introduce(ids: readonly NodeId[]): void {
     const { composer, members } = this.#parts;
     const introduced = new Set(ids);
@@ -111,7 +111,7 @@ export class MembershipView {
     const [known, suspicion] = [members.get(id), suspicions.get(id)];
     if (known === undefined || suspicion === undefined) return;
     if (health.recordLateness(lateMs) && !suspicion.prolonged) {
-      // This node was running late, so a refutation could be queued behind the timer. Extend the suspicion once.
+      // The timer fired late, so a refutation may have arrived but not been processed yet. Extend the suspicion once.
       suspicion.prolonged = true;
       effects.setTimer(SUSPICION_TIMER + id, settings.directMs);
       return;
@@ -128,8 +128,8 @@ export class MembershipView {
   }
 
   /**
-   * Pushes updates to other members. When many members join through the same node, that node notifies all of them.
-   * Nodes never open a connection just to forward a join, because connection setup is the bottleneck.
+   * Pushes updates to other members. If new members joined through this node, it announces them to its contacts. Nodes
+   * never open a connection just to announce a join, because connection setup is the bottleneck.
    */
   push(): void {
     const { members, composer, random, settings } = this.#parts;
@@ -159,7 +159,7 @@ export class MembershipView {
     if (known.incarnation === own.incarnation) return reaction;
     members.put(members.self, { ...own, ...known });
     this.refutations += 1;
-    // A claim about an earlier process says nothing about the health of this process.
+    // Only penalize local health if the claim is about this incarnation, rather than an earlier process.
     if (update.incarnation === own.incarnation) health.add(1);
     effects.emit({ kind: 'refuted', incarnation: known.incarnation });
     for (const accuser of update.by) {
@@ -180,8 +180,8 @@ export class MembershipView {
     if (before > 0) news.add(id);
     effects.setTimer(SUSPICION_TIMER + id, suspicion.endsAt - effects.now);
     if (suspicion.isConfirmed || suspicion.accusers.includes(members.self)) return;
-    // Only probe contacts. Any other member would have to accept a new connection from every node that probes it, which
-    // could overload a member that is merely busy.
+    // Only probe the suspect if it has already contacted this node. Otherwise, it would have to accept a new connection
+    // from every node that probes it, which could overload a member that is merely busy.
     if (members.contacts.has(id)) probeOrder.probeNext(id);
   }
 

@@ -42,9 +42,9 @@ export function isRobustCirculant(graph: Graph, f: number): boolean {
 }
 
 /**
- * A node with at most 2f in-neighbors forms a closed group by itself if f of those in-neighbors are faulty (or all of
- * them, if there are fewer than f). The remaining nodes also form a closed group, because each of them has at most one
- * in-neighbor outside that group.
+ * Builds a counterexample from a node with at most 2f in-neighbors. The node forms a closed group by itself if f of its
+ * in-neighbors are faulty (or all of them, if there are fewer than f). The remaining nodes also form a closed group,
+ * because each of them has at most one in-neighbor outside that group.
  */
 function cutAround(node: number, senders: Graph, f: number): Cut {
   const heard = senders[node] ?? [];
@@ -82,8 +82,8 @@ function hubCount(graph: Graph, senders: Graph): number {
 }
 
 /**
- * Without faults, a group is closed if it has no incoming edges. Two disjoint closed groups exist unless some node can
- * reach all the others (Charron-Bost, Függer, Nowak 2015 call such a graph rooted).
+ * Finds a counterexample for f = 0, where a group is closed if it has no incoming edges. Two disjoint closed groups
+ * exist unless some node can reach all the others (Charron-Bost, Függer, Nowak 2015 call such a graph rooted).
  *
  * We visit the nodes in order and mark everything that each one reaches. Let v be the last node that was unmarked when
  * we visited it. Every node that can reach v is also reachable from v, so those nodes form one group. The nodes that v

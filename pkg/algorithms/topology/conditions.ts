@@ -4,7 +4,7 @@
  * exponential time. Don't pass graphs with more than `DECIDABLE_NODES_MAX` nodes.
  *
  * Sources: LeBlanc, Zhang, Koutsoukos, Sundaram 2013 (robustness); Vaidya, Tseng, Liang 2012 (the IABC condition). Each
- * function explains how its condition reduces to a search for closed groups.
+ * function explains how its condition reduces to a search for closed groups, which `SeparationSearch` defines.
  */
 import { membersOf, setOf, subsets, bitCount, firstBits, lowestBit } from './bit-sets.ts';
 import { type Graph, inNeighbours } from './graph.ts';
@@ -69,7 +69,7 @@ export function robustness(graph: Graph): number {
   return r;
 }
 
-/** Tries every set of `faulty` nodes until it finds a cut. Uses smaller sets if fewer than two nodes would remain. */
+/** Looks for a cut with each set of `faulty` nodes. Uses smaller sets if fewer than two other nodes would remain. */
 function findCut(
   graph: Graph,
   threshold: number,
@@ -86,7 +86,7 @@ function findCut(
   return undefined;
 }
 
-/** Two groups with too few edges between them to influence each other, as bit sets. */
+/** Two groups of nodes, stored as bit sets, that have too few edges between them to influence each other. */
 interface Separation {
   readonly left: number;
   readonly right: number;
@@ -99,8 +99,8 @@ interface Separation {
  * A set is closed if every nonexempt member has fewer than `threshold` in-neighbors outside the set. The union of
  * closed sets is closed, so every set has a unique largest closed subset. We find that subset by repeatedly removing
  * nodes that have too many outside in-neighbors. The search tracks the largest closed set that each group could still
- * become, and branches on which group gives up each shared node. Two groups exist if and only if some branch makes the
- * sets disjoint before either becomes empty.
+ * become. When both sets contain a node, it tries removing the node from each set in turn. Two groups exist if and only
+ * if some branch makes the sets disjoint before either becomes empty.
  */
 class SeparationSearch {
   readonly #inNeighbours: readonly number[];

@@ -1,4 +1,4 @@
-/** Builds multidimensional grids and honeycombs in O(n). They're undirected, with sorted neighbor lists. */
+/** Builds multidimensional grids and honeycombs in O(n). The graphs are undirected, with sorted neighbor lists. */
 import { undirectedGraph, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 

@@ -9,8 +9,8 @@ type Component = readonly [first: number, ...others: number[]];
  * @param among The nodes to consider. Any other nodes must have no edges.
  */
 export function connectedComponents(graph: Graph, among: readonly number[]): readonly Component[] {
-  // If a search starts downstream of a source component, a later search also reaches that starting node. So searching
-  // again in reverse order keeps only the roots that are in source components.
+  // A root outside the source components is reachable from a later root. Searching the roots again in reverse order
+  // therefore keeps only the roots that are in source components.
   const roots = searchFromEach(graph, among).map(([first]) => first);
   const sources = searchFromEach(graph, roots.toReversed()).map(([first]) => first);
   return searchFromEach(inNeighbours(graph), sources.toReversed());

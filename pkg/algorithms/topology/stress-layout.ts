@@ -5,7 +5,7 @@
 import type { Edge } from './spec.ts';
 import { hopsFrom, undirectedGraph } from './graph.ts';
 
-/** Measured from the top left corner. */
+/** Coordinates relative to the top left corner of the figure. */
 export type Position = readonly [x: number, y: number];
 
 const SWEEPS = 80;
@@ -31,7 +31,7 @@ export function relax(start: readonly Position[], edges: readonly Edge[]): reado
   return places;
 }
 
-/** Treats disconnected nodes as one hop farther apart than the most distant connected pair. */
+/** Returns all pairwise hop counts. A disconnected pair counts as one hop more than the largest finite distance. */
 function hopsBetween(n: number, edges: readonly Edge[]): readonly (readonly number[])[] {
   const graph = undirectedGraph(n, edges);
   const distances = graph.map((_, from) => hopsFrom(graph, from));

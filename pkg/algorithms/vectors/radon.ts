@@ -41,7 +41,7 @@ function affineDependence(points: readonly Point[]): readonly Rational[] {
   const dimension = points[0]?.length ?? 0;
   const coordinates = Array.from({ length: dimension }, (_, i) => points.map((p) => p[i] ?? ZERO));
   let rows: readonly (readonly Rational[])[] = [points.map(() => ONE), ...coordinates];
-  /** The pivot row of each variable. The first variable without one is free. */
+  /** The pivot row of each variable. The first variable without a pivot row is a free variable. */
   let pivots: readonly (readonly Rational[])[] = [];
   for (let column = 0; ; column++) {
     const pivot = rows.find((row) => row[column]?.n !== 0n);
@@ -58,7 +58,7 @@ function affineDependence(points: readonly Point[]): readonly Rational[] {
   }
 }
 
-/** All subsets of this size, each in the original order. */
+/** Returns all subsets of the given size, preserving the order of the items. */
 function subsets<T>(items: readonly T[], size: number): readonly (readonly T[])[] {
   if (size === 0) return [[]];
   return items.flatMap((item, i) =>

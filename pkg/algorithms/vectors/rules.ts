@@ -36,11 +36,9 @@ export interface VectorRule {
   readonly snaps: boolean;
   /** The strongest validity condition that the rule guarantees. */
   readonly validity: VectorValidity;
-  /**
-   * Returns the squared size of a set of points, by the measure that this rule shrinks. At least the squared diameter.
-   */
+  /** Returns the squared size of a point set, by the measure that the rule shrinks. It's at least diameter squared. */
   readonly sizeSquared: (points: readonly Point[]) => Rational;
-  /** The worst-case contraction of `sizeSquared` in a non-split round (one in which every two nodes share a sender). */
+  /** The worst-case factor by which `sizeSquared` shrinks in a round where every two nodes have a common sender. */
   readonly factorSquared: Rational;
 }
 
@@ -171,9 +169,7 @@ export function nextPoint(
   return snaps ? snapToGrid(point, gridStep(epsilon)) : point;
 }
 
-/**
- * Returns how far a coordinate can end up outside the guaranteed range. Snapping adds up to half a grid step per round.
- */
+/** Returns how far a coordinate can drift outside the guaranteed range, given half a grid step of error per round. */
 export function snappingMargin({
   rule,
   epsilon,

@@ -2,8 +2,8 @@
  * Asynchronous approximate agreement on points in R^d. Up to f nodes can crash or, if the rule allows, be Byzantine.
  *
  * In round r, a node broadcasts its point, waits for points from n - f nodes (including itself), and applies the rule
- * to get its next point (see `rules.ts`). If n > 2f, any two sets of n - f nodes overlap, so every round is non-split,
- * as the crash-tolerant rules require. The node decides the point that it holds at the start of round R.
+ * to get its next point (see `rules.ts`). If n > 2f, any two nodes have a sender in common in every round, as the
+ * crash-tolerant rules require. The node decides the point that it holds at the start of round R.
  *
  * The node emits the events `round` {round, value, heard: [[from, point], ...]} and `decide` {round, value}.
  */

@@ -30,7 +30,7 @@ async function findGroupService(
   service: unknown,
 ): Promise<unknown> {
   const [group, name] = [asString(gid, 'gid'), asString(service, 'service')];
-  // Wait for earlier calls, which may create the group. `get` is queued behind them and throws if there's no group.
+  // Wait for pending calls that might create the group. `groups.get` runs after them and throws if it doesn't exist.
   await distribution.local.groups.get(group);
   const services = asRecord(Reflect.get(distribution, group), group);
   if (Object.hasOwn(services, name)) return services[name];

@@ -1,6 +1,6 @@
 /**
- * The node behind a CS1380 program. The course's tests start and stop the same node many times, but a runtime node can
- * only be started once. So each restart creates a new runtime node to replace the old one.
+ * The node that a CS1380 program runs on. The course's tests start and stop the same node many times, but a runtime
+ * node can only be started once, so each restart replaces it with a new runtime node.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { LabError, errorCode, invariant } from '../../core/errors.ts';
@@ -91,7 +91,7 @@ export class RestartableNode {
     try {
       await this.current.node.start();
     } catch (error) {
-      // This error is the only sign that `status.stop` has started shutting down the node.
+      // If `status.stop` has started shutting down the node, replace it. This error is the only way to detect that.
       if (errorCode(error) === 'ERR_STOPPED') {
         this.#replace(this.config);
         await this.current.node.start();

@@ -5,7 +5,7 @@
 import { packCopy } from '../../wire/values/pack.ts';
 import { unpack } from '../../wire/values/unpack.ts';
 
-/** Jest 27 lacks `structuredClone`, and in later versions it returns objects that fail our plain-object check. */
+/** Replaces `structuredClone`, which Jest 27 lacks. In later versions, its results fail our plain-object check. */
 export function structuredClone(value: unknown): unknown {
   return unpack(packCopy(value));
 }

@@ -50,8 +50,8 @@ export async function challengeCommand(argv: readonly string[], script: string):
   const { own, args: afterDashes } = splitArguments(argv);
   const begin = own[0]?.startsWith('-') === true ? 0 : 1;
   const options = own.slice(begin);
-  // Extra positional arguments go to the `--bin` program. If there's no `--bin`, they're probably more challenges, so
-  // reject them.
+  // Extra positional arguments go to the `--bin` program. Without `--bin`, reject them, because the user probably meant
+  // to name several challenges.
   const words = options.some((option) => /^--bin(?:=|$)/.test(option)) ? Infinity : 0;
   const args = await parseOptions(options, script, { spec: OPTIONS, usage: USAGE, words });
   if (isHelpOrVersion(args)) return EXIT.pass;
@@ -129,7 +129,7 @@ function evaluateCriteria(
   });
 }
 
-/** Clearer labels for the table. The `--json` output keeps the original names because scripts depend on them. */
+/** Display labels for the table. The `--json` output keeps the original names because scripts depend on them. */
 const TABLE_LABELS: Readonly<Record<string, string>> = {
   'duplicated ids': 'duplicate IDs',
   'messages an operation': 'messages per operation',

@@ -187,7 +187,7 @@ function latencyLimit(name: string, quantile: string, limitMs: number): Criterio
   return upperLimit(name, ['workload', 'stable-latencies', quantile], limitMs);
 }
 
-/** Returns a criterion that reports the message cost but never fails. */
+/** Returns a criterion that reports the number of messages per operation but never fails. */
 function messageCost(wanted: string): Criterion {
   return { name: COST, wanted, measure: (results) => valueAt(results, MESSAGES_PER_OP_PATH) };
 }

@@ -1,8 +1,7 @@
 /**
- * `maelstrom compare`: runs the challenge 3 solution in four environments and prints the results in one table. The
- * environments are the Maelstrom runner with real processes (`stdio`) or in virtual time (`virtual`), and a broadcast
- * experiment over TCP (`tcp`) or in the simulator (`sim`). All four run the same program and count messages the same
- * way.
+ * `maelstrom compare`: runs the challenge 3 solution in four environments and prints the results in one table. Two use
+ * the Maelstrom runner, with real processes (`stdio`) or in virtual time (`virtual`). The other two run a broadcast
+ * experiment over TCP (`tcp`) or in the simulator (`sim`). All use the same program and count messages the same way.
  */
 import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
 import { runVirtual, SILENT_OBSERVER } from '../../maelstrom/virtual-nodes.ts';
@@ -55,7 +54,6 @@ const OPTIONS = {
 /** The options that `compare` shares with `test`. */
 const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
 
-/** The measurements in one table row. */
 interface Measurements {
   readonly messagesPerOp: number;
   readonly medianMs: number;

@@ -33,7 +33,7 @@ type Callback = (...args: unknown[]) => void;
 /** Installs the Node.js globals on the global object of the program's realm, and returns that object. */
 export function installNodeGlobals(global: Global, options: GlobalsOptions): Global {
   const { argv, now, write, log, runNode, refuse } = options;
-  /** Makes `known` throw on access to any property that exists only on `real`. */
+  /** Adds a stub to `known` for each property that only `real` has. Accessing a stub throws an explanatory error. */
   const partial = (prefix: string, known: object, real: object, advice = USE_LIBRARY): object => {
     const names = Object.getOwnPropertyNames(real);
     for (const inherited in real) names.push(inherited);
@@ -83,14 +83,14 @@ export function installNodeGlobals(global: Global, options: GlobalsOptions): Glo
   return global;
 }
 
-/** Just enough of a stream for `Console`. */
+/** Returns a minimal stream that has only the `write` method that `Console` needs. */
 function streamTo(writeLine: (line: string) => void): NodeJS.WritableStream {
   const write = (text: unknown): void => String(text).trimEnd().split('\n').forEach(writeLine);
   return Object({ write });
 }
 
 function timersOf({ after }: ProcessEnvironment) {
-  /** Programs can also cancel a timer by its numeric ID. */
+  /** Tracks timers by numeric ID, because programs can pass an ID instead of a timer object to `clearTimeout`. */
   const byId: object[] = [];
   const clear = (timer: unknown): void =>
     void Object(typeof timer === 'object' ? timer : byId[Number(timer) - 1]).close?.();
@@ -117,7 +117,7 @@ function timersOf({ after }: ProcessEnvironment) {
   const delayed =
     (repeats: boolean) =>
     (callback: Callback, ms?: unknown, ...args: unknown[]) => {
-      // Node.js truncates a delay to an integer. If the delay is under 1 ms or doesn't fit in 32 bits, it uses 1 ms.
+      // Match Node.js, which truncates the delay to an integer and uses 1 ms if it's under 1 ms or overflows 32 bits.
       const delayMs = Number(ms) >= 1 && Number(ms) < 2 ** 31 ? Math.trunc(Number(ms)) : 1;
       return start(delayMs, repeats, () => callback(...args));
     };

@@ -130,7 +130,7 @@ function bundled(bin: string): string {
   }
 }
 
-/** The built-in solutions have no module-level state, so they don't need a separate realm. */
+/** Loads a built-in solution. These solutions have no module-level state, so they don't need a separate realm. */
 function builtInSandbox(bin: string, args: readonly string[]): Sandbox {
   try {
     const { program } = builtInProgram(basename(bin, '.js'), args);

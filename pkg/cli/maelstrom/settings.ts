@@ -145,7 +145,7 @@ function concurrencyOf(text: string, nodes: readonly string[]): number {
   );
 }
 
-/** Rejects unknown models. An unknown model wouldn't forbid any anomalies, so it would accept every history. */
+/** Parses the consistency models. We reject unknown models, which would otherwise accept every history. */
 function modelsOf(text: string): readonly string[] {
   const models = splitList(text);
   if (models.length > 0)

@@ -1,9 +1,9 @@
-/** The caveats that a sweep figure must show, and the rule for when its title can rank the curves. */
+/** Decides which caveats a sweep figure must show, and whether its title can name the lowest curve. */
 import type { CellReport } from '../../lab/sweep/report.ts';
 import type { PlotLayout } from './swept-fields.ts';
 import { failedChecksIn } from './table.ts';
 
-/** How many runs must give the same value before we treat it as exact. A few runs often agree by chance. */
+/** We treat a value as exact only if at least this many runs produced it, because a few runs can agree by chance. */
 const IDENTICAL_RUNS_MIN = 10;
 
 /** A mean and its 95% confidence interval. */
@@ -21,8 +21,8 @@ export function flawsOf(cells: readonly CellReport[]): readonly string[] {
   const counts = {
     [check === undefined ? 'failed' : `${check} failed`]: failed,
     truncated: sum(({ truncatedRuns = 0 }) => truncatedRuns),
-    // Truncated runs are usually also `unknown`, so don't count them twice. Vacuous runs count as a flaw only if
-    // every run of the combination is vacuous.
+    // Truncated runs are usually also `unknown`, so don't count them twice. Report vacuous runs only if every run for
+    // that combination of settings is vacuous.
     unknown: sum(({ verdicts, runs, vacuous = 0, truncatedRuns = 0 }) =>
       Math.max(0, verdicts.unknown - truncatedRuns - (vacuous < runs ? vacuous : 0)),
     ),
@@ -40,19 +40,19 @@ function coverageOf({ figures }: CellReport): number {
 export function coverageNoteOf(cells: readonly CellReport[]): readonly string[] {
   const shares = cells.map(coverageOf);
   if (shares.every((share) => share === 1)) return [];
-  // Rounding down keeps 99.99% from reading as 100%.
+  // Round down so that 99.99% isn't displayed as 100%.
   const ends = [Math.min(...shares), Math.max(...shares)].map(
     (share) => `${Math.floor(1000 * share + 1e-9) / 10}%`,
   );
   return [`reached ${[...new Set(ends)].join(' to ')} of nodes`];
 }
 
-/** The notes go in the curve's name because an exported figure has no caption and may have no title. */
+/** Appends notes to a curve's name, because an exported figure has no caption and may have no title. */
 export function withNotes(name: string, notes: readonly string[]): string {
   return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
 }
 
-/** Finds the curve whose error bars are below all the others in every panel. Only fair comparisons count. */
+/** Finds the curve whose error bars are lowest at every point, provided that the curves are comparable. */
 export function lowestCurve(
   { panels, omission }: PlotLayout,
   estimateOf: (cell: CellReport) => Estimate,
@@ -69,7 +69,7 @@ export function lowestCurve(
     );
     return bars.map(({ cell }) => {
       const rivals = bars.filter((bar) => positionOf(bar.cell) === positionOf(cell));
-      // A rumor that dies out early is fast and cheap, but that doesn't make it better.
+      // Only compare curves with equal coverage, because a rumor that dies out early looks misleadingly fast and cheap.
       const hasSameCoverage = rivals.every((bar) => coverageOf(bar.cell) === coverageOf(cell));
       if (rivals.length < 2 || !hasSameCoverage || flawsOf([cell]).length > 0) return undefined;
       return rivals.find((bar) => rivals.every((other) => other === bar || bar.high < other.low))

@@ -2,16 +2,16 @@
 
 type Points = readonly (readonly [x: number, y: number])[];
 
-/** Any two points fit a line exactly. */
+/** We need at least three points to judge a fit, because any two points fit a line exactly. */
 const POINTS_MIN = 3;
 
-/** The largest root-mean-square deviation from the power law, relative to the values. */
+/** The maximum relative root-mean-square error for an acceptable power law fit. */
 const RESIDUAL_MAX = 0.2;
 
-/** The smallest exponent to report. In a typical sweep, a smaller one could really be logarithmic growth. */
+/** The smallest exponent to report. In a typical sweep, a smaller exponent could just be logarithmic growth. */
 const EXPONENT_MIN = 0.25;
 
-/** Fitting a power law to noisy linear growth gives an exponent below this value. */
+/** Exponents up to this value could come from linear growth with noise. */
 const LINEAR_MAX = 1.1;
 
 /** If y / x grows by less than this fraction over a sweep, we treat y as linear. */

@@ -53,7 +53,7 @@ const WORDS: Readonly<Record<string, FieldLabels>> = {
   'topology.file': choice('graph'),
 };
 
-/** Setting names that are meaningless without their section name. */
+/** Matches setting names that need their section name to make sense as a label. */
 const VAGUE = /^(?:.|min|max|mean|count|probability|nodes|file|kind|size|value|rate|(?:for|at)Ms)$/;
 
 export function fieldWords(path: string): FieldLabels {
@@ -72,7 +72,7 @@ export function labelsFromName(text: string): FieldLabels {
   return /Ms\b/.test(text) ? inMs(name) : plain(name);
 }
 
-/** Matches only known extensions, so that a value such as `v1.x` is left intact. */
+/** Captures a file name without its extension. Only known extensions match, so `v1.x` is left intact. */
 const FILE_STEM =
   /([^/\\]+)\.(?:[cm]?[jt]sx?|py|[ct]sv|txt|dat|json|edges|edgelist|adjlist|mtx|gml|graphml|gexf|dot|gv|net|col|gz)$/i;
 

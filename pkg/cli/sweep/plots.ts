@@ -72,7 +72,7 @@ interface SweptAxis {
   readonly positionOf: (cell: CellReport) => number;
 }
 
-/** The `--y` value that selects the per-round plot instead of a metric. */
+/** The `--y` value that selects the plot of spread by round, rather than a metric. */
 const SPREAD = 'spread';
 
 /**
@@ -271,7 +271,7 @@ function namedMeasure(report: SweepReport, wanted: string): Measure {
   );
 }
 
-/** Prefers the numeric setting with the most values. Avoids settings that are better shown as curves. */
+/** Picks the x-axis setting, preferring numeric settings with many values and avoiding those that suit curves. */
 function chooseXField(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],
@@ -290,7 +290,7 @@ function axisOf(field: PlottedField, cells: readonly CellReport[]): SweptAxis {
   return { field, names, positionOf: (cell) => names.indexOf(field.labelOf(cell)) };
 }
 
-/** Points are shifted sideways so that curves don't overlap. The shifts span this fraction of a category's width. */
+/** Points are offset horizontally so they don't overlap. The offsets span this fraction of a category's width. */
 const DODGE_SHARE = 0.6;
 
 function seriesOf(
@@ -334,16 +334,16 @@ function xAxisOf(axis: SweptAxis, cells: readonly CellReport[], scale?: ScaleNam
   const positions = [...new Set(cells.map(positionOf))].toSorted((a, b) => a - b);
   const every = Math.ceil(positions.length / TICKS_MAX);
   const ticks = positions.filter((_, i) => i % every === 0);
-  // Zero has no logarithm and is placed separately on a logarithmic axis, so ignore it when choosing the scale.
+  // Ignore zero when choosing the scale, because it has no logarithm and is drawn separately on a logarithmic axis.
   const others = positions.filter((position) => position !== 0);
   if (scale === 'log' && others.some((position) => position < 0))
     throw new UsageError(`Can't use --x-scale log because ${field} has negative values.`);
-  // Values such as 1 to 20 are evenly spaced on a linear axis, but would bunch up on a logarithmic one.
+  // Use a logarithmic axis only if it spaces the values at least as evenly as a linear axis would.
   const suitsLogarithm =
     spansFactor(X_LOGARITHMIC_FROM, others) &&
     largestGap(others.map((position) => Math.log(position))) <= largestGap(others);
   if (scale === 'linear' || (scale === undefined && !suitsLogarithm)) return { ...title, ticks };
-  // With many values, powers of ten make more readable ticks than a sample of the values.
+  // If there are too many values to label each one, use powers of ten as ticks, because they're easier to read.
   return { ...title, logarithmic: true, ...((every === 1 || positions[0] === 0) && { ticks }) };
 }
 
@@ -359,7 +359,7 @@ function largestGap(positions: readonly number[]): number {
   return Math.max(...gaps) / ((positions.at(-1) ?? 0) - (positions[0] ?? 0));
 }
 
-/** Appends the fitted power law to a curve's name, unless the fit is poor or any of the curve's points are flagged. */
+/** Appends the fitted power law to a curve's name, unless the fit is poor or any point has a caveat (`flagged`). */
 function withExponent(series: Series, base: string): Series {
   const known = series.points.flatMap(([x, y]) => (y === null ? [] : [[x, y] as const]));
   const exponent = exponentOf(known);

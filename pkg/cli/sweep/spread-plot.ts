@@ -29,7 +29,7 @@ export function spreadPlots(
 ): readonly LinesFigure[] {
   const drawn = report.cells.filter(({ spreadByRound }) => spreadByRound !== undefined);
   return [...new Set(drawn.map(axesKeyOf))].flatMap((key) => {
-    // A combination without a curve stays in the legend, because the legend shows whether its runs failed.
+    // Keep combinations that have no curve, so that the legend can show whether their runs failed.
     const cells = report.cells.filter((cell) => !cell.spreadByRound || axesKeyOf(cell) === key);
     return spreadPlot({ ...report, cells }, layOut(cells), choice) ?? [];
   });

@@ -108,7 +108,7 @@ async function sweepInFolder(
   const runsFile = RunsFile.open(path, { config, code: code.digests }, drawSeed, { shard, merged });
   const { seed, damaged } = runsFile;
   const plan = { cells: expanded.cells, repeat, seed, shard };
-  // The file can contain extra repetitions from an earlier session with a higher `repeat`.
+  // Ignore any extra repetitions that an earlier session with a higher `repeat` left in the file.
   const earlier = runsFile.earlier.filter((run) => run.repeat < repeat);
   const runs: SweepRun[] = [...earlier];
   const line = createStatusLine(out, quiet);
@@ -165,13 +165,13 @@ async function sweepInFolder(
     );
   }
   if (json) process.stdout.write(`${JSON.stringify(sweepJson(report))}\n`);
-  // Shards don't get reports. A shard's report would look like a complete result, and there can be hundreds of shards.
+  // Skip the report for a shard, because it would look like a complete result and there can be hundreds of shards.
   if (shard.of > 1) return EXIT[report.verdict];
   await publishReport(() => sweepPage(report, missing), { ...command, folder: folder.path, out });
   return EXIT[report.verdict];
 }
 
-/** Each run reloads the user code, so after an edit, later runs would test a different protocol. */
+/** Throws if the user code has changed. Each run reloads the code, so later runs would test a different protocol. */
 function assertUnedited({ edited }: CodeVersion): void {
   if (edited === undefined) return;
   const message = `${edited} changed during the sweep. Undo the change and resume, or start over with a different --out.`;
@@ -243,7 +243,7 @@ function resumeCommand(
   );
 }
 
-/** Formats a value for `--set`. JSON is valid YAML, and a plain word doesn't need quotes. */
+/** Formats a value for `--set`, which takes YAML. Plain words are left unquoted, and other values use JSON. */
 function setText({ name, value }: SweptValue): string {
   const isWord = typeof value === 'string' && /^(?!(true|false|null)$)[a-z][a-z-]*$/.test(value);
   return `${name}=${isWord ? value : JSON.stringify(value)}`;

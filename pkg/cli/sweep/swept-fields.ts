@@ -40,7 +40,7 @@ export function sweptFields(
   });
 }
 
-/** Returns the names that users can use to refer to a setting. */
+/** Returns every name that command-line options accept for a setting. */
 export function namesOf({ path, symbol, name, alias = name }: PlottedField): readonly string[] {
   return [path, shortFieldName(path), symbol, name, alias];
 }
@@ -161,7 +161,7 @@ export interface PlotLayout {
     readonly name: string;
     readonly curves: readonly PlottedCurve[];
   }[];
-  /** A title suffix that says some curves are omitted. We use the title because exported figures have no caption. */
+  /** A title suffix that says how many curves are shown. We use the title because exported figures have no caption. */
   readonly omission: string | undefined;
   /** Sentences for the caption. */
   readonly remarks: readonly string[];
@@ -172,7 +172,7 @@ export interface PlottedCurve {
   readonly name: string | undefined;
   readonly variant: number;
   readonly cells: readonly CellReport[];
-  /** The curve's combinations in all panels, which share a legend. */
+  /** The curve's combinations across all panels. They're needed for the legend, which the panels share. */
   readonly allCells: readonly CellReport[];
 }
 

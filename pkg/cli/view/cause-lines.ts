@@ -7,7 +7,7 @@ import { fittedTable } from './table.ts';
 
 const LINE_CHARS_MAX = 200;
 
-/** Returns '' if the page has no sequence diagram or can't be built. The report writer shows build errors. */
+/** Returns '' if the page has no sequence diagram or can't be built. `tryWriteReport` prints any build errors. */
 export async function causeOf(page: Promise<Page>, columns: number | undefined): Promise<string> {
   const { figures } = await page.catch(() => ({ figures: [] }));
   const diagrams = figures.flatMap((figure: Figure) =>
@@ -15,7 +15,7 @@ export async function causeOf(page: Promise<Page>, columns: number | undefined):
   );
   const [last] = diagrams;
   if (last === undefined) return '';
-  // The page lists the last steps first, so reverse the diagrams.
+  // Reverse the diagrams to get chronological order, because the page lists the last steps first.
   const steps = printableData(diagrams.toReversed().flatMap((figure) => figure.steps));
   return ['', `${last.title}:`, ...stepLines(steps), ...statesLines(figures, columns), ''].join(
     '\n',

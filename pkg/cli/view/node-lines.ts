@@ -8,7 +8,7 @@ import { printable } from './printable.ts';
 
 const VALUE_CHARACTERS_MAX = 48;
 
-/** Returns undefined for events that are only relevant to checks. */
+/** Formats an event as a progress line. Returns undefined for events that only the checks use. */
 export function nodeLine(id: NodeId, fact: Fact): string | undefined {
   const value = valueText(fact['value']);
   const round = valueText(fact['round']);

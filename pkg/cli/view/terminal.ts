@@ -22,14 +22,14 @@ export function canRedraw(
   return isTTY && !isDumb(term) && knownWidth(columns) !== undefined;
 }
 
-/** Dumb terminals, such as those in editors, show control sequences as text. */
+/** Whether this is a dumb terminal (common in editors), which shows control sequences as literal text. */
 function isDumb(term = process.env['TERM']): boolean {
   return term === 'dumb';
 }
 
 /**
- * Only terminals get color, regardless of `CI` or `FORCE_COLOR`, because files and pipes are read by programs. We can't
- * pass `isTTY` to picocolors: it's undefined for files and pipes, which picocolors treats as "check the environment".
+ * Only terminals get color, regardless of `CI` or `FORCE_COLOR`, because files and pipes are read by programs. We don't
+ * pass `isTTY` to picocolors: for files and pipes it's undefined, which makes picocolors fall back to the environment.
  */
 export const hasColour = (out: { readonly fd: number }): boolean =>
   isatty(out.fd) && !isDumb() && colours.isColorSupported;

@@ -7,19 +7,19 @@ import { IDS_MAX } from './id-spans.ts';
 
 export interface ReliableSettings {
   /**
-   * Payloads larger than this many bytes are offered before they're sent. Each node then receives only one copy, at the
-   * cost of an extra round trip per hop.
+   * The sender announces payloads larger than this many bytes and waits for a request before sending them. Each node
+   * then receives only one copy, at the cost of an extra round trip per hop.
    */
   readonly eagerBytesMax: number;
   /**
-   * A peer is pruned after it has pushed this many duplicates from the same root. With a threshold of 1, the first
-   * rumor locks in the tree, even if the tree is bad. Higher thresholds produce better trees, but each peer pushes that
-   * many duplicates before it's pruned.
+   * A peer is pruned after it has pushed this many duplicate rumors from the same root. With a threshold of 1, the
+   * first rumor determines the broadcast tree, even if that tree is inefficient. Higher thresholds produce better
+   * trees, at the cost of more duplicates.
    */
   readonly pruneThreshold: number;
   /**
-   * The maximum number of children per root. Beyond this limit, a node still responds to requests from other peers,
-   * but doesn't push rumors to them.
+   * The maximum number of children that a node has in each broadcast tree. Beyond this limit, the node still responds
+   * to requests from other peers, but doesn't push rumors to them.
    */
   readonly childrenMax: number;
   /** The maximum number of trees to keep. The least recently used tree is evicted, and rebuilt when needed. */
@@ -32,16 +32,16 @@ export interface ReliableSettings {
   /** The number of random peers that receive each announcement. Set to 0 to disable announcements. */
   readonly lazyPeers: number;
   /**
-   * The minimum time in ms to wait for an announced rumor's payload before requesting it. Set this above the lag
-   * between announcements and payloads, or payloads will arrive twice. The actual timeout grows with the measured lag.
+   * The minimum time in ms to wait for an announced payload before requesting it. The timeout grows with the measured
+   * lag between announcements and payloads. Set this above that lag, or payloads will arrive twice.
    */
   readonly graftMs: number;
   /**
-   * The minimum time to wait for a response before trying the next announcer. The timeout doubles after every two
-   * requests, for at most 4 doublings.
+   * The minimum time to wait for a requested payload before asking the next peer that announced it. The timeout doubles
+   * after every two requests, up to 4 times.
    */
   readonly graftAgainMs: number;
-  /** The upper limit for both graft timeouts. */
+  /** The upper limit for the timeouts that start at `graftMs` and `graftAgainMs`. */
   readonly graftMsMax: number;
   /**
    * The maximum number of outstanding payload requests, and the maximum number of payloads sent in response to one
@@ -50,20 +50,20 @@ export interface ReliableSettings {
   readonly graftsMax: number;
   /** The maximum total payload size in a response, in bytes. A payload that exceeds this by itself is still sent. */
   readonly answerBytesMax: number;
-  /** The number of announcers remembered for each missing rumor. */
+  /** For each missing rumor, the node remembers up to this many peers that announced it. */
   readonly announcersMax: number;
   /** The maximum number of missing rumors to track. Any others are ignored until they're announced again. */
   readonly missingMax: number;
-  /** Whether nodes acknowledge rumors to their origins, and origins request acks from silent nodes. */
+  /** Whether nodes acknowledge each rumor to its origin, and the origin requests any missing acks. */
   readonly receipts: boolean;
   /**
-   * Control messages about direct rumors are delayed by `paceMs` * participants * rumors in the last second, up to
-   * `paceMsMax` ms. The delay lets most of those messages piggyback on one of this node's own rumors. Higher values
-   * send fewer messages, but delay acks and repairs by the same amount.
+   * For rumors that the origin sends directly to every node, control messages are delayed so that most can piggyback on
+   * this node's own rumors. The delay is `paceMs` * participants * rumors in the last second, up to `paceMsMax` ms.
+   * Higher values send fewer messages, but delay acks and repairs by the same amount.
    */
   readonly paceMs: number;
   readonly paceMsMax: number;
-  /** How long to batch acks to the same origin, in ms. Also applies to other control messages about direct rumors. */
+  /** How long to batch acks and other control messages for directly sent rumors, in ms. Batches are per origin. */
   readonly ackMs: number;
   /**
    * The origin requests missing acks after this many ms plus the control delay (`paceMs`), or after three times the
@@ -87,7 +87,7 @@ export interface ReliableSettings {
   readonly storeBytesMax: number;
   /** The maximum number of origins to track. If an evicted origin's rumors arrive again, they're treated as new. */
   readonly originsMax: number;
-  /** The maximum number of ID runs to track per origin. Beyond this limit, the oldest gap is abandoned. */
+  /** The maximum number of ranges of received IDs to track per origin. Beyond this, the oldest gap is forgotten. */
   readonly runsMax: number;
 }
 

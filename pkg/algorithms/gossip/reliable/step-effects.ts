@@ -13,7 +13,7 @@ const TIMER_MIN_MS = 1;
 /** The timers that trigger requests for missing data. */
 const REQUEST_TIMERS: readonly TimerName[] = ['graft', 'ask'];
 
-/** If a timer fires more than this many ms late, the process was busy, and the missing data may have arrived. */
+/** A timer that's more than this many ms late suggests a busy process, so the missing data may already be queued. */
 const LATE_MS = 20;
 
 export class StepEffects {
@@ -62,8 +62,8 @@ export class StepEffects {
   }
 
   /**
-   * Records that a timer has fired. A request timer that is late is postponed once, so that the messages queued
-   * behind it are processed first.
+   * Records that a timer has fired. If one of the `REQUEST_TIMERS` fires late, it's postponed once so that the node
+   * can process its queued messages before requesting data.
    * @returns the timer's name, or undefined if it was postponed or belongs to another protocol.
    */
   onTimer(timer: string): TimerName | undefined {

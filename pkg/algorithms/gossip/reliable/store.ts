@@ -21,7 +21,7 @@ export interface StoredRumor {
   readonly hops: number;
   readonly payload: Json;
   readonly bytes: number;
-  /** When the rumor started, by this node's clock. */
+  /** When the rumor was created, according to this node's clock. */
   readonly bornAt: number;
 }
 

@@ -43,7 +43,7 @@ export function tailBound(distribution: Probabilities, times: number, sum: numbe
   return Math.min(1, Math.exp(logAt((low + high) / 2)));
 }
 
-/** The largest |t| that `tailBound` tries. A larger one makes no difference when the values are at least 1 apart. */
+/** The largest |t| that `tailBound` tries. A larger |t| makes no difference when the values are at least 1 apart. */
 const TILT_MAX = 100;
 
 /** Computes the logarithm of the mean of e^(t (value - target)), avoiding overflow. */

@@ -40,7 +40,7 @@ interface RoundState {
   /** The number of uninformed live nodes. */
   readonly lacking: number;
   readonly lacks: (node: number) => boolean;
-  /** Whether messages on this edge are lost. */
+  /** Whether the edge is cut, so that it drops all messages. */
   readonly isCut: (from: number, to: number) => boolean;
   /**
    * A per-node cache that `expectationOf` fills in. An entry is 1 if the node has no uninformed neighbors and can be
@@ -69,7 +69,7 @@ export class GraphGrowth {
     this.#pullable = new Int32Array(graph.length);
   }
 
-  /** O(edges of the spreading nodes). */
+  /** Predicts one round, in time linear in the total degree of the spreading nodes. */
   expectationOf({ telling, lacking, lacks, isCut, surrounded }: RoundState): Expectation {
     const { graph, nodes } = this.#options;
     if (graph === undefined) {
@@ -148,8 +148,8 @@ export interface MeasuredRound extends Expectation {
 const VARIANCE_STEP = 1.1;
 
 /**
- * Returns an upper bound on the probability that the total across all rounds deviates this far from its mean. This uses
- * Freedman's inequality, which is Bernstein's inequality for martingales.
+ * Returns an upper bound on the probability that the total number of newly informed nodes deviates from its mean as
+ * far as it did in `rounds`. This uses Freedman's inequality, which is Bernstein's inequality for martingales.
  */
 export function roundsTailBound(rounds: Iterable<MeasuredRound>): number {
   let [distance, variance] = [0, 0];

@@ -131,8 +131,8 @@ export function expectedGrowth(spreading: SpreadingModel, living: number): reado
 const SUPERCRITICAL_MIN = 50;
 
 /**
- * Returns the expected reach of `spec` among the live nodes. We assume that a rumor either dies out in its first hops,
- * like a branching process, or grows as expected. Returns undefined if neither that model nor the exact model applies.
+ * Returns the expected reach of infect-and-die (`spec`) among the live nodes. We assume that a rumor either dies out
+ * early, like a branching process, or grows as expected. Returns undefined if neither this nor the exact model applies.
  */
 export function expectedReachOf(
   spreading: SpreadingModel,
@@ -146,7 +146,7 @@ export function expectedReachOf(
   for (let step = 0; step < STEPS_MAX; step++)
     extinction = (1 - arrives * (1 - extinction)) ** fanOut;
   const missed = living - (expectedGrowth(spreading, living).at(-1) ?? 0);
-  // Misses are independent, so their count is approximately Poisson distributed.
+  // Nodes miss the rumor independently, so the number of uninformed nodes is approximately Poisson distributed.
   return {
     coverage: (1 - extinction) * (1 - missed / living),
     all: (1 - extinction) * Math.exp(-missed),

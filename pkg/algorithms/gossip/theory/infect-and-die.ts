@@ -35,7 +35,7 @@ export interface Reach {
 /** Above this size, `infectAndDieReach` takes too long. */
 export const REACH_NODES_MAX = 2000;
 
-/** O(n^2 fanOut) time, O(n fanOut) memory. */
+/** Computes how far a rumor spreads, in O(n^2 fanOut) time and O(n fanOut) memory. */
 export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach {
   const fresh = Array.from({ length: n + 1 }, (_, informed) =>
     informed === 0 ? new Float64Array(1) : newlyInformed({ n, fanOut, loss }, informed),

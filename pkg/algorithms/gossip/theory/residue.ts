@@ -2,10 +2,10 @@
  * Computes the exact residue of rumor mongering, which is the fraction of nodes that never receive the rumor. This
  * covers push with a fan-out of 1 and a counter or coin stop rule (see `mongering`).
  *
- * Each message goes to one of the other n - 1 nodes. Whether it informs a new node depends on how many nodes are
- * informed, but not on the sender. The state is therefore the number c of informed nodes and the total remaining
- * interest. For a counter, that's the total number of strikes that the nodes have left. For a coin, it's the number of
- * nodes that are still sending. The order of sends doesn't matter, so rounds and delays don't matter either.
+ * Each message goes to one of the other n - 1 nodes. Whether it informs a new node depends only on the number c of
+ * informed nodes. The state is therefore c and the total remaining interest. With a counter, a node stops after k
+ * counted sends ("strikes"), so the interest is the total number of strikes left. With a coin, it's the number of nodes
+ * that are still sending. The order of sends doesn't matter, so rounds and delays don't matter either.
  *
  * For large n, each informed node takes k strikes on average. So (1 - s) n nodes send (k + 1)(1 - s) n messages, and
  * the residue is s = e^{-(k+1)(1-s)}, which is 20% for k = 1 and 6% for k = 2.
@@ -28,11 +28,11 @@ interface PushMongeringModel {
 
 /** The probability of each outcome of a message, given that the message changes the state. They sum to 1. */
 interface Outcomes {
-  /** The rumor is new to the receiver, and the sender keeps its interest. */
+  /** The rumor is new to the receiver, and the message doesn't count toward the sender's stop rule. */
   readonly gain: number;
-  /** The rumor is new to the receiver, and the sender gets a strike. */
+  /** The rumor is new to the receiver, and the message counts toward the sender's stop rule. */
   readonly trade: number;
-  /** The rumor is not new or was lost, and the sender gets a strike. */
+  /** The rumor is a duplicate or was lost, and the message counts toward the sender's stop rule. */
   readonly strike: number;
 }
 

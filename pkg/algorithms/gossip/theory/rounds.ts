@@ -1,7 +1,7 @@
 /**
  * Computes the number of rounds until every node is informed, for push, pull, and push-pull with a fan-out of 1 and the
  * `never` stop rule (see `mongering`). In each round, every node contacts one random peer. With push, informed nodes
- * send the rumor. With pull, uninformed nodes request it. A round only spreads what was known when it started.
+ * send the rumor. With pull, uninformed nodes request it. A newly informed node starts spreading in the next round.
  *
  * The exact distribution comes from a Markov chain over the number c of informed nodes. Each uninformed node contacts
  * an informed one with probability c / (n - 1). The informed nodes then push one at a time, and each push reaches an
