@@ -17,7 +17,7 @@ interface Disagreement {
   readonly sentence: string;
   /** The round in which Byzantine nodes sent different values to different nodes. */
   readonly round?: number;
-  /** All honest nodes received the same honest values, so only Byzantine messages can explain the difference. */
+  /** Whether all honest nodes received the same honest values, so that only Byzantine messages can have split them. */
   readonly isOnlyLies?: boolean;
 }
 
@@ -25,7 +25,7 @@ interface Disagreement {
 export function explainDisagreement(history: AgreementHistory): Disagreement | undefined {
   const waiting = history.survivors.filter(({ decisions }) => decisions.length === 0);
   if (waiting.length === 0 && !decidedApart(history)) return undefined;
-  // The values had converged, and the nodes were only waiting for the master to tell them to decide.
+  // There is no disagreement to explain if the values had converged and the nodes were only waiting for the master.
   if (whyOracleWaited(history) !== undefined) return undefined;
   return explainStall(history, waiting) ?? tooFewRounds(history) ?? explainEquivocation(history);
 }
@@ -34,7 +34,7 @@ function decidedApart({ sortedDecisions, epsilon }: AgreementHistory): boolean {
   return compare(spread(sortedDecisions.map(({ exact }) => exact)), epsilon) > 0;
 }
 
-/** In an asynchronous model, a node waits indefinitely for n - f values. */
+/** Detects asynchronous runs that are stuck because fewer than the required n - f nodes are still sending. */
 function explainStall(
   history: AgreementHistory,
   waiting: readonly NodeHistory[],
@@ -62,7 +62,7 @@ function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeHistor
   );
 }
 
-/** Returns the spread in each of the last two complete rounds. Only the nodes that must agree are counted. */
+/** Returns the spread among the `agreeingNodes` in the last two rounds that all of those nodes reached. */
 function lastSpreads(history: AgreementHistory): readonly [before: number, last: number] {
   const complete = agreeingSpreads(history).filter(({ isComplete }) => isComplete);
   const [before, last] = complete.slice(-2).map((round) => toNumber(round.spread));
@@ -74,7 +74,7 @@ function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
   const { plan, survivors, epsilon } = history;
   const [before, last] = lastSpreads(history);
   if (!survivors.some(({ exhausted }) => exhausted) || before === 0) return undefined;
-  // Linear rules always converge, however slowly.
+  // Rule out runs whose spread has stopped shrinking, except with linear rules, which always converge eventually.
   if (last > before * STALLED && !(isLinear(plan) && plan.liars.length === 0)) return undefined;
   const rho = mixingRate(plan);
   const rate = Math.max(rho ?? 0, rho !== undefined && last > before * STALLED ? 0 : last / before);
@@ -98,10 +98,10 @@ function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
 /** Runs longer than this risk hitting the default `master.runMs`. */
 const LONG_RUN_MS = 100_000;
 
-/** A round that leaves more than this fraction of the spread counts as stalled. */
+/** A run counts as stalled if a round ends with more than this fraction of the previous round's spread. */
 const STALLED = 0.98;
 
-/** Detects two groups that received different values from Byzantine nodes and ended up with different values. */
+/** Detects equivocation: Byzantine nodes sent different values to two groups of nodes, and the groups stayed apart. */
 function explainEquivocation(history: AgreementHistory): Disagreement | undefined {
   const { plan, survivors } = history;
   if (plan.liars.length === 0) return undefined;

@@ -25,7 +25,7 @@ export function graphWeakness(experiment: AgreementExperiment): Weakness | undef
   if (graph === undefined) return undefined;
   const { f, fPer } = experiment.agreement;
   if (fPer !== 'neighbourhood') {
-    // If no graph could tolerate this many faults, a different validation rule reports the error.
+    // With n <= 3f, no graph tolerates asymmetric faults. Report nothing here, because another rule checks n and f.
     return graph.length <= 3 * f && !allFaultsSymmetric(experiment)
       ? undefined
       : totalWeakness(experiment, graph);
@@ -46,7 +46,7 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   const ids = nodeIds(experiment);
   const cut = findCut(graph, f);
   if (cut === 'none' && ids.length > 3 * f) return undefined;
-  // A cut that works for arbitrary Byzantine nodes may not work if each must send the same value to everyone.
+  // Use a weaker graph condition if each Byzantine node must send the same value to all nodes.
   if (allFaultsSymmetric(experiment)) return symmetricFaultWeakness(graph, ids, f);
   if (cut === 'undecided') return undecidedText(ids.length, f);
   if (cut === 'none') return `${ids.length} nodes can't tolerate f = ${f}`;
@@ -75,7 +75,7 @@ function symmetricFaultHint(f: number): string {
   return `On this graph, w-msr tolerates ${count(f, 'Byzantine node')} if faults.liars.strategy sends the same value to all nodes (${joinWords(strategies, 'or')})`;
 }
 
-/** W-MSR needs an (f + 1, f + 1)-robust graph. A complete graph qualifies if n > 2f (LeBlanc et al. 2013). */
+/** Checks that the graph is (f + 1, f + 1)-robust, as W-MSR requires (LeBlanc et al. 2013). This needs n > 2f. */
 function symmetricFaultWeakness(
   graph: Graph,
   ids: readonly NodeId[],
@@ -90,7 +90,7 @@ function symmetricFaultWeakness(
   return split && describeSplit(split, ids, f + 1);
 }
 
-/** In the f-local model, the subgraph of honest nodes must be (f + 1)-robust (LeBlanc et al. 2013). */
+/** Handles the f-local model, in which the subgraph of honest nodes must be (f + 1)-robust (LeBlanc et al. 2013). */
 function localWeakness(experiment: AgreementExperiment, graph: Graph): Weakness | undefined {
   const { f, rule } = experiment.agreement;
   const ids = nodeIds(experiment);
@@ -135,7 +135,7 @@ function undecidedText(n: number, f: number, per = 'graph'): RuleViolation {
   };
 }
 
-/** Whether all f faulty nodes are Byzantine with a symmetric strategy, and the rule can exploit that symmetry. */
+/** Whether all f faulty nodes are Byzantine but never equivocate, and the averaging rule can benefit from that. */
 function allFaultsSymmetric(experiment: AgreementExperiment): boolean {
   const { liars } = experiment.faults;
   const { rule, f } = experiment.agreement;

@@ -26,7 +26,7 @@ export function topologyOf(experiment: WithTopology): TopologySpec {
   return { kind: 'edges', edges };
 }
 
-/** The matrix of `agreement.weights` before its rows are rescaled, if there is one. */
+/** Returns the matrix from `agreement.weights`, if there is one. Its rows aren't normalized yet. */
 export function matrixOf({
   agreement: { weights },
 }: WithTopology): readonly (readonly Rational[])[] | undefined {
@@ -60,7 +60,6 @@ export function findCut(graph: Graph, f: number): Cut | 'none' | 'undecided' {
   return iabcCut(graph, f, f + 1) ?? 'none';
 }
 
-/** The fields of a plan that describe its graph. */
 export function graphFieldsOf(
   experiment: Pick<AgreementExperiment, 'agreement' | 'nodes'>,
 ): Pick<AgreementPlan, 'speaksTo' | 'propagation' | 'fPer'> {

@@ -1,4 +1,4 @@
-/** Lenses that let Byzantine nodes read and rewrite agreement messages. Each message family has its own lens. */
+/** Lenses let Byzantine nodes read and rewrite agreement messages. Each message format has its own lens. */
 import {
   type Arithmetic,
   float,
@@ -27,7 +27,7 @@ export function agreementLens<V>(
   return LENSES[model](arithmetic, delphi);
 }
 
-/** This is separate from `models/` because node processes need the lenses but not the checks or validation rules. */
+/** The lens for each model. It's kept out of `models/` so that nodes don't load the checks and validation rules. */
 const LENSES: Readonly<
   Record<Model, <V>(arithmetic: Arithmetic<V>, delphi: DelphiSpec) => AgreementLens<V>>
 > = {
@@ -41,7 +41,7 @@ const LENSES: Readonly<
   'sync-graph': valueLens,
   'async-witness': witnessLens,
   'sync-gradecast': gradecastLens,
-  // Both ECHO and ECHO2 count as the sender's claim to a value, even if they only repeat another node's echo.
+  // Treat the value in any ECHO or ECHO2 as the sender's own, even if the sender only repeats another node's echo.
   'async-binary': common,
   'async-delphi': (arithmetic, delphi) => delphiLens(arithmetic, new DelphiGrid(delphi)),
 };
@@ -51,7 +51,7 @@ export function hasLensFeature(model: Model, feature: LensFeature): boolean {
   return agreementLens(model, float)[feature] !== undefined;
 }
 
-/** Handles plain values and the frozen values of halted nodes. */
+/** The lens for messages that carry a single value, including the final value of a node that has halted. */
 function valueLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   return {
     ...common(arithmetic),
@@ -59,7 +59,7 @@ function valueLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   };
 }
 
-/** In a broadcast, only `init` carries the node's own value. Echoes repeat other nodes' values. */
+/** The lens for reliable broadcast. It reads a node's value only from `init`, because echoes repeat other nodes. */
 function witnessLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   return {
     ...common(arithmetic),
@@ -72,7 +72,7 @@ function witnessLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   };
 }
 
-/** In gradecast, only the first message carries the node's own value. Later messages quote other nodes. */
+/** The lens for gradecast. Only the first message carries the sender's value. Later ones relay other nodes' values. */
 function gradecastLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   const { parse, toJson } = arithmetic;
   return {
@@ -93,8 +93,8 @@ function gradecastLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
 }
 
 /**
- * A message that covers all checkpoints (the first ECHO of a round, and most ECHO2 messages) claims the value that its
- * weights produce. To forge a value, a node sends what it would have sent if that value had been its input.
+ * The lens for Delphi. It computes the sender's value from any message that has weights for all checkpoints (the first
+ * ECHO of a round, and most ECHO2 messages). To forge a value, it writes the weights that a node with that input has.
  */
 function delphiLens<V>(arithmetic: Arithmetic<V>, grid: DelphiGrid): AgreementLens<V> {
   return {

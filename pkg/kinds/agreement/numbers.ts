@@ -12,7 +12,7 @@ export function inputSpread(experiment: AgreementExperiment): Rational {
   return spreadOf(experiment.agreement.arithmetic, inputBounds(experiment));
 }
 
-/** Returns the target spread that round counts are computed for. */
+/** Returns the spread that the nodes must reach, which is used to compute how many rounds they need. */
 export function goalSpread({ agreement }: AgreementExperiment): Rational {
   return targetSpread(agreement.arithmetic, epsilonOf(agreement));
 }

@@ -31,7 +31,7 @@ export function agreementPlan(config: AgreementConfig, context: PlanContext): Ag
     code: bundle(rule.file, 'agreement.rule.file'),
     ...(claimed === undefined ? {} : { claimed: toText(claimed) }),
   } as const;
-  // Load the rule here first, with its file name. Later loads reuse the cached copy, so their errors name the file.
+  // Load the rule now and pass its file name. Later loads reuse the cached copy, so their errors also name the file.
   UserRule.of(own.code, rule.file);
   const plan = planOf(config, own, context);
   tryRule(plan);
@@ -65,7 +65,7 @@ function planOf(
       schedule: withChosenNodes(config.faults.schedule, schedule),
     },
   });
-  // The order matters, because traces list the plan's fields in this order.
+  // Separate `delta` from the other fields to preserve the order in which traces list the plan's fields.
   const { delta, ...graphFields } =
     MODEL_SUPPORT[agreement.model].planFields?.(config, honest) ?? {};
   return {

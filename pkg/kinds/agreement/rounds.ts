@@ -4,7 +4,7 @@ import { ROUNDS_LIMIT, type AgreementExperiment } from './schema.ts';
 import { inputSpread } from './numbers.ts';
 import { MODEL_SUPPORT } from './models/registry.ts';
 
-/** A generous bound on the spread that Byzantine nodes can fake. A faked spread inflates `stop: local` estimates. */
+/** A generous bound on the spread of forged values. With `stop: local`, forged values make nodes run more rounds. */
 const FORGED_SPREAD_MAX = fraction(10n ** 10n);
 
 /**

@@ -207,7 +207,7 @@ export const agreementExperimentSchema = z.strictObject({
 export type AgreementExperiment = DeepReadonly<z.output<typeof agreementExperimentSchema>>;
 export type AgreementConfig = AgreementExperiment & { readonly name: string };
 
-/** A model that doesn't support `select` defaults to its first rule. */
+/** Sets the default `agreement.rule` to the model's first rule if the model doesn't support `select`. */
 export function addDefaultRule(data: unknown): void {
   const model = valueAt(data, ['agreement', 'model']);
   const algorithm = Object.values(ALGORITHMS).find((one) => one.model === model);
@@ -233,7 +233,6 @@ export function inputBounds(experiment: Pick<AgreementExperiment, 'nodes'>): rea
   return 'uniform' in inputs ? [inputs.uniform.min, inputs.uniform.max] : inputs;
 }
 
-/** Extracts an experiment's model, rule, n, and f. */
 export function settingOf(
   experiment: Pick<AgreementExperiment, 'agreement' | 'nodes'>,
 ): AgreementSetting {

@@ -1,6 +1,4 @@
-/**
- * Determines which Byzantine strategies and schedulers work with each model, based on what its messages can express.
- */
+/** Determines which Byzantine strategies and schedulers work with each model, based on the model's message format. */
 import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import type { Model } from '../../algorithms/agreement/plan.ts';
 import { isSynchronous } from '../../algorithms/agreement/protocol.ts';

@@ -13,7 +13,7 @@ export class RuleError extends LabError {
   }
 }
 
-/** The maximum number of cached rules, which is the same as for realms. Only sweeps use more than one rule. */
+/** The maximum number of cached rules. Only sweeps use more than one rule. */
 const CACHED_MAX = 8;
 
 /** The maximum number of values to list in an error message. */
@@ -97,7 +97,7 @@ export class UserRule {
   /** Builds the error for the last call, which timed out. */
   timeoutError(): RuleError {
     const [values, context] = this.#lastArguments ?? [];
-    // The profiler can't see into code that was optimized before profiling started, so we profile a fresh copy.
+    // Load a fresh copy to locate the loop, because the profiler can't report lines in code that's already optimized.
     const realm = Realm.fresh(this.#code);
     const rule = loadRule(realm, this.#file);
     const where =

@@ -13,9 +13,9 @@ export function weightOf(written: ValueJson): Rational {
 }
 
 /**
- * Treats an entry as 0 if it's no larger than the rounding error in its row's sum. An entry that was computed as
- * `1 - sum(others)` often has such a tiny value when it should be 0. The result is cached, because validation and
- * planning call this function many times, and the matrix may have a million entries.
+ * Converts the matrix to exact fractions. An entry becomes 0 if it's no larger than the rounding error in its row's
+ * sum, because `1 - sum(others)` often gives such a tiny value instead of 0. The result is cached, because validation
+ * and planning call this function many times, and the matrix may have a million entries.
  */
 export const exactMatrix = memoizeWeakly((matrix: WrittenMatrix): ExactMatrix =>
   matrix.map((row) => {
@@ -28,7 +28,7 @@ export const exactMatrix = memoizeWeakly((matrix: WrittenMatrix): ExactMatrix =>
   }),
 );
 
-/** With fewer decimals than this, numbers are assumed to be exact. */
+/** If every entry has fewer decimal places than this, we assume that the entries are exact rather than rounded. */
 const ROUNDED_DECIMALS_MIN = 2;
 
 /**

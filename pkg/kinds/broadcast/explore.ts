@@ -20,7 +20,7 @@ import { STORED_EVENTS } from '../../core/stored-phrases.ts';
 const READER = nodeId('c1');
 
 /**
- * Explores without crashes, because a crash can lose values.
+ * Runs the model checker. Crashes aren't injected, because a crash can lose values even if the protocol is correct.
  * @throws {LabError} `ERR_EXPLORE` for variants other than `flood`.
  */
 export function* exploreBroadcast({

@@ -65,8 +65,8 @@ export interface BroadcastMeasures {
   /** Messages between nodes per client operation, including reads. */
   readonly messagesPerOp: number;
   /**
-   * A value is `neverRead` if no read returned it, and `lost` if a survivor's final read missed it. All other values
-   * are `stable`.
+   * The number of values that are neither lost nor unread. A value counts as `neverRead` if no read returned it, and as
+   * `lost` if a surviving node's final read missed it.
    */
   readonly stable: number;
   readonly lost: number;
@@ -82,8 +82,8 @@ export function broadcastMeasures(history: BroadcastHistory): BroadcastMeasures 
   const broadcasts = all.filter(({ f }) => f === 'broadcast').map(({ value }) => value);
   const read = new Set(all.flatMap(({ f, value }) => (f === 'read' ? [...valuesIn(value)] : [])));
   const neverRead = broadcasts.filter((value) => !read.has(value)).length;
-  // We find lost values ourselves, from every survivor's final read. The set-full checker would use only the run's
-  // last read, so its answer would depend on the order of the nodes.
+  // Find lost values by checking every survivor's final read. `checkSetFull` uses only the last read of the whole run,
+  // so its result would depend on the order of the nodes.
   const missing = new Set<unknown>(missingValues(history).map(({ value }) => value));
   const lost = broadcasts.filter((value) => read.has(value) && missing.has(value)).length;
   const ops = history.jepsenOps.filter(({ f, value }) => f !== 'broadcast' || !missing.has(value));

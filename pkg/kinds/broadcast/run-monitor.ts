@@ -40,7 +40,7 @@ export class BroadcastMonitor implements RunMonitor {
     if (!forNow) this.#stopAwaiting(id);
   }
 
-  /** A restarted node skips requests that were due while it was down, so it needs no extra time to catch up. */
+  /** Does nothing, because a restarted node skips the requests that it missed and needs no extra time to catch up. */
   nodeRestarted(): undefined {}
 
   #stopAwaiting(id: NodeId): void {

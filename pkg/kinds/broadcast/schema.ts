@@ -1,4 +1,4 @@
-/** The schema for broadcast experiments (challenge 3). Its settings control client load and value propagation. */
+/** The schema for broadcast experiments, whose settings control the client load and how values propagate. */
 import * as z from 'zod';
 import {
   commonFields,
@@ -14,7 +14,7 @@ import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { millisSchema } from '../../experiment/schema/sections/values.ts';
 
-/** The maximum number of operations per run. Each one gets a trace record, and a read's record lists every value. */
+/** The maximum number of operations per run. This bounds the trace, because each read's record lists every value. */
 export const OPERATIONS_MAX = 100_000;
 
 const broadcastSchema = z
@@ -31,7 +31,8 @@ const broadcastSchema = z
           "but doesn't resend lost messages.",
       }),
     topology: z.enum(MAELSTROM_TOPOLOGIES).default('grid').meta({
-      description: 'The topology suggested to the nodes, as in Maelstrom.',
+      description:
+        'The topology that nodes receive at startup, as in Maelstrom. Nodes can ignore it.',
     }),
     rate: z.number().gt(0).max(10_000).default(100).meta({
       description:

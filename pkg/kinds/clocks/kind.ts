@@ -91,7 +91,7 @@ function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const inputs = drawOffsets(config, context);
   const liars = byzantineIds(config);
-  // Byzantine clocks can report any time, so they don't count toward the spread.
+  // Compute the initial spread from the honest clocks only, because a Byzantine clock can report any time.
   const honest = ids.filter((id) => !liars.includes(id)).map((id) => inputs[id] ?? 0);
   const [least, most] = [Math.min(...honest), Math.max(...honest)];
   const setting: ClockSetting = clockSetting(config, most - least);

@@ -1,4 +1,4 @@
-/** The node program for clock synchronization: an honest clock, or a two-faced clock for a Byzantine node. */
+/** The node program for clock synchronization. Byzantine nodes report different times to different nodes. */
 import { ClockNode, parseClockMessage } from '../../algorithms/clocks/clock-node.ts';
 import type { ClocksPlan } from '../../algorithms/clocks/plan.ts';
 import { TwoFacedClock } from '../../algorithms/clocks/two-faced.ts';

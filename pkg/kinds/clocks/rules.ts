@@ -118,7 +118,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       if (hasUnboundedDelays(experiment)) return;
       const { rounds, periodMs } = experiment.clocks;
       const setting = worstSetting(experiment);
-      // Skip this check if the period is too short. The run time estimate relies on bounds that don't hold then.
+      // Skip this check if the period is too short, because the bounds used to estimate the run time wouldn't hold.
       if (!(requiredPeriodMs(setting) <= periodMs)) return;
       const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
       const longest = roundBounds(setting, rounds).reduce(
@@ -141,14 +141,14 @@ export const CLOCKS_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   ...commonScheduleRules,
 ];
 
-/** Bounds can't be computed for unbounded delays. One rule reports this, and the timing rules skip their checks. */
+/** Whether delays have no upper bound. One rule rejects such delays, so the timing rules skip their checks. */
 function hasUnboundedDelays({ network: { delayMs } }: ClocksExperiment): boolean {
   return typeof delayMs === 'object' && 'mean' in delayMs;
 }
 
 /**
- * Returns the worst-case parameters. They use the honest clocks' initial spread, or an upper bound on that spread if
- * the offsets are random.
+ * Returns the clock parameters for the worst case. The initial spread is that of the honest clocks, or the largest
+ * possible spread if the offsets are random.
  */
 function worstSetting(experiment: ClocksExperiment): ClockSetting {
   const { offsetsMs } = experiment.clocks;

@@ -22,7 +22,7 @@ import { spreadsOf } from './checks/rumor-spread.ts';
 import { STORED_EVENTS } from '../../core/stored-phrases.ts';
 
 /**
- * Allows the same number of crashes as the experiment, but at any point.
+ * Runs the model checker. By default, it injects up to as many crashes as the experiment, at any point in the run.
  * @throws {LabError} `ERR_EXPLORE` if the experiment is a large-scale simulation or needs a clock.
  */
 export function* exploreGossip({
@@ -42,10 +42,10 @@ export function* exploreGossip({
       'Use --set gossip.mode=spec and remove any membership or averaging section.';
     throw new LabError('ERR_EXPLORE', message);
   }
-  // The payloads are never read.
+  // Use empty payloads, because their contents don't affect the protocol.
   const plan = { ...fullPlan, rumors: { ...rumors, bytes: 0 } };
   const sendsToAll = fanOutOf(rumors.fanOut, ids.length) >= ids.length - 1;
-  // On a graph, crashes can disconnect the live nodes, and then no protocol could reach all of them.
+  // Don't require full coverage on a graph, because crashes can disconnect the live nodes.
   const isOnGraph = config.gossip?.topology !== undefined && config.gossip.topology !== 'complete';
   const reachesAll = sendsToAll && !isOnGraph;
   const crashes = bounds.crashes ?? Math.max(plan.crashes.length, requestedFaults(config).crashes);

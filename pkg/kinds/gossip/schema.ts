@@ -264,8 +264,8 @@ const membershipSchema = z
       .optional()
       .meta({
         description:
-          'How long a node waits for a direct probe before asking other nodes to probe. This must be at most half ' +
-          `of \`probeMs\`. Default: ${MEMBERSHIP_DEFAULTS.directMs}.`,
+          'How long a node waits for a response to a direct probe before asking other nodes to probe. This must be ' +
+          `at most half of \`probeMs\`. Default: ${MEMBERSHIP_DEFAULTS.directMs}.`,
         unit: 'ms',
       }),
     suspicionMs: millisSchema

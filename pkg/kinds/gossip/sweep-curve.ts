@@ -12,7 +12,7 @@ import { EARLY_SHARE } from './checks/graph-rounds.ts';
 /** A step function, sorted by step. Each value applies until the next entry. */
 type Steps = readonly (readonly [step: number, value: number])[];
 
-/** A sampling density for `isSampledStep`. Every trace records at least the steps that this density selects. */
+/** How many steps to sample each time the step count doubles. Every trace records at least these steps. */
 const STEPS_PER_DOUBLING = 32;
 
 export function gossipCurve(history: GossipHistory): RunCurve | undefined {
@@ -52,7 +52,7 @@ export function largeScaleCurve({
     return first && errorCurve(extremes, first.mean, first.most - first.least);
   }
   const shares = [...rumors.values()].map(({ steps, missed }): Steps => {
-    // The totals include nodes that crashed later. Crashes hit random nodes, so we can scale the totals to survivors.
+    // Scale the totals to exclude nodes that crashed later. This is valid because crashes pick nodes at random.
     const perNode = (1 - missed / living) / steps.reduce((sum, { heard }) => sum + heard, 0);
     let informed = 0;
     return steps
@@ -71,8 +71,8 @@ function errorCurve(estimates: readonly Steps[], mean: number, range: number): R
 }
 
 /**
- * The mean coverage of all rumors, or the largest error of all nodes. Every run is sampled at the same steps, so
- * that a sweep can compute quantiles across runs.
+ * Combines `parts` into one curve: the mean coverage across rumors, or the largest error across nodes. Every run is
+ * sampled at the same steps, so that a sweep can compute quantiles across runs.
  * @param resolution The number of samples per step at the start of the curve.
  */
 function curveOf(

@@ -8,8 +8,8 @@ import type { NodeHistory, RoundFact } from './history.ts';
 
 /**
  * Checks the echoes that `node` used to finish the round before `fact`. A round ends when one value has ECHO2 from
- * n - f nodes, or two values each have ECHO from n - f nodes. A sender is listed once per value. An honest node sends
- * ECHO for its own value and each value in its `echo` events. It sends one ECHO2, for the value in its `echo2` event.
+ * n - f nodes, or two values each have ECHO from n - f nodes. `fact.heard` lists a sender once per value. An honest
+ * node sends ECHO for its own value and for each of its `echo` events, and one ECHO2, for its `echo2` event.
  * Source: `algorithms/agreement/rounds/binary.ts`.
  */
 export function auditEchoes(audit: Audit, node: NodeHistory, fact: RoundFact): void {

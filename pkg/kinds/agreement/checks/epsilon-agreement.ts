@@ -15,7 +15,7 @@ export function checkEpsilonAgreement(history: AgreementHistory): Outcome {
   const [first, last] = [decisions[0], decisions.at(-1)];
   const apart = spread(decisions.map(({ exact }) => exact));
   const waiting = history.survivors.filter((node) => node.decisions.length === 0);
-  // Outside the fault model, a run can have a single honest node, which trivially agrees with itself.
+  // A run that exceeds its fault model may have only one honest node. Agreement is then vacuous, so don't pass the run.
   const [only, ...others] = history.honest;
   const isAlone =
     only !== undefined && others.length === 0 && history.plan.outsideModel !== undefined;

@@ -1,7 +1,7 @@
 /**
  * Checks the checkpoint weights that a Delphi node has at the start of each round. Each weight must equal an honest
  * node's weight from the previous round or the midpoint of two such weights, and the node's value must follow from its
- * weights. For `contraction`, honest nodes' weights must also differ by at most 2^-r at the start of round r.
+ * weights. The `contraction` check also requires honest weights to differ by at most 2^-r at the start of round r.
  *
  * Source: `algorithms/agreement/rounds/delphi-grid.ts`, `algorithms/agreement/rounds/binary.ts`.
  */
@@ -83,7 +83,7 @@ function weightsIn(
   return input === undefined ? undefined : grid.weightsOf(input);
 }
 
-/** At most two distinct weights exist at a time, so a new weight must equal one of the two or their midpoint. */
+/** Whether `weight` equals a weight in `held` or the midpoint of two. At most two distinct weights exist at a time. */
 function followsFrom(weight: Rational, held: readonly Rational[]): boolean {
   const distinct = [...new Map(held.map((value) => [toText(value), value])).values()];
   return distinct.some((a) => distinct.some((b) => compare(weight, rational.midpoint(a, b)) === 0));

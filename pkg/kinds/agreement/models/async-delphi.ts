@@ -49,7 +49,7 @@ export const asyncDelphiSupport: ModelSupport = {
   ],
 };
 
-/** Computes the round count from a formula. Unlike other models, Delphi doesn't search up to a round limit. */
+/** Computes the round count from a formula, so the result isn't capped by a round limit as it is in other models. */
 function roundsOf(experiment: AgreementExperiment): number | undefined {
   const { delphi } = experiment.agreement;
   return delphi && new DelphiGrid(delphi).rounds(nodeCount(experiment), goalSpread(experiment));
@@ -61,7 +61,7 @@ function checkCheckpoints(experiment: AgreementExperiment, refuse: Reject): void
     const needed = 'rho0 (the checkpoint spacing) and delta (the maximum input spread)';
     return refuse('agreement.delphi', `${model} requires ${needed}.`);
   }
-  // Checkpoints are exact decimals with either arithmetic, so inputs of 0.1 and 0.4 fit within a delta of 0.3.
+  // Compare exact decimals even with `arithmetic: float`, so that inputs of 0.1 and 0.4 fit within a delta of 0.3.
   const delta = exactValue('rational', delphi.delta);
   const spread = spreadOf('rational', inputBounds(experiment));
   if (compare(exactValue('rational', delphi.rho0), delta) > 0) {

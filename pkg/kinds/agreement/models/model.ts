@@ -68,7 +68,7 @@ export interface Contraction {
   readonly ratio: (plan: AgreementPlan, rounds: number) => Rational | undefined;
   /** Reports violations of proven bounds other than `roundFactor`. */
   readonly violations?: (history: AgreementHistory, rows: readonly RoundRow[]) => readonly string[];
-  /** Set if `violations` is a complete check by itself, so that no contraction factor is needed. */
+  /** Set if `violations` checks everything that's proven for this model, so that no contraction factor is needed. */
   readonly replacesFactor?: true;
   /** A sentence that states the proven bound, if the bound isn't a contraction factor. */
   readonly proofText?: (plan: AgreementPlan) => string | undefined;
@@ -82,7 +82,7 @@ export interface Contraction {
   ) => string;
 }
 
-/** The default: a node averages one value from each sender, and each round shrinks the spread by a fixed factor. */
+/** The default model support. A node averages one value per sender, and the spread shrinks by a fixed factor. */
 export const PLAIN: ModelSupport = {
   judgeGathered: auditReceivedValues,
   contraction: {

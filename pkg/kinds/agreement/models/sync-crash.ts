@@ -1,6 +1,6 @@
 /**
- * In `sync-crash`, a round's contraction factor depends on how many nodes crash in that round. We attribute a crash to
- * the last round that the node reported, because a node's events reach the trace before the sends that follow them.
+ * In `sync-crash`, a round's contraction factor depends on how many nodes crash in that round. We count a crash in the
+ * last round that the node reported. That's accurate because a node records each round before it sends in that round.
  */
 import { crashRoundFactor } from '../../../algorithms/agreement/models/factors.ts';
 import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';

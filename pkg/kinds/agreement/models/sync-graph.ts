@@ -1,6 +1,6 @@
 /**
- * In `sync-graph`, a single round doesn't have to shrink the spread, but must never widen it, even on a graph that
- * doesn't tolerate the faults. On a graph that does, each block of rounds shrinks the spread (see `graph-rate.ts`).
+ * In `sync-graph`, a single round doesn't have to shrink the spread, but must never widen it. If the graph tolerates
+ * the faults, the spread must also shrink within a fixed number of rounds (see `graph-rate.ts`).
  */
 import { pick } from '../../../core/random.ts';
 import {
@@ -56,7 +56,7 @@ export const syncGraphSupport: ModelSupport = {
     const weights = plannedWeights(experiment);
     return { ...graphFieldsOf(experiment), ...(weights && { weights }) };
   },
-  // If the graph doesn't tolerate f Byzantine nodes, the experiment is invalid and a new one is generated.
+  // The chosen graph may not tolerate f Byzantine nodes. Validation then rejects it, and a new experiment is generated.
   drawField: (f, random) => pick(['complete', 'wheel', { kind: 'core', size: 2 * f + 1 }], random),
   sampleField: (n) => ({ kind: 'core', size: Math.min(n, 4) }),
   rules: [
@@ -96,7 +96,7 @@ function provenRounds(
   limit: number,
 ): number | undefined {
   const pace = graphRateOf(experiment);
-  // A factor near 1 has exact powers with very many digits, so we don't search beyond the run's round limit.
+  // Stop searching at the run's round limit, because exact powers of a factor near 1 have too many digits.
   const most = Math.min(limit, experiment.agreement.maxRounds);
   return pace && roundsAtRate(pace, spread, goalSpread(experiment), most);
 }
@@ -133,7 +133,7 @@ function graphRateOf(experiment: AgreementExperiment): GraphRate | undefined {
   return provenGraphRate({ ids: nodeIds(experiment), rule, f, ...graphFieldsOf(experiment) });
 }
 
-/** Reports blocks of rounds that shrank the spread more slowly than the proven rate. */
+/** Reports sequences of consecutive rounds that shrank the spread more slowly than the proven rate. */
 function slowBlocks({ plan }: AgreementHistory, rows: readonly RoundRow[]): string[] {
   const pace = provenGraphRate(plan);
   if (pace === undefined) return [];

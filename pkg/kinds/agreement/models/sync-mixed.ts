@@ -42,7 +42,7 @@ export const syncMixedSupport: ModelSupport = {
         if (liars === undefined) return;
         const { asymmetric, symmetric, benign } = faultMixOf(settingOf(experiment));
         const kind = LIARS[liars.strategy].symmetry ?? 'asymmetric';
-        // A mild fault can use the budget for a more severe type of fault, because it can't do more harm.
+        // Let mild faults also use the budgets of more severe fault types, because a mild fault can't do more harm.
         const most = {
           asymmetric,
           symmetric: asymmetric + symmetric,

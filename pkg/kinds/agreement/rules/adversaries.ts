@@ -8,7 +8,7 @@ import type { ConfigRule } from '../../../experiment/schema/rules/rule.ts';
 import { type AgreementExperiment, schedulerConfigOf } from '../schema.ts';
 import { whyLiarUnusable, whySchedulerUnusable } from '../usable-adversaries.ts';
 
-/** The Byzantine and scheduler strategies that treat the high and low sides differently. */
+/** The Byzantine and scheduler strategies that split the nodes into two groups: a high side and a low side. */
 const SIDED: readonly string[] = [
   'split-brain',
   'withhold-and-split',

@@ -34,7 +34,7 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
     },
   },
   {
-    // At most `agreement.f` nodes can be faulty. With `faults.allowOverBudget`, the result is labeled instead.
+    // At most `agreement.f` nodes can be faulty. `faults.allowOverBudget` allows more, but the run has no guarantees.
     reads: [
       'nodes',
       'agreement.f',

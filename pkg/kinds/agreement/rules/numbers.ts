@@ -26,7 +26,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
       'With `float`, epsilon must be at least n times the gap between the largest input and the next double. ' +
       'Otherwise, the nodes might never converge.',
     reads: ['nodes', 'agreement.arithmetic', 'agreement.epsilon'],
-    // The mean of two adjacent doubles rounds to one of them, so each node can add an error as large as that gap.
+    // Require epsilon >= n * gap, because rounding a mean can add an error of one gap between doubles at each node.
     check(experiment, refuse) {
       const { arithmetic, epsilon } = experiment.agreement;
       if (arithmetic === 'rational' || typeof epsilon !== 'number') return;
@@ -50,7 +50,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
   },
 ];
 
-/** Nodes that stop on their own need a round count that's proven to be enough. */
+/** Checks that nodes that stop on their own have enough rounds to be guaranteed to converge. */
 function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
   const { stop, maxRounds, model, delphi } = experiment.agreement;
   if (stop === 'master') return;
@@ -62,7 +62,7 @@ function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
   const limit = stop === 'local' ? maxRounds - 1 : maxRounds;
   const rounds = provenRounds(experiment, inputSpread(experiment), limit);
   const fail = (message: string): void => refuse('agreement.stop', message);
-  // Nothing is proven outside the fault model, so every node simply runs until `maxRounds`.
+  // Accept the experiment, because no round count is proven outside the fault model. Nodes just run until `maxRounds`.
   if (stop === 'local' && !tolerated) return;
   const isOwn = setting.rule === 'own';
   const unproven =

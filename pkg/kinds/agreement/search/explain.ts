@@ -25,7 +25,7 @@ const EXPLAINERS: ReadonlyMap<string, Explainer> = new Map<string, Explainer>([
   ['validity', explainOutOfRange],
 ]);
 
-/** For example, "n2 decided 1 in round 1, but n1 decided 0 in round 1. ..." */
+/** Explains decisions that are too far apart, as in "n2 decided 1 in round 1, but n1 decided 0 in round 1." */
 function explainDecisions(history: AgreementHistory): string | undefined {
   const decided = history.sortedDecisions;
   const [low, high] = [decided[0], decided.at(-1)];
@@ -58,7 +58,7 @@ function lastAgreement(
   return 'Their values were never within epsilon of each other';
 }
 
-/** For example, "n1 and n2 reached the round limit (5) without deciding. ..." */
+/** Explains why nodes didn't decide, as in "n1 and n2 reached the round limit (5) without deciding." */
 function explainExhaustion(history: AgreementHistory): string | undefined {
   const rows = roundsTable(history);
   const last = rows.findLast(({ exact }) => exact.size >= 2);
@@ -79,7 +79,7 @@ function explainExhaustion(history: AgreementHistory): string | undefined {
   ].join('');
 }
 
-/** Adds the two nodes that were farthest apart to the finding's detail, along with the values that they received. */
+/** Extends the finding's detail by naming the two nodes that were farthest apart and the values that they received. */
 function explainWidening(history: AgreementHistory, finding: Finding): string | undefined {
   const { detail, round: after } = finding;
   if (after === undefined) return undefined;
@@ -145,9 +145,7 @@ function heardFor(node: NodeHistory, round: number): Heard | undefined {
   return heard === undefined || heard.length === 0 ? undefined : heard;
 }
 
-/**
- * Lists values by sender. The receiver can repeat in `heard`, because it substitutes its own value for missing ones.
- */
+/** Lists values by sender. A node can appear repeatedly, because it substitutes its own value for missing values. */
 function listOf(heard: Heard): string {
   const times = new Map<string, number>();
   for (const [from] of heard) times.set(from, (times.get(from) ?? 0) + 1);

@@ -24,12 +24,12 @@ const REDUCTIONS = [
 ];
 
 export function agreementShrinking(failing: AgreementConfig): Shrinking<'agreement'> {
-  // If the original experiment has too few rounds, the shrunk experiment can have too few as well.
+  // Reject candidates with too few rounds to converge, unless the original experiment also had too few rounds.
   if (hasTooFewRounds(failing)) return { reductions: [...REDUCTIONS, fewestRounds] };
   return { reductions: REDUCTIONS, admits: (config) => !hasTooFewRounds(config) };
 }
 
-/** Even a correct algorithm fails with too few rounds, but that's usually not the failure that we want to preserve. */
+/** Whether `maxRounds` is too low to guarantee agreement. Such runs can fail even if the algorithm is correct. */
 function hasTooFewRounds(config: AgreementExperiment): boolean {
   const promised = guaranteedRounds(config);
   return promised !== undefined && promised >= config.agreement.maxRounds;
@@ -88,7 +88,7 @@ function* simplerInputs(config: AgreementConfig): Generator<AgreementConfig, voi
   }
 }
 
-/** Lowers the round limit. Graphs are skipped because we don't know how many rounds a correct run needs. */
+/** Lowers the round limit, except on incomplete graphs, where we don't know how many rounds a correct run needs. */
 function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
   if (ALGORITHMS[agreement.model].onGraph === true) return;
@@ -107,7 +107,7 @@ function* fewestRounds(config: AgreementConfig): Generator<AgreementConfig, void
   }
 }
 
-/** A larger epsilon makes the violation more obvious. */
+/** Tries larger values of epsilon, which make a violation more obvious. */
 function* largerEpsilon(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
   const current = epsilonOf(agreement);
@@ -117,7 +117,6 @@ function* largerEpsilon(config: AgreementConfig): Generator<AgreementConfig, voi
   }
 }
 
-/** Resets time limits to their defaults. */
 function* defaultLimits(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { network, master } = config;
   yield { ...config, master: { ...master, runMs: 120_000 } };
@@ -125,7 +124,7 @@ function* defaultLimits(config: AgreementConfig): Generator<AgreementConfig, voi
   yield { ...config, network: { ...network, resendMs: 200 } };
 }
 
-/** Strategies from simplest to most complex. `silent` looks like a crash, and unlisted strategies come last. */
+/** Byzantine strategies from simplest to most complex. Strategies that aren't listed count as the most complex. */
 const SIMPLEST_FIRST: readonly LiarName[] = ['silent', 'random', 'extreme', 'split-brain'];
 
 function* simplerStrategies(config: AgreementConfig): Generator<AgreementConfig, void> {

@@ -21,15 +21,15 @@ import type { LiarName } from '../../../faults/adversaries/names.ts';
 /** The maximum size of a generated experiment. Beyond a dozen nodes, runs get slower but no more interesting. */
 const NODES_MAX = 13;
 
-/** Enough virtual time for messages that are lost many times in a row. */
+/** The virtual time limit for a run. It's long enough for a message to be lost and resent many times in a row. */
 const RUN_MS = 3_600_000;
 
 /** Limits the size of a run. With reliable broadcast, this allows up to eight nodes. */
 const MESSAGES_PER_ROUND_MAX = 1100;
 
 /**
- * The Byzantine strategies that a seed chooses from. This is deliberately not the registry: adding, removing, or moving
- * an entry would change the experiment behind every seed that users have saved.
+ * The Byzantine strategies that generated experiments can use. We keep a fixed list instead of reading the strategy
+ * registry, because adding, removing, or moving an entry would change the experiment that a saved seed generates.
  */
 const DRAWN_STRATEGIES: readonly LiarName[] = [
   'split-brain',
@@ -81,7 +81,7 @@ function drawExperiment(base: AgreementConfig, seed: number, random: Random): ob
       epsilon: base.agreement.epsilon,
       stop,
       maxRounds: base.agreement.maxRounds,
-      // Exact fractions grow with every round and every node.
+      // Use rational arithmetic sparingly, because exact fractions grow with every round and every node.
       arithmetic: isExact(model, count, random) ? 'rational' : base.agreement.arithmetic,
     },
     network: drawNetwork(base, model, random),
@@ -182,7 +182,7 @@ export function drawSchedule(draw: ScheduleDraw): readonly object[] {
 
 type Kind = Exclude<(typeof ACTION_KINDS)[number], 'burn' | 'cut' | 'clock'>;
 
-/** Lists the faults that the model tolerates. Synchronous models can't pause, and only some models can handle loss. */
+/** Lists the faults that the model tolerates. Pauses need an asynchronous model, and loss needs retransmission. */
 function kindsFor({ model, count }: ScheduleDraw, mayKill: boolean): readonly Kind[] {
   const { retransmits, timing } = ALGORITHMS[model];
   return ACTION_KINDS.filter((kind): kind is Kind => {

@@ -36,10 +36,10 @@ import { getOrInsert } from '../../../core/maps.ts';
 /** A spread smaller than this fraction of the input range is too small to see. */
 const VISIBLE = 1 / 250;
 
-/** The number of digits to show for a value, unless epsilon requires more. */
+/** The number of digits to show for a value, unless more are needed to show a difference of epsilon. */
 const DIGITS = 4;
 
-/** The maximum number of Byzantine values to mark. */
+/** The maximum number of values from Byzantine nodes to mark in a figure. */
 const LIES_MAX = 400;
 
 export function agreementFigures(
@@ -282,16 +282,14 @@ function spreadTitle(rows: readonly RoundRow[], bounds: readonly (Rational | und
   return `Over ${count(round, 'round')}, the spread goes from ${formatShort(from, 2)} to ${formatShort(to, 2)}`;
 }
 
-/** With more rows than this, the figure is too hard to read at a glance. */
+/** The maximum number of nodes in the figure of received values. With more rows, the figure is hard to read. */
 const NODES_MAX = 12;
 
-/** Equal values are stacked. The stack starts at offset `FIRST` from the middle of the row, with `STEP` spacing. */
+/** Marks for equal values are stacked `STEP` apart, starting at offset `FIRST` from the middle of the row. */
 const FIRST = -0.3;
 const STEP = 0.15;
 
-/**
- * Returns undefined if the trace doesn't show that Byzantine nodes split the others, or if there are too many nodes.
- */
+/** Plots the values that each node received. Returns undefined unless equivocation split the nodes of a small run. */
 function heardFigure(history: AgreementHistory): LinesFigure | undefined {
   const { round, isOnlyLies } = explainDisagreement(history) ?? {};
   const { survivors, plan } = history;

@@ -19,11 +19,11 @@ export interface DrawOptions {
 
 /** The maximum number of rounds to show. We keep the first round and the most recent ones. */
 const ROWS_MAX = 11;
-/** The maximum height of the display. The rounds come first, and recent faults fill any remaining lines. */
+/** The maximum height of the display. Rounds take priority, and recent faults fill any remaining lines. */
 const LINES_MAX = 20;
 const BAR_MAX = 44;
 const BAR_TITLE = 'Log scale';
-/** Shorter bars wouldn't be useful, so narrow terminals don't get bars at all. */
+/** The minimum bar width. If a terminal is too narrow for bars of this width, the bars are omitted. */
 const BAR_MIN = BAR_TITLE.length;
 const COLUMNS_UNKNOWN = 80;
 
@@ -104,7 +104,7 @@ function cells(round: string, spread: string, bars: string, nodes: string, layou
 }
 
 function bar(share: number, layout: Layout): string {
-  // A spread above epsilon always gets at least one block.
+  // Draw at least one block for any spread above epsilon, so that the round doesn't look converged.
   return '█'.repeat(share === 0 ? 0 : Math.max(1, Math.round(share * layout.bar)));
 }
 

@@ -1,6 +1,4 @@
-/**
- * Computes the resolution needed to display values: epsilon or the spread of the inputs, whichever is smaller.
- */
+/** Computes the smallest difference that displayed values must show: epsilon, or the input spread if that's smaller. */
 import { toNumber } from '../../../core/rational.ts';
 import type { ArithmeticName } from '../../../algorithms/agreement/arithmetic.ts';
 import { exactReader, spread, epsilonOf } from '../../../algorithms/agreement/spread.ts';

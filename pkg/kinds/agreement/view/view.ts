@@ -59,8 +59,8 @@ function agreementSentence(result: AgreementResult): string {
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
   const within = apart === 0 ? '' : ` to within ${formatRoundedUp(apart)}`;
   if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
-    // The check may be inconclusive only because decisions are missing, so compare the ones we have before reporting
-    // disagreement.
+    // Only report disagreement if the recorded decisions really differ by more than epsilon. The check can also be
+    // inconclusive because some decisions are missing.
     const epsilon = config.experiment === 'agreement' ? epsilonOf(config.agreement) : ZERO;
     return compare(spread(decisions), epsilon) <= 0
       ? `${who} decided ${value}${within}${where}`
@@ -77,7 +77,7 @@ function undecidedSentence(
 ): string {
   const survivors = nodes.filter(({ fate }) => fate === 'correct');
   const last = Math.min(...survivors.map(({ round }) => round ?? 0));
-  // Don't let a stalled node hide the progress that the other nodes made.
+  // If some nodes fell more than one round behind, name them instead of reporting the spread of an old round.
   const behind = survivors.filter(({ round }) => (round ?? 0) === last).map(({ id }) => id);
   if (behind.length < survivors.length && survivors.some(({ round }) => (round ?? 0) > last + 1)) {
     return `No node decided, and ${namesOrCount(behind)} never got past round ${last}`;
@@ -99,13 +99,13 @@ function undecidedSentence(
     : `No agreement: ${after}, ${who} are still ${formatShort(apart, 2)} apart`;
 }
 
-/** For example, ` (2 crashed)`. */
+/** Formats the number of faulty nodes as a suffix, such as ` (2 crashed)`. */
 function failuresText({ nodes, faults }: AgreementResult): string {
   const isTruthful = (id: NodeId): boolean =>
     faults.some(({ node, lies }) => node === id && lies === 0);
   const lied = nodes.filter(({ id, fate }) => fate === 'byzantine' && !isTruthful(id)).length;
   const omitted = nodes.filter(({ omits }) => omits).length;
-  // A node that decided before it crashed counts as decided.
+  // Don't count nodes that decided before they crashed, because the summary already counts them as decided.
   const crashed = nodes.filter(({ fate, decision }) => fate === 'crashed' && decision === null);
   const parts = [
     ...(crashed.length === 0 ? [] : [`${crashed.length} crashed`]),
@@ -118,7 +118,7 @@ function failuresText({ nodes, faults }: AgreementResult): string {
 /** The length of the longest value that's shown in full. */
 const VALUE_CHARS_MAX = 12;
 
-/** The number of digits to show for longer values, unless epsilon requires more. */
+/** The number of digits to show for a long value, unless more are needed to show a difference of epsilon. */
 const DIGITS = 7;
 
 function graphLines({ graph }: AgreementResult, width: number): string[] {

@@ -51,8 +51,8 @@ export interface RumorMeasures {
   /** The time from the start of a rumor until its origin knew that all nodes had it. */
   readonly completeMs: DurationQuantiles | null;
   /**
-   * The exact prediction, which is available only in fault-free runs. It covers `spec`, the push, pull, and push-pull
-   * modes without a stop rule, and push with a counter or coin stop rule (unless `roundsMax` stops the nodes first).
+   * The exact theoretical prediction for a fault-free run. It's available for `spec`, for push, pull, and push-pull
+   * without a stop rule, and for push with a counter or coin stop rule (unless `roundsMax` stops the nodes first).
    */
   readonly theory: RumorTheory | null;
   /** Only present if `topology` is set. */
@@ -103,7 +103,7 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
   const { totals, uncounted } = trafficOf(history);
   const { byKind } = totals;
   const deliveries = spreads.reduce((sum, { delivered }) => sum + delivered.size, 0);
-  // If a killed node's message counts are missing, the totals are incomplete, so we can't compute this ratio.
+  // Return null if a killed node's message counts are missing, because the totals would be too low.
   const perDelivery = (sent: number): number | null =>
     deliveries === 0 || uncounted.length > 0 ? null : sent / deliveries;
   const rumorKinds = Object.entries(byKind).filter(([kind]) => !kind.includes('.'));
@@ -152,11 +152,11 @@ function rumorTheory(
   if (!isRoundBased(mode) || history.isDisturbed || ids.length > EXACT_NODES_MAX) return null;
   if (plan.topology !== undefined || stop.kind === 'heard' || wasStillSpreading(history))
     return null;
-  // The model assumes that a message is sent, received, and answered within one round.
+  // Make no prediction if delays are long, because the model assumes that a request and its response fit in one round.
   if (4 * (history.plan.timing?.delayMs ?? 0) >= roundMs) return null;
   if (stop.kind !== 'never') {
-    // The model ignores `roundsMax`, so that limit must leave the stop rule time to act. A node pushes for about
-    // log2(n) rounds before the rule takes effect, and the coin rule can take many flips.
+    // Make no prediction if nodes could reach `roundsMax` before the stop rule applies, because the model ignores that
+    // limit. A node pushes for about log2(n) rounds before the rule applies, and the coin rule can take many flips.
     const roundsNeeded = Math.log2(ids.length) + (stop.kind === 'coin' ? 5 : 1) * stop.k;
     if (mode !== 'push' || ids.length < 2 || plan.roundsMax < roundsNeeded) return null;
     const { coverage, all } = pushMongeringReach({ n: ids.length, stop, loss });
@@ -176,8 +176,8 @@ function rumorTheory(
 }
 
 /**
- * Whether `roundsMax` leaves each rumor `rounds` rounds to spread. In modes that pull, the wait for a rumor to start
- * also counts toward the limit, because nodes stop pulling if nothing new arrives in time.
+ * Whether `roundsMax` allows each rumor to spread for the given number of rounds. In the pull and push-pull modes, the
+ * gaps between rumors count toward the limit too, because nodes stop pulling if nothing new arrives in time.
  */
 export function hasRoundsFor(
   { mode, publications, roundMs, roundsMax }: RumorsPlan,

@@ -14,7 +14,7 @@ import { getOrInsert } from '../../../core/maps.ts';
 /** A node that loses this fraction of its messages is indistinguishable from a crashed node. */
 const SEVERE_LOSS_SHARE = 0.5;
 
-/** How long a fault can still cause a suspicion or a removal after the fault has ended. */
+/** How long after a fault ends it can still cause a node to be suspected or declared dead. */
 const FAULT_EFFECT_MS = 5000;
 
 /** The minimum time for a suspicion to expire when message loss prevents the suspect from refuting it. */
@@ -48,8 +48,8 @@ export class MembershipFaults {
   }
 
   /**
-   * Whether a suspicion or removal was justified because either node was down or the network was partitioned. Any
-   * partition counts, because a suspicion that a partition causes also spreads to nodes that can reach the suspect.
+   * Whether a suspicion or removal was justified because the observer or the suspect was down, or the network was
+   * partitioned. Any partition counts, because suspicions are gossiped even to nodes that can reach the suspect.
    */
   justifies({ id, observer, at }: ViewChange): boolean {
     const away = this.#timeline.absences.filter((span) => span.id === id || span.id === observer);
@@ -92,8 +92,8 @@ export class MembershipFaults {
   }
 
   /**
-   * Whether the faults that overlap this window last at least one probe timeout in total. This includes any part of
-   * them that came before the window.
+   * Whether the faults that overlap `window` last at least one probe timeout in total. If a fault started before the
+   * window, that earlier time counts too.
    */
   #failsProbes(faults: readonly Span[], window: Span): boolean {
     const touching = faults.filter((span) => overlaps(span, window));

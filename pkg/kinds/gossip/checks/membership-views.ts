@@ -31,7 +31,7 @@ interface ViewCount {
 }
 
 export interface ViewsReport {
-  /** The number of distinct views (sets of live members). A node's views count once it has discovered all members. */
+  /** The number of distinct views (sets of live members) in the run, ignoring views during initial discovery. */
   readonly ever: number;
   /** The number of distinct views over time, limited to the first `CHANGES_MAX` changes. */
   readonly overTime: readonly ViewCount[];
@@ -53,7 +53,7 @@ export function measureViews(history: GossipHistory): ViewsReport {
     const view = getOrInsert(alive, observer, () => new Set([observer]));
     if (isGone(change)) view.delete(id);
     else view.add(id);
-    // Until its view is complete for the first time, a node is still discovering its peers.
+    // Skip this node until its view has included every member once, because it's still discovering its peers.
     if (!current.has(observer) && view.size < history.plan.ids.length) continue;
     const text = [...view].toSorted().join(' ');
     ever.add(text);

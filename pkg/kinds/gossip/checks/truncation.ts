@@ -26,8 +26,8 @@ export function isTruncated({ plan, endsAt }: EndedRun, rumors: readonly FinalRu
   // Spreading ends when the last node stops, unless delays are so long that messages could still be in flight.
   const endsWithLastStop = isRoundBased(mode) && 4 * delayMs < roundMs;
   return rumors.some(({ startedAt, lastHeardAt, reachable, telling }) => {
-    // We don't know how fast a custom mode spreads rumors. We therefore also consider a rumor finished once it has been
-    // idle for as long as it spent spreading.
+    // We don't know how fast a custom mode spreads rumors, so we estimate its speed from the run. A rumor also counts
+    // as finished once it has been idle for as long as it spent spreading.
     const hasPace = typeof mode === 'object' && lastHeardAt > startedAt;
     const paceMs = hasPace ? lastHeardAt - startedAt + 2 * delayMs : Infinity;
     const isRecent = lastHeardAt + Math.min(spreading.pauseMs, paceMs) > endsAt;

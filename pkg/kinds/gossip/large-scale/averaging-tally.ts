@@ -24,7 +24,7 @@ export class AveragingTally {
   readonly #magnitude = new CompensatedSum();
   #ended = 0;
   #weightMin = Infinity;
-  /** The largest amount that any node held, sent, or received. `#balanceError` is the largest mass balance error. */
+  /** The largest mass that any node held, sent, or received. `#balanceError` is the worst mismatch in a node's mass. */
   #largest = 0;
   #balanceError = 0;
 
@@ -50,7 +50,7 @@ export class AveragingTally {
     const mass = Number(fact['mass']);
     this.#cycle = Number(fact['cycle']);
     this.#count += 1;
-    // Welford's algorithm (1962) avoids subtracting large numbers.
+    // Update the mean and variance with Welford's algorithm (1962), which avoids subtracting large numbers.
     const distance = value - this.#mean;
     this.#mean += distance / this.#count;
     this.#squares += distance * (value - this.#mean);

@@ -109,8 +109,8 @@ function coverageOutcome(history: LargeScaleHistory): Outcome {
 }
 
 /**
- * In `spec` mode, if k nodes end up knowing a rumor, we can treat the whole spread as one step in which k senders
- * informed just k - 1 nodes. Because k isn't known in advance, we take a union bound over all possible values of k.
+ * Bounds the probability of a rumor's final reach in `spec` mode. If k nodes got the rumor, we treat the spread as one
+ * step in which k senders informed k - 1 nodes. We take a union bound over k, because k isn't known in advance.
  */
 function reachTailBound(
   spreading: SpreadingModel,
@@ -127,13 +127,13 @@ function expectationText(theory: RumorTheory | undefined): string {
   return `Theory predicts that a rumor reaches all nodes in about ${theory.mean.toFixed(1)} rounds.`;
 }
 
-/** The steps of a rumor that the model applies to. */
+/** Returns the steps (rounds or hops) of a rumor that the theoretical model can predict. */
 function modelledSteps(
   { plan }: LargeScaleHistory,
   { steps }: LargeScaleRumor,
 ): readonly StepFact[] {
   const { mode, roundMs, roundsMax } = plan.rumors ?? { mode: 'spec', roundMs: 0, roundsMax: 0 };
-  // After this time, nodes start to reach `roundsMax` and stop pushing and pulling.
+  // Ignore steps after this time, because nodes then start to reach `roundsMax` and stop pushing and pulling.
   const lastsMs = mode === 'spec' ? Infinity : roundMs * (roundsMax - 0.5);
   return steps.filter(({ telling, at }) => telling > 0 && at < lastsMs);
 }
@@ -193,7 +193,7 @@ function checkAverage(history: LargeScaleHistory): Outcome {
   const { distance, settled, allowed = 0, variance, graph } = report;
   const doubt = unfinishedDoubt(history);
   if (graph !== undefined) return checkGraphAverage({ history, report, graph, allowed, doubt });
-  // An estimate is mass / weight, so with push-sum a small weight magnifies an error in the mass.
+  // Use the smallest weight for the worst case. An estimate is mass / weight, so a small weight magnifies any error.
   const squares = (crowd.nodes * (variance[0] ?? 0)) / (allowed * held.weightMin) ** 2;
   const isGuaranteed =
     plan.loss === 0 &&

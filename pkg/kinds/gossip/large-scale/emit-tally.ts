@@ -3,7 +3,7 @@ import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
 import type { Fact } from '../../../core/process.ts';
 import { quote } from '../../../core/wording.ts';
 
-/** Without a limit, event names that include a node ID could create a million entries. */
+/** The maximum number of event names to track. If names include a node ID, there could be a million of them. */
 const EMITTED_NAMES_MAX = 100;
 
 interface Sum {

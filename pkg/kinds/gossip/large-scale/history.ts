@@ -10,8 +10,7 @@ import { invariant } from '../../../core/errors.ts';
 /** One hop or round of a rumor. */
 export interface StepFact extends Omit<LargeScaleFact<'spread'>, 'kind' | 'id'> {
   /**
-   * The step number, starting at 0. Long runs on a graph merge several steps into one record, numbered after its last
-   * step.
+   * The step number, starting at 0. If a record merges several steps of a long run on a graph, this is the last one.
    */
   readonly step: number;
   readonly at: number;

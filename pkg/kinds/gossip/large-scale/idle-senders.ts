@@ -1,6 +1,6 @@
 /**
- * Idle senders are nodes that keep pushing rumors to neighbors with no effect. On a line of n nodes, they send O(n^2)
- * messages while all other nodes send only O(n), so we count their messages instead of simulating them.
+ * An idle sender keeps pushing a rumor although its messages no longer have any effect. On a line of n nodes, idle
+ * senders send O(n^2) messages and other nodes only O(n), so we count idle messages instead of simulating them.
  */
 import { graphOf } from '../../../algorithms/gossip/neighbours.ts';
 import { ROUNDS_MAX, type GossipPlan } from '../../../algorithms/gossip/plan.ts';

@@ -8,7 +8,7 @@ export class LargeScaleLinks {
   cut = 0;
   /** The number of messages that idle nodes sent. These are counted as received without being simulated. */
   skipped = 0;
-  /** A protocol has only a few message kinds, so a list is faster than a map. */
+  /** The message count for each kind. We use a list because it's faster than a map for so few kinds. */
   readonly sent: { readonly kind: string; count: number }[] = [];
   readonly #loss: number;
   readonly #cuts: EdgeCuts;

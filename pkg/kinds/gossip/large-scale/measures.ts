@@ -66,7 +66,7 @@ export function largeScaleTheory(history: LargeScaleHistory): RumorTheory | unde
 /** The model for this run's rumors. Undefined if none applies, such as on a graph or with a stop rule. */
 export function spreadingModelOf(history: LargeScaleHistory): SpreadingModel | undefined {
   const { plan, crowd, endsAt } = history;
-  // Delays don't affect which nodes `spec` eventually reaches, given enough time and no crashes during the run.
+  // In `spec` mode, the model applies despite delays if there is no time limit and no node crashes mid-run.
   const isUnhurried =
     plan.rumors?.mode === 'spec' &&
     (endsAt === Infinity || plan.spreading?.limit === 'none') &&

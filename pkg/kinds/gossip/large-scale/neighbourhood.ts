@@ -1,4 +1,4 @@
-/** The same peer lists as `neighbourhoodOf`, but indexed by node number and stored in one flat array. */
+/** Stores every node's peer list in one flat array, by node number. The lists match those of `neighbourhoodOf`. */
 import type { PeerList } from '../../../algorithms/gossip/fan-out.ts';
 import type { Graph } from '../../../algorithms/topology/graph.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -34,7 +34,7 @@ export class Neighbourhood implements LargeScaleCursor, PeerList {
   readonly #ids: readonly NodeId[];
   readonly #addressOf: (number: number) => NodeId;
 
-  /** @param byNumber Must be false for user code, which might inspect node IDs. */
+  /** @param byNumber Whether to address nodes by number. Must be false for user code, which might inspect node IDs. */
   constructor(graph: FlatGraph | undefined, ids: readonly NodeId[], byNumber: boolean) {
     this.#addressOf = byNumber ? addressOf : numberedId;
     this.count = ids.length;
@@ -84,7 +84,7 @@ export class Neighbourhood implements LargeScaleCursor, PeerList {
   }
 }
 
-/** Prefetches these nodes' rows. The loops are short so that the CPU can overlap their cache misses. */
+/** Loads these nodes' peer lists into the CPU cache. The loop bodies are short so that cache misses can overlap. */
 export function prefetchRows(
   { starts, rows }: FlatGraph,
   nodes: ArrayLike<number>,

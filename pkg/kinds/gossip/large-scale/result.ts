@@ -22,7 +22,7 @@ import { totalReach } from '../checks/graph-coverage.ts';
 import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
 import type { RumorsPlan } from '../../../algorithms/gossip/plan.ts';
 
-/** Distributions that replace the lists of nodes and rumors. */
+/** Aggregate results, which a large-scale simulation reports instead of listing every node and delivery. */
 export interface LargeScaleResult {
   readonly nodes: number;
   readonly crashed: number;
@@ -111,7 +111,7 @@ function rumorMeasures(history: LargeScaleHistory, plan: RumorsPlan): RumorMeasu
     payloadsPerDelivery: perDelivery(payloads),
     controlPerDelivery: perDelivery((traffic?.sent ?? 0) - payloads),
     lastHop: plan.mode === 'spec' || isTimed ? meanAndMax(last) : null,
-    // Without delays, hops take no time, so only round-based modes have a delivery time.
+    // Report no delivery time for `spec` without delays, because its hops then take no time.
     lastDeliveryMs:
       plan.mode === 'spec' && !isTimed
         ? null

@@ -8,7 +8,7 @@ import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
 /** The states of a node with respect to the rumor. */
 const [LACKS, FRESH, SPREADS, STOPPED] = [0, 1, 2, 3];
 
-/** The sampling density for `isSampledStep`. On a graph, a rumor can take 200,000 steps. */
+/** How many steps to record each time the step count doubles. We sample because a rumor can take 200,000 steps. */
 const STEPS_PER_DOUBLING = 512;
 
 const EMPTY_SUM = { telling: 0, heard: 0, expected: 0, variance: 0 };

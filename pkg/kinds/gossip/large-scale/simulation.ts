@@ -1,7 +1,7 @@
 /**
- * Simulates gossip on up to a million nodes. It runs the same protocol code as a regular run, but without hosts or a
- * codec. Nodes are driven by cycles (`sim/cycles.ts`), or by events if messages have delays (`sim/events.ts`). Their
- * output is aggregated immediately, so the trace has only a few records per rumor step or averaging cycle.
+ * Simulates gossip on up to a million nodes. It runs the same protocol code as a regular run, but without per-node
+ * runtimes or message encoding. Nodes run in cycles (`sim/cycles.ts`), or by events if messages have delays
+ * (`sim/events.ts`). Output is aggregated at once, so the trace has only a few records per rumor step or cycle.
  */
 import { MASTER, nodeId, type NodeId } from '../../../core/ids.ts';
 import type { Fact } from '../../../core/process.ts';
@@ -37,7 +37,7 @@ import { LargeScaleLinks } from './links.ts';
 import { averagersOf, spreadersOf } from './processes.ts';
 import { isRoundBased } from '../schema.ts';
 
-/** To keep exchanges from overlapping, we allow one concurrent turn per this many nodes, up to the maximum below. */
+/** One node in this many can act concurrently, up to `CONCURRENT_TURNS_MAX`. More would make exchanges overlap. */
 const NODES_PER_CONCURRENT_TURN = 10_000;
 const CONCURRENT_TURNS_MAX = 64;
 
@@ -53,8 +53,8 @@ const PENDING_PER_NODE_MAX = 20;
 const PENDING_LIMIT_MIN = 5_000_000;
 
 /**
- * Garbage collection can take seconds in a large simulation, so we extend the time limit for user code. At this many
- * nodes, the limit is doubled, and it keeps growing linearly.
+ * The time limit for user code grows by its base value for every this many nodes, because garbage collection can take
+ * seconds in a large simulation.
  */
 const NODES_PER_TIME_LIMIT = 250_000;
 
@@ -254,7 +254,7 @@ class LargeScaleSimulation {
         limitMs * (1 + nodes / NODES_PER_TIME_LIMIT),
       );
       if (stuck !== undefined) this.#fail(stuck.node, stuck.fact);
-      // Node.js only reports unhandled rejections after a turn of the event loop.
+      // Yield to the event loop, because Node.js doesn't report unhandled rejections until then.
       await this.#context.yieldToEventLoop();
       const rejected = this.#userMode && objectOf(this.#processes.at(0)?.view()['rejected']);
       if (rejected !== undefined) this.#fail(nodeId(quote(rejected['by'])), rejected);
@@ -311,12 +311,12 @@ class LargeScaleSimulation {
     this.#driver.suspend((node) => idle.takeOver(node, rumors, (other) => this.#dead[other] === 1));
   }
 
-  /** The trace time. Without delays, rumors spread at the start of a cycle, but averaging takes the whole cycle. */
+  /** The time for trace records. Without delays, rumors use the start of the cycle, and averaging uses the end. */
   get #now(): number {
     return (this.#averaging ?? this.#events) === undefined ? this.#cycleBeganAt : this.#driver.now;
   }
 
-  /** Without delays, `spec` spreads a rumor in zero virtual time, because it forwards hop by hop with no timers. */
+  /** Whether a rumor spreads in zero virtual time, as it does in `spec` mode (which has no timers) without delays. */
   get #spreadsAtOnce(): boolean {
     return this.#plan.rumors?.mode === 'spec' && this.#events === undefined;
   }
@@ -332,7 +332,7 @@ class LargeScaleSimulation {
 
   #isOver(): boolean {
     if (this.#failure !== undefined) return true;
-    // Skip a round that falls exactly on the time limit. Regular runs miss it too, since nodes start just after time 0.
+    // Skip a round that falls exactly on the time limit, to match regular runs, whose nodes start just after time 0.
     const isAtLimit = this.#plan.spreading?.limit === 'given' && this.#driver.now === this.#endsAt;
     return (this.#plan.endsEarly && this.#isDone()) || this.#driver.now > this.#endsAt || isAtLimit;
   }
@@ -421,7 +421,7 @@ class LargeScaleSimulation {
         if (rumor?.knows(node) === false) this.#newsAt = this.#driver.now;
         if (rumor === undefined) this.#unknownRumors += 1;
         else rumor.delivered(node, this.#driver.now, Number(fact['hops']));
-        // Stop at the last delivery, as a regular run does.
+        // Stop as soon as the last node has received the last rumor, as a regular run does.
         if (rumor?.knowing === this.#living && this.#plan.endsEarly && this.#haveAllHeard)
           this.#events?.halt();
         break;
