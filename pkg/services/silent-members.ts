@@ -10,7 +10,6 @@ import type { ServiceProcess } from './service-process.ts';
 /** How long an unresponsive process can stay silent before it's declared dead. */
 const SILENCE_MS = 10_000;
 
-/** The maximum number of silent members to track. */
 const SILENT_MAX = 16_384;
 
 export class SilentMembers {
@@ -29,8 +28,9 @@ export class SilentMembers {
   }
 
   /**
-   * Starts or restarts the timeout for a member that is unresponsive, or that has sent a message but hasn't yet refuted
-   * the claim that it's dead. If a pending call to the member has a later deadline, the timeout is extended to match.
+   * Starts or restarts a member's timeout. Call this when the member stops responding, or when it sends a message but
+   * is
+   * still reported as dead. If a pending call to the member has a later deadline, the timeout is extended to match.
    */
   begin(id: NodeId): void {
     setBounded(this.#silent, id, true, SILENT_MAX);

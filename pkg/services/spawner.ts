@@ -19,7 +19,7 @@ import { asDurationMs } from './duration.ts';
 /** The default time limit for a node to boot, not counting its time in the queue. */
 const BOOT_MS = 10_000;
 
-/** We probe an address to see if an earlier node is still running there. These set the timeout and interval. */
+/** The timeout and interval for probes that check whether an earlier node is still running at an address. */
 const PROBE_TIMEOUT_MS = millis(250);
 const PROBE_INTERVAL_MS = millis(20);
 
@@ -34,7 +34,7 @@ interface SpawnerOptions {
   readonly values: ValueOptions;
 }
 
-/** How many free ports to try if short IDs collide. A group of 100 nodes has a 1 in 200 chance of a collision. */
+/** How many ports to try when a port yields a short ID that's taken. With 100 nodes, the odds are 1 in 200. */
 const PORT_ATTEMPTS_MAX = 5;
 
 /** The maximum number of free addresses to remember. */
@@ -50,7 +50,7 @@ export class Spawner {
   readonly #options: SpawnerOptions;
   /** The nodes that are booting or waiting to boot. */
   readonly #pendingNodes = new Set<NodeInfo>();
-  /** The keys of nodes that we spawned and that have since exited. We don't have to probe their addresses. */
+  /** The keys of spawned nodes that have exited. Their addresses are known to be free, so we don't probe them. */
   readonly #vacant = new Map<string, true>();
   #booting = 0;
   /** The keys of spawned nodes that replaced an earlier process. */
@@ -161,8 +161,7 @@ export class Spawner {
     this.#booting += 1;
     const order = { node, onStart, ready, bootMs, parent: ports.self };
     child = ports.launcher.launch(order, (outcome) => {
-      // Mark the child as lost only if it's still the latest process at its address. Another node may have restarted
-      // it.
+      // Mark the child as lost, unless another node has already started a newer process at the same address.
       if (admitted !== undefined && generations.latest(admitted)?.epoch === epoch) {
         setBounded(this.#vacant, ports.keyOf(admitted), true, VACANT_MAX);
         groups.markLost(admitted);
@@ -179,7 +178,7 @@ export class Spawner {
   }
 
   /**
-   * Admits a node that has booted. Its short ID depends on its port, and may already be taken.
+   * Admits a node that has booted. This can fail because the node's short ID, which depends on its port, may be taken.
    * @returns the node, or undefined if it was rejected.
    */
   #admit(booted: unknown, generation: Generation, answer: Reply): NodeInfo | undefined {
@@ -225,7 +224,7 @@ export class Spawner {
     }
     throw new LabError(
       'ERR_CODE_REFUSED',
-      "config.onStart sends code to another node, which security.shippedCode doesn't allow.",
+      "Can't send the config.onStart function to another node, because security.shippedCode doesn't allow it.",
     );
   }
 }

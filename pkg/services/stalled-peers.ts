@@ -1,9 +1,9 @@
 /**
- * Holds messages for peers whose links have stalled. A link buffers data until the peer accepts it, which never happens
- * if the peer has lost power. So messages wait here instead, and only for as long as they're useful:
+ * Holds messages for peers whose links have stalled. A link buffers data until the peer accepts it, so the buffer would
+ * never drain if the peer lost power. Messages wait here instead, and only for as long as they're useful:
  *
  * - Calls are kept until they time out. Group updates are kept until a newer one replaces them or the peer is lost.
- * - Gossip is kept for as long as the protocol would repair it.
+ * - Gossip messages are kept for as long as the gossip protocol would try to recover a lost message.
  * - Membership and agreement messages are dropped, because those protocols retransmit.
  *
  * Responses go straight to the link, because their number is bounded by the calls that the peer has already made.

@@ -1,8 +1,8 @@
 /**
  * The group update log, which lets nodes catch up on changes that they missed. An update is a call to all members of a
  * group that changes their services (`<group>.routes.put`, `rem`) or their groups (`<group>.groups.put`, `add`, `rem`,
- * `del`). The author and the receivers keep an update until a newer one with the same subject replaces it. The call
- * carries the update's stamp in its `note` field.
+ * `del`). Each update has a subject: the service, group, or member that it changes. The author and the receivers keep
+ * an update until a newer one has the same subject. The call's `note` field carries the update's metadata (its stamp).
  *
  * The last writer wins: updates take effect in timestamp order, regardless of when they arrive. A timestamp is the
  * wall-clock time, raised if necessary to exceed every timestamp that the author has seen. A member may report a newer
@@ -40,7 +40,7 @@ import {
 } from './group-update.ts';
 import type { UnknownRecord } from '../core/json.ts';
 
-/** The number of tie-breaker values. Each process adds a random fraction of a millisecond to its timestamps. */
+/** To break ties, each process adds a random fraction of a millisecond to its timestamps, out of this many choices. */
 const TIE_BREAKERS = 4096;
 
 /**
@@ -50,11 +50,11 @@ const TIE_BREAKERS = 4096;
 const SYNC_TIMEOUT_MS = millis(5000);
 const SYNC_ATTEMPTS_MAX = 12;
 
-/** Before bootstrapping a new process, we pull updates from up to this many members, with this timeout. */
+/** How many members to pull updates from before bootstrapping a new process, and the timeout for each pull. */
 const PULL_PEERS_MAX = 3;
 const PULL_TIMEOUT_MS = millis(300);
 
-/** How long to wait for in-flight updates before offering ours to a new member. See `#offerSoon`. */
+/** How long to wait for in-flight updates before offering this node's updates to a new member. See `#offerSoon`. */
 const OFFER_DELAY_MS = millis(1000);
 
 /** How many members send summaries as a backup, even when an update's author appears to be alive. */
@@ -111,7 +111,7 @@ export class UpdateLog implements UpdateObserver {
         const lostNodes = asArray(lost, 'lost', Infinity).map((node) => asNodeInfo(node, 'lost'));
         const living = Object.values(this.#groups.get(ALL)).map(this.#ports.keyOf);
         for (const update of updates.toSorted((a, b) => a.at - b.at)) this.#applyMissed(update);
-        // Applying an update only queues its method. Jobs run in order, so this job runs after all of those methods.
+        // `#applyMissed` only queues each update's method. Jobs run in order, so this job runs after those methods.
         this.#process.enqueue(() => {
           for (const gone of lostNodes) {
             if (!living.includes(this.#ports.keyOf(gone))) this.#groups.markLost(gone);
@@ -142,15 +142,13 @@ export class UpdateLog implements UpdateObserver {
     this.#recordApplied({ gid, by, at, name, sid, service, method, args });
   }
 
-  /**
-   * Stores an update that was just applied. Then reapplies any newer updates that arrived first, so the newest wins.
-   */
+  /** Stores an update that was just applied, then reapplies any newer updates so that the newest one wins. */
   #recordApplied(update: GroupUpdate): void {
     for (const newer of this.#newerThan(update, update)) this.#apply(newer);
     this.#store(update);
     const { service, method, at } = update;
-    // If we learn about a new member late, it may be missing our updates. That doesn't apply if it joined before this
-    // process started.
+    // If we learn about a new member late, offer it our updates, because it may have missed them. Skip members that
+    // joined before this process started.
     const isLate = at > this.#startedAt && this.#ports.wallMs() - at > PULL_TIMEOUT_MS;
     if (service === 'groups' && method === 'add' && isLate) this.#offerSoon(update);
   }
@@ -176,7 +174,7 @@ export class UpdateLog implements UpdateObserver {
 
   /**
    * Logs a group's current members with timestamp 0, so that a new process learns that the group exists. Does
-   * nothing if the log already has a real update that puts or deletes the group.
+   * nothing if the log already has a `groups.put` or `groups.del` update for the group with a nonzero timestamp.
    */
   recordBaseline(gid: string, args: readonly unknown[]): void {
     const update = this.#createUpdate(gid, { service: 'groups', method: 'put' }, args, 0);
@@ -210,7 +208,7 @@ export class UpdateLog implements UpdateObserver {
       if (errorCode(error) === 'ERR_UNREACHABLE') return done(error);
       tryOrReply(done, () => {
         this.#groups.restore(node);
-        // The node missed any updates that were made during the sync.
+        // Sync again if updates were made during the sync, because the node missed them.
         if (this.#newestTimestamp > before) this.resync(node);
         done(null);
       });
@@ -270,9 +268,9 @@ export class UpdateLog implements UpdateObserver {
   }
 
   /**
-   * Offers this node's updates to a new member that this node learned about late. This node must have been unreachable
-   * while the member was bootstrapped, so this node may have updates that no other node has. Updates by the node that
-   * added the member are skipped. The offer is delayed because more updates may still be in flight to this node.
+   * Offers this node's updates to a member whose join was reported late. The delay means that this node was unreachable
+   * while the member was bootstrapped, so it may hold updates that no other node has. We skip updates authored by the
+   * node that added the member, and we wait first because more updates may still be in flight to this node.
    */
   #offerSoon({ name: gid, sid, by }: UpdateStamp): void {
     this.#process.setTimer(`offer:${gid} ${sid}`, OFFER_DELAY_MS, () => {
@@ -282,7 +280,7 @@ export class UpdateLog implements UpdateObserver {
     });
   }
 
-  /** Returns the newer updates to the same service or group, oldest first. */
+  /** Returns the logged updates that change the same service or group and have a later timestamp, oldest first. */
   #newerThan({ service }: CallTarget, { name, at }: UpdateStamp): readonly GroupUpdate[] {
     return [...this.#updates.values()]
       .filter((other) => other.service === service && other.name === name && other.at > at)
@@ -365,7 +363,7 @@ export class UpdateLog implements UpdateObserver {
     );
   }
 
-  /** An update's author may have crashed without being detected, so the members with the lowest keys act as backups. */
+  /** Whether this node is a backup sender. The members with the lowest keys cover for undetected author crashes. */
   #isBackupSender(gid: string, node: NodeInfo): boolean {
     const { keyOf, self } = this.#ports;
     const others = Object.values(this.#groups.get(gid)).map(keyOf);
@@ -408,7 +406,7 @@ export class UpdateLog implements UpdateObserver {
     this.#recordApplied(update);
   }
 
-  /** Ignores errors, because later calls to the missing service will report the failure. */
+  /** Runs an update's method locally. Errors are ignored, because later calls to a missing service will fail anyway. */
   #apply({ service, method, args }: GroupUpdate): void {
     tryOrReply(ignoreResponse, () => {
       this.#process.runLocally(

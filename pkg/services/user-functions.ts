@@ -8,7 +8,7 @@ import { asResponseError, asError, replyOnce, type Reply } from './method.ts';
 export interface UserCall {
   readonly args: readonly unknown[];
   readonly reply: Reply;
-  /** Set if the caller doesn't need a value. A function that ignores its callback is then done when it returns. */
+  /** Whether the caller needs no value. If so, a function that doesn't use its callback is done once it returns. */
   readonly mayReturnNothing?: boolean;
 }
 
@@ -64,8 +64,8 @@ function hasNoParameters(fn: Callable): boolean {
 }
 
 /**
- * Whether a function might call the callback that follows its `count` arguments. We assume so if the function declares
- * and uses a parameter in that position. Such a function can return anything, such as a `setTimeout` handle.
+ * Whether a function might call the callback that's passed after its `count` arguments. We assume so if it declares and
+ * uses a parameter in that position. Its return value (a `setTimeout` handle, for example) then isn't the response.
  */
 function usesCallback(fn: Callable, count: number): boolean {
   const text = String(fn);

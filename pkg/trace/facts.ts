@@ -29,7 +29,7 @@ import { NETWORK_FAULTS } from '../faults/link-rules.ts';
 const edgeList = list(pair(asNodeId, asNodeId), Infinity);
 const share = { share: asNumber };
 
-/** The faults that affect links. */
+/** The fields of each fault action that affects links. */
 export const LINK_ACTIONS = {
   partition: { direction: oneOf(...DIRECTIONS) },
   cut: {
@@ -44,7 +44,7 @@ export const LINK_ACTIONS = {
 };
 
 export const MASTER_FACTS = declareFacts({
-  /** The first record. The checks read the plan from it. */
+  /** The first record in a trace. It includes the experiment plan, which the checks use. */
   run: {
     version: optional(natural),
     experiment: optional(anyText),
@@ -74,27 +74,27 @@ export const MASTER_FACTS = declareFacts({
   },
   /** A node's process has exited. */
   gone: { id: asNodeId, planned: optional(asBoolean), cause: optional(anyText) },
-  /** A new process has replaced a killed one. */
+  /** A node has restarted with a new process. */
   back: { id: asNodeId },
   /** A live node didn't respond for a while. */
   unreachable: { id: asNodeId, forMs: asNumber, isBack: optional(asBoolean) },
-  /** The master, and presumably the whole run, was suspended until now. */
+  /** The master was suspended for `forMs`, ending at this record. We assume that the nodes were suspended too. */
   suspended: { forMs: asNumber },
-  /** The last record. */
+  /** The last record in a trace. */
   end: {
     orderly: asBoolean,
     cause: optional(anyText),
-    /** The run ended because this planned duration elapsed. */
+    /** The planned duration of the run. Set only if the run ended because this duration elapsed. */
     plannedMs: optional(asNumber),
     /** Whether a timeout, such as `master.runMs`, stopped the run. Older traces record this only in `cause`. */
     timedOut: optional(asBoolean),
     /** When the experiment ended. Missing from older traces. */
     runMs: optional(asNumber),
-    /** The schedule entries that started but didn't affect any message or delay any event. */
+    /** The indices of scheduled faults that started but didn't affect any message or delay any event. */
     idleFaults: optional(list(natural, Infinity)),
     /**
-     * The `network` settings that affected no messages. `cut` stands for the cuts in a large-scale simulation, which
-     * aren't recorded individually.
+     * The `network` fault settings that affected no messages. The value `cut` refers to all link cuts in a large-scale
+     * simulation, because those cuts aren't recorded individually.
      */
     idleNetwork: optional(list(oneOf(...NETWORK_FAULTS, 'cut'), Infinity)),
   },
@@ -109,13 +109,11 @@ const peerCounts = that(
 );
 
 export const HOST_FACTS = declareFacts({
-  /**
-   * A planned crash. It interrupts a step's effects, so `view` can include changes whose events were never recorded.
-   */
+  /** A planned crash. It can happen mid-step, so `view` may include changes whose events were never recorded. */
   crash: { afterSends: natural, view: optional(anyObject) },
   /** The link to a peer was closed permanently. */
   severed: { peer: asNodeId, code: optional(anyText) },
-  /** The node's last record. Every copy of a message counts as sent, even if a fault drops it. */
+  /** Message counts, written as the node's last record. A message counts as sent even if a fault drops it. */
   counts: {
     sent: natural,
     received: natural,
@@ -124,7 +122,7 @@ export const HOST_FACTS = declareFacts({
     duplicatedByFault: natural,
     /** The total size of the frames passed to links. */
     bytes: natural,
-    /** Whether the counts include this node's killed processes. Only the simulator can count those. */
+    /** Whether the counts include this node's earlier, killed processes. Only the simulator can include them. */
     isComplete: optional(asBoolean),
     byKind: byName(natural),
     peers: byName(peerCounts),
@@ -137,7 +135,7 @@ export type HostFact<Kind = string> = FactOf<typeof HOST_FACTS, Kind>;
 /** One node's protocol message counts. */
 export type Counts = Omit<HostFact<'counts'>, 'kind' | 'view'>;
 
-/** Only recorded with `trace.level: full`. Older traces have no message IDs. */
+/** Per-message records, written only with `trace.level: full`. Older traces have no message IDs. */
 export const MESSAGE_FACTS = declareFacts({
   /** `copies` is set if a fault duplicated the message. The copies have consecutive IDs. */
   send: { to: asNodeId, id: optional(asNumber), copies: optional(natural), body: anyJson },

@@ -23,7 +23,7 @@ export function makeFolder(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // EEXIST means that another process just created the folder.
+    // Ignore EEXIST, which means that another process just created the folder.
     if (errorCode(error) !== 'EEXIST') throw error;
   }
 }
@@ -67,7 +67,7 @@ function removeLink(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // If the folder isn't writable, the next write will report the error.
+    // Ignore the error. If the folder isn't writable, the next write will report that.
   }
 }
 

@@ -14,7 +14,7 @@ export interface LinkQuality {
 /** A period in which no fault started or healed. */
 interface Phase extends Span {
   readonly faults: readonly LinkFault[];
-  /** Maps each node to the first node in its connected component. Only computed if edges are cut. */
+  /** Maps each node to the first node in its connected component. Only computed if a `cut` fault is active. */
   components?: ReadonlyMap<NodeId, NodeId>;
 }
 

@@ -10,7 +10,7 @@ import { HOST_FACTS, MESSAGE_FACTS } from './facts.ts';
 import { Timeline } from './timeline.ts';
 import { WHOLE_RUN } from './spans.ts';
 
-/** `lost` means that an endpoint crashed or had a link closed. `open` means still in flight when the run ended. */
+/** `lost`: an endpoint crashed or had a link closed. `open`: the message was still in flight when the run ended. */
 type Fate = 'received' | 'dropped' | 'lost' | 'open';
 
 /** One copy of a message. There can be several if a fault duplicates it. */
@@ -22,7 +22,7 @@ interface Copy {
 }
 
 export interface TracedMessage extends Copy {
-  /** In ms since the start of the run. */
+  /** When the message was sent, in ms since the start of the run. */
   readonly sentMs: number;
   /** Null if the message never arrived. */
   readonly receivedMs: number | null;
@@ -142,7 +142,7 @@ export class UnmatchedCopies<T> {
   }
 }
 
-/** Older traces have no message IDs, so we fall back to identifying a message by its body. */
+/** Returns a key that identifies a message. Older traces have no message IDs, so we use the body instead. */
 function keyOf({ from, to, id }: Copy, body: JsonObject): string {
   return `${from}>${to}:${id ?? JSON.stringify(body)}`;
 }

@@ -23,7 +23,7 @@ export class Recorder<F extends Fact = Fact> {
     this.#sink = sink;
   }
 
-  /** Continues the numbering from a killed process. `records` is how many records the master has from this node. */
+  /** Continues `seq` numbering after a restart. `records` is how many of this node's records the master has. */
   resume(records: number): void {
     this.#seq = records;
   }

@@ -1,6 +1,6 @@
 /** Time intervals within a run, and operations on them. Times are in ms since the start of the run. */
 
-/** A closed interval. `to` is Infinity if it lasted until the end of the run. */
+/** A closed interval. `to` is Infinity if the interval lasted until the end of the run. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -8,7 +8,7 @@ export interface Span {
 
 export const WHOLE_RUN: Span = { from: 0, to: Infinity };
 
-/** Overlaps only the spans that lasted until the end of the run. */
+/** A span that overlaps another span only if that span lasted until the end of the run. */
 export const END_OF_RUN: Span = { from: Number.MAX_VALUE, to: Infinity };
 
 export function overlaps(a: Span, b: Span): boolean {
@@ -41,7 +41,7 @@ export function coveredMs(spans: readonly Span[], window: Span): number {
  * Extends a deadline to allow for faults. A fault extends it only if the fault starts before the deadline passes, so
  * anything that was already late stays late.
  * @param due The deadline without faults.
- * @param faults One span per fault. Each span runs from the start of the fault to the deadline that the fault allows.
+ * @param faults One span per fault, from the start of the fault to the extended deadline for that fault.
  */
 export function postponedDeadline(due: number, faults: readonly Span[]): number {
   return faults

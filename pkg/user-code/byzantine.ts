@@ -93,9 +93,9 @@ export function distortionOf(
 const REPLAYED_MAX = 100;
 
 /**
- * Raises numbers for half of the peers and lowers them for the rest. Strings and booleans have few alternatives, so
- * they change for only half of the peers. A node ID is replaced with another node's ID. We keep the message's `kind`,
- * because receivers would otherwise ignore the message.
+ * Alters a value. Numbers are raised for half of the peers and lowered for the other half. Strings and booleans change
+ * for only half of the peers, so the halves still differ. A node ID is replaced with another node's ID. We keep the
+ * message's `kind`, because receivers would otherwise ignore the message.
  */
 function alter(value: Json, by: 1 | -1, ids: readonly NodeId[]): Json {
   if (typeof value === 'number') return value + by * Math.max(1, Math.abs(value));
@@ -169,7 +169,7 @@ function invent(value: Json): Json | undefined {
   return typeof value === 'string' ? `${value}*` : undefined;
 }
 
-/** The probability that a part is replaced. */
+/** The probability that `Forger` replaces any given field of a message. */
 const FORGED_SHARE = 0.25;
 
 /** Maps over a value's direct children, except for `kind`. All items in an array share one path. */
@@ -255,14 +255,14 @@ export class EquivocatingProcess implements Process<UserMessage> {
   }
 }
 
-/** The probability that a message to the second process is held back. */
+/** The probability that `EquivocatingProcess` delays a message to its second process. */
 const LATE_SHARE = 0.2;
 
 interface OwnLiarOptions extends Omit<HandlerOptions, 'saved' | 'extend'> {
   readonly honest: Process<UserMessage>;
 }
 
-/** Runs a custom Byzantine strategy (`Liar` in `index.ts`) between an unsuspecting honest process and its peers. */
+/** Runs a custom Byzantine strategy (`Liar` in `index.ts`), which intercepts an honest process's messages. */
 export class CustomByzantineProcess implements Process<UserMessage> {
   readonly #honest: Process<UserMessage>;
   readonly #liar: HandlerProcess;
@@ -352,7 +352,7 @@ export class CustomByzantineProcess implements Process<UserMessage> {
   }
 }
 
-/** A prefix identifies the owner of a timer. Failure reports show these names. */
+/** Timer name prefixes that identify each timer's owner. They appear in failure reports. */
 const [HONEST_TIMER, LIAR_TIMER, DELAY_TIMER] = ['protocol/', 'strategy/', 'delayed send/'];
 const COPY_TIMERS = ['copy 1/', 'copy 2/'] as const;
 
@@ -367,7 +367,7 @@ function handlerCall(name: string, args: readonly Json[]): Event<UserMessage> {
 }
 
 /**
- * Counts false messages by comparing what a Byzantine node sends each peer with what an honest node would have sent.
+ * Counts Byzantine faults by comparing what a Byzantine node sends each peer with what an honest node would have sent.
  * Order doesn't matter, so a message that's merely late doesn't count.
  */
 class LieCounter {
@@ -386,7 +386,7 @@ class LieCounter {
     const balances = [...this.#balance.values()];
     const missing = balances.reduce((sum, count) => sum + Math.max(0, count), 0);
     const added = balances.reduce((sum, count) => sum + Math.max(0, -count), 0);
-    // An altered message shows up as both missing and added, but it should count only once.
+    // Take the larger total instead of the sum, because an altered message shows up as both missing and added.
     return { lies: Math.max(missing, added) };
   }
 

@@ -42,16 +42,16 @@ export class CheckModule {
   readonly exported: UnknownRecord;
   readonly #instance: ModuleInstance;
   readonly #reviver: StateReviver;
-  /** The functions that are known to write to their argument. */
+  /** The kind of copy to pass to each function that is known to write to its argument. */
   readonly #access = new Map<UserFunction, Access>();
-  /** The captured variables that handlers changed. */
+  /** The closure variables that the protocol's handlers modified. */
   readonly #captured: readonly string[];
   /** For each function, the first variable in `#captured` that it reads. */
   readonly #capturedBy = new Map<UserFunction, string | undefined>();
   /** Caches, for each function and constant, whether the function might compare a value to that constant. */
   readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();
   #judge: UserFunction | undefined;
-  /** Errors that user code caught during this call. Only includes those that the original state wouldn't cause. */
+  /** Errors that user code caught during this call and that occur only because it was given a restored state. */
   #caught: unknown[] = [];
   #isCalling = false;
   #unreadable: UnreadableError | undefined;
@@ -71,8 +71,8 @@ export class CheckModule {
       );
     };
     const stale = code === protocol ? changed : [];
-    // A hidden variable, such as `store.get<items>`, isn't at the top level, so we can't trap it directly. Instead, we
-    // trap its root (`store`) and refuse any function that captures `items`.
+    // We can't intercept reads of a closure variable, such as `store.get<items>`, because it isn't at the top level.
+    // Instead, we intercept reads of its root (`store`) and reject any function that captures `items`.
     this.#captured = stale.flatMap((name) => /<([^<>]+)>$/.exec(name)?.[1] ?? []);
     const names = new Set(stale.map((name) => (name.endsWith('>') ? rootOf(name) : name)));
     this.#instance = this.realm.instantiate({
@@ -100,7 +100,7 @@ export class CheckModule {
     });
   }
 
-  /** Returns everything that the functions can remember from one call to the next. */
+  /** Returns all the values in which the module's functions could keep state between calls. */
   memory(): readonly unknown[] {
     return [this.exported, ...this.#instance.variables()];
   }
@@ -120,8 +120,8 @@ export class CheckModule {
           judge,
           argument((recorded) => this.#reviver.revive(recorded, given)),
         );
-        // Retry even if the function caught its own failed write. But a deep copy is fully writable, so a write that
-        // fails there is the function's own doing, and we ignore it.
+        // Retry even if the function caught the error from a failed write. The exception is a deep copy: it's fully
+        // writable, so we didn't cause the failure and can ignore it.
         const caught = this.#caught.find((error) => given !== 'deep-copy' || needsInternals(error));
         if (caught !== undefined) throw caught;
         if (access !== first) this.#access.set(judge, access);
@@ -147,7 +147,7 @@ export class CheckModule {
       this.#caught.push(error);
   }
 
-  /** Whether the current function might compare a value to this constant. The search skips the other checks' code. */
+  /** Whether the current function might compare a value to this constant. Searches all code except other checks. */
   #isCompared(name: string): boolean {
     const known = getOrInsert(this.#compared, this.#judge, () => new Map());
     return getOrInsert(known, name, () => {
@@ -195,7 +195,7 @@ export class CheckModule {
   }
 }
 
-/** Makes `Array.isArray` reject Set and Map views, because code that tests for Sets and Maps doesn't expect arrays. */
+/** Makes `Array.isArray` false for restored Sets and Maps, because user code doesn't expect them to be arrays. */
 function hideArrayNature(realm: Realm): void {
   const classes = ['Set', 'Map'].map((name) => Object(realm.builtIn(name)));
   Reflect.set(
@@ -205,12 +205,12 @@ function hideArrayNature(realm: Realm): void {
   );
 }
 
-/** Compares names instead of using `instanceof`, because the error can come from either realm. */
+/** Checks the error's name instead of using `instanceof`, because the error may come from the user code's realm. */
 function isTypeError(error: unknown): boolean {
   return Reflect.get(Object(error), 'name') === 'TypeError';
 }
 
-/** Returns the protocol's values. If the checks file shares a class or constant, its copy is used instead. */
+/** Returns the protocol's declared values. If the checks file has an identical declaration, we use that one. */
 function withSharedValues(
   protocol: string,
   own: ReadonlyMap<string, unknown>,

@@ -6,14 +6,14 @@ import { isRecord, type Json } from '../core/json.ts';
 
 type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 
-/** Tells a node that one of its clients got a response from another node. The argument is the request ID. */
+/** The command sent to a node when another node responds to one of its clients. The argument is the request ID. */
 export const ANSWERED = 'answered';
 
-/** Tells a restarted node where its closed-loop clients should resume. `{ids}` has one request ID per client. */
+/** The command that resumes a restarted node's closed-loop clients. `{ids}` has one request ID per client. */
 export const RESUME_CLIENTS = 'go-on';
 
 const TIMER_PREFIX = 'request#';
-/** Replaces `TIMER_PREFIX` in a user's timer name. Request IDs are numbers, so no request timer has this prefix. */
+/** Escapes `TIMER_PREFIX` in a user's timer name. Request IDs are numeric, so this can't match a request timer. */
 const ESCAPED_PREFIX = `${TIMER_PREFIX}#`;
 
 /** Escapes a user's timer name so that it can't be mistaken for a request timer. */
@@ -50,8 +50,8 @@ export class Clients {
 
   /**
    * Returns the timers to set at startup, for each closed-loop client's first request and for every open-loop request.
-   * @param restarted Whether the node was restarted, in which case the requests that came due while it was down are
-   *   lost. Only the master knows how far each closed-loop client got (see `RESUME_CLIENTS`).
+   * @param restarted Whether the node was restarted. If so, requests that were due while it was down are lost, and
+   *   closed-loop clients wait for `RESUME_CLIENTS`, because only the master tracks their progress.
    */
   initialTimers(now: Millis, restarted: boolean): readonly Timer[] {
     const due = this.#requests.filter(

@@ -1,8 +1,8 @@
-/** Uses the debugger to read what JavaScript hides from the program itself: captured variables and private fields. */
+/** Uses the debugger to read values that JavaScript code can't access: closure variables and private fields. */
 import type { Runtime } from 'node:inspector';
 import { isRecord } from '../core/json.ts';
 
-/** The debugger can reach an object only through a global name. */
+/** The global key under which we expose an object, because the debugger can only find objects by global name. */
 const HANDLE = Symbol.for('murmuration.inspected');
 const HANDLE_SOURCE = `globalThis[Symbol.for(${JSON.stringify(HANDLE.description)})]`;
 
@@ -16,7 +16,7 @@ export function hiddenValuesOf(object: object): readonly unknown[] {
   return hiddenEntriesOf(object).map(([, value]) => value);
 }
 
-/** Node.js can be built without a debugger, and its permission model blocks access to the debugger. */
+/** Whether the debugger is available. It isn't if Node.js was built without it or the permission model is on. */
 export function hasDebugger(): boolean {
   return process.features.inspector && !('permission' in process);
 }
@@ -26,7 +26,7 @@ type Entry = readonly [name: string, value: unknown];
 /** Like `hiddenValuesOf`, but includes the name of each value. Inner scopes come first. */
 export function hiddenEntriesOf(object: object): readonly Entry[] {
   const session = new (process.getBuiltinModule('node:inspector').Session)();
-  // Under Jest, `globalThis` is a sandbox that the debugger doesn't see.
+  // Get the real global object, because under Jest, `globalThis` is a sandbox that the debugger can't access.
   const global = process.getBuiltinModule('node:vm').runInThisContext('globalThis');
   session.connect();
   Reflect.set(global, HANDLE, object);
@@ -61,14 +61,14 @@ interface Properties {
   readonly privateProperties?: readonly Runtime.InternalPropertyDescriptor[];
 }
 
-/** Skips the outermost closure, which is the file itself, and the global scopes beyond it. */
+/** Returns the variables in a scope chain, except those in the file's top-level scope and the global scopes. */
 function capturedIn(chain: unknown): readonly Entry[] {
   const scopes = Array.isArray(chain) ? Array.from(chain).filter(isRecord) : [];
   const file = scopes.findLastIndex(({ description }) => String(description).startsWith('Closure'));
   return scopes.slice(0, Math.max(0, file)).flatMap(({ object }) => Object.entries(Object(object)));
 }
 
-/** The session runs on this thread, so the response is available as soon as `post` returns. */
+/** Returns the response to a debugger request. It's available synchronously, because the session is on this thread. */
 function answerOf<Answer>(
   post: (callback: (error: Error | null, answer: Answer) => void) => void,
 ): Answer {

@@ -20,12 +20,12 @@ export class DeterminismCheck implements Process<UserMessage> {
   step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
     const effects = this.#first.step(event, now);
     if (this.#isOver) return effects;
-    // If the first copy hung, running the second would just hit the same timeout again.
+    // Stop comparing if the first copy threw or hung, because the second copy would only repeat the failure.
     this.#isOver = effects.some((effect) => effect.kind === 'emit' && effect.fact.kind === 'threw');
     if (this.#isOver) return effects;
     const once = effects.filter(isCompared).map((effect) => JSON.stringify(effect));
     const repeated = this.#second.step(event, now);
-    // A copy that was stopped in the middle of its step has no effects to compare.
+    // If the second copy was aborted because it was starved of CPU, report that instead of comparing its effects.
     const starved = repeated.find(
       (effect) => effect.kind === 'emit' && effect.fact['starved'] === true,
     );

@@ -1,13 +1,13 @@
 /**
  * The `node` object in a large-scale simulation. All nodes share one set of methods, which act on the current node.
- * Each node gets its own object that inherits those methods, so anything a handler stores on that object is private.
+ * Each node gets its own object that inherits those methods, so other nodes can't see what a handler stores on it.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import type { NodeCursor } from '../core/node-cursor.ts';
 import { toPlainData } from './plain-data.ts';
 
-/** Identifies the current node among n1, n2, and so on. */
+/** Tracks which node is currently taking a step. The nodes are named n1, n2, and so on. */
 export interface LargeScaleCursor extends NodeCursor {
   /** Returns a node's index, or undefined if there's no such node. */
   numberOf(id: unknown): number | undefined;
@@ -16,7 +16,7 @@ export interface LargeScaleCursor extends NodeCursor {
   neighbours(): NodeId[] | undefined;
 }
 
-/** Limits on reads from the full node lists: the largest burst, and the average per step. */
+/** Rate limits for reading items of `node.ids` and `node.peers`: the largest burst, and the average per step. */
 const READS_AT_ONCE = 5_000_000;
 const READS_PER_STEP = 5000;
 
@@ -39,7 +39,7 @@ export class LargeScaleNodes {
     this.#readsLeft = Math.min(READS_AT_ONCE, this.#readsLeft + READS_PER_STEP);
   }
 
-  /** @param createApi Called only for the first node. */
+  /** @param createApi Creates the methods that all nodes share. Called only once. */
   createNode(createApi: () => object, settings: Json): Record<string, unknown> {
     const { cursor } = this;
     this.#shared ??= Object.defineProperties(createApi(), {

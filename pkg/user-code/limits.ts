@@ -21,7 +21,7 @@ export class TimerRateLimit {
 
   /** Counts a fired timer, and throws a `RangeError` that names the timer if the limit is exceeded. */
   countFiring(timer: string, now: Millis): void {
-    // Time can go backward, because the model checker reuses processes.
+    // Start a new window after 1 ms, or if time went backward, which happens when the model checker reuses a process.
     if (now >= this.#sinceMs + 1 || now < this.#sinceMs) {
       this.#sinceMs = now;
       this.#firings = 0;
@@ -42,7 +42,7 @@ export class TimerRateLimit {
 export function toSendable(body: Json, bytesMax: number | undefined): UserMessage {
   const message = userMessageOf(body);
   if (bytesMax === undefined) return message;
-  // Most messages are far below the limit, and an estimate is cheaper than encoding.
+  // Try a cheap size estimate before encoding, because most messages are far below the limit.
   if (bytesAtMost(body) + FRAME_OVERHEAD_BYTES <= bytesMax) return message;
   const { start, end } = encode(message);
   const bytes = end - start + FRAME_OVERHEAD_BYTES;

@@ -52,7 +52,7 @@ export function runOnce<T>(task: () => T, timeout: number): T {
   return result.value;
 }
 
-/** A batch stops taking new items after this many milliseconds. */
+/** How long `findWithTimeLimit` visits items before it starts a new batch with a fresh time limit. */
 const BATCH_MS = 20;
 
 /**
@@ -111,7 +111,7 @@ export function runGuarded(steps: () => void, limitMs: number): ReturnType<Abort
   }
 }
 
-/** How long to profile the rerun. */
+/** How long to profile a hung task when we rerun it to find the loop. */
 const PROFILE_MS = 500;
 
 /**

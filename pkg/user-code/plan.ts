@@ -43,11 +43,11 @@ export interface ProtocolPlan {
   /** The maximum message size in bytes. If absent, the link's default limit applies. */
   readonly messageBytesMax?: number;
   readonly forMs?: number;
-  /** The run ends this long after the last request and the last fault. */
+  /** If set, the run ends this many ms after the last request or fault, whichever is later. */
   readonly settleMs?: number;
   /** The time limit for a response. It starts when the request arrives or when the last fault ends. */
   readonly answerMs?: number;
-  /** What the run waits for if neither `forMs` nor `settleMs` is set. */
+  /** The condition that ends the run if neither `forMs` nor `settleMs` is set. */
   readonly until: 'decided' | 'answered';
   /** Whether to run two copies of each node with the same events and compare them. */
   readonly twice: boolean;
@@ -77,7 +77,7 @@ export function isTimed({ forMs, settleMs }: Pick<ProtocolPlan, 'forMs' | 'settl
   return forMs !== undefined || settleMs !== undefined;
 }
 
-/** The initial wall-clock time in runs that have clock jumps. It keeps a backward jump from going before 1970. */
+/** The initial wall-clock time in runs with clock jumps. It's large so that a backward jump can't make it negative. */
 const JUMPING_CLOCK_START_MS = 1e12;
 
 /** Returns a node's wall-clock time when its monotonic clock reads `now`. */
@@ -94,7 +94,7 @@ export function timeOfDay(
   );
 }
 
-/** A message in a custom protocol. `kind` is used for traffic statistics. It comes from the body's `kind`, if any. */
+/** A message in a custom protocol. `kind` is copied from the body, if present, and used for traffic statistics. */
 export interface UserMessage {
   readonly kind: string;
   readonly body: Json;

@@ -4,13 +4,13 @@ import { stripVTControlCharacters } from 'node:util';
 import { isRecord, tryParseJson } from '../core/json.ts';
 import { asRecord } from '../wire/schema.ts';
 
-/** Matches a string or a problematic number: one that isn't valid JSON or may have too many digits for JavaScript. */
+/** Matches a string, `NaN`, `Infinity`, or a number that may have too many digits for JavaScript to keep exactly. */
 const TOKEN = /"(?:[^"\\]+|\\.)*"|-?Infinity|NaN|-?\d[\d.eE+-]{15,}/g;
 const MAY_BE_INEXACT = /\d{16}|Infinity|NaN/;
 const MARK = '\u{E000}';
 
 /**
- * Parses a response. In the state, numbers that JavaScript can't represent become strings, as they do in snapshots.
+ * Parses a program's response. In the `state` field, numbers that JavaScript can't represent become strings.
  * @returns undefined if the line isn't a JSON object.
  * @throws {RangeError} if an effect contains such a number, because the number wouldn't arrive intact.
  */

@@ -211,7 +211,7 @@ export class ProgramProcess implements Process<UserMessage> {
   }
 }
 
-/** The field that holds each effect's payload. Omitting it is allowed, but misspelling it is an error. */
+/** The field that holds each effect's payload. It's optional, but an unknown field in its place is an error. */
 const PAYLOAD_FIELDS = { send: 'message', answer: 'value', emit: 'data' } as const;
 
 function checkPayloadField(effect: Readonly<Record<string, unknown>>, path: string): void {

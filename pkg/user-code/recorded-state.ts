@@ -52,7 +52,7 @@ export function toStoredState(
   return { state, ...(types && { types }), ...(variables.length > 0 && { variables }) };
 }
 
-/** Doesn't validate `types`. If it's malformed, the user's function throws later, and the verdict is `unknown`. */
+/** Reads a stored state without validating `types`. Malformed types lead to an `unknown` verdict later. */
 export function fromStoredState({
   state = null,
   types,

@@ -1,14 +1,13 @@
 /**
- * Records the successive states of one node. The recorder runs after every event, so to save time, it remembers each
- * object and compares references. An unchanged part costs no allocation, and shares its JSON with the previous record.
- * Plain parts are frozen, so they can be passed to invariants without copying.
+ * Records the successive states of one node. The recorder runs after every event, so to save time, it caches each
+ * object and compares references. An unchanged part costs no allocation and shares its JSON with the previous record.
+ * Parts that are plain data are frozen, so they can be passed to invariants without copying.
  */
 import { types as is } from 'node:util';
 import { isArray, isRecord, setField, type Json, type UnknownRecord } from '../core/json.ts';
 import { DEPTH_MAX } from './plain-data.ts';
 import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 
-/** What the recorder knows about the module that created the state. */
 export interface ModuleInfo {
   /** The names of the module's top-level values and their parts, such as `Role.Leader`. */
   readonly names: ReadonlyMap<unknown, string>;
@@ -18,7 +17,7 @@ export interface ModuleInfo {
 
 const NO_MODULE: ModuleInfo = { names: new Map(), mayHideKeys: false };
 
-/** An item or a field, as it was last seen. */
+/** One array item or object field, with the value that it had when it was last recorded. */
 interface Slot {
   readonly key: string | number;
   readonly value: unknown;
@@ -26,7 +25,7 @@ interface Slot {
   recorded: RecordedState;
 }
 
-/** A value that we track by identity. It's either an object or a function or symbol that the module doesn't name. */
+/** A value that we track by identity: any object, or a function or symbol that has no top-level name. */
 interface Entry {
   readonly value: WeakKey;
   /** The same value, typed for reading its fields. */
@@ -41,11 +40,11 @@ interface Entry {
   readonly pairs: unknown[][] | undefined;
   hiddenKeys: readonly (string | symbol)[];
   recorded: RecordedState | undefined;
-  /** The last walk that reached this value. If a walk visits it a second time, that visit is an alias. */
+  /** The number of the last traversal to reach this value. A second visit in the same traversal is an alias. */
   walk: number;
   parent: Entry | undefined;
   key: string | number;
-  /** True while we're visiting the value's children. An alias to it during that time is a cycle. */
+  /** True while we're visiting this value's children. Reaching the value again during that time indicates a cycle. */
   isOpen: boolean;
 }
 
@@ -141,8 +140,8 @@ export class StateRecorder {
   }
 
   /**
-   * A fast path for unchanged primitives and plain objects, which make up most of a typical state. Before returning
-   * false, this method unmarks any objects that it marked, so that `#update` can visit them.
+   * A fast path for unchanged primitives and plain objects, which make up most of a typical state. It marks objects as
+   * visited along the way. If it finds a change, it clears those marks so that `#update` can visit the objects.
    */
   #isUnchanged(slot: Slot, value: unknown, parent: Entry): boolean {
     if (!isSameValue(slot.value, value)) return false;
@@ -176,7 +175,7 @@ export class StateRecorder {
     const { slots, fields: object } = entry;
     let count = 0;
     let hasChanged = false;
-    // V8 optimizes this form of loop, and it doesn't allocate a list of keys.
+    // Use `for...in`, because V8 optimizes it and it doesn't allocate a list of keys.
     for (const key in object) {
       if (!Object.prototype.hasOwnProperty.call(object, key)) continue;
       const value = object[key];
@@ -310,7 +309,7 @@ export class StateRecorder {
     return name === undefined ? type : { ...type, name };
   }
 
-  /** If a class isn't declared at the module's top level, its members can't be restored, so they count as lost. */
+  /** Describes an object's class. Members of a class that isn't declared at the top level are listed as `lost`. */
   #classType(value: object): StateType {
     const kind = builtInClassOf(value);
     const lost = new Set<string | symbol>();
@@ -345,7 +344,7 @@ function isSameValue(a: unknown, b: unknown): boolean {
   return a === b && (a !== 0 || Object.is(a, b));
 }
 
-/** Clears the marks on an entry and on everything under its first `count` slots. */
+/** Marks an entry, and everything under its first `count` slots, as not yet visited. */
 function unmark(entry: Entry, count = entry.slots.length): false {
   entry.walk = 0;
   for (const slot of entry.slots.slice(0, count)) if (slot.entry !== undefined) unmark(slot.entry);
@@ -399,7 +398,7 @@ function pathOf({ parent, key }: Entry): StatePath {
   return parent === undefined ? [] : [...pathOf(parent), key];
 }
 
-/** User code runs in another realm, so `instanceof` doesn't work here. */
+/** Classifies a value. We avoid `instanceof`, which doesn't work because user code runs in another realm. */
 function shapeOf(value: WeakKey): Entry['shape'] {
   if (typeof value !== 'object') return 'opaque';
   if (isArray(value)) return 'array';
@@ -450,7 +449,7 @@ function isRoot(prototype: object): boolean {
   return Reflect.getPrototypeOf(prototype) === null;
 }
 
-/** `Date` is matched by name, because the realm replaces it with a subclass that reads the node's clock. */
+/** Whether a prototype is built in. `Date` is matched by name, because the realm replaces it with a subclass. */
 function isBuiltInPrototype(prototype: object): boolean {
   const owner: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
   if (typeof owner !== 'function') return false;

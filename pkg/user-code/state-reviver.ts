@@ -1,4 +1,4 @@
-/** Rebuilds a node's state from its record. Any part that wasn't recorded throws when it's read. */
+/** Rebuilds a node's state from its trace record. Reading a part that wasn't recorded throws an error. */
 import { types as is } from 'node:util';
 import { copyJson, isArray, isRecord, type Json } from '../core/json.ts';
 import { lockCollection, viewPrototype, type CollectionClass } from './collection-views.ts';
@@ -6,7 +6,7 @@ import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 import { isIdentical, takeSnapshot } from './state-recorder.ts';
 
 /**
- * What a function is allowed to modify in its argument, from cheapest to safest.
+ * How much of a restored state a user's function can modify, ordered from cheapest to safest.
  *
  * - `frozen`: nothing, so all calls can share the parts that haven't changed.
  * - `copy`: anything except the module's constants, which are passed directly so that `===` works on them.
@@ -30,14 +30,14 @@ type Container = Record<string | number, unknown>;
 /** The working state for one call to `revive`. */
 interface Revival {
   readonly access: Access;
-  /** Aliases are filled in last, once their targets exist. */
+  /** Repeated references to the same object. They're filled in last, once the referenced objects exist. */
   readonly aliases: {
     readonly parent: Container;
     readonly key: string | number;
     readonly path: StatePath;
   }[];
   readonly containers: object[];
-  /** Counts the values that can't be frozen. Neither they nor their containers can be reused in later calls. */
+  /** The number of values that can't be frozen. We can't cache such a value, or anything that contains one. */
   unfrozen: number;
 }
 
@@ -75,20 +75,20 @@ export class StateReviver {
     if (known?.type === type) return known.value;
     const before = revival.unfrozen + revival.aliases.length;
     const value = this.#container(json, type, path, revival);
-    // Only cache a part that's fully frozen and has no aliases, because an alias only makes sense within this state.
+    // Don't cache a part that has unfrozen values or aliases. An alias points into this particular state.
     if (before === revival.unfrozen + revival.aliases.length)
       this.#shared.set(json, { type, value });
     return value;
   }
 
-  /** Returns the module's constant for a recorded value, unless the node's handlers changed their copy of it. */
+  /** Returns the top-level constant that a recorded value refers to, or undefined if the value must be rebuilt. */
   #constant(json: Json, { name }: StateType, revival: Revival): unknown {
     if (name === undefined) return undefined;
     const value = this.#options.declared(name);
     if (typeof value !== 'object' || value === null) return value;
     if (is.isSet(value) || is.isMap(value)) {
-      // Unlike a view (`collection-views.ts`), the real Set or Map can't be read as an array, so we only pass it to
-      // functions that compare it by identity.
+      // Pass the real Set or Map only to functions that compare it by identity. Other functions get a view
+      // (`collection-views.ts`), which can also be read as an array.
       revival.unfrozen += 1;
       if (!this.#options.isCompared(name)) return undefined;
     }
@@ -173,7 +173,7 @@ export class StateReviver {
     if (type.is !== undefined) Object.setPrototypeOf(object, this.#prototypeOf(type));
     for (const lost of type.lost ?? []) {
       const key = typeof lost === 'string' ? lost : this.#symbol(lost);
-      // This key only labels the object's type, and built-in functions read it, so it must not throw.
+      // Skip `Symbol.toStringTag`, because built-in functions read it and must not throw.
       if (key === Symbol.toStringTag) continue;
       const place = typeof key === 'string' ? `${path}.${key}` : `${path}[${String(key)}]`;
       this.#hide(
@@ -213,7 +213,7 @@ export class StateReviver {
   #hide(object: object, key: PropertyKey, message: string): void {
     Object.defineProperty(object, key, {
       configurable: true,
-      // Otherwise, spreading the object would silently drop the user's symbol keys.
+      // Make the user's symbol keys enumerable, so that spreading the object throws instead of silently dropping them.
       enumerable: typeof key === 'symbol' && !String(key).startsWith('Symbol(Symbol.'),
       get: () => this.#options.refuse(message),
     });
@@ -235,7 +235,7 @@ function freezeJson(json: Json): Json {
 
 const locked = new WeakSet<object>();
 
-/** Freezes a constant, so that one function can't change what the next one sees. */
+/** Deeply freezes a constant, so that one user function can't change the value that another one sees. */
 function lockConstant(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || locked.has(value) || ArrayBuffer.isView(value))
     return value;

@@ -16,7 +16,7 @@ export class FiguresView {
       for (const [i, figure] of figures.entries()) this.#views[i]?.show(figure);
       return;
     }
-    // A selection in one figure is highlighted in all of them.
+    // When the user selects a rumor in one figure, highlight it in every figure.
     const highlight = (name: string): void => {
       for (const view of this.#views) view.highlight(name);
     };

@@ -128,7 +128,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#setFilter({ node });
   }
 
-  /** Shows the message type and lost message filters. A filter is hidden if it would have no effect. */
+  /** Renders the filters for node, message type, and lost messages. The last two are hidden if they don't apply. */
   #renderFilters(): void {
     const { nodes, messages } = this.#figure;
     const kinds = [...new Set(messages.texts.map(kindOfMessageText))];
@@ -170,7 +170,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     diagram.addEventListener(
       'wheel',
       (event) => {
-        // Without Ctrl or Meta, the wheel scrolls the page.
+        // Zoom only if Ctrl or Meta is held, so that the wheel alone still scrolls the page.
         if (!event.ctrlKey && !event.metaKey) return;
         event.preventDefault();
         this.#zoom(event.deltaY > 0 ? 1.25 : 0.8, this.#shareAt(event));
@@ -187,7 +187,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     });
     const overview = this.#overview.element;
     overview.classList.add('overview');
-    // The diagram's keyboard controls can do everything that the overview does, so screen readers can skip it.
+    // Hide the overview from screen readers, because the diagram's keyboard controls offer the same features.
     overview.setAttribute('aria-hidden', 'true');
     const centre = (event: PointerEvent): void => {
       const { left, right } = this.#box;
@@ -250,7 +250,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
 
   /** Shows the tooltip for the topmost item. Events take priority, then messages, then fault bands. */
   #onPointerMove(event: PointerEvent): void {
-    // The page-level handler only knows about SVG titles, so it would hide this tooltip.
+    // Stop the event from reaching the page-level tooltip handler, which would hide this tooltip.
     event.stopPropagation();
     const svg = this.#diagram.element.querySelector('svg');
     if (svg === null || event.buttons > 0) return;

@@ -10,7 +10,7 @@ export function showPage(root: HTMLElement, page: Page): void {
   document.title = `${page.summary} · ${page.name}`;
   const figures = new FiguresView();
   figures.show(page.figures);
-  // If a sequence diagram explains the failure, keep the diagram near the top. Checks that didn't fail go below it.
+  // If a sequence diagram explains the failure, keep it near the top by moving the other checks below the figures.
   const isExplained = page.figures.some(({ kind }) => kind === 'sequence');
   const later = page.checks.filter(({ verdict }) => isExplained && verdict !== 'fail');
   root.replaceChildren(

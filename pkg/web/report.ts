@@ -1,4 +1,4 @@
-/** The script for `report.html`, which shows a finished run, sweep, or search. */
+/** The script for `report.html`, which shows the results of a run, a sweep, simulation testing, or model checking. */
 import { embeddedData, unpackPageData } from './embedded-data.ts';
 import { installPalette, showPage } from './page-view.ts';
 

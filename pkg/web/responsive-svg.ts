@@ -1,7 +1,7 @@
 /** An SVG drawing that fills the width of its container and is redrawn when that width changes. */
 import { element } from './dom.ts';
 
-/** A width that fits common paper sizes. */
+/** The drawing width to use when printing. It fits common paper sizes. */
 const PRINT_WIDTH_PX = 720;
 
 export class ResponsiveSvg {
@@ -13,7 +13,7 @@ export class ResponsiveSvg {
   /** @param draw Returns SVG for a width in pixels. */
   constructor(draw: (width: number) => string) {
     this.#draw = draw;
-    // The observer also fires when the element is first added to the page.
+    // This also triggers the first render, because the observer fires when the element is added to the page.
     new ResizeObserver(() => this.#onResize()).observe(this.element);
     addEventListener('beforeprint', () => this.#render(PRINT_WIDTH_PX));
     addEventListener('afterprint', () => this.#render(this.#width));

@@ -29,7 +29,7 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
   return parseExperiment(data, {
     label: 'experiment',
     name: 'playground',
-    // For a sweep, the playground only shows a single run.
+    // Force the simulator, and remove any `sweep` section, because the playground only shows a single run.
     overrides: { engine: 'sim', ...(hasSweep(data) ? { sets: ['sweep=null'] } : {}) },
     tables: {
       column: () => ({

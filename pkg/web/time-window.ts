@@ -13,7 +13,7 @@ export class TimeWindow {
     this.move(fromMs, untilMs);
   }
 
-  /** Updates the length of the run. If the window was showing the whole run, it's resized to match. */
+  /** Updates the length of the run. If the window was showing the whole run, the window is resized to match. */
   setRunLength(endMs: number): void {
     const showsAll = this.fromMs === 0 && this.untilMs === this.#endMs;
     this.#endMs = Math.max(endMs, LENGTH_MIN_MS);
@@ -31,7 +31,7 @@ export class TimeWindow {
     this.untilMs = this.fromMs + length;
   }
 
-  /** @param at The point that stays fixed, as a fraction of the window. */
+  /** @param at The point that stays fixed while zooming, from 0 (the window's left edge) to 1 (its right edge). */
   zoom(factor: number, at = 0.5): void {
     const centre = this.fromMs + this.lengthMs * at;
     // Clamp the length first, so that zooming past a limit doesn't shift the window.

@@ -25,7 +25,7 @@ export function hideTooltip(): void {
   tooltip.hidden = true;
 }
 
-/** The tooltip of the group under the pointer. */
+/** Returns the tooltip text for the SVG group (`<g>`) that contains `target`. */
 export function tooltipOf(target: EventTarget | null): string | undefined {
   const group = target instanceof Element ? target.closest('g') : null;
   if (group === null) return undefined;

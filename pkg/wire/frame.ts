@@ -37,7 +37,7 @@ export function writeHeader(
  * Splits one connection's byte stream into frames, regardless of chunk boundaries.
  *
  * A frame that fits entirely within a chunk is delivered in place. Only a partial frame at the end of a chunk is
- * copied. The buffer for that copy grows as bytes arrive, and is never sized from the length that the peer claims.
+ * copied. To limit memory use, that buffer grows as bytes arrive instead of being sized from the frame's length prefix.
  */
 export class FrameDecoder {
   #limit: number;
@@ -65,7 +65,7 @@ export class FrameDecoder {
 
   /**
    * Consumes the next chunk of the stream, and delivers every frame that it completes, in order.
-   * @param chunk Is neither retained nor modified.
+   * @param chunk The bytes to decode. The decoder doesn't retain or modify them.
    * @throws {LabError} `ERR_BAD_FRAME` for an empty frame, `ERR_FRAME_TOO_BIG` for an oversized frame (before
    *   allocating memory for it), or whatever the handler throws. Any error stops the decoder.
    */

@@ -9,7 +9,7 @@ import type { Serializer } from '../serializer.ts';
 const RUMOR_CHARACTERS_MAX = 4_194_304;
 
 interface RumorCall extends Omit<CallRequest, 'node'> {
-  /** The rumor's origin, which is notified if the call fails. */
+  /** The node that published the rumor. It's notified if the rumor's call fails. */
   readonly teller?: NodeInfo | undefined;
 }
 

@@ -5,7 +5,7 @@ import type { ResponseCollector } from './answer-collector.ts';
 
 export interface PendingRumor {
   readonly gid: string;
-  /** Responses from the nodes that were sent the rumor directly. */
+  /** Responses from the nodes that this node sent the rumor to directly. */
   readonly direct: ResponseCollector;
   /** Responses from all nodes. Undefined if the protocol doesn't send receipts to the origin. */
   readonly all: ResponseCollector | undefined;
@@ -60,8 +60,8 @@ export class PendingRumors {
 
   /**
    * Records that a peer is unreachable.
-   * @param isFinal Whether to also stop waiting for the peer's receipt. Set when failure detection is disabled, because
-   *   nothing would declare the peer dead and end the wait.
+   * @param isFinal Whether to also stop waiting for the peer's delivery receipt. Pass true if failure detection is
+   *   disabled, because the peer would otherwise never be declared dead and the wait would continue.
    */
   peerLost(peer: NodeId, reason: string, isFinal: boolean): void {
     this.#forEach(({ direct, all }) => {

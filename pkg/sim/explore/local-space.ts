@@ -33,7 +33,7 @@ export interface StepOutcome {
 
 interface LocalStep {
   readonly whole: StepOutcome;
-  /** The outcomes of crashing after each of the step's sends. The start event can also crash before its first send. */
+  /** The outcomes of crashing after each of the step's sends. For `start`, this includes crashing before any send. */
   readonly crashes: readonly StepOutcome[];
   /** True if the step had no effects and didn't change the state. */
   readonly idle: boolean;
@@ -63,7 +63,7 @@ interface History {
 interface Entry {
   readonly state: LocalState;
   readonly sends: number;
-  /** The `lasting` part of every record so far. */
+  /** The parts of the records so far that later checks need, as selected by the `lasting` option. */
   readonly kept: readonly Json[];
   readonly timers: PendingTimers;
   /** The event numbers of the timers that can fire next. */
@@ -97,7 +97,6 @@ export class LocalSpace<M> {
     return this.#entry(number).state;
   }
 
-  /** Returns the timers that can fire next. */
   firableTimers(state: LocalState): readonly number[] {
     return this.#entry(state.number).firable;
   }
@@ -120,7 +119,7 @@ export class LocalSpace<M> {
    */
   auditIdle(): number {
     const idle = this.#entries.map(() => new Set<number>());
-    // This set is a work queue. The loop also visits the entries that we add back along the way.
+    // Use a set as the work queue. Iterating over a set also visits entries that are added during the loop.
     const open = new Set(this.#entries.filter(({ state }) => state.life !== 'dead'));
     for (const entry of open) {
       open.delete(entry);
@@ -197,7 +196,7 @@ export class LocalSpace<M> {
     return { whole, crashes, idle: effects.length === 0 && whole.next === entry.state };
   }
 
-  /** Finds or creates the state with these parts. For a crashed process, only the records matter. */
+  /** Finds or creates a local state. Crashed processes are compared only by the records that later checks need. */
   #intern(
     life: LocalState['life'],
     { sends, kept, timers, past }: Pick<Entry, 'sends' | 'kept' | 'timers' | 'past'>,

@@ -1,6 +1,6 @@
 /**
  * The core of the model checker. It visits each state of a transition system once, breadth first, so the first
- * counterexample is as short as possible. It then looks for traps, which are sets of states that can't reach an end.
+ * counterexample is as short as possible. It then looks for traps (livelocks): cycles from which a run can never end.
  *
  * Inspired by stateright's `checker/bfs.rs` and by Holzmann, The Spin Model Checker (2003).
  */
@@ -12,24 +12,24 @@ import { itemAt } from '../../core/item-at.ts';
 
 export interface TransitionSystem<State, Step> {
   readonly initial: State;
-  /** States with equal vectors are the same state. */
+  /** Encodes a state as a vector of integers. States with equal vectors are treated as the same state. */
   encode(state: State): readonly number[];
   decode(vector: readonly number[], number: number): State;
   /** Visits every transition from a state, always in the same order. */
   expand(state: State, visit: (next: State, step: Step) => void): void;
   /** Reports whether a run can end in this state. */
   isEnd(state: State): boolean;
-  /** Reports whether a step is a fault. Faults don't have to happen, so they don't count as a way out of a trap. */
+  /** Reports whether a step is a fault. A fault may never happen, so it doesn't count as a way out of a livelock. */
   isFault(step: Step): boolean;
   /**
-   * Describes any violation in a step or in the state that it reaches.
-   * @param isNew True if this is the first step to reach the state, in which case the state gets the next number.
+   * Returns a description of any violation in a step or in the resulting state.
+   * @param isNew True if the state hasn't been reached before. New states are numbered consecutively.
    */
   judge(state: State, step: Step, isNew: boolean): string | undefined;
-  /** Describes any violation in a run that stays in these states forever. */
+  /** Returns a description of any violation in a run that loops through these states forever. */
   judgeTrap(states: readonly State[]): string | undefined;
   describe(step: Step): ExploredStep;
-  /** True if the system has discovered something that invalidates the search so far. */
+  /** True if an assumption that the search relied on turned out to be wrong, which invalidates its results. */
   readonly isOutdated?: boolean;
 }
 
@@ -37,7 +37,7 @@ export interface TransitionSystem<State, Step> {
 export interface ExploredStep {
   /** What happens, such as `n2 gets "ping" from n1`. A replay uses this text to identify the step. */
   readonly event: string;
-  /** What the node does. */
+  /** Descriptions of the actions that the node takes in response to the event. */
   readonly effects: readonly string[];
   /** How the node's state changes. */
   readonly changes: readonly string[];
@@ -53,14 +53,14 @@ export interface ExploredStep {
 
 export interface ExploredViolation {
   readonly text: string;
-  /** Each step's event. Deliveries that had no effect are omitted. */
+  /** The event for each step. Deliveries that had no effect are omitted. */
   readonly path: readonly string[];
   readonly steps: readonly ExploredStep[];
 }
 
 export interface SearchLimits {
   readonly statesMax: number;
-  /** Called before expanding each state. */
+  /** Called before expanding each state. The search stops if this returns true. */
   readonly shouldStop?: () => boolean;
   /** Limits the search to runs that start with these events. */
   readonly prefix?: readonly string[] | undefined;
@@ -107,7 +107,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
   /** The state from which each state was first reached. */
   readonly #parents = new IntList();
   readonly #graph = new StateGraph();
-  /** States below this number are part of the `prefix` replay. Only the replayed event is explored from them. */
+  /** States numbered below this were reached while replaying `prefix`, so we follow only one event from each. */
   #firstFree = 0;
   #transitions = 0;
   #endings = 0;
@@ -182,7 +182,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
     this.#violation = { text, path: steps.map(({ event }) => event), steps };
   }
 
-  /** Returns the state numbers on the path from the initial state to this one. */
+  /** Returns the state numbers on the path from the initial state to the given state. */
   #pathTo(number: number): readonly number[] {
     const path: number[] = [];
     for (let at = number; at >= 0; at = this.#parents.at(at)) path.push(at);

@@ -25,8 +25,8 @@ interface Timer {
 }
 
 /**
- * Entry (i, j) bounds timer i's remaining time minus timer j's. Index 0 is the constant 0, and timers start at index 1.
- * A bound is encoded as twice its value in microseconds, plus 1 if it's inclusive, so smaller numbers are tighter.
+ * Entry (i, j) is an upper bound on timer i's remaining time minus timer j's. Index 0 is the constant 0, and timers
+ * start at 1. A bound is encoded as twice its value in microseconds, plus 1 if inclusive, so smaller means tighter.
  */
 type Zone = readonly (readonly number[])[];
 
@@ -47,7 +47,7 @@ export class PendingTimers {
     this.now = now;
   }
 
-  /** Two sets of timers have the same key if they can fire in the same orders. */
+  /** Identifies the timer state. Two sets of timers with the same key can fire in the same orders. */
   get key(): string {
     return JSON.stringify([this.timers.map(({ name }) => name), this.#zone]);
   }
@@ -95,7 +95,7 @@ export class PendingTimers {
     return new PendingTimers(this.timers, this.#zone, millis(Math.max(this.now, ms)));
   }
 
-  /** Clears all timers and advances the clock slightly. */
+  /** Returns the timer state after a restart: no pending timers, and a clock that's 1 ms later. */
   restarted(): PendingTimers {
     return new PendingTimers([], [[AT_MOST_ZERO]], millis(this.now + 1));
   }

@@ -22,7 +22,7 @@ export class StateGraph {
   /** Yields each trap's states in ascending order. It also yields undefined periodically, so the caller can pause. */
   *traps(): Generator<readonly number[] | undefined> {
     const { length: size } = this.#ends;
-    /** Each state's 1-based discovery order, or `DONE` once its component is complete. */
+    /** The 1-based position at which the search discovered each state, or `DONE` once its component is complete. */
     const order = new Int32Array(size);
     const lowest = new Int32Array(size);
     const nextEdge = new Int32Array(size);
@@ -42,7 +42,7 @@ export class StateGraph {
         if (edge < this.#ends.at(state)) {
           const to = this.#targets.at(edge);
           const seen = order[to] ?? DONE;
-          // We revisit this edge after the search returns from its target.
+          // Descend into the unvisited target. Leave `nextEdge` unchanged, so that we revisit this edge afterward.
           if (seen === 0) {
             enter(to);
             if (found % PAUSE_EVERY === 0) yield undefined;

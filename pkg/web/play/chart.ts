@@ -10,7 +10,7 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFig
   const messages = figures.find((figure) => figure.kind === 'messages');
   const own = figures.find((figure) => figure.kind === 'lines' && figure.x.unit === 'ms');
   const isEmpty = curves === undefined && seriesOf(nodes, endMs).length === 0;
-  // A custom protocol's state may have no value for us to plot. In that case, use the run's own time chart.
+  // If there are no node values to plot, as can happen with a custom protocol, use a time chart from the report.
   if (isEmpty && own?.kind === 'lines') return own;
   return {
     kind: 'lines',
@@ -32,7 +32,7 @@ function seriesOf(nodes: Stage['nodes'], endMs: number): readonly Series[] {
   const plain: Role = nodes.length > DISTINCT_CURVES_MAX ? 'faint' : 'correct';
   return (
     nodes
-      // A Byzantine node's own value says nothing about the values it sends.
+      // Skip Byzantine nodes, because their internal values are unrelated to the values that they send.
       .filter(({ lies, holds }) => !lies && holds.some(({ value }) => value !== null))
       .map(({ id, holds, dead }) => {
         const last = holds.at(-1);

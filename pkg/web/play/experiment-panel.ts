@@ -27,7 +27,7 @@ export class ExperimentPanel {
       { class: 'text' },
       element('h2', {}, element('label', { for: 'yaml' }, 'Experiment file (YAML)')),
       this.#editor.element,
-      // A recorded run can't be rerun in the browser.
+      // Omit the toolbar for a recorded run, because it can't be rerun in the browser.
       ...(opened.recorded === undefined ? [this.#tools()] : []),
       this.#command,
     );

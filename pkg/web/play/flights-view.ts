@@ -2,7 +2,7 @@
 import type { Flight } from '../../lab/play/flights.ts';
 import { button, element } from '../dom.ts';
 
-/** Longer lists are truncated. Users can filter by recipient to see the rest. */
+/** The maximum number of messages to list. Users can filter by recipient to see more. */
 const LISTED_MAX = 40;
 
 /** Receive times are rounded to microseconds, so a message due within this many ms counts as already delivered. */
@@ -10,7 +10,7 @@ const ROUNDING_MS = 0.001;
 
 interface InFlightEvents {
   readonly onChoose: (flight: Flight) => void;
-  /** Called to undo all of the user's choices. */
+  /** Called when the user resets the delivery order. */
   readonly onReset: () => void;
 }
 
@@ -18,7 +18,7 @@ export class InFlightView {
   readonly element = element('div', { class: 'flights' });
   readonly #events: InFlightEvents;
   #flights: readonly Flight[] = [];
-  /** How many messages the user has chosen so far. */
+  /** How many messages the user has delivered manually. */
   #chosenCount = 0;
 
   constructor(events: InFlightEvents) {

@@ -21,15 +21,13 @@ export interface PlayerFrame {
 
 export type ScreenPoint = readonly [x: number, y: number];
 
-/** The most messages to draw, because more would blur into a gray disk. Significant messages take priority. */
+/** The maximum number of messages to draw, because more would be a blur. Those flagged `matters` are drawn first. */
 const MESSAGES_MAX = 250;
 
 /** Messages are only labeled with their values if there are at most this many nodes. */
 const MESSAGE_LABEL_NODES_MAX = 9;
 
-/**
- * A message is labeled only after traveling this fraction of the way. Otherwise, a broadcast's labels would overlap.
- */
+/** How far along its path a message gets before we label it, so that a broadcast's labels don't overlap. */
 const LABEL_FROM_SHARE = 0.25;
 
 /**
@@ -61,7 +59,7 @@ export function inFlightSvg(
     const sentMs = messages.sentMs[i] ?? 0;
     const receivedMs = messages.receivedMs[i] ?? null;
     const end = Math.max(receivedMs ?? 0, sentMs + minVisibleMs);
-    // A message that never arrives disappears halfway.
+    // If a message never arrives, animate it only halfway to the receiver.
     const share = ((atMs - sentMs) / (end - sentMs)) * (receivedMs === null ? 0.5 : 1);
     const sender = positions[messages.from[i] ?? 0] ?? [0, 0];
     const receiver = positions[messages.to[i] ?? 0] ?? [0, 0];

@@ -11,7 +11,7 @@ import { sceneOutcomeText, STORY, WATCHED } from './tour-scenes.ts';
 
 /** The duration of each scene's animation. */
 const PLAY_MS = 7000;
-/** The ring is drawn small and scaled up, so that its numbers can be read from the back row. */
+/** The drawing size of the ring of nodes. It's small so that scaling it up makes the text legible in a lecture hall. */
 const DRAWING_PX = 300;
 
 const NEXT_KEYS: ReadonlySet<string> = new Set([
@@ -24,8 +24,8 @@ const NEXT_KEYS: ReadonlySet<string> = new Set([
 const BACK_KEYS: ReadonlySet<string> = new Set(['ArrowLeft', 'ArrowUp', 'PageUp', 'Backspace']);
 
 /**
- * For clarity, keeps only messages to the first node. Messages still in flight when the run ends are omitted too,
- * because they'd look lost.
+ * Keeps only the messages sent to the first node, to reduce clutter. Messages still in flight when the run ends are
+ * also omitted, because they would look lost.
  */
 const messagesToFirstNode = memoizeWeakly((figure: MessagesFigure): MessagesFigure => {
   const { messages } = figure;
@@ -102,9 +102,7 @@ export class GuidedTour {
   #startedAt = 0;
   #textToTry: string | undefined;
 
-  /**
-   * @param onClose Called when the tour closes. If the user wants to try an experiment, it's passed as the argument.
-   */
+  /** @param onClose Called when the tour closes, with the experiment's YAML if the user clicked "Try it yourself". */
   constructor(onClose: (tried?: string) => void) {
     this.#next.classList.add('main');
     this.#dialog.addEventListener('close', () => onClose(this.#textToTry));
@@ -125,7 +123,7 @@ export class GuidedTour {
 
   #onKeyDown(event: KeyboardEvent): void {
     if (!this.#dialog.open || event.ctrlKey || event.metaKey || event.altKey) return;
-    // A focused button handles Enter and Space itself.
+    // Ignore Enter and Space on a focused button, because the browser already turns them into a click.
     const isButtonKey =
       event.target instanceof HTMLButtonElement && [' ', 'Enter'].includes(event.key);
     if (isButtonKey) return;
@@ -177,14 +175,14 @@ export class GuidedTour {
     requestAnimationFrame(() => this.#draw(this.#startedAt));
   }
 
-  /** @param started Identifies this playback, so that its loop stops when a newer playback starts. */
+  /** @param started The start time of this animation. The loop stops if a newer animation has started. */
   #draw(started: number): void {
     const run = this.#runs[this.#index];
     if (run === undefined || started !== this.#startedAt || !this.#dialog.open) return;
     const { stage, page } = run;
     const share = Math.min(1, (performance.now() - started) / PLAY_MS);
     const found = page.figures.find((figure) => figure.kind === 'messages');
-    // The final frame shows only the values.
+    // Hide the messages in the final frame, so that only the node values remain.
     const messages = share === 1 || found === undefined ? undefined : messagesToFirstNode(found);
     const frame = {
       atMs: share * stage.endMs,

@@ -13,7 +13,7 @@ import {
   type ScreenPoint,
 } from './frame.ts';
 
-/** With more nodes than this, the circles are too small to show their values. */
+/** The maximum number of nodes for which we show values. With more nodes, the circles are too small. */
 const LABELLED_MAX = 20;
 
 export function ringDrawing(

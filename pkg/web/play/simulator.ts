@@ -44,7 +44,7 @@ export type WorkerReply =
     }
   /** The YAML isn't a valid experiment. */
   | { readonly kind: 'refused'; readonly issues: readonly ConfigIssue[] }
-  /** The choice would make the experiment invalid, so the YAML is left unchanged. */
+  /** The control change would make the experiment invalid, so the YAML is left unchanged. */
   | { readonly kind: 'declined'; readonly issues: readonly ConfigIssue[] }
   | { readonly kind: 'edited'; readonly text: string }
   /** An unexpected error, which indicates a bug. */

@@ -7,7 +7,7 @@ import type { DebugStep } from '../../lab/play/steps.ts';
 import { element } from '../dom.ts';
 import { formatInline } from '../../lab/play/inline-format.ts';
 
-/** `before` and `after` are the node's state before and after the step. */
+/** Renders one step. `before` and `after` are the node's state before and after the step. */
 export function stepDetail(
   { atMs, node, event, said, did }: DebugStep,
   { before, after }: { readonly before: unknown; readonly after: unknown },

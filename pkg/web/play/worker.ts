@@ -50,7 +50,7 @@ async function replyTo(
     if (error instanceof ConfigError) {
       return { kind: request.kind === 'play' ? 'refused' : 'declined', issues: error.issues };
     }
-    // This happens if, for example, the experiment refers to user code, which can't run in a browser.
+    // Report a `LabError` as an invalid experiment. For example, the experiment may use code that a browser can't run.
     if (error instanceof LabError) {
       return { kind: 'refused', issues: [{ path: '', message: error.message }] };
     }
@@ -74,7 +74,7 @@ async function playReply(
   const seed = config.seed ?? PLAYGROUND_SEED;
   const run = await play(config, { seed, fromStep, hurried, signal });
   clearTimeout(timer);
-  // A newer request has superseded this one.
+  // Discard the result if a newer request has superseded this one.
   if (control !== current) return undefined;
   return {
     kind: 'played',

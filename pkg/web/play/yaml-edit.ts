@@ -38,7 +38,7 @@ function isEquivalent(text: string, wanted: Document): boolean {
   );
 }
 
-/** @returns undefined if the change can't be made by replacing a single substring. */
+/** Applies a change by replacing a single substring. Returns undefined if that isn't possible. */
 function splice(
   text: string,
   document: Document,
@@ -75,7 +75,7 @@ function replaceBlockValue(text: string, node: Node, piece: string): string | un
   if (from === undefined || until === undefined) return undefined;
   const colon = text.slice(0, from).trimEnd().length;
   const lineEnd = text[until - 1] === '\n' ? '\n' : '';
-  // We can't preserve a comment between the key and the value here, so leave that case to the fallback.
+  // Give up if there's a comment between the key and the value. `setYamlValue` then reformats the document instead.
   return text[colon - 1] === ':'
     ? `${text.slice(0, colon)} ${piece}${lineEnd}${text.slice(until)}`
     : undefined;

@@ -24,7 +24,6 @@ const VIEWS: readonly (new (memory: ArrayBuffer) => ArrayBufferView)[] = [
   BigInt64Array,
 ];
 
-/** The constructors by class name. */
 const CONSTRUCTORS = new Map<unknown, (memory: ArrayBuffer) => Bytes>([
   ['Buffer', (memory) => Buffer.from(memory)],
   ['ArrayBuffer', (memory) => memory],
@@ -44,14 +43,14 @@ function classNameOf(value: Bytes): string | undefined {
   return [ArrayBuffer, ...VIEWS].find((Class) => value instanceof Class)?.name;
 }
 
-/** Allocates memory only for the bytes actually received, never for a length that the sender claims. */
+/** Unpacks a `bytes` marker. The allocation is sized from the data received, so a sender can't inflate it. */
 export function unpackBytes(content: unknown, path: ValuePath): Bytes {
   const [name, text] = isArray(content) ? content : [];
   const create = CONSTRUCTORS.get(name);
   if (create === undefined) throw badValueError(path, 'The binary data has an unknown class');
   if (typeof text !== 'string') throw badValueError(path, 'Expected a base64 string');
 
-  // `Buffer.from` skips or stops at invalid base64, which we detect because the result is too short.
+  // Check the decoded length to detect invalid base64, because `Buffer.from` silently skips or truncates bad input.
   const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
   const decoded = Buffer.from(text, 'base64');
   if (decoded.length !== (text.length / 4) * 3 - padding)

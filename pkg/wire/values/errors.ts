@@ -18,7 +18,7 @@ const BUILT_IN_ERRORS: ReadonlyMap<unknown, () => Error> = new Map<unknown, () =
   ['AggregateError', () => new AggregateError([])],
 ]);
 
-/** Returns the properties to pack. The name comes first, so that a reader can choose the class up front. */
+/** Returns the error properties to pack. The name comes first, so that the receiver can choose the class up front. */
 export function entriesOfError(error: Error): PropertyEntry[] {
   const entries: PropertyEntry[] = [
     ['name', error.name],

@@ -1,7 +1,7 @@
 /**
- * Packs and unpacks functions. A function is sent as a reference that the caller resolves, as the name of a JavaScript
- * or Node.js built-in, or as source code. A built-in such as `child_process.execSync` is as dangerous as source code,
- * so both are refused unless the options allow code.
+ * Packs and unpacks functions. A function is sent as an RPC reference, as the name of a JavaScript or Node.js built-in,
+ * or as source code. A built-in such as `child_process.execSync` is as dangerous as source code, so both are rejected
+ * unless the options allow code.
  *
  * Source code doesn't preserve a function's closure, properties, `super`, or bound `this`.
  */
@@ -44,7 +44,7 @@ export const SLOPPY_PREFIX = '/*sloppy*/';
 const NATIVE_CODE = /\{\s*\[native code\]\s*\}\s*$/;
 
 /**
- * @throws {LabError} `ERR_CODE_REFUSED` if the port doesn't allow the function, or `ERR_UNENCODABLE` for a native
+ * @throws {LabError} `ERR_CODE_REFUSED` if `port` doesn't allow the function, or `ERR_UNENCODABLE` for a native
  *   function without a known name.
  */
 export function packFunction(fn: Callable, port: FunctionPort | undefined, path: ValuePath): Json {
@@ -76,8 +76,8 @@ export function packFunction(fn: Callable, port: FunctionPort | undefined, path:
 }
 
 /**
- * Among functions declared with `function`, only sloppy-mode functions have a readable `caller` property. Arrow
- * functions and methods never have that property, so their mode can't be detected.
+ * Whether a function is in sloppy (non-strict) mode, in which a `function` has a readable `caller` property. Arrow
+ * functions and methods never have that property, so for them we use the `sloppy` option.
  */
 function isSloppy(fn: Callable, { sloppy = false }: FunctionPort): boolean {
   return hasCaller(fn) || (sloppy && !Object.hasOwn(fn, 'prototype'));
@@ -141,7 +141,7 @@ function requireCompiler(
   return port.compile;
 }
 
-/** Calls `create` and reports any error as a bad value rather than a bug, since malicious input can make it throw. */
+/** Calls `create`, and reports any error as `ERR_BAD_VALUE`, because the cause may be malicious input. */
 function tryCreateFunction(path: ValuePath, reason: string, create: () => Callable): Callable {
   try {
     return create();

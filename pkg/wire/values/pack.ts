@@ -24,7 +24,7 @@ import { packPrimitive } from './primitives.ts';
 
 /**
  * Packs a value. The result shares no memory with the original, so the caller can modify the original right away.
- * @throws {LabError} `ERR_UNENCODABLE` for a value that only makes sense in this process, such as a symbol or promise.
+ * @throws {LabError} `ERR_UNENCODABLE` for a value that can't leave this process, such as a symbol or promise.
  *   `ERR_CODE_REFUSED` for a function that the options don't allow. Both errors include the path.
  */
 export function packCopy(value: unknown, options: ValueOptions = {}): Json {
@@ -43,7 +43,7 @@ class ObjectNode implements ValuePath {
   /** The items in `parts`, with primitives packed and objects replaced by their nodes. */
   readonly items: (Json | ObjectNode)[] = [];
   shared = false;
-  /** This object's index in the table, once it has been added. */
+  /** This object's index in the table of shared objects, once it has been added. */
   index: number | undefined;
 
   constructor(value: object, options: PartsOptions, path: ValuePath) {
@@ -69,7 +69,7 @@ class Packer {
     const root = this.#buildGraph(value);
     this.#indexOf(root);
     const items: Json[] = [];
-    // Writing a node can append more nodes to the table, and this loop visits those too.
+    // `#write` can append nodes to the table during this loop, and the loop also visits the appended nodes.
     for (const node of this.#table) items.push(this.#write(node, 0));
     return root.shared || items.length > 1 ? makeMarker('graph', items) : (items[0] ?? null);
   }

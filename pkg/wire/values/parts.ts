@@ -1,6 +1,6 @@
 /**
- * Represents one level of a rich value as its kind and its direct children. `packCopy` and `canonicalText` split values
- * with `partsOf`, and build plain data with `assembleParts`.
+ * Splits a value that JSON can't represent into its kind and its direct children (`partsOf`), and reassembles the parts
+ * as plain data (`assembleParts`). Each kind is encoded as a marker object (see `plain.ts`) with this content:
  *
  * | Kind        | Marker content                                     |
  * | ----------- | -------------------------------------------------- |
@@ -109,7 +109,7 @@ export function keyAt(parts: Parts, i: number): string | number {
   return ('keys' in parts ? parts.keys[i] : undefined) ?? i;
 }
 
-/** Returns how many levels of nesting this kind adds to the plain form. */
+/** Returns how many levels of nesting are added when this kind of value is packed as plain data. */
 export function plainLevelsOf({ kind }: Parts): number {
   switch (kind) {
     case 'leaf':
@@ -126,7 +126,7 @@ export function plainLevelsOf({ kind }: Parts): number {
   }
 }
 
-/** A class instance becomes a plain object with the instance's own enumerable properties. */
+/** Splits an object into its own enumerable properties. A class instance loses its class. */
 function partsOfObject(value: object, entries: readonly PropertyEntry[]): Parts {
   if (Object.getPrototypeOf(value) === null) return namedParts('bare', entries);
   return namedParts(entries.every(([key]) => isPlainKey(key)) ? 'record' : 'object', entries);

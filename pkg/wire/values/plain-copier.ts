@@ -1,15 +1,15 @@
 /**
- * Copies a value while checking whether it's already plain. Most values are plain and need no further work. If a value
- * isn't plain, we keep the properties read so far for the packer to reuse. Each property must be read only once,
- * because a getter can have side effects or return a different value each time.
+ * Copies a value while checking whether it's already plain data (see `plain.ts`). Most values are, and need no packing.
+ * If a value isn't plain, we keep the properties read so far for the packer to reuse. Each property must be read only
+ * once, because a getter can have side effects or return a different value each time.
  */
 import { type Json, isArray } from '../../core/json.ts';
 import { LEVELS_MAX, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';
 
-/** Up to this many objects, searching an array is faster than building a set. */
+/** The number of visited objects at which we switch from an array to a set. Below that, an array is faster. */
 const LINEAR_SEARCH_MAX = 16;
 
-/** Whether a value is already plain, meaning that nothing in it is rich, shared, or nested too deeply. */
+/** Whether a value is plain data: JSON-safe, with no shared references, and not nested too deeply. */
 export function isPlain(value: unknown): value is Json {
   return new PlainCopier().copy(value) !== undefined;
 }
@@ -24,8 +24,8 @@ export class PlainCopier {
   #lookup: { copyOf: Map<unknown, object>; originalOf: Map<unknown, object> } | undefined;
 
   /**
-   * Call only once per instance.
-   * @returns undefined if anything in the value is rich, shared, or nested too deeply.
+   * Copies a value. Call this only once per instance.
+   * @returns undefined if the value isn't plain data (see `isPlain`).
    */
   copy(value: unknown): Json | undefined {
     const copy = this.#copyOf(value, 0);
@@ -47,9 +47,7 @@ export class PlainCopier {
     return this.#plain;
   }
 
-  /**
-   * Returns a copy of the value. A value that isn't plain is returned as is, so the enclosing copy holds the original.
-   */
+  /** Copies a value. If the value isn't plain data, clears `#plain` and returns the original value instead. */
   #copyOf(value: unknown, level: number): unknown {
     if (typeof value !== 'object' || value === null) {
       return isPlainPrimitive(value) ? value : this.#giveUp(value);

@@ -38,7 +38,7 @@ export function isPlainPrimitive(value: unknown): value is Json {
   return typeof value === 'boolean' || value === null;
 }
 
-/** Rejects keys that codecs mishandle: `__proto__` is renamed, `toJSON` is called, and long keys lose a leading BOM. */
+/** False for `$` and for keys that codecs mishandle: `__proto__`, `toJSON`, a leading BOM, or a lone surrogate. */
 export function isPlainKey(key: string): boolean {
   if (key === MARKER_KEY || key === '__proto__' || key === 'toJSON') return false;
   return key.charCodeAt(0) !== BYTE_ORDER_MARK && key.isWellFormed();

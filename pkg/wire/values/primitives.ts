@@ -24,7 +24,7 @@ export function packPrimitive(value: unknown, path: ValuePath): Json {
   throw unencodableError(path, `A ${typeof value} can't be serialized`);
 }
 
-/** UTF-8 can't represent a lone surrogate, so we escape lone surrogates by JSON-encoding the string. */
+/** Packs a string. If it has a lone surrogate, which UTF-8 can't represent, we escape it by JSON-encoding it. */
 export function packText(text: string): Json {
   return text.isWellFormed() ? text : makeMarker('text', JSON.stringify(text));
 }

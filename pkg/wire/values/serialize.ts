@@ -1,4 +1,6 @@
-/** Converts rich values to and from JSON, for command lines, environment variables, and `util.serialize`. */
+/**
+ * Serializes values such as Maps and errors as JSON, for command lines, environment variables, and `util.serialize`.
+ */
 import { errorText } from '../../core/errors.ts';
 import type { ValueOptions } from './options.ts';
 import { packCopy } from './pack.ts';

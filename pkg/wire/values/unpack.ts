@@ -1,5 +1,5 @@
 /**
- * Converts untrusted plain data back to rich values. This is the inverse of `packCopy`.
+ * Converts untrusted plain data back to the original values, such as Maps and errors. It's the inverse of `packCopy`.
  *
  * Data without markers is returned as is. Memory is allocated only for the data actually received, never for a size
  * that the sender claims. Only the functions in `FunctionPort` are ever called. Containers are created empty and filled
@@ -15,7 +15,7 @@ import { unpackBigInt, unpackNumber, unpackText } from './primitives.ts';
 import { type UnknownRecord, isArray, setField } from '../../core/json.ts';
 
 /**
- * @param plain Is never modified, and is returned as is if it contains no markers.
+ * @param plain The data to unpack. It's never modified, and it's returned as is if it contains no markers.
  * @throws {LabError} `ERR_BAD_VALUE` if the data is malformed, or `ERR_CODE_REFUSED` for a function that the options
  *   don't allow. Both errors include the path within the plain data.
  */
@@ -51,7 +51,7 @@ interface Shell {
 
 class Unpacker {
   readonly #options: ValueOptions;
-  /** The table's values, set once they've all been created. Containers may not be filled in yet. */
+  /** The shared objects, which `same` markers refer to by index. Containers may not be filled in yet. */
   #table: readonly unknown[] = [];
   #level = 0;
 
