@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // @ts-check
-// Installs the locked dependencies in a clone if they're missing or the lock file has changed. The published package
+// Installs the dependencies in a Git clone if they're missing or the lock file has changed. The published package
 // doesn't contain this file.
 import { spawnSync } from 'node:child_process';
 import {
@@ -29,7 +29,7 @@ const NPM_CI = [
   '--no-audit',
   '--no-fund',
   '--loglevel=error',
-  // By default, npm takes more than a minute to detect that the network is down.
+  // Limit retries, because by default npm takes more than a minute to detect that the network is down.
   '--fetch-retries=1',
   '--fetch-retry-mintimeout=1000',
 ];
@@ -83,8 +83,8 @@ function runNpm(folder) {
 }
 
 /**
- * Compares the installed versions with the lock file. This function keeps no state of its own, so it also recognizes a
- * manual install.
+ * Reports whether the installed versions match the lock file. It reads node_modules directly, so it also recognizes
+ * dependencies that were installed by hand.
  * @param {readonly ('dependencies' | 'devDependencies')[]} sections
  */
 export function isInstalled(sections) {

@@ -1,7 +1,8 @@
 // @ts-check
 // Lets only one process at a time install or build in a clone. The lock is the folder dist/lock, which holds one file
-// that's named after its owner. Renaming a folder to dist/lock succeeds only if dist/lock is missing or empty. A waiter
-// frees an abandoned lock by deleting the owner's file, so it can't free a lock that someone else has just taken.
+// named after the lock's owner. A process takes the lock by renaming a folder to dist/lock, which succeeds only if
+// dist/lock is missing or empty. To break an abandoned lock, a waiting process deletes only the old owner's file. That
+// way, it can't break a lock that another process has just taken.
 import {
   mkdirSync,
   readdirSync,
@@ -29,7 +30,7 @@ const POLL_MS = 100;
  */
 const SILENT_POLLS_MAX = 100;
 
-/** Runs in a thread, because the owner's main thread blocks while it waits for npm. */
+/** The heartbeat script. It runs in a worker thread, because the main thread blocks while it waits for npm. */
 const HEARTBEAT = `const { openSync, writeSync } = require('node:fs');
 const file = openSync(require('node:worker_threads').workerData, 'r+');
 setInterval(() => writeSync(file, '.'), 1000);`;

@@ -14,7 +14,7 @@ const { dirname, join } = require('node:path');
 
 const TOP = dirname(dirname(__filename));
 
-// Both files are in dist/lib so that any build removes them, even a build of a commit that predates stamps.
+// Keep both files in dist/lib so that every build removes them, even a build of an old commit without stamp support.
 const STAMP = join(TOP, 'dist/lib/sources.stamp');
 const DIGEST_CACHE = join(TOP, 'dist/lib/sources.cache');
 
@@ -45,7 +45,7 @@ function scanSources() {
   const addFile = (path) => {
     const stats = statSync(`${TOP}/${path}`, { throwIfNoEntry: false });
     if (stats === undefined || stats.isDirectory()) return;
-    // Tools can set mtime to any value, but every write also changes ctime.
+    // Record ctime as well as mtime, because tools can set mtime to any value but every write changes ctime.
     const { size, mtimeMs, ctimeMs } = stats;
     paths.push(path);
     metadata += `${path} ${size} ${Math.trunc(mtimeMs)} ${Math.trunc(ctimeMs)}\n`;
@@ -54,7 +54,7 @@ function scanSources() {
   /** @param {string} folder */
   const addFolder = (folder) => {
     for (const entry of readdirSync(`${TOP}/${folder}`, { withFileTypes: true })) {
-      // Editors and Finder leave hidden files and backups, which aren't sources.
+      // Skip the hidden files and backups that editors and Finder leave behind.
       if (entry.name.startsWith('.') || entry.name.endsWith('~')) continue;
       (entry.isDirectory() ? addFolder : addFile)(`${folder}/${entry.name}`);
     }
@@ -100,14 +100,14 @@ function isUpToDate() {
 
 /**
  * Marks the build as stale. Call this before a build reads any source.
- * @returns {() => void} a function to call after the build succeeds. It stamps the sources as of the build's start.
+ * @returns {() => void} a function to call after a successful build. It saves the digest taken when the build started.
  */
 function startStamp() {
   rmSync(STAMP, { force: true });
   const sources = scanSources();
   const digest = digestOf(sources);
   return () => {
-    // If a file was edited during the build, we can't tell which version was built, even if the edit was undone.
+    // Skip the stamp if a file changed during the build, even temporarily, because the build may have read the change.
     if (scanSources().metadata === sources.metadata) writeFileSync(STAMP, digest);
   };
 }
@@ -117,7 +117,7 @@ function startStamp() {
  * @param {string} file The built file that the caller needs.
  */
 function ensureBuilt(file) {
-  // A running command passes this variable to its child processes, so that they never rebuild during a run.
+  // A running command sets this variable for its child processes, so that they never rebuild during a run.
   if (process.env['MURMURATION_BUILT'] === TOP) return;
   const update = join(TOP, 'cmd/update.js');
   const isClone = existsSync(update) && existsSync(join(TOP, 'pkg'));

@@ -1,6 +1,6 @@
 // @ts-check
-// Installs and builds for a command that found the build missing or stale (see `stamp.cjs`). The argument is the built
-// file that the command needs. The published package doesn't contain this file.
+// Installs dependencies and rebuilds when a command finds the build missing or stale (see `stamp.cjs`). The argument is
+// the built file that the command needs. The published package doesn't contain this script.
 import { existsSync } from 'node:fs';
 import { installOnce } from './install.js';
 import { exitWithError, UNKNOWN } from './launch.js';
@@ -14,7 +14,7 @@ try {
     const finishStamp = startStamp();
     installOnce(['dependencies']);
     console.error('Building because dist/ is missing or out of date (npm run build)...');
-    // The build imports esbuild, so it can't be loaded before the install.
+    // Load the build script only after installing, because it imports esbuild.
     const { buildProgram } = await import('./build.js');
     await buildProgram();
     finishStamp();

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Nodes leave and rejoin while spreading rumors and monitoring each other. The sweep shows how uptime affects
-# coverage and false removals. Coverage drops with shorter uptimes, but false removals are caused by message loss.
-# To see them, try --set network.loss=0.35 --set membership.suspicionMs=50
+# Nodes leave and rejoin while spreading rumors and monitoring each other. The sweep shows that shorter uptimes reduce
+# how many nodes a rumor reaches. Live nodes are wrongly removed from the membership list because of message loss,
+# not churn. To see such false removals, try --set network.loss=0.35 --set membership.suspicionMs=50
 experiment: gossip
 engine: sim
 nodes: { count: 12 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Every node is set to crash after its first message, but only two actually do. Crashes are planned before
-# the run and are limited to f nodes.
+# Every node is set to crash after its first message, but only two actually do, because Murmuration plans the
+# crashes before the run and limits them to f nodes.
 #
 # Try: --set agreement.f=3                       exactly three nodes crash
 #      --set 'faults.plan=[{node: n4, afterSends: 2}]'   only n4 crashes, after its second message

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Sixteen nodes exchange 240 messages per round, and up to five of them crash. Crashes are planned before
-# the run, so there are never more than five.
+# Sixteen nodes exchange 240 messages per round, and up to five of them crash. Murmuration plans the crashes before
+# the run and limits them to f nodes.
 #
 # Try: --set agreement.f=7                       the maximum for 16 nodes; the spread shrinks only to 1/2 per round
 #      --set agreement.f=8                       rejected because the model requires n > 2f

@@ -2,12 +2,12 @@
 #
 # Uses the eleven price quotes from price-oracle.yaml, but with unbounded message delays. To tolerate three
 # Byzantine nodes, async-byzantine would need 16 nodes, and async-witness would send many more messages. Delphi
-# needs only 11 nodes and two communication steps per round, because nodes agree on how close they are to a set
-# of checkpoints. The trade-off is that a decision can fall outside the range of honest quotes, by up to rho0 or
-# their spread, whichever is larger. The `validity` check allows for this.
+# needs only 11 nodes and two communication steps per round, because nodes agree on how close their values are to fixed
+# reference values (checkpoints). The trade-off is that a decision can fall outside the range of honest quotes, by up to
+# rho0 or the spread of those quotes, whichever is larger. The `validity` check allows for this.
 #
 # Try: --set faults.liars.strategy=extreme       checkpoints that no honest node supports are ignored
-#      --set agreement.delphi.rho0=0.5           adds two levels and one round
+#      --set agreement.delphi.rho0=0.5           adds two levels of checkpoints and one round
 #      --set agreement.f=4                       rejected because the model requires n > 3f
 experiment: agreement
 nodes:

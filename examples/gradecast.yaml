@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Agreement using gradecast (Ben-Or, Dolev, and Hoch 2010). If a node sends conflicting values, the other nodes detect
-# it and ignore it from then on. Three of ten nodes use the worst-case Byzantine strategy, which works only once. The
+# Agreement using gradecast (Ben-Or, Dolev, and Hoch 2010). A node that sends conflicting values is detected and
+# ignored from then on. Three of ten nodes use the worst-case Byzantine strategy, which therefore works only once. The
 # first round shrinks the spread to f / (n - 2f), matching the proven bound, and the second shrinks it to 0.
 #   node cmd/run.js --config examples/gradecast.yaml
 # Try: --set agreement.arithmetic=rational   use exact fractions

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Agreement on an incomplete graph. Four core nodes are connected to every other node, and one of them is Byzantine.
-# With w-msr, a node discards the highest value above its own and the lowest value below it. If the core has 2f + 1
+# Agreement on an incomplete graph. Four core nodes are connected to every other node, and one core node is Byzantine.
+# With w-msr, a node discards the highest value above its own and the lowest value below its own. If the core has 2f + 1
 # nodes, f Byzantine nodes can't prevent convergence. Murmuration checks the graph before the run.
 #
 #   node cmd/run.js --config examples/graph.yaml

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Infect-and-die is the simplest gossip protocol. When a node first receives a rumor, it forwards it to three
-# peers and never sends it again. Occasionally a rumor misses a node, and the protocol doesn't detect it. The
+# Infect-and-die is the simplest gossip protocol. When a node first receives a rumor, it forwards the rumor to three
+# peers and never sends it again. Occasionally a rumor misses a node, and the protocol doesn't detect the miss. The
 # results compare the observed miss rate with the exact probability.
 #
 #   node cmd/run.js --config examples/infect-and-die.yaml

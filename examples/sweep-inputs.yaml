@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# Does the number of rounds needed for agreement change when some nodes start with the same input? Does it
-# change with the node count? Every run uses f = 1, epsilon 0.001, delays of 1 to 5 ms, and a 3% chance of
-# crashing after each send.
+# Measures whether the number of rounds needed for agreement depends on the node count, or on how many nodes start
+# with the same input. Every run uses f = 1, epsilon 0.001, delays of 1 to 5 ms, and a 3% chance of crashing after
+# each send.
 #
 # Inputs always range from 0 to 1. They're evenly spaced, split into two groups, or all equal except for one.
 #

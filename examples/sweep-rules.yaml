@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# With one Byzantine node, what does it cost to tolerate two, and which rule converges fastest? Each combination of
-# node count, fault limit (f), and rule runs 20 times. report.html has a panel for each value of f.
+# Measures which rule converges fastest with one Byzantine node, and the cost of raising the fault limit (f) to 2.
+# Each combination of node count, f, and rule runs 20 times. report.html has a panel for each value of f.
 #
 # Then: node cmd/murmuration.js report runs/latest --to svg      # export the figures, for example for a paper
 name: sweep-rules

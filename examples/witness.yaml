@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
 # Asynchronous Byzantine agreement with n > 3f, using reliable broadcast and witnesses (Abraham, Amit, and
-# Dolev 2004). Without reliable broadcast, it would require n > 5f. Two of the seven nodes send one value to
+# Dolev 2004). Without reliable broadcast, agreement would require n > 5f. Two of the seven nodes send one value to
 # half of their peers and a different value to the rest, but reliable broadcast ensures that all honest nodes
 # use the same value.
 #   node cmd/run.js --config examples/witness.yaml

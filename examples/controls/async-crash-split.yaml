@@ -5,8 +5,8 @@
 #
 #   node cmd/sim.js --config examples/controls/async-crash-split.yaml --check epsilon-agreement
 #
-# Nodes decide when to stop based on their own estimates (`stop: local`), because otherwise none would decide.
-# That requires n > 3f, so the results report that condition. To test only n > 2f, see async-crash-half.yaml.
+# This example sets `stop: local`, because otherwise no node would decide. Local stopping requires n > 3f, so the
+# results report that bound as violated. To test only n > 2f, see async-crash-half.yaml.
 #
 # A node that hears from both halves can't decide and gives up. In most runs, that's the only failure.
 name: async-crash-split

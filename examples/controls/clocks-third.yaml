@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
 # Must fail: with n = 3f, one faulty clock can keep two correct clocks apart. It reports a later time to the clock
-# that's ahead and an earlier time to the other, so each one sees itself as the median and never adjusts.
+# that's ahead and an earlier time to the one that's behind. Each correct clock is then the median and never adjusts.
 #
 #   node cmd/run.js --config examples/controls/clocks-third.yaml
 #   node cmd/run.js --config examples/controls/clocks-third.yaml --set nodes.count=4 --set 'clocks.offsetsMs=[100, 0, 50, 50]'

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Must fail: the graph has two cliques, and each node is linked to one node in the other clique. Every node has four
-# neighbors, but one Byzantine node still keeps the cliques apart, because the value from the other is always discarded.
+# Must fail: the graph has two cliques, and each node has four neighbors, including one in the other clique. One
+# Byzantine node can keep the cliques apart, because each node always discards the value from the other clique.
 #
 #   node cmd/sim.js --config examples/controls/two-cliques.yaml --runs 10
 name: two-cliques

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
 # Compares W-MSR with plain Metropolis averaging while one Byzantine node keeps sending the value 2.
-# W-MSR discards that value. Metropolis weights follow it out of the range of the inputs, so those runs fail.
+# W-MSR discards that value. Metropolis averaging is pulled out of the range of the inputs, so those runs fail.
 experiment: agreement
 engine: sim
 seed: 1

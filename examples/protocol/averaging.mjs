@@ -1,4 +1,4 @@
-// Averaging on a ring. Each node splits the difference with its successor, which preserves the sum of the values.
+// Averaging on a ring. Each node averages its value with its successor's, which preserves the sum of all values.
 /** @satisfies {import('murmuration/protocol').Protocol<{ value: number, round: number }, { kind: string, value: number }>} */
 export default {
   state: ({ input }) => ({ value: input, round: 0 }),

@@ -84,7 +84,7 @@ function goOn(node: Self): void {
     state.decided = true;
     node.decide(most);
   }
-  const isProposed = count(most) > f; // At least one honest node proposed it.
+  const isProposed = count(most) > f; // More than f proposals must include one from an honest node.
   delete state.heard[`${state.round}/1`];
   delete state.heard[`${state.round}/2`];
   state.round += 1;

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Six nodes use coin flips to agree on 0 or 1. One is Byzantine and acts as a different honest node toward each half
+# Six nodes use coin flips to agree on 0 or 1. One is Byzantine and equivocates, behaving differently toward each half
 # of its peers. The honest nodes never decide different values, and the decision is always an honest node's input.
 #
 #   node cmd/run.js --config examples/protocol/ben-or.yaml

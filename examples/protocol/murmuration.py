@@ -83,7 +83,7 @@ class Node:
         self._effects.append({"emit": name, "data": _shown(data)})
 
     def time_of_day(self):
-        """Like self.now, but jumps when a `clock` fault is injected."""
+        """Returns the wall-clock time. Unlike self.now, it jumps when a `clock` fault is injected."""
         return self._date
 
     def state(self):

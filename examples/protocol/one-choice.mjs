@@ -1,5 +1,5 @@
-// The safety property of any single-decree protocol, in any language: every client is told the same choice. To use
-// these checks, set `protocol.checks` to this file.
+// Checks that every client learns the same chosen value, which is the safety property of single-decree consensus. To
+// use these checks with a protocol in any language, set `protocol.checks` to this file.
 /** @type {Pick<import('murmuration/protocol').Protocol, 'checks' | 'sometimes'>} */
 export default {
   checks: {

@@ -1,6 +1,6 @@
-// PBFT (Castro and Liskov 1999). Nodes execute requests in the same order, even if some are Byzantine. The leader gives
-// each request a sequence number (`place`). More than two thirds of the nodes must prepare the request before any node
-// commits it, and the same number must commit it before any node executes it. A leader that's too slow is replaced.
+// PBFT (Castro and Liskov 1999). Nodes execute requests in the same order, even if some nodes are Byzantine. The leader
+// gives each request a sequence number (`place`). A request is committed only after more than two thirds of the nodes
+// prepare it, and executed only after more than two thirds commit it. A leader that's too slow is replaced.
 //
 // Signatures are omitted, so we assume that a Byzantine node can equivocate but can't forge other nodes' messages.
 // There are no checkpoints, so a node doesn't catch up after a long partition. Use `settings.bug` to inject a bug.
@@ -42,7 +42,7 @@ export default {
       begin(node, view, changes);
   },
 
-  // The current leader (or the incoming one, during a view change) timed out.
+  // Move to the next view, because the current leader (or the incoming one, during a view change) timed out.
   timer(node) {
     leave(node, node.state.view + 1);
   },
@@ -143,7 +143,7 @@ function change(node, view, certificates, from) {
   const changes = (state.changes[view] ??= {});
   changes[from] = certificates;
   const left = Object.keys(changes).length;
-  // More than f nodes want a view change, so at least one of them is honest. Join them.
+  // Join the view change once more than f nodes have requested it, because at least one of them must be honest.
   if (view > state.view && left > f) return leave(node, view);
   if (node.self !== leaderOf(node, view) || view !== state.view || !state.isChanging) return;
   if (left < quorum(node)) return;
@@ -151,7 +151,7 @@ function change(node, view, certificates, from) {
   begin(node, view, changes);
 }
 
-/** Starts a view. Requests that may have been executed keep their sequence numbers. The newest certificate wins. */
+/** Starts a view. Each sequence number keeps the request from its newest certificate, in case it was executed. */
 function begin(node, view, changes) {
   const { state, settings } = node;
   Object.assign(state, { view, isChanging: false });

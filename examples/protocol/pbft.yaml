@@ -1,5 +1,5 @@
-# Four nodes execute requests in the same order. One is Byzantine and acts as a different honest node toward each half
-# of its peers.
+# Four nodes execute requests in the same order. One node is Byzantine and equivocates, behaving differently toward each
+# half of its peers.
 #
 #   node cmd/run.js --config examples/protocol/pbft.yaml --engine sim
 #   node cmd/sim.js --config examples/protocol/pbft.yaml --runs 300
@@ -10,7 +10,7 @@
 experiment: protocol
 protocol:
   file: ./pbft.mjs
-  watch: [view, executed] # the invariant doesn't need the votes
+  watch: [view, executed] # the state fields that the invariant can read; it doesn't need the votes
   settings: { patienceMs: 150 } # how long the leader has to handle a request
   f: 1
   forMs: 3000

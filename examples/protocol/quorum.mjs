@@ -1,4 +1,4 @@
-// Measures how many milliseconds a node waits for a majority (including itself), the minimum latency of a safe write.
+// Measures how many ms a node waits to hear from a majority, including itself. A quorum write takes at least this long.
 /** @type {import('murmuration/protocol').Protocol} */
 export default {
   state: (node) => ({ since: node.now, answers: 1 }),

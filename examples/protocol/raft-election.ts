@@ -66,7 +66,7 @@ export default {
   },
 } satisfies Protocol<State, Message, Settings>;
 
-/** Starts a term or votes in it. The term and vote are saved before the vote is sent, so a node can't vote twice. */
+/** Starts a term or records a vote. Saves both before the vote is sent, so a restarted node can't vote twice. */
 function enter(node: Self, term: number, votedFor: string | null): void {
   Object.assign(node.state, { role: 'follower', term, votedFor, votes: [] });
   node.save({ term, votedFor });

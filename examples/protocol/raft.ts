@@ -1,4 +1,4 @@
-// Raft (Ongaro and Ousterhout 2014). Nodes agree on a log of requests, and each node applies it to its own store.
+// Raft (Ongaro and Ousterhout 2014). Nodes agree on a log of requests, and each node applies the log to its own store.
 // The leader, elected as in raft-election.ts, appends requests to its log and replicates them. An entry is committed
 // once a majority has it, which means that every later leader has it too. Use `settings.bug` to inject a bug.
 import type { Node, Protocol, Request } from 'murmuration/protocol';
@@ -61,7 +61,7 @@ export default {
 
   request(node, request) {
     const { state, settings } = node;
-    // A partitioned leader might not have the latest value.
+    // Injected bug: serve reads from local state, even though a partitioned leader might not have the latest value.
     if (settings.bug === 'stale read' && state.role === 'leader' && request.name === 'read')
       return node.answer(request, state.values[request.args.key] ?? null);
     state.waiting[request.id] = request;
@@ -146,7 +146,7 @@ function isQuorum({ ids, settings }: Self, count: number): boolean {
   return count > ids.length / 2 - (settings.bug === 'quorum' ? 1 : 0);
 }
 
-/** Starts a term or votes in it. */
+/** Becomes a follower in `term`, and records which node this node voted for, if any. */
 function enter(node: Self, term: number, votedFor: string | null): void {
   const isNew = term > node.state.term;
   Object.assign(node.state, { role: 'follower', term, votedFor, votes: [] });

@@ -9,7 +9,7 @@
 
 /** @satisfies {import('murmuration/protocol').Protocol<State, Message, Settings, number>} */
 export default {
-  // A node's initial state. Use plain data, which is shown in the results.
+  // Returns a node's initial state. Use plain data, because the state is shown in the results.
   state: ({ input }) => ({ round: 0, value: input, heard: {} }),
 
   start(node) {

@@ -8,7 +8,7 @@ type Message = { round: number; value: number };
 type Settings = { rounds: number; within: number };
 
 export default {
-  // A node's initial state. Use plain data, which is shown in the results.
+  // Returns a node's initial state. Use plain data, because the state is shown in the results.
   state: ({ input }) => ({ round: 0, value: input, heard: {} }),
 
   start(node) {

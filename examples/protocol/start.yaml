@@ -6,7 +6,7 @@ protocol:
   file: ./start.mjs
   settings: { rounds: 20, within: 0.01 } # available to the protocol as node.settings
   f: 2 # maximum number of nodes that can crash
-nodes: { count: 5, inputs: { uniform: { min: 0, max: 1 } } } # each node gets one as node.input
+nodes: { count: 5, inputs: { uniform: { min: 0, max: 1 } } } # each node gets a random number as node.input
 network:
   delayMs: { min: 1, max: 20 } # each message gets a random delay in this range
   ordered: true # messages on each link arrive in order, as they do over TCP

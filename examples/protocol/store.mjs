@@ -38,7 +38,7 @@ function keep(node, key, entry) {
 function store(node, operation) {
   const { id, key, write, newest } = operation;
   if (write !== undefined) {
-    // Two writes from the same node must have different timestamps (`turn`).
+    // Use a timestamp (`turn`) above this node's last one, so that two of its writes never share a timestamp.
     const turn = Math.max(newest.turn, node.state.last) + 1;
     node.state.last = turn;
     operation.newest = { turn, by: node.self, value: write };

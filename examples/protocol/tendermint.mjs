@@ -1,7 +1,7 @@
-// Tendermint (Buchman, Kwon, and Milosevic 2018). Nodes decide on one proposal, even if some are Byzantine. The
-// proposer rotates every round. More than two thirds of the nodes must prevote for a value before any node precommits
-// it, and the same number must precommit it before any node decides. A node that precommits a value is locked on it,
-// and prevotes for a different value only if more than two thirds of the nodes have done so since it locked.
+// Tendermint (Buchman, Kwon, and Milosevic 2018). Nodes decide on one proposal, even if some nodes are Byzantine. The
+// proposer rotates every round. A node precommits a value once a quorum (more than two thirds of the nodes) prevotes
+// for it, and decides once a quorum precommits it. Precommitting also locks the node on that value. A locked node
+// prevotes for a different value only if a quorum has prevoted for that value since the node locked.
 // Use `settings.bug` to inject a bug.
 /** @type {import('murmuration/protocol').Protocol} */
 export default {
@@ -65,7 +65,7 @@ const proposerOf = ({ ids }, round) => ids[round % ids.length];
 
 const votesFor = ({ state }, kind, round) => (state.votes[`${kind} ${round}`] ??= {});
 
-/** Any two quorums share an honest node. If `value` is undefined, votes for any value count toward the quorum. */
+/** Whether enough nodes voted for `value` (or for anything, if it's undefined). Two quorums share an honest node. */
 function isQuorum({ ids, f }, votes, value) {
   const all = Object.values(votes);
   return all.filter((one) => value === undefined || one === value).length > (ids.length + f) / 2;

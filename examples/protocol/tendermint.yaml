@@ -1,4 +1,4 @@
-# Four nodes decide on one value. One is Byzantine and acts as a different honest node toward each half of its peers.
+# Four nodes decide on one value. One is Byzantine and equivocates, behaving differently toward each half of its peers.
 #
 #   node cmd/run.js --config examples/protocol/tendermint.yaml --engine sim
 #   node cmd/sim.js --config examples/protocol/tendermint.yaml --runs 300

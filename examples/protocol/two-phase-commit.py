@@ -1,5 +1,5 @@
 """Two-phase commit (Gray 1978). Either all nodes commit or none do. The first node collects the votes and commits if
-they're all yes. Each input line is a JSON event, and each output line lists its effects, so log to stderr."""
+they're all yes. The program reads JSON events from stdin and writes their effects to stdout, so log to stderr."""
 import json, sys
 
 

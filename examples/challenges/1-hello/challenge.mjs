@@ -1,6 +1,6 @@
 const fiveTimes = (next) => Array.from({ length: 5 }, next);
 
-/** Whether a node named by the failed check divided the sum of all inputs by something other than five. */
+/** Whether a node that failed the check divided the sum of all inputs by something other than five. */
 function hasWrongDivisor({ nodes }) {
   const sum = nodes.reduce((total, { input }) => total + input, 0);
   return nodes.some(
@@ -22,7 +22,7 @@ export default {
     network: { delayMs: { min: 1, max: draw.number(5, 20) } },
   }),
   worlds: {
-    // A narrow range makes zeros and equal inputs likely.
+    // Sometimes use a narrow range of inputs, to make zeros and equal inputs likely.
     'no node fails': (draw) =>
       draw.number(1, 3) === 1 ? { nodes: { inputs: fiveTimes(() => draw.number(0, 3)) } } : {},
     'messages take up to 30 s': (draw) => ({

@@ -1,16 +1,16 @@
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** Returns five numbers at most 4 apart. Some sets straddle a point where the sign or the number of digits changes. */
+/** Returns five numbers at most 4 apart. Their signs or digit counts sometimes differ, to catch string sorting. */
 function inputs(draw) {
   const low = draw.pick([draw.number(-1000, 1000, 0.01), draw.pick([-102, -2, 8, 98])]);
   const inner = [1, 2, 3].map((i) => draw.number(low + i - 0.4, low + i + 0.4, 0.01));
   return draw.shuffle([low, ...inner, draw.number(low + 3.6, low + 4, 0.01)]);
 }
 
-/** Small integers, so that zeros and equal inputs are likely. */
+/** Returns small integers, so that zeros and equal inputs are likely. */
 const smallInputs = (draw) => IDS.map(() => draw.number(0, 3));
 
-/** One node crashes, either before it sends anything or partway through its messages. */
+/** Returns a fault that crashes one node, either at startup or after it has sent some messages. */
 function crash(draw) {
   const node = draw.pick(IDS);
   return draw.number(1, 4) === 1

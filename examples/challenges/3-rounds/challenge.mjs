@@ -7,7 +7,7 @@ function inputs(draw) {
   return draw.shuffle([low, ...inner, draw.number(low + 3.6, low + 4, 0.01)]);
 }
 
-/** The task says "at most 4 apart", which includes inputs that are equal or very close together. */
+/** Returns inputs that are equal or very close together, which the task's "at most 4 apart" also allows. */
 function closeInputs(draw) {
   const [low, apart] = [
     draw.pick([0, draw.number(-1000, 1000, 0.0001)]),
@@ -17,8 +17,8 @@ function closeInputs(draw) {
 }
 
 /**
- * Splits the nodes into two distant regions, so that one region's three nodes rarely hear from the other two in time.
- * With purely random delays, the values could converge by luck.
+ * Splits the nodes into two distant regions of three and two nodes, so that messages between regions usually arrive
+ * late. With purely random delays, the values could converge by luck.
  */
 function twoRegions(draw, low, high) {
   const sides = draw.shuffle([0, 1, 0, 1, 0]);
@@ -30,7 +30,7 @@ function twoRegions(draw, low, high) {
   };
 }
 
-/** One node crashes, either before it sends anything or partway through its messages. */
+/** Returns a fault that crashes one node, either at startup or after it has sent some messages. */
 function crash(draw) {
   const node = draw.pick(IDS);
   return draw.number(1, 4) === 1
@@ -47,7 +47,7 @@ const slowDelay = (draw) =>
 
 /**
  * Delays all messages to and from one node by up to 30 s, and extends the run to allow for that. The other nodes agree
- * without the slow node. Its input is 4 away from theirs, so it needs the maximum number of rounds to catch up.
+ * without the slow node. The slow node's input differs from theirs by 4, so it takes the most rounds to catch up.
  */
 function slowNode(draw, low, high) {
   const [slow, [ms, jitter]] = [draw.number(0, 4), slowDelay(draw)];

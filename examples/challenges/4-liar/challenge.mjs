@@ -4,8 +4,8 @@ const LIAR = { file: './liar.mjs' };
 const liar = (draw, strategy) => ({ liars: { nodes: [draw.pick(IDS)], strategy } });
 
 /**
- * Picks an input that's far from any round counter, so that the Byzantine node can tell the two apart in a message.
- * The input is often near a point where the number of digits changes.
+ * Picks an input that's far from any round number, so that the Byzantine node can distinguish values from round numbers
+ * in a message. The input is often close to a power of ten, which exposes programs that sort numbers as strings.
  */
 const somewhere = (draw) =>
   draw.pick([
@@ -17,7 +17,7 @@ const plus = (low) => (step) => low + step;
 
 /**
  * Splits the honest nodes into two groups with a slow link between them. The Byzantine node is close to both groups, so
- * it can send each group values that keep them apart.
+ * it can send each group different values to stop the groups from converging.
  */
 function twoCamps(draw) {
   const [between, middle, ms] = [draw.pick(IDS), somewhere(draw), draw.number(30, 60)];
@@ -46,7 +46,7 @@ function slowNode(draw) {
   };
 }
 
-/** One node crashes, either before it sends anything or partway through its messages. */
+/** Returns a fault that crashes one node, either at startup or after it has sent some messages. */
 function crash(draw) {
   const node = draw.pick(IDS);
   return draw.number(1, 4) === 1
@@ -54,7 +54,7 @@ function crash(draw) {
     : { plan: [{ node, afterSends: draw.number(1, draw.pick([5, 50])) }] };
 }
 
-/** Returns the honest nodes named by the failed check, and the Byzantine node if the run has one. */
+/** Returns the honest nodes that failed the check, and the Byzantine node if the run has one. */
 function rolesIn({ nodes }) {
   return {
     named: nodes.filter(({ isNamed, fate }) => isNamed && fate !== 'byzantine'),

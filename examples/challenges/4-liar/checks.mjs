@@ -36,7 +36,7 @@ export default {
   },
 };
 
-/** A Python node can also keep its value in `self.state`. */
+/** Returns a node's current value. Also looks one level deeper, because a Python node may keep it in `self.state`. */
 const valueIn = (state) => state?.value ?? state?.state?.value;
 
 /** Whether a value is in the range, allowing for rounding errors. */

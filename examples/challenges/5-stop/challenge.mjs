@@ -1,8 +1,8 @@
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /**
- * Splits the nodes into two distant regions, so that one region's three nodes rarely hear from the other two in time.
- * With purely random delays, the values could converge by luck.
+ * Splits the nodes into two distant regions of three and two nodes, so that messages between regions usually arrive
+ * late. With purely random delays, the values could converge by luck.
  */
 function twoRegions(draw, low, high) {
   const sides = draw.shuffle([0, 1, 0, 1, 0]);
@@ -14,7 +14,7 @@ function twoRegions(draw, low, high) {
   };
 }
 
-/** One node crashes, either before it sends anything or partway through its messages. */
+/** Returns a fault that crashes one node, either at startup or after it has sent some messages. */
 function crash(draw) {
   const node = draw.pick(IDS);
   return draw.number(1, 4) === 1
@@ -102,7 +102,7 @@ export default {
   hints: {
     'nodes stop early when the inputs are close': [
       'Two rounds are enough when the inputs are this close. How could a node figure that out?',
-      'After round 0, take the spread that the node saw, and count how many times you have to divide that spread by 4 to reach 0.01.',
+      'After round 0, take the spread of the values that the node received. How many times do you have to divide it by 4 to reach 0.01?',
     ],
     'decisions lie within the inputs': [
       {

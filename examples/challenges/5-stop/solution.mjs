@@ -1,5 +1,5 @@
-// After round 0, a node knows how many rounds it needs. When it finishes them, it announces its final value, which the
-// other nodes reuse in later rounds.
+// After round 0, each node calculates how many rounds it needs. After its last round, the node announces its final
+// value, which the other nodes reuse in their remaining rounds.
 const LEFT = 1 / 4; // The fraction of the spread left after a round, since any two nodes share 3 of their 4 values.
 
 export default {
@@ -26,7 +26,7 @@ function hear(node, round, value, from) {
   (node.state.heard[round] ??= {})[from] = value;
 }
 
-/** Returns the values received for this round, plus the final values of the nodes that stopped before it. */
+/** Returns the values received for this round, plus the final values of the nodes that stopped in earlier rounds. */
 function valuesOf({ heard, last, round }) {
   const stopped = Object.entries(last).filter(([, left]) => left.round < round);
   const values = {

@@ -1,5 +1,5 @@
-# After round 0, a node knows how many rounds it needs. When it finishes them, it announces its final value, which the
-# other nodes reuse in later rounds.
+# After round 0, each node calculates how many rounds it needs. After its last round, the node announces its final
+# value, which the other nodes reuse in their remaining rounds.
 from math import ceil, log
 
 from murmuration import Node, run
@@ -26,7 +26,7 @@ class Mine(Node):
         self.heard.setdefault(round, {})[sender] = value
 
     def values_of(self):
-        """Returns the values received for this round, plus the final values of the nodes that stopped before it."""
+        """Returns the values received for this round, plus the final values of nodes that stopped in earlier rounds."""
         stopped = {id: last["value"] for id, last in self.last.items() if last["round"] < self.round}
         return sorted({**self.heard.get(self.round, {}), **stopped}.values())
 

@@ -1,4 +1,4 @@
-/** In some runs, every message takes the full 20 ms that the task allows. */
+/** Picks the message delay. In some runs, every message takes the full 20 ms that the task allows. */
 const delay = (draw) => (draw.number(1, 4) === 1 ? 20 : { min: 1, max: draw.number(5, 20) });
 
 export default {
@@ -20,7 +20,7 @@ export default {
     'one message in ten is lost': {},
     'the same, and one node dies while it sends': (draw) => {
       const node = draw.pick(['n1', `n${draw.number(1, 8)}`]);
-      // If n1 never got the text, there would be nothing to check.
+      // Never crash n1 at startup, because it wouldn't receive the text and there would be nothing to check.
       if (node !== 'n1' && draw.pick([true, false]))
         return { faults: { schedule: [{ fault: 'crash', nodes: [node], atMs: 0 }] } };
       return { faults: { plan: [{ node, afterSends: draw.number(1, 20) }] } };
@@ -36,7 +36,7 @@ export default {
         ],
       },
       'Did the text reach the nodes that never decided? If not, which node could have sent it to them?',
-      'Once a node has the text, it should keep telling the other nodes until it knows that they have the text too. To set a timer, call after().',
+      'Once a node has the text, it should keep announcing that until every other node has the text too. To set a timer, call after().',
     ],
     'the text is not sent too often': [
       'Which messages account for most of the bytes? Is the text ever sent to a node that already has it?',

@@ -1,9 +1,9 @@
 const IDS = ['n1', 'n2', 'n3', 'n4'];
 
-/** In some runs, every message takes the full 20 ms that the task allows. */
+/** Picks the message delay. In some runs, every message takes the full 20 ms that the task allows. */
 const delay = (draw) => (draw.number(1, 4) === 1 ? 20 : { min: 1, max: draw.number(5, 20) });
 
-/** "At any time" includes the very start, the first few heartbeats, and long after the nodes have settled down. */
+/** Picks a time for a fault: at startup, during the first few heartbeats, or long after the nodes have stabilized. */
 function anyTime(draw) {
   const [min, max] = draw.pick([
     [0, 0],
@@ -26,7 +26,7 @@ function cut(draw) {
 /** Extends the run past the last fault, so that the nodes have time to react to it. */
 function withFaults(...schedule) {
   const forMs = Math.max(...schedule.map(({ atMs }) => atMs)) + 1500;
-  // Scale the message limit with the length of the run, so that it allows the same heartbeat rate.
+  // Scale the message limit with the run's length, so that nodes can send heartbeats at the same rate in a longer run.
   return { faults: { schedule }, protocol: { forMs, sendsMax: Math.max(5000, 2 * forMs) } };
 }
 

@@ -29,7 +29,7 @@ export function selectedCount(m: number, k: number): number {
   return k === 0 ? m : Math.floor((m - 1) / k) + 1;
 }
 
-/** Returns the largest product of `count` integers that add up to `sum`. The best integers differ by at most 1. */
+/** Returns the largest product of `count` integers that add up to `sum`, by splitting `sum` as evenly as possible. */
 export function largestProduct(sum: number, count: number): bigint {
   const [less, more] = [Math.floor(sum / count), sum % count];
   return BigInt(less + 1) ** BigInt(more) * BigInt(less) ** BigInt(count - more);

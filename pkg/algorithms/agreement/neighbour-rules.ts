@@ -42,7 +42,7 @@ export const NEIGHBOUR_RULES: Readonly<Record<NeighbourRuleName, NeighbourRule>>
     name: 'iabc',
     summary:
       "the mean of the node's own value and its neighbors' values, dropping the neighbors' f lowest and f highest",
-    // If the graph violates the IABC condition, a node might receive 2f values or fewer. The node then drops them all.
+    // Limit the trim to half the list, because a node in a poorly connected graph may receive 2f values or fewer.
     keep: (_, __, others, f) => reduce(others, Math.min(f, Math.ceil(others.length / 2))),
   },
 });

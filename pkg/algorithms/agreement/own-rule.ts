@@ -32,10 +32,10 @@ export type OwnRule = (values: readonly number[], context: RuleContext) => numbe
 /**
  * Computes the next value using a custom rule. If rounding error alone puts the result outside the range of the
  * averaged values, we clamp the result to that range. For example, with doubles, the mean of 0.1, 0.1, and 0.1 is
- * greater than 0.1. The arguments and the result are never -0, because the sign would otherwise depend on the order of
- * 0 and -0, which compare as equal.
+ * greater than 0.1. We convert -0 to 0 in the arguments and the result. Otherwise, the result's sign would depend on
+ * the order of 0 and -0, which compare as equal.
  *
- * @param arithmetic Must be `float`, whose values are also numbers in JSON.
+ * @param arithmetic Must be `float`, because the rule receives each value in its JSON form and expects a number.
  */
 export function applyCustomRule<V>(
   { toJson, parse }: Arithmetic<V>,
@@ -48,7 +48,7 @@ export function applyCustomRule<V>(
   const { own, heard, ...sizes } = context;
   const known = { own: numberOf(own), heard: heard.map(numberOf) };
   const result = rule(values, { ...sizes, ...known, self: '', neighbours: {} });
-  // We don't know which list the rule averaged, so we try `values`, `values` plus `own`, and everything received.
+  // The rule may have averaged `values`, `values` plus `own`, or everything received, so try each of these ranges.
   const [clamped = result] = [values, [...values, known.own], known.heard].flatMap((used) => {
     const [low, high] = [Math.min(...used), Math.max(...used)];
     const isNear = distanceOutside(result, low, high) <= roundingError(used.length, low, high);

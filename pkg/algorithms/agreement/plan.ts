@@ -27,7 +27,7 @@ export type RuleName = BuiltInRule | 'own';
 /** How a run stops: on the master's command, after a fixed number of rounds, or after a locally estimated number. */
 export type StopKind = 'master' | 'rounds' | 'local';
 
-/** Each model is described in the `models` folder. */
+/** The names of all models. Their descriptions are in the `models` folder. */
 export const MODELS = [
   'sync-crash',
   'async-crash',
@@ -98,8 +98,8 @@ export interface AgreementPlan {
   /** The nodes that each node sends to. If absent, the graph is complete. */
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
   /**
-   * For an incomplete graph that tolerates f Byzantine nodes, the number of rounds it takes one group of honest nodes
-   * to propagate to the other, for any split into two groups (see `algorithms/topology/propagation.ts`).
+   * For an incomplete graph that tolerates f Byzantine nodes: if the honest nodes are split into any two groups, one
+   * group influences all of the other within this many rounds (see `algorithms/topology/propagation.ts`).
    */
   readonly propagation?: number;
   /**
@@ -107,7 +107,7 @@ export interface AgreementPlan {
    * remaining weight goes to the node's own value. If absent, all weights are equal.
    */
   readonly weights?: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** If set, f applies to each honest node's in-neighbors, rather than to the whole network. */
+  /** If set, f limits the faults among each honest node's in-neighbors, rather than in the whole network. */
   readonly fPer?: 'neighbourhood';
   /** Each node's initial value, keyed by ID. */
   readonly inputs: Readonly<Record<string, ValueJson>>;
@@ -147,7 +147,7 @@ export interface AgreementPlan {
   readonly outsideModel?: string;
 }
 
-/** Determines which nodes exchange values: either all nodes, or only neighbors in the plan's graph. */
+/** The fields of a plan that determine which nodes exchange values. */
 type PlanTopology = Pick<AgreementPlan, 'ids' | 'speaksTo'>;
 
 /** Returns the nodes that `self` sends its values to. */

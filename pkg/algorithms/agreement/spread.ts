@@ -35,8 +35,8 @@ export function exactReader(name: ArithmeticName): (json: unknown) => Rational |
 }
 
 /**
- * Converts a value from a validated experiment or plan to the exact fraction that the nodes compute with. Values keep
- * their original form in experiments and plans, because experiments and plans are stored in traces and results.
+ * Converts a value from a validated experiment or plan to the exact fraction that the nodes compute with. Experiments
+ * and plans keep values in JSON form, because they're stored in traces and results.
  */
 export function exactValue(
   arithmetic: ArithmeticName,

@@ -43,7 +43,7 @@ export interface RoundBound {
   readonly errorMs: number;
   /** The maximum skew between two correct clocks, measured while the leading clock goes from T^r to T^(r+1). */
   readonly skewMs: number;
-  /** The most that a round's real duration can differ from the period. Applies to both the first and last clocks. */
+  /** The most that a round's real duration can differ from the period, for both the leading and trailing clocks. */
   readonly rateMs: number;
 }
 
@@ -115,7 +115,7 @@ function contractionFactor({ f }: ClockSetting): number {
   return f === 0 ? 0 : 1 / 2;
 }
 
-/** Returns beta for round 0. At startup, the leading clock reads one period less than T^0. */
+/** Returns beta for round 0, which the leading clock reaches one period after startup. */
 function initialBeta({ spreadMs, periodMs, drift }: ClockSetting): number {
   return (spreadMs + periodMs) / (1 - drift) - periodMs / (1 + drift);
 }

@@ -25,7 +25,7 @@ import { reduce } from '../agreement/multiset.ts';
 import { tryParse, messages, type TypeOf, asInteger } from '../../wire/schema.ts';
 import type { ClockFact } from '../agreement/facts.ts';
 
-/** The first timer fires when the clock reads T^r, and the second fires after the wait W. */
+/** `ROUND_TIMER` fires at the start of a round, and `ADJUST_TIMER` fires after the wait for the peers' messages. */
 const [ROUND_TIMER, ADJUST_TIMER] = ['round', 'adjust'];
 
 export class ClockNode implements Process<ClockMessage> {
@@ -147,7 +147,7 @@ export function faultTolerantMidpoint(estimates: readonly number[], f: number): 
   return (lowest + highest) / 2;
 }
 
-/** Announces that the sender's clock has just reached the start of `round`. What matters is the arrival time. */
+/** Announces that the sender's clock has reached the start of `round`. Receivers use the message's arrival time. */
 const clockMessage = messages({ tick: { round: asInteger } });
 export type ClockMessage = TypeOf<typeof clockMessage>;
 export const parseClockMessage = tryParse(clockMessage);

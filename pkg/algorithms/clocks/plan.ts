@@ -7,7 +7,7 @@ export interface ClocksPlan extends ClockSetting {
   readonly experiment: 'clocks';
   /** All nodes, sorted by ID. */
   readonly ids: readonly NodeId[];
-  /** Each node's initial offset, keyed by ID: how far its logical clock is ahead of its hardware clock, in ms. */
+  /** How far each node's logical clock is initially ahead of its hardware clock, in ms, keyed by node ID. */
   readonly inputs: Readonly<Record<string, number>>;
   /** R, the number of times that the clocks are corrected. */
   readonly rounds: number;
@@ -15,7 +15,7 @@ export interface ClocksPlan extends ClockSetting {
   readonly firstMs: number;
   /** The time W that a node spends collecting a round's messages, as measured by its own clock. */
   readonly waitMs: number;
-  /** The two-faced (Byzantine) nodes. Together with the nodes that crash, there are at most f. */
+  /** The Byzantine nodes (see `two-faced.ts`). At most f nodes in total are Byzantine or crash. */
   readonly liars: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
   /** If the experiment deliberately runs outside the fault model, this says why. */

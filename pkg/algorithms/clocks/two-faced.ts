@@ -1,8 +1,8 @@
 /**
- * A two-faced clock, which is the Byzantine strategy for clock synchronization. It appears furthest ahead to nodes that
- * are ahead, and furthest behind to the rest, so that neither group corrects toward the other. To do this, it sends its
- * tick early to the first group and late to the second, offset by the maximum possible skew. Like an honest node, it
- * uses arrival times to learn which nodes are ahead. It doesn't emit any events.
+ * The Byzantine strategy for clock synchronization. A two-faced clock appears even further ahead to nodes that are
+ * ahead, and even further behind to nodes that are behind, so that neither group corrects toward the other. To do this,
+ * it sends its tick early to the first group and late to the second, offset by the maximum possible skew. Like an
+ * honest node, it uses arrival times to learn which nodes are ahead. It doesn't emit any events.
  */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -15,16 +15,14 @@ const [EARLY_TIMER, LATE_TIMER] = ['early', 'late'];
 export class TwoFacedClock implements Process<ClockMessage> {
   readonly #honest: ClockNode;
   readonly #plan: ClocksPlan;
-  /**
-   * How early or late to send ticks. This is the maximum skew between correct clocks, so late ticks still count.
-   */
+  /** How early or late to send ticks. Equals the maximum skew between correct clocks, so late ticks arrive in time. */
   readonly #leadMs: number;
   /** The peers, sorted from furthest ahead to furthest behind. */
   #ranked: readonly NodeId[];
   /** The rounds of the next early tick and of the next late tick. */
   #earlyRound = 0;
   #lateRound = 0;
-  /** Counts every tick sent, because they're all mistimed. */
+  /** The number of mistimed ticks sent. Every tick that this node sends is mistimed. */
   #lies = 0;
 
   constructor(self: NodeId, plan: ClocksPlan) {

@@ -16,7 +16,7 @@ interface FrontierOptions {
 
 export class RumorFrontier {
   readonly #options: FrontierOptions;
-  /** The informed nodes that may still have an uninformed node in their audience. */
+  /** The informed nodes that might still be able to reach an uninformed node. */
   readonly #nodes: number[] = [];
 
   constructor(options: FrontierOptions) {
@@ -27,9 +27,7 @@ export class RumorFrontier {
     for (const node of nodes) this.#nodes.push(node);
   }
 
-  /**
-   * Whether the rumor has died out. Drops any node it finds with no audience, since that's permanent. O(edges) per run.
-   */
+  /** Whether the rumor has died out. Permanently drops nodes that can't spread it, so a run costs O(edges) in total. */
   get isOver(): boolean {
     if (!this.#options.hasUninformed()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {

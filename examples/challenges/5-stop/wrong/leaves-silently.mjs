@@ -25,7 +25,7 @@ function hear(node, round, value, from) {
   (node.state.heard[round] ??= {})[from] = value;
 }
 
-/** Returns the values received for this round, plus the final values of the nodes that stopped before it. */
+/** Returns the values received for this round, plus the final values of the nodes that stopped in earlier rounds. */
 function valuesOf({ heard, last, round }) {
   const stopped = Object.entries(last).filter(([, left]) => left.round < round);
   const values = {

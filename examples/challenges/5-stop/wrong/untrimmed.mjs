@@ -1,5 +1,5 @@
 // Breaks: decisions are close
-// Plans its rounds from the four inputs that it saw, but the fifth input can pull the other nodes arbitrarily far away.
+// Picks the number of rounds from only four inputs, but the fifth input can pull the other nodes arbitrarily far away.
 const mean = (values) => values.reduce((a, b) => a + b) / values.length;
 const spread = (values) => Math.max(...values) - Math.min(...values);
 export default {

@@ -1,5 +1,5 @@
 # Breaks: if a living node has the text, all have it
-# Only the first node sends the text, retrying until its peers acknowledge it. If it crashes, no other node takes over.
+# Only the first node sends the text, retrying until acknowledged. If that node crashes, no other node takes over.
 from murmuration import Node, run
 
 

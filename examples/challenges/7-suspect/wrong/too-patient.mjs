@@ -1,5 +1,5 @@
 // Breaks: every death is noticed within a second
-// Waits a full second before it checks with the other nodes.
+// Waits a full second before asking the other nodes to confirm a crash, so it misses the one-second limit.
 export default {
   state: () => ({ heardAt: {}, votes: {}, dead: [] }),
   start(node) {

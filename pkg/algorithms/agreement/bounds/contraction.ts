@@ -59,7 +59,7 @@ export function estimateRounds<V>(
  * Returns the largest possible ratio of the spread after `rounds` rounds to the initial spread.
  *
  * If each fault can affect only one round, `Algorithm.runRatios` gives the ratio for built-in rules. Otherwise, the
- * ratio is provenFactor^rounds, which a fixed adversary attains. O(f^2 min(rounds, f)) for sync-crash.
+ * ratio is provenFactor^rounds, and this bound is tight. Takes O(f^2 min(rounds, f)) time for sync-crash.
  *
  * @param rounds Must be at least 0. The ratio for 0 rounds is 1.
  * @returns undefined if there's no proven factor or the setting is outside the fault model.
@@ -125,12 +125,12 @@ export function targetSpread(arithmetic: ArithmeticName, epsilon: Rational): Rat
   return arithmetic === 'float' ? mul(epsilon, fraction(999_999n, 1_000_000n)) : epsilon;
 }
 
-/** See `Algorithm.runRatios`. These ratios aren't known for custom rules. */
+/** Returns the algorithm's `runRatios`, or undefined if it has none or the run uses a custom rule. */
 function runRatiosOf(setting: AgreementSetting): Iterable<Rational> | undefined {
   return setting.rule === 'own' ? undefined : ALGORITHMS[setting.model].runRatios?.(setting);
 }
 
-/** The smallest R <= maxRounds with inputSpread * factor^R <= epsilon. */
+/** Returns the smallest R <= maxRounds with inputSpread * factor^R <= epsilon, or undefined if there is none. */
 function countRounds(
   inputSpread: Rational,
   epsilon: Rational,

@@ -1,6 +1,6 @@
 /**
  * A lower bound that applies to every algorithm: the fraction of the input spread that some adversary can preserve
- * after R rounds, no matter what the nodes compute. We print this bound next to the measured value and the upper bound.
+ * after R rounds, no matter what the nodes compute. Results show it next to the measured spread and the upper bound.
  *
  * Source: Abraham and Stern 2026, "A Lower Bound for Approximate Agreement with Send Omissions"
  * (decentralizedthoughts.github.io), which proves, with explicit constants, the results in sections 7 and 8 of
@@ -16,9 +16,9 @@ import type { Model, AgreementSetting } from '../plan.ts';
 import { ONE, ZERO, compare, fraction, mul, type Rational } from '../../../core/rational.ts';
 
 /**
- * Models that the lower bounds don't cover. The first four use several communication steps per round. In sync-fca,
- * values can leave the range of the inputs. In sync-crash, a crashing node sends its messages in order, whereas the
- * proof lets the adversary omit any subset of them.
+ * Models that the lower bounds don't cover. The witness, gradecast, binary, and Delphi models use several communication
+ * steps per round. In sync-fca, values can leave the range of the inputs. In sync-crash, a crashing node sends its
+ * messages in order, whereas the proof lets the adversary omit any subset of them.
  */
 const NOT_COVERED: readonly Model[] = [
   'async-witness',

@@ -16,7 +16,7 @@ export function planMessagesPerRound(plan: AgreementPlan): number {
   return plan.ids.reduce((sum, id) => sum + nodeMessagesPerRound(plan, id), 0);
 }
 
-/** Returns how many times per round a node sends to all its receivers. This is the same for every node. */
+/** Returns how many broadcasts a node sends per round. The count is the same for every node. */
 function broadcastsPerRound(plan: AgreementPlan): number {
   const setting = settingOfPlan(plan);
   const { n } = setting;

@@ -1,10 +1,9 @@
 /**
  * Analyzes the iteration x(t + 1) = W x(t), where the mixing matrix W is nonnegative and each row sums to 1.
  *
- * If some node can reach every other node, W has a unique left eigenvector p with eigenvalue 1 whose entries sum to 1
- * (Perron-Frobenius), and p·x is the same in every round. The values converge to p·x unless the component formed by
- * those root nodes is periodic. The convergence rate is rho, the second largest eigenvalue modulus (Xiao and Boyd
- * 2004).
+ * If some node (a root) can reach every other node, W has a unique left eigenvector p with eigenvalue 1 whose entries
+ * sum to 1 (Perron-Frobenius), and p·x is the same in every round. The values converge to p·x unless the roots form a
+ * periodic component. The convergence rate is rho, the second largest eigenvalue modulus (Xiao and Boyd 2004).
  */
 import { indicesBelow, type Graph, inNeighbours } from '../../topology/graph.ts';
 import { gcd } from '../../../core/rational.ts';
@@ -18,9 +17,7 @@ export const RATE_NODES_MAX = 200;
 const SQUARINGS = 26;
 const SHARE_MAX = 1e100;
 
-/**
- * We only report a rate if a relative change of `share` in the matrix entries changes the rate by at most `tolerance`.
- */
+/** A rate is reported only if perturbing the matrix by a relative `share` changes the rate by at most `tolerance`. */
 const PERTURBATION = { share: 1e-13, tolerance: 5e-5 };
 
 /** For each node, lists the nodes whose values have a positive weight in that node's row. */
@@ -40,8 +37,8 @@ function distancesFrom(first: number, graph: Graph): ReadonlyMap<number, number>
 /** Finds a strongly connected component with no incoming edges. Maps each member to its distance from one root. */
 function rootsOf(heard: Graph): ReadonlyMap<number, number> {
   const speaks = inNeighbours(heard);
-  // Find the last node that no earlier node influences. Any node that influences this root must be in the same
-  // component.
+  // Find the last node that no earlier node can reach. Every node that can reach this root is in the root's own
+  // component, so that component has no incoming edges.
   const influenced = new Set<number>();
   let root = 0;
   for (const node of heard.keys()) {
@@ -154,7 +151,7 @@ function spectralRadius(matrix: Matrix): number {
   let logarithm = 0;
   for (let squarings = 0; squarings <= SQUARINGS; squarings++) {
     const norm = Math.hypot(...power.map((row) => Math.hypot(...row)));
-    // If the matrix makes all values equal in a single round, only rounding error is left here.
+    // Treat a tiny norm as 0. If the matrix makes all values equal in one round, the norm is just rounding error.
     if (norm <= (squarings === 0 ? 1e-14 : 0)) return 0;
     logarithm += Math.log(norm) / 2 ** squarings;
     power = squared(power.map((row) => row.map((entry) => entry / norm)));

@@ -8,7 +8,7 @@ import { count } from '../../../core/wording.ts';
 
 /**
  * Checks whether n nodes can tolerate f faults. The condition always holds if f is 0.
- * @param stop In the crash models, `local` requires more nodes.
+ * @param stop The stop mode. In the crash models, `local` requires more nodes than the other modes do.
  */
 export function checkResilience(setting: AgreementSetting, stop: StopKind): Resilience {
   const { model, n, f } = setting;
@@ -33,8 +33,8 @@ export function maxTolerableFaults(model: Model, n: number, stop: StopKind): num
 }
 
 /**
- * Returns the nodes that are exempt from the guarantees and whose values don't count. If faulty nodes only omit
- * messages, the list is empty, because their values are still valid and must converge too.
+ * Returns the Byzantine nodes, whose values the checks ignore. The list is empty in omission models, because a node
+ * that only omits messages still has a valid value and must converge too.
  */
 export function byzantineNodesOf({ model, liars }: AgreementPlan): readonly NodeId[] {
   return ALGORITHMS[model].tolerates === 'lies' ? liars : [];

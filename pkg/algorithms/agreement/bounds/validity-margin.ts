@@ -8,7 +8,7 @@ import { exactReader, spread } from '../spread.ts';
 interface ValidityMargin {
   /** How far a value in any round can be outside the range of honest inputs. */
   readonly ofInputs: Rational;
-  /** How far the next round's values can be outside the honest range of `round`. Absent if no bound is proven. */
+  /** How far values in `round` + 1 can be outside the range of honest values in `round`. Absent if it isn't proven. */
   ofRound?(round: number): Rational;
 }
 

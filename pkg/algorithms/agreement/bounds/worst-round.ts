@@ -125,7 +125,7 @@ export function scenariosOf(
   return worlds(n, f, crashing);
 }
 
-/** Each Byzantine node can send a different value to each recipient. */
+/** Lists the scenarios in which each Byzantine node can send a different value to each recipient. */
 const byzantineScenarios: ScenarioSource = (n, f) =>
   mixedScenarios(n, { asymmetric: f, symmetric: 0, benign: 0 });
 
@@ -150,9 +150,9 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
     })),
   'sync-byzantine': byzantineScenarios,
   'sync-mixed': byzantineScenarios,
-  // If only some nodes give a grade to a Byzantine node's value, the other nodes use 0 in place of that value.
+  // Gradecast has the same worst case, because a node that doesn't grade a Byzantine value substitutes 0 for it.
   'sync-gradecast': byzantineScenarios,
-  // A faulty node might reach only some of its peers, but its values are valid and it must still reach agreement.
+  // Count faulty nodes' inputs and views too, because a node that omits messages must still reach agreement.
   'sync-omission': (n, f) =>
     splits(n - f).flatMap((reaching) =>
       splits(f).map((faulty) => ({

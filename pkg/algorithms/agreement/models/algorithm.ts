@@ -33,7 +33,7 @@ export interface Algorithm {
   readonly retransmits: boolean;
   /** The supported averaging rules. The first is the default. */
   readonly rules: readonly [RuleName, ...RuleName[]];
-  /** Set if the `mean` rule does more than average the trimmed values, so a custom rule can't replace it. */
+  /** Set if the algorithm's `mean` rule does more than average the trimmed values, so custom rules aren't allowed. */
   readonly specialMean?: true;
   readonly stops: readonly StopKind[];
   /** The k in the resilience condition n > kf, which depends on the stop mode. */
@@ -52,7 +52,7 @@ export interface Algorithm {
   ): { readonly least: number; readonly most: number; readonly own: boolean };
   /** How to handle a value that's missing when a round ends: leave it out, use the node's own value, or use 0. */
   readonly missing: 'left out' | 'own' | 'zero';
-  /** Set if any two nodes receive identical values from n - f common senders, even if some senders are Byzantine. */
+  /** Set if any two nodes are guaranteed to share n - f values, even if some senders are Byzantine. */
   readonly commonCore?: true;
   /**
    * The number of values to drop from each end.
@@ -61,7 +61,7 @@ export interface Algorithm {
    *   round 0. That requires trimming f values, or 2f in async-byzantine.
    */
   trim(setting: AgreementSetting, estimating: boolean): number;
-  /** The k in select_k. Two nodes' multisets can differ by up to k values. If k is 0, every value is selected. */
+  /** The k in select_k: the most values by which two nodes' multisets can differ. If k is 0, all are selected. */
   selectStep(setting: AgreementSetting): number;
   /**
    * The largest possible spread(after) / spread(before) in a single round, assuming that f > 0 and the resilience

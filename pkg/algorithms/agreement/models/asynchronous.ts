@@ -3,7 +3,7 @@ import { allToAll, type Algorithm } from './algorithm.ts';
 import { steadyFactor } from './factors.ts';
 import { HALF, ONE } from '../../../core/rational.ts';
 
-/** Without deadlines, a node can only wait for n - f nodes. It then moves on without the rest. */
+/** Settings for rounds without deadlines. A node moves on after hearing from n - f nodes, because f may be down. */
 const UNTIMED_ROUNDS: Pick<Algorithm, 'timing' | 'quorum' | 'missing'> = {
   timing: 'asynchronous',
   quorum: ({ n, f }) => n - f,
@@ -56,9 +56,11 @@ export const asyncByzantine: Algorithm = {
   messagesPerRound: allToAll,
   page: {
     update:
-      'Each node waits for the first n - f values, including its own, drops the f lowest and f highest, and averages the rest. `select` uses every 2f-th remaining value, because two nodes can differ in the f values that they miss and in the f Byzantine values that they receive.',
+      'Each node waits for the first n - f values, including its own, drops the f lowest and f highest, and averages the rest. `select` uses every 2f-th remaining value, because two nodes can miss different sets of f values and can also receive f different Byzantine values.',
     messages: 'n (n - 1)',
-    caveats: ['If you have too few nodes, use `async-witness`, which sends more messages.'],
+    caveats: [
+      'If you have too few nodes for n > 5f, use `async-witness`, which sends more messages.',
+    ],
   },
 };
 
@@ -137,7 +139,7 @@ export const asyncDelphi: Algorithm = {
   // Each round halves the nodes' disagreement on checkpoint weights (`DelphiGrid`), but not necessarily on values.
   factor: () => ONE,
   differsWithoutFaults: true,
-  // One ECHO bundle and one ECHO2 bundle. Nodes send more if checkpoints reach a quorum at different times.
+  // A round takes at least one ECHO and one ECHO2 broadcast, and more if checkpoints reach a quorum at different times.
   amplifiesEchoes: true,
   messagesPerRound: (setting) => 2 * allToAll(setting),
   page: {

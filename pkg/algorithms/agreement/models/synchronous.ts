@@ -4,7 +4,7 @@ import type { AgreementSetting, FaultMix } from '../plan.ts';
 import { HALF, ONE, ZERO, fraction, type Rational } from '../../../core/rational.ts';
 import { allToAll, type Algorithm, type Resilience } from './algorithm.ts';
 
-/** A node waits for all values until the round's deadline, and never requests a missing value. */
+/** Settings for rounds with deadlines. A node waits for all values until the deadline and never requests a resend. */
 const TIMED_ROUNDS: Pick<Algorithm, 'timing' | 'retransmits' | 'quorum'> = {
   timing: 'synchronous',
   retransmits: false,
@@ -20,13 +20,13 @@ export const syncCrash: Algorithm = {
   tolerates: 'crashes',
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
-  // `local` would work with n > 2f if a node with m values trimmed only f - (n - m) values, the number that its peers
-  // might still miss. Instead, round 0 trims f values (see `Algorithm.trim`), which is simpler but requires more nodes.
+  // `stop: local` requires n > 3f because round 0 trims f values from each end (see `Algorithm.trim`). n > 2f would be
+  // enough if a node with m values trimmed only the f - (n - m) that its peers might miss, but trimming f is simpler.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 1),
   valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
   trim: ({ f }, estimating) => (estimating ? f : 0),
-  // Two nodes can differ in up to f values.
+  // Select every f-th value, because two nodes' lists can differ by up to f values.
   selectStep: ({ f }) => f,
   factor: worstCrashRound,
   runRatios: crashRatios,
@@ -57,8 +57,8 @@ export const syncOmission: Algorithm = {
   missing: 'left out',
   trim: () => 0,
   selectStep: ({ f }) => f,
-  // A round in which c nodes omit messages is like one in which they crash mid-broadcast. But these nodes keep running,
-  // so every round can hit the worst case. A node that omits messages still has a valid value.
+  // Omitting messages has the same effect on a round as crashing mid-broadcast. But the faulty nodes keep running, so
+  // every round can hit the worst case. Their values are still valid.
   factor: (setting) => {
     const { rule, n, f } = setting;
     if (rule === 'mean') return fraction(BigInt(f), BigInt(n));
@@ -147,7 +147,7 @@ export const syncMixed: Algorithm = {
     caveats: [
       'A single extra asymmetric node is enough to break the guarantee.',
       "All Byzantine nodes in a run use the same strategy, so you can't combine two kinds of Byzantine faults in one run.",
-      'Murmuration rejects other faults because `select` might not converge. The rejected faults are crashes partway through a broadcast, messages that only some nodes receive (`omit`, `own-side`), and messages that only some nodes can parse (`malformed`).',
+      'Murmuration rejects faults that could keep `select` from converging: crashes partway through a broadcast, messages that only some nodes receive (`omit`, `own-side`), and messages that only some nodes can parse (`malformed`).',
     ],
   },
 };
@@ -175,7 +175,7 @@ function mixedResilience(setting: AgreementSetting): Resilience {
   };
 }
 
-/** Once benign nodes are removed and a + s values are trimmed from each end, at most `a` values can differ. */
+/** Returns the contraction factor. Two nodes' trimmed lists differ by at most one value per asymmetric node. */
 function mixedFactor(setting: AgreementSetting): Rational {
   const { asymmetric, benign } = faultMixOf(setting);
   if (asymmetric === 0) return ZERO;
@@ -223,7 +223,7 @@ export const syncGradecast: Algorithm = {
   rules: ['mean'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
-  // A node uses only the values of senders that got a grade. If none of its peers get one, it has just its own value.
+  // A node uses only the values that gradecast accepted (grade 1 or 2), so it may be left with just its own value.
   valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'zero',
   trim: ({ f }) => f,

@@ -5,7 +5,7 @@
  * A node that has decided or moved on to a later round still participates in earlier rounds to help slower nodes.
  *
  * In addition to the `RoundProcess` events, this process emits `echo` when it echoes a value other than its own, and
- * `echo2` when it sends an ECHO2. These events let us verify what other nodes claim to have received. The process
+ * `echo2` when it sends an ECHO2. The checks use these events to verify the votes that other nodes report. The process
  * stores at most three messages per node for each of `maxRounds` rounds.
  *
  * Source: BinAA, algorithm 1 in Bandarupalli, Bhat, Bagchi, Kate, Liu-Zhang, Reiter, "Delphi: Efficient asynchronous
@@ -21,7 +21,7 @@ import { valueOfRound } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** ECHO carries the sender's own value, or one that t + 1 nodes echoed. ECHO2 carries one that n - t nodes echoed. */
+/** ECHO carries the sender's value or a value with t + 1 echoes. ECHO2 carries a value with n - t echoes. */
 const binaryMessage = messages({ echo: valueOfRound, echo2: valueOfRound });
 export type BinaryMessage = TypeOf<typeof binaryMessage>;
 
@@ -86,10 +86,10 @@ export interface EchoVote<V> {
   readonly value: V;
 }
 
-/** A correct node echoes its own value and at most one other value. */
+/** The most ECHOs that a correct node sends in a round: one for its own value and one for another value. */
 const ECHOES_MAX = 2;
 
-/** The nodes that support a value. */
+/** A value, and the nodes that have sent an ECHO or ECHO2 for it. */
 interface Support<V> {
   readonly value: V;
   readonly echo: Set<NodeId>;
@@ -114,7 +114,7 @@ interface Support<V> {
  *   each have n - t ECHOs at some node, and n - 2t > t of those ECHOs came from correct nodes. So every correct node
  *   echoes both values, and the round ends with both values.
  *
- * The factor is 1/2 even without Byzantine nodes, because a round with a quorum of n can still end in either way.
+ * The factor is 1/2 even without Byzantine nodes, because a round can still end with either one value or two.
  */
 export class EchoRound<V> {
   readonly #self: NodeId;
@@ -168,8 +168,9 @@ export class EchoRound<V> {
   }
 
   /**
-   * The resulting values paired with the nodes that voted for them, or undefined if the round hasn't ended. The votes
-   * are ECHO2s if there's one value, and ECHOs if there are two.
+   * The values that the round ended with, paired with the nodes that voted for them. Undefined until the round ends.
+   * The
+   * votes are ECHO2s if there's one value, and ECHOs if there are two.
    */
   get outcome(): readonly ReceivedValue<V>[] | undefined {
     const all = [...this.#support.values()];
@@ -188,7 +189,7 @@ export class EchoRound<V> {
     ];
   }
 
-  /** Casts and returns every vote that's triggered by the votes so far, including this node's own votes. */
+  /** Casts and returns any new votes that the current tallies call for. The tallies include this node's own votes. */
   #castDueVotes(): readonly EchoVote<V>[] {
     const votes: EchoVote<V>[] = [];
     for (const support of this.#support.values()) {

@@ -83,7 +83,7 @@ export class DelphiGrid {
     return level;
   }
 
-  /** The number of checkpoints that one node supports (two per level). */
+  /** The number of checkpoints to which a node initially gives weight 1 (two per level). */
   get supported(): number {
     return 2 * (this.doublings + 1);
   }

@@ -1,6 +1,6 @@
 /**
  * Delphi is an asynchronous approximate agreement algorithm that tolerates Byzantine nodes (n > 3t) using only two
- * phases of plain messages per round. The tradeoff is that validity is relaxed by the spread of the inputs.
+ * phases of plain messages per round. The tradeoff is that outputs can leave the inputs' range by about its width.
  * `DelphiGrid` converts between values and checkpoint weights, and `BundleRound` runs agreement on the weights.
  *
  * A node's value in each round is the output computed from that round's weights. In addition to the `RoundProcess`
@@ -29,7 +29,7 @@ import { aValue } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** An honest node never lists this many checkpoints in one message. */
+/** The limit on checkpoints per message. It's higher than any honest node needs. */
 const CHECKPOINTS_MAX = 100_000;
 
 const aCheckpoint = that(isCheckpoint, 'a checkpoint');
@@ -154,7 +154,7 @@ export class BundleRound {
     echo2: new Map<NodeId, Set<Checkpoint>>(),
   };
 
-  /** @param supported The number of checkpoints that an honest node's input supports. */
+  /** @param supported The number of checkpoints to which an honest node initially gives weight 1. */
   constructor({
     self,
     n,
@@ -176,7 +176,7 @@ export class BundleRound {
     return this.#bundleVotes(rest, votes);
   }
 
-  /** Returns undefined if the sender has mentioned more checkpoints than an honest node would. */
+  /** Returns the votes to send in response, or undefined if the sender has mentioned too many checkpoints. */
   receive(from: NodeId, { kind, values, restBut }: Bundle): readonly Bundle[] | undefined {
     const names = getOrInsert(this.#mentionsBySender[kind], from, () => new Set());
     const mentioned = [...values.map(([checkpoint]) => checkpoint), ...(restBut ?? [])];

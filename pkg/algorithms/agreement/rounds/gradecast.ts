@@ -1,6 +1,6 @@
 /**
- * Synchronous agreement using gradecast. It tolerates Byzantine nodes (n > 3t) and converges faster than any memoryless
- * rule.
+ * Synchronous agreement using gradecast. It tolerates Byzantine nodes (n > 3t) and converges faster than any rule that
+ * keeps no state between rounds.
  *
  * Each iteration in the paper is one round here, and has three phases that last `roundMs` each:
  * 1. `cast`: each node broadcasts its value.
@@ -37,7 +37,7 @@ import { getOrInsert } from '../../../core/maps.ts';
 const quote = pair(asNodeId, aValue);
 type Quote = TypeOf<typeof quote>;
 
-/** This limit is higher than the number of nodes in any experiment. */
+/** The limit on relayed values per message. It's higher than the number of nodes in any experiment. */
 const QUOTES_MAX = 10_000;
 const quoteFields = { round: asInteger, quotes: list(quote, QUOTES_MAX) };
 
@@ -109,7 +109,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
       if (this.#phase === LAST_PHASE) return this.#grade(tally, own);
       this.#messagesByStep.delete(this.#step);
       this.#phase += 1;
-      // We don't relay values from nodes that are known to be faulty, so their gradecasts fail everywhere.
+      // Skip values from nodes that are known to be faulty, so that those values can't get enough votes for a grade.
       const quotes = this.#quotesWithSupport(tally, this.#phase === 1 ? 1 : this.#quorum);
       const kind = this.#phase === 1 ? 'heard' : 'vote';
       this.#sendPhase({ kind, round: this.round, quotes }, now);
@@ -148,7 +148,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     };
   }
 
-  /** Any set of n - t nodes contains a majority of the correct nodes. */
+  /** The quorum size, n - t. Any quorum contains a majority of the correct nodes. */
   get #quorum(): number {
     return this.setting.n - this.setting.f;
   }
@@ -175,7 +175,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     );
   }
 
-  /** Tallies the values that this phase's messages attribute to each origin. Each sender counts once per origin. */
+  /** Counts the values reported for each origin (original sender) in this phase. A peer counts once per origin. */
   #tally(): GradecastTally<V> {
     const tally = new GradecastTally(this.voter.key);
     for (const [from, message] of this.#messagesOf(this.#step)) {
@@ -195,9 +195,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     return tally;
   }
 
-  /**
-   * Returns each origin's most reported value if that value has `atLeast` reports. Skips origins known to be faulty.
-   */
+  /** Returns each origin's most reported value, if it has `atLeast` reports. Skips origins known to be faulty. */
   #quotesWithSupport(tally: GradecastTally<V>, atLeast: number): readonly Quote[] {
     const quotes: Quote[] = [];
     for (const id of this.plan.ids) {

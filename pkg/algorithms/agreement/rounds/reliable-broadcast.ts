@@ -14,11 +14,11 @@
 import type { NodeId } from '../../../core/ids.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** A message that belongs to one broadcast. Each value of `V` must have exactly one `key`. */
+/** A message that belongs to one broadcast. `VoterOptions.key` must map each value to exactly one string. */
 export interface BroadcastStep<V> {
   /**
    * `init` carries the value from its origin. `echo` means that the sender received this value from the origin. `ready`
-   * means that the sender knows that enough nodes have echoed the value.
+   * means that the sender has evidence that a quorum echoed the value.
    */
   readonly kind: 'init' | 'echo' | 'ready';
   readonly origin: NodeId;
@@ -57,7 +57,7 @@ export class ReliableBroadcast<V> {
   readonly #echoQuorum: number;
   readonly #amplifyThreshold: number;
   readonly #deliverThreshold: number;
-  /** The state of each broadcast, keyed by `round:origin`. It becomes `over` after delivery. */
+  /** The state of each broadcast, keyed by `round:origin`. A delivered broadcast's state is replaced with `over`. */
   readonly #instances = new Map<string, Instance<V> | 'over'>();
 
   constructor({ self, n, t, key }: VoterOptions<V>) {

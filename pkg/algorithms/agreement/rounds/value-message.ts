@@ -15,7 +15,7 @@ import type { ValueJson } from '../arithmetic.ts';
 /** The maximum length of a fraction, in characters. Honest fractions grow by a few digits per round. */
 const VALUE_TEXT_MAX = 20_000;
 
-/** A double, or a fraction as a string. A Byzantine node can send NaN, so the process must validate the value. */
+/** Accepts a double or a fraction string. This lets NaN through, so the process must still validate the value. */
 export const aValue = that(
   (value): value is ValueJson =>
     typeof value === 'number' || (typeof value === 'string' && value.length <= VALUE_TEXT_MAX),

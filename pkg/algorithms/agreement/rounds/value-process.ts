@@ -130,7 +130,7 @@ export class AsyncValueProcess<V> extends ValueProcess<V> {
       this.addEffect({ kind: 'clearTimer', timer: RESEND_TIMER });
   }
 
-  /** A round uses the first n - f - 1 values from peers, in any order, and ignores later values. */
+  /** Includes only the first n - f - 1 values from peers, sorted by sender. Later values and order have no effect. */
   protected override inboxFingerprint(): Json {
     const others = quorumOf(this.setting) - 1;
     return this.inbox

@@ -108,7 +108,7 @@ class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
     }
   }
 
-  /** Reports the senders of the delivered values, once there are enough. The node's own report counts too. */
+  /** Reports whose values this node has delivered, once it has n - t. The node also counts its own report. */
   #reportIfReady(): void {
     const delivered = this.#delivered.get(this.round);
     if (!this.isRunning || delivered === undefined) return;
@@ -135,7 +135,7 @@ function roundsToJson<T>(
   ]);
 }
 
-/** This limit is higher than the number of nodes in any experiment. */
+/** The limit on node IDs per report. It's higher than the number of nodes in any experiment. */
 const IDS_MAX = 10_000;
 
 /** One step in the reliable broadcast of `origin`'s value for `round`. */

@@ -1,7 +1,7 @@
 /** Message types for gossip averaging (see `averaging.ts`). */
 import { tryParse, messages, that, type TypeOf } from '../../../wire/schema.ts';
 
-/** A limit that exceeds the total weight in any run. */
+/** The largest weight accepted in a message. It exceeds the total weight in any run. */
 const WEIGHT_MAX = 1e9;
 
 const finite = that((value): value is number => Number.isFinite(value), 'a finite number');

@@ -1,5 +1,5 @@
 /**
- * Rumor mongering variants, which differ in who initiates contact and when a node loses interest.
+ * Rumor mongering variants, which differ in who initiates contact and when a node stops spreading a rumor.
  *
  * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", 1.4.
  */
@@ -12,10 +12,10 @@ import type { GossipOptions } from '../gossip.ts';
 export type MongeringMode = 'push' | 'pull' | 'push-pull';
 
 /**
- * Determines when a node stops spreading a rumor. With `counter`, the node stops after k strikes. With `coin`, it stops
- * with probability 1/k after each strike. In both cases, k is a positive integer. With `feedback`, a send counts as a
- * strike if the peer replies that it already knew the rumor. Without feedback (the blind variant), every send is a
- * strike. Strikes only take effect after the rumor has been sent to all of the round's peers.
+ * Determines when a node stops spreading a rumor, by counting sends as "strikes". With `feedback`, a send is a strike
+ * only if the peer replies that it already knew the rumor. Without feedback (the blind variant), every send is a
+ * strike. With `counter`, the node stops after k strikes. With `coin`, it stops with probability 1/k after each strike.
+ * k is a positive integer. Strikes only take effect after the rumor has been sent to all of the round's peers.
  *
  * With pull, a counter, and feedback, strikes are counted per round, because many peers can pull in one round. A round
  * counts as one strike if every peer that pulled already knew the rumor. Otherwise, the counter is reset (Demers et

@@ -1,15 +1,15 @@
 /**
  * Tracks which peers haven't acknowledged the origin's rumors, and decides when to request their acks.
  *
- * The origin only requests acks once a rumor is old enough: at least `askMs` plus the control delay, and at least three
- * times the typical time for half of the acks to arrive. The origin also waits for a lull in incoming acks, to avoid
- * interfering with a broadcast in progress. A single request covers all of a peer's outstanding acks, and is retried
- * with exponential backoff from `askMs` up to `askMsMax`. The backoff resets when the peer sends any ack. It also
- * resets when the peer requests a rumor, because the response could be lost. This policy repairs losses quickly while
- * keeping the cost of a hung peer low. At most `asksMax` peers are contacted at a time.
+ * The origin only requests acks once a rumor is old enough: at least `askMs` plus the time that peers may delay acks,
+ * and at least three times the typical time for half of the acks to arrive. The origin also waits for a lull in
+ * incoming acks, to avoid interfering with a broadcast in progress. A single request covers all of a peer's outstanding
+ * acks, and is retried with exponential backoff from `askMs` up to `askMsMax`. The backoff resets when the peer sends
+ * any ack. It also resets when the peer requests a rumor, because the response could be lost. This policy repairs
+ * losses quickly while keeping the cost of a hung peer low. At most `asksMax` peers are contacted at a time.
  *
- * Once a rumor's acks have been requested, their delay is measured from the first request. Otherwise, for a peer that
- * only gets the rumor after that request, the measured delay would include the timeout, which would then keep growing.
+ * Once a rumor's acks have been requested, their delay is measured from the first request. Measuring from publication
+ * would include the timeout itself for peers that missed the rumor, so the timeout would keep growing.
  *
  * Uses one word of memory for each (stored rumor, silent peer) pair.
  */
@@ -43,7 +43,7 @@ interface SilentPeer {
 
 /** After each new ack, hold off on requests for this fraction of `askMs`. */
 const QUIET_SHARE = 1 / 4;
-/** Acks are overdue after this many times the typical delay, measured as the time until half of the acks arrive. */
+/** Acks are overdue after this multiple of the typical time that it takes for half of a rumor's acks to arrive. */
 const LATE_FACTOR = 3;
 
 interface AckRequest {
@@ -73,7 +73,7 @@ export class AckTracker {
   }
 
   /**
-   * Starts tracking a new rumor. O(by).
+   * Starts tracking a new rumor. Takes time linear in the number of peers.
    * @param by The peers that must acknowledge it. Must not be empty.
    */
   expect(name: ParsedRumorId, by: readonly NodeId[], now: number): void {
@@ -107,7 +107,7 @@ export class AckTracker {
     if (silent.unacked.size === 0) this.#silentPeers.delete(from);
     pending.quietUntil = now + QUIET_SHARE * askMs;
     const complete = this.#countAck(id, pending);
-    // Take only one sample per rumor, because the last acks of a broadcast are always slow.
+    // Sample the delay only when half of the acks have arrived, because the last acks of a broadcast are always slow.
     if (pending.missingAcks === pending.half) {
       this.#halfAckedMs.sample(now - (pending.requestedAt ?? pending.bornAt));
     }

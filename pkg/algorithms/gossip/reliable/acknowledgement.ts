@@ -21,7 +21,7 @@ export class Acknowledgement {
   readonly #context: ReliableContext;
   readonly #repair: Repair;
   readonly #tracker: AckTracker;
-  /** Acks that are waiting for the `ack` timer, grouped by root. */
+  /** Acks that are waiting for the `ack` timer, grouped by root (the node that published the rumor). */
   readonly #queuedAcks = new Map<NodeId, ParsedRumorId[]>();
 
   constructor(context: ReliableContext, repair: Repair) {
@@ -49,9 +49,9 @@ export class Acknowledgement {
   }
 
   /**
-   * Queues an ack to the root of a received rumor. For a direct rumor, the announcement doubles as the ack. If the root
-   * is neither a known participant nor the sender, the sender could have invented it, so we don't send an ack until the
-   * root requests one.
+   * Queues an ack to the node that published a rumor (its root). If the root sent the rumor directly to every node, our
+   * announcement doubles as the ack. If the root is neither a known participant nor the sender, the root's ID could be
+   * forged, so we don't send an ack until the root requests one.
    */
   queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
     const { effects, peers, settings } = this.#context;
@@ -70,7 +70,7 @@ export class Acknowledgement {
   /** Records that a peer has these rumors. Ignores IDs from other origins. */
   receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
     const { effects, origin, settings } = this.#context;
-    // Return before iterating over the IDs, because the list can be too long to process when acks are disabled.
+    // If acks are disabled, return before iterating over the IDs, because the list can then be too long to process.
     if (!settings.receipts) return;
     const own = ids.find((span) => span.origin === origin);
     if (own === undefined) return;
@@ -97,7 +97,7 @@ export class Acknowledgement {
     this.#scheduleAckRequests();
   }
 
-  /** Handles an origin's `ask`. Acknowledges the rumors that are in the store, and treats the other IDs as an offer. */
+  /** Handles an origin's request for acks. Acknowledges the stored rumors, and requests any that this node lacks. */
   receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
     const { store } = this.#context;
     const [stored, lacking]: [ParsedRumorId[], ParsedRumorId[]] = [[], []];
@@ -115,7 +115,7 @@ export class Acknowledgement {
     for (const id of this.#tracker.changePeers(left, joined)) this.#reportComplete(id);
   }
 
-  /** Sends only the latest `IDS_MAX` IDs, which is the most that fit in one message. */
+  /** Sends an ack. It lists only the latest `IDS_MAX` IDs, which is the most that fit in one message. */
   #sendAck(to: NodeId, names: readonly ParsedRumorId[]): void {
     this.#context.effects.send(to, { kind: 'ack', ids: spansOf(names.slice(-IDS_MAX)) });
   }

@@ -37,7 +37,7 @@ export class AntiEntropy {
     effects.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
   }
 
-  /** Postpones the next comparison, because peers have just received this node's digest some other way. */
+  /** Postpones the next comparison, because this node's digest was just piggybacked on other messages. */
   postpone(now: number): void {
     this.#digestSentAt = now;
   }

@@ -3,8 +3,8 @@
  * and processes any piggybacked IDs.
  *
  * If this node forwards the rumor, the bookkeeping happens immediately. If the root sends the rumor directly to every
- * node, nothing depends on the bookkeeping, so we batch it. A mostly idle process has cold CPU caches, and a batch only
- * warms them up once. In a test with 10 processes, the first of eight rumors took 85 us, and the rest took 10 us each.
+ * node, nothing depends on the bookkeeping, so we batch it. Batching is faster because a mostly idle process has cold
+ * CPU caches. In a test with 10 processes, the first rumor in a batch of eight took 85 us, and the rest 10 us each.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorId } from '../rumor.ts';
@@ -60,7 +60,7 @@ export class Bookkeeping {
     }
   }
 
-  /** Processes all queued rumors, because the next step might depend on them. */
+  /** Processes all queued rumors. Call this before any step that depends on the bookkeeping being up to date. */
   flush(): void {
     if (this.#waiting.length === 0) return;
     const arrivals = this.#waiting;
@@ -74,9 +74,7 @@ export class Bookkeeping {
     return waiting?.rumor ?? this.#context.store.get(id);
   }
 
-  /**
-   * Processes a peer's list of IDs. IDs of this node's own rumors serve as acks, and the rest serve as announcements.
-   */
+  /** Processes a peer's list of IDs. IDs that this node published count as acks, and other IDs as announcements. */
   receiveIds(from: NodeId, ids: readonly IdSpan[]): void {
     if (ids.length === 0) return;
     this.#parts.repair.receiveAnnouncement(from, ids);

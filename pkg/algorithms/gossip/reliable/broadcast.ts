@@ -1,6 +1,6 @@
 /**
- * Pushes payloads along each root's broadcast tree. A direct rumor is sent by the root to every node, which amounts to
- * a one-hop tree that doesn't need to be built.
+ * Pushes payloads along broadcast trees. There is one tree for each root (a node that publishes rumors). A direct rumor
+ * needs no tree, because the root sends it straight to every node.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { LruMap } from './lru.ts';
@@ -32,7 +32,7 @@ export class TreeBroadcast {
   }
 
   /**
-   * Pushes a rumor to this node's children. If the payload is large, sends an offer instead.
+   * Pushes a rumor to this node's children. For a large payload, sends only an `offer`, and the children request it.
    * @param has The IDs of other rumors that this node has, to piggyback on the payload.
    */
   push(rumor: StoredRumor, from?: NodeId, has: readonly IdSpan[] = []): void {
@@ -75,7 +75,7 @@ export class TreeBroadcast {
     this.#trees.get(origin)?.removeChild(child);
   }
 
-  /** Handles a graft. From now on, this node pushes all rumors from the same root to `child`. */
+  /** Handles a `graft` request by adding `child` to the tree, so that it gets all future rumors from the same root. */
   addChild(rumor: StoredRumor, child: NodeId): void {
     const { peers, settings } = this.#context;
     if (!peers.has(child) || child === rumor.root) return;
@@ -122,7 +122,7 @@ interface Pusher {
   prunedAt: number;
 }
 
-/** The maximum number of peers to track. When the table fills up, it's cleared. */
+/** The maximum number of peers whose duplicate pushes are tracked. At this limit, all records are cleared. */
 const PUSHERS_MAX = 64;
 
 /** If a peer is still pushing this many ms after a `prune`, assume that the `prune` was lost. */
@@ -150,13 +150,12 @@ export class BroadcastTree {
     return this.#children;
   }
 
-  /** Accepts a child, if there is room. */
+  /** Adds a child, unless it's already present or the node has `childrenMax` children. */
   addChild(child: NodeId, childrenMax: number): void {
     if (this.#children.length >= childrenMax || this.#children.includes(child)) return;
     this.#children = [...this.#children, child];
   }
 
-  /** Handles a child's `prune`. */
   removeChild(child: NodeId): void {
     if (this.#children.includes(child)) {
       this.#children = this.#children.filter((id) => id !== child);

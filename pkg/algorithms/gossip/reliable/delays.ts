@@ -1,7 +1,7 @@
 /** Adaptive timing for reliable gossip: timeouts for payloads, responses, and acks, and delays for control messages. */
 import type { ReliableSettings } from './settings.ts';
 
-/** The weight given to the newest sample in each moving average. */
+/** The weights given to the newest sample in the moving averages of the mean and the deviation. */
 const MEAN_GAIN = 1 / 8;
 const DEVIATION_GAIN = 1 / 4;
 const DEVIATIONS = 4;
@@ -109,7 +109,7 @@ export class ControlDelay {
     this.#settings = settings;
   }
 
-  /** Adds a new rumor to the rate. `waitMs` subtracts 1 from the rate, so a lone rumor causes no delay. */
+  /** Counts a new rumor toward the rumor rate. `waitMs` subtracts 1 from the rate, so a lone rumor causes no delay. */
   countRumor(now: number): void {
     this.#rate = this.#rateAt(now) + 1;
     this.#countedAt = now;

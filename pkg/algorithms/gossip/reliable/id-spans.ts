@@ -16,7 +16,7 @@ export interface IdSpan {
 /** The maximum number of IDs in one message. This limit also bounds the cost of processing a message. */
 export const IDS_MAX = 65_536;
 
-/** @param names Can be in any order and contain duplicates. O(k log k). */
+/** Encodes IDs as spans. The IDs can be in any order and contain duplicates. O(k log k). */
 export function spansOf(names: Iterable<ParsedRumorId>): IdSpan[] {
   const byOrigin = new Map<string, number[]>();
   for (const { origin, counter } of names) {
@@ -66,7 +66,7 @@ function runsCover(whole: readonly number[], part: readonly number[]): boolean {
 }
 
 /**
- * Parses an incoming ID list. Every rumor carries such a list, so for speed, a single function validates each entry.
+ * Parses an incoming ID list. Every rumor carries such a list, so the entries are validated by hand for speed.
  * @param idsMax Callers that don't iterate over individual IDs can allow more than `IDS_MAX`.
  * @throws {LabError} `ERR_BAD_SHAPE` if the list is malformed or has more than `idsMax` IDs.
  */
@@ -111,7 +111,7 @@ export class SpanSet {
     return Array.from(this.#runs, ([origin, runs]) => ({ origin, runs: [...runs] }));
   }
 
-  /** O(log runs), or O(runs) if it has to splice the middle of the list. */
+  /** Adds an ID. O(log runs), or O(runs) if it has to splice the middle of the list. */
   add({ origin, counter }: ParsedRumorId): void {
     const runs = this.#runs.get(origin) ?? [];
     if (runs.length === 0) this.#runs.set(origin, runs);
@@ -125,7 +125,7 @@ export class SpanSet {
     else runs.splice(at + 2, 0, counter, counter);
   }
 
-  /** O(log runs), or O(runs) if it has to splice the middle of the list. */
+  /** Removes an ID. O(log runs), or O(runs) if it has to splice the middle of the list. */
   delete({ origin, counter }: ParsedRumorId): void {
     const runs = this.#runs.get(origin) ?? [];
     const at = runAt(runs, counter);
@@ -137,12 +137,12 @@ export class SpanSet {
     if (runs.length === 0) this.#runs.delete(origin);
   }
 
-  /** The ids in this set that are not in `spans`. O(runs). */
+  /** Returns the IDs in this set that are not in `spans`. O(runs). */
   minus(spans: readonly IdSpan[]): IdSpan[] {
     return subtractSpans(this.spans, spans);
   }
 
-  /** The ids in `spans` that are not in this set. O(runs). */
+  /** Returns the IDs in `spans` that are not in this set. O(runs). */
   missingFrom(spans: readonly IdSpan[]): IdSpan[] {
     return subtractSpans(spans, this.spans);
   }

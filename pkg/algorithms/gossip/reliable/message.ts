@@ -6,7 +6,7 @@
  * | `rumor`  | A rumor (the only message with a payload)                     | Children, all nodes, or a requester   |
  * | `offer`  | I have this large rumor, so request it now                    | Children                              |
  * | `ihave`  | I have these rumors, so request any that don't arrive         | Random peers, and roots if `direct`   |
- * | `graft`  | Send these rumors. If `adopt`, push their roots' future ones. | A peer that has them                  |
+ * | `graft`  | Send these rumors. If `adopt`, also make me your child.       | A peer that has them                  |
  * | `prune`  | Stop pushing this origin's rumors, because others are faster  | A peer that pushed duplicates         |
  * | `ack`    | I have these rumors that you published                        | Their origin                          |
  * | `ask`    | I published these rumors, so ack them or request them now     | Nodes whose acks are missing          |
@@ -42,7 +42,7 @@ const reliableMessage = messages({
     pushed: asBoolean,
     /** Whether the root sends the rumor directly to every node. If so, other nodes only forward it on request. */
     direct: asBoolean,
-    /** Announces the sender's other rumors. This also serves as an ack to the nodes that published them. */
+    /** The IDs of the sender's other rumors. For a receiver that published any of them, the IDs also serve as acks. */
     has: asIdSpans,
     payload: rumorFields.payload,
   },

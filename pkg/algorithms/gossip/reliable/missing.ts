@@ -5,7 +5,7 @@
  * An announcement can arrive before its payload, so a node waits before it contacts the first announcer. This wait is
  * `graftMs` or the recent lag between announcements and payloads, whichever is longer. The timeout for the response is
  * `graftAgainMs` or the recent response time, whichever is longer. After that, the node tries the announcers
- * round-robin until the rumor passes the horizon, doubling the timeout after every two requests. At most `graftsMax`
+ * round-robin until the rumor expires (`horizonMs`), doubling the timeout after every two requests. At most `graftsMax`
  * requests can be in flight. Additional requests are deferred, and their payloads usually arrive in the meantime.
  *
  * The two timers come from Plumtree (see `broadcast.ts`), section 3.8. Ours also adapt to measured delays, within
@@ -68,7 +68,7 @@ const GRAFTED_MAX = 64;
 export class MissingRumors {
   readonly #settings: ReliableSettings;
   readonly #rumors = new Map<RumorId, MissingRumor>();
-  /** For rumors that a graft fetched before any push arrived, the time when each was first announced. */
+  /** Maps each rumor that was fetched by request, before any push arrived, to the time of its first announcement. */
   #grafted: Map<RumorId, number> | undefined;
   /** Estimates of how far payloads lag behind announcements, and how long responses take. */
   readonly #lag: DelayEstimate;
@@ -126,8 +126,8 @@ export class MissingRumors {
     rumor.announcers = withAnnouncer(rumor.announcers, { by, first: offered }, announcersMax);
     rumor.slackMs = Math.max(rumor.slackMs, slackMs);
     rumor.adopt &&= !offered;
-    // A rumor that was offered or already requested won't be pushed to us, so don't wait for its payload. The peer has
-    // just announced the rumor, so also skip the backoff that applies to unresponsive peers.
+    // Don't wait for a push if the rumor was offered or already requested, because no push is expected. Also skip the
+    // backoff for unresponsive peers, because this peer has just announced the rumor.
     const skipsLag = offered || rumor.tries > 0;
     const dueAt = skipsLag
       ? rumor.requestedAt + this.#replyDelay.waitMs(now) + rumor.slackMs
@@ -150,7 +150,7 @@ export class MissingRumors {
     this.#rumors.delete(id);
   }
 
-  /** Records the lag of a late push. The rumor had already been requested, so that request was unnecessary. */
+  /** Samples the lag of a push that arrived after this node had already fetched the rumor by request. */
   recordLatePush(id: RumorId, now: number): void {
     const announcedAt = this.#grafted?.get(id);
     if (announcedAt === undefined) return;

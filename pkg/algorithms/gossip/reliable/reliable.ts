@@ -101,7 +101,7 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
   step(event: Event<ReliableMessage>, now: Millis): readonly Effect<ReliableMessage>[] {
     const { effects } = this.#context;
     effects.begin(now);
-    // Skip the flush for rumors, which arrive frequently and don't depend on earlier bookkeeping.
+    // Finish any queued bookkeeping first, unless the event is a rumor. Rumors are frequent and don't depend on it.
     if (event.kind !== 'message' || event.body.kind !== 'rumor') this.#bookkeeping.flush();
     switch (event.kind) {
       case 'start':
@@ -135,8 +135,9 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
   }
 
   /**
-   * Called after the host has piggybacked `digest` on its own messages. Those messages tell each receiver what it's
-   * missing, so they replace the next anti-entropy comparison.
+   * Called after the host has piggybacked `digest` on its own messages. Receivers can use that digest to find the
+   * rumors
+   * that they're missing, so we skip the next anti-entropy comparison.
    */
   onDigestSent(now: Millis): void {
     this.#antiEntropy.postpone(now);
@@ -207,7 +208,7 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
     const id = rumorId(name);
     const bytes = payloadBytes(payload);
     const root = peers.self;
-    // Fixed routes, if there are any, determine which nodes get the rumor.
+    // Send the rumor directly to every node if the fan-out allows it, unless fixed routes determine the receivers.
     const direct = peers.reachesAll && routes === undefined;
     const rumor = { id, name, root, direct, hops: 0, payload, bytes, bornAt: effects.now };
     const has = direct && bytes <= settings.eagerBytesMax ? this.#repair.takeUnannounced() : [];

@@ -21,7 +21,7 @@ export class Repair {
   readonly #missing: MissingRumors;
   /** The rumors received since the last announcement. */
   #unannounced: ParsedRumorId[] = [];
-  /** The roots of direct rumors that haven't been announced yet. The announcement also serves as their ack. */
+  /** The publishers of the direct rumors waiting to be announced. Each gets the announcement, which acts as an ack. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
   grafts = 0;
@@ -32,7 +32,7 @@ export class Repair {
     this.#missing = new MissingRumors(context.settings);
   }
 
-  /** The number of rumors that this node knows it's missing. */
+  /** The number of rumors that peers have announced but this node hasn't received. */
   get missing(): number {
     return this.#missing.size;
   }
@@ -69,7 +69,7 @@ export class Repair {
   /** Removes and returns the IDs waiting to be announced. The caller must send them, alone or with a payload. */
   takeUnannounced(): readonly IdSpan[] {
     const { effects, settings } = this.#context;
-    // There's no point in announcing rumors that are no longer stored.
+    // Announce only the latest `storeMax` rumors, because older rumors are no longer stored.
     const fresh = this.#unannounced.slice(-settings.storeMax);
     this.#unannounced = [];
     this.#roots.clear();
@@ -132,8 +132,9 @@ export class Repair {
       if (left === 0 || bytesLeft <= 0) return;
       left -= 1;
       bytesLeft -= rumor.bytes;
-      // Nodes don't adopt children when routes are fixed. Direct rumors don't need a tree either, because the root will
-      // send its next rumor straight to this peer.
+      // Don't add the peer as a child if routes are fixed or the rumor is direct. Neither case uses a tree, and a
+      // direct
+      // rumor's root will send its next rumor straight to this peer.
       const child = adopt && routes === undefined && !rumor.direct;
       if (child) this.#broadcast.addChild(rumor, peer);
       effects.send(peer, this.#broadcast.rumorMessage(rumor, child));

@@ -1,10 +1,10 @@
 /**
  * Tracks the rumor IDs that this node has received, so that no rumor is delivered twice.
  *
- * Memory is bounded by `originsMax` origins with `runsMax` runs of counters each. A gap that is older than the horizon
+ * Memory is bounded by `originsMax` origins with `runsMax` runs of counters each. A gap that is older than `horizonMs`
  * can't be repaired, so it's abandoned, and its counters are treated as received. Deduplication is guaranteed for as
- * long as an origin is remembered. An origin is evicted once `originsMax` other origins have sent more recent rumors,
- * and its history then starts over.
+ * long as an origin is tracked. Once `originsMax` other origins have sent more recent rumors, the origin is evicted and
+ * its IDs are forgotten.
  */
 import type { ParsedRumorId } from '../rumor.ts';
 import type { IdSpan } from './id-spans.ts';
@@ -154,7 +154,7 @@ export class SeenIds {
     }
   }
 
-  /** @returns false if the ID has already been received. */
+  /** Marks an ID as received. Returns false if it was already marked. */
   add(name: ParsedRumorId, now: number): boolean {
     const { runsMax, horizonMs } = this.#settings;
     let counters = this.#origins.get(name.origin);
