@@ -21,7 +21,7 @@ export const KIND_NAMES: readonly KindName[] = KIND_LIST.map(
   ([, { schema }]) => schema.shape.experiment.value,
 );
 
-/** Explains why a valid experiment is outside its fault model. Returns undefined if it isn't, or if it has none. */
+/** Explains how an experiment exceeds its fault model. Returns undefined if it fits the model or there's no model. */
 export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): string | undefined {
   return kindOf<K>(experiment).outsideModel?.(experiment);
 }
@@ -32,7 +32,7 @@ export function metricsOf<K extends KindName>(experiment: Experiment<K>): readon
   return [...kindOf<K>(experiment).search.metrics, ...own, { name: 'runMs' }];
 }
 
-/** Lists the names of the experiment's own metrics, excluding those built into its kind. */
+/** Lists the names of the metrics that this experiment adds to the built-in metrics for its kind. */
 export function ownMetricsOf<K extends KindName>(experiment: Experiment<K>): readonly string[] {
   return kindOf<K>(experiment).search.ownMetrics?.(experiment) ?? [];
 }

@@ -1,6 +1,4 @@
-/**
- * Adapts a parser to `NodeProgram.parse`. For a malformed message, the adapter throws instead of returning undefined.
- */
+/** Wraps a parser for use as `NodeProgram.parse`. The wrapper throws if the parser returns undefined. */
 import { badShape } from '../wire/schema.ts';
 
 /** @param expected A description of valid messages, used in the error. */

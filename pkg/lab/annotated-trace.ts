@@ -7,7 +7,7 @@ import { recordedMs } from '../trace/recorder.ts';
 import { simEngine } from './sim/simulate.ts';
 import type { StepInterceptor } from './sim/step-interceptor.ts';
 
-/** Limits on the replay's step count and duration. Each step copies a node's state, which costs time and memory. */
+/** Limits on the replay's size and duration, because copying a node's state at each step costs time and memory. */
 const ITEMS_MAX = 150_000;
 const REPEAT_MS_MAX = 10_000;
 

@@ -6,7 +6,7 @@ export const BUSY_MS = 200;
 /** The pause between two busy loops, in ms. */
 export const IDLE_MS = 1;
 
-/** Runs the busy loop in this process. The simulator models it with the same timing. */
+/** Runs the busy loop in this process. The simulator doesn't spin, but models the fault with the same timing. */
 export class Burner {
   #timer: NodeJS.Timeout | undefined;
 

@@ -1,4 +1,4 @@
-/** Lists everything that an experiment file can name, with one line of help for each. Built from the registries. */
+/** Lists the algorithms, topologies, and other choices for an experiment file, with one line of help for each. */
 import { ALGORITHMS } from '../algorithms/agreement/models/registry.ts';
 import { NEIGHBOUR_RULES } from '../algorithms/agreement/neighbour-rules.ts';
 import { isAverage } from '../algorithms/agreement/plan.ts';
@@ -45,5 +45,5 @@ export const CATALOGUE = {
 
 export type CatalogueName = keyof typeof CATALOGUE;
 
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- these are exactly its keys
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- CATALOGUE has no other keys
 export const CATALOGUE_NAMES = Object.keys(CATALOGUE) as readonly CatalogueName[];

@@ -1,8 +1,8 @@
 /** Formats lines for CSV files (RFC 4180). */
 
 /**
- * Numbers keep all their digits, and values other than strings and numbers are written as JSON. A string that a
- * spreadsheet would evaluate as a formula is prefixed with an apostrophe.
+ * Formats one CSV row. Numbers keep all their digits, and values other than strings and numbers are written as JSON. A
+ * string that a spreadsheet would evaluate as a formula is prefixed with an apostrophe.
  */
 export function csvLine(values: readonly unknown[]): string {
   return `${values.map(field).join(',')}\r\n`;

@@ -4,7 +4,7 @@ import type { Engine } from './engine.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 /**
- * Loads only the selected engine's code.
+ * Creates the selected engine, without loading the other engine's code.
  * @param logFolder Where TCP nodes write their logs and stable storage.
  * @param launch How to start programs on other hosts, if the experiment uses any.
  */

@@ -1,7 +1,7 @@
 /**
- * Keeps a second process out of a sweep or search shard's folder. Each process appends a line to a claims file, and the
- * first live process in the file holds the lock. Every process sees the lines in the same order, so if two processes
- * start together, exactly one wins. A killed process never blocks another. The lock only works within one machine.
+ * Locks the folder of a sweep or search shard. Each process appends a line to a claims file, and the first live process
+ * in the file holds the lock. Every process sees the lines in the same order, so if two start together, exactly one
+ * wins. A killed process doesn't leave a stale lock. The lock only works within one machine.
  */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync } from 'node:fs';
@@ -14,7 +14,7 @@ interface Claim {
 }
 
 export class FolderLock {
-  /** The tokens that this process holds. They distinguish its claims from those of an earlier process with its PID. */
+  /** This process's tokens, which distinguish its claims from those of an earlier process that had the same PID. */
   static readonly #held = new Set<string>();
   readonly #path: string;
   readonly #token: string;
@@ -34,11 +34,11 @@ export class FolderLock {
     for (;;) {
       append(path, token);
       const claims = claimsIn(path);
-      // The previous holder may have removed the file after we appended our claim.
+      // Retry if our claim is missing. The previous holder may have removed the file after we appended to it.
       if (!claims.some((claim) => claim.token === token)) continue;
       const holder = claims.find((claim) => FolderLock.#isAlive(claim));
       if (holder === undefined || holder.token === token) {
-        // The holder may have exited since we read the file, removing the file and our claim with it.
+        // Check that our claim is still there, because the previous holder may have removed the file since we read it.
         if (claimsIn(path).some((claim) => claim.token === token))
           return new FolderLock(path, token);
         continue;

@@ -11,7 +11,7 @@ import type { ScheduledAction, ScheduledFault } from '../faults/schedule.ts';
 import type { FaultControl } from './fault-runner.ts';
 import { asRecord } from '../wire/schema.ts';
 
-/** The faults that the page offers. `restart` keeps nodes down until the fault is healed. */
+/** The faults that a user can inject from the browser. `restart` keeps nodes down until the fault is healed. */
 const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
   crash: { kind: 'crash' },
   restart: { kind: 'restart' },
@@ -41,9 +41,8 @@ export function applyFaultRequest(request: FaultRequest, faults: FaultControl): 
 }
 
 /**
- * Adds the injected faults to the schedule so that the run can be reproduced. If necessary, this also permits two
- * things that validation would normally reject: more than `f` faulty nodes, and faults outside the fault model. If either
- * happens, the run's result says so.
+ * Adds the injected faults to the schedule so that the run can be reproduced. If necessary, also relaxes validation to
+ * allow more than `f` faulty nodes or faults outside the fault model. The run's result reports either case.
  * @param config The experiment, with all random choices resolved.
  * @throws {LabError} `ERR_INJECTED` if no valid experiment has these faults, so the run can't be reproduced.
  */
@@ -69,7 +68,7 @@ export function withInjectedFaults(
 function scheduleEntryOf({ action, nodes, when, forMs }: ScheduledFault): object {
   const { kind, ...details } = action;
   const atMs = when.kind === 'time' ? roundToTenth(when.ms) : 0;
-  // A restart that never healed is really a crash.
+  // If a `restart` fault was never healed, the node never came back, so record a crash instead.
   const isCrash = kind === 'restart' && forMs === undefined;
   return {
     fault: isCrash ? 'crash' : kind,
@@ -82,7 +81,7 @@ function scheduleEntryOf({ action, nodes, when, forMs }: ScheduledFault): object
 
 const roundToTenth = (ms: number): number => Math.round(ms * 10) / 10;
 
-/** Allows more than `f` faults if the experiment kind supports that. `all` also allows faults outside the model. */
+/** Relaxes an experiment to allow more than `f` faults. With `all`, also allows faults outside the fault model. */
 function withPermissions(
   config: { readonly experiment: string; readonly faults: object },
   what: 'faults' | 'all',

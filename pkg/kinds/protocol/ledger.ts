@@ -22,7 +22,7 @@ export interface LedgerEntry {
 
 /** The outcome of a request. A timestamp is undefined if that event never happened. */
 export interface RequestOutcome extends PlannedRequest {
-  /** An `open` request was sent, and its client is still waiting. An `unsent` request wasn't due yet. */
+  /** An `open` request was sent, and its client is still waiting. An `unsent` request wasn't due to be sent yet. */
   readonly fate: 'answered' | 'lost' | 'open' | 'unsent';
   /** When the request reached its node. */
   readonly askedAt: number | undefined;
@@ -61,7 +61,7 @@ export class Ledger {
   readonly #backlogs = new Map<NodeId, Backlog>();
   readonly #resumed = new Set<NodeId>();
   readonly #resumedAfterDecision = new Set<NodeId>();
-  /** Cached because several checks read the requests after the last record. */
+  /** A cache of the request outcomes, which several checks read once the trace is complete. */
   #requests: readonly RequestOutcome[] | undefined;
   #clockErrorMs = CLOCK_ERROR_MS_MAX;
 
@@ -140,7 +140,7 @@ export class Ledger {
     const diedAt = this.#deathOf(account);
     const lostAt = diedAt !== undefined && diedAt < (answer?.at ?? Infinity) ? diedAt : undefined;
     const pending = askedAt === undefined ? 'unsent' : 'open';
-    // V8 is much faster if the object spread comes last.
+    // Keep the object spread last, because that's much faster in V8.
     return {
       fate: answer !== undefined ? 'answered' : lostAt === undefined ? pending : 'lost',
       askedAt,
@@ -163,14 +163,14 @@ export class Ledger {
     if (account === undefined) return undefined;
     const { request } = account;
     account.askedAt = at;
-    // Another node's response can precede the request in the trace. Drop it only if its timestamp is earlier too,
-    // allowing for clock error.
+    // Discard responses that predate the request. Another node's response can appear earlier in the trace and still be
+    // valid, so compare timestamps, allowing for clock error.
     account.answers = account.answers.filter(
       (answer) => answer.node !== request.node && answer.at >= at - this.#clockErrorMs,
     );
     const { unsent, open } = this.#backlogOf(request.node);
     unsent.delete(id);
-    // In stored runs, a client can skip several requests after a restart, so drop any earlier ones that it never sent.
+    // Drop this client's earlier unsent requests. In stored runs, a client can skip several requests after a restart.
     if (request.client !== undefined && this.#resumed.has(request.node)) {
       for (const earlier of unsent) {
         if (earlier > id) break;

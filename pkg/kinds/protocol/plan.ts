@@ -21,7 +21,7 @@ import { planRequests } from './requests.ts';
 import { startMs } from '../../faults/schedule.ts';
 import { sendCountCrashes } from '../../experiment/crashes.ts';
 
-/** The names of the bundles that replace the user's files in a run folder. */
+/** The file names for the bundled copies of the user's code in a run folder. */
 export const BUNDLE_FILE = 'protocol.js';
 export const CHECKS_FILE = 'checks.js';
 export const LIAR_FILE = 'liar.js';

@@ -28,7 +28,7 @@ export function planRequests({ requests, load }: Section, clients: Clients): Pla
   return [...given, ...drawn].map((request, id) => ({ id, ...request }));
 }
 
-/** Generates a fixed number of requests at independent, uniformly random times, so the gaps are roughly exponential. */
+/** Generates a fixed number of requests at uniformly random times, which approximates Poisson arrivals. */
 function drawRequests(load: Load, { ids, random }: Clients): Omit<PlannedRequest, 'id'>[] {
   const requests: Omit<PlannedRequest, 'id'>[] = [];
   const senders = sendersOf(load, ids);
@@ -43,7 +43,7 @@ function drawRequests(load: Load, { ids, random }: Clients): Omit<PlannedRequest
   return requests;
 }
 
-/** Lists the possible senders. Each closed-loop client is pinned to a node, and open-loop requests have no client. */
+/** Lists where requests can come from: each closed-loop client and its node, or just the nodes for open-loop load. */
 function sendersOf(
   { clients }: Load,
   ids: readonly NodeId[],

@@ -15,7 +15,7 @@ import { RUN_MS } from '../../experiment/schema/sections/run.ts';
 import { setDefault, valueAt } from '../../experiment/schema/problem.ts';
 import { roomForCrashes } from '../../experiment/crashes.ts';
 
-/** Stands in for a missing or invalid `protocol.file`, so that the other settings can still be validated. */
+/** A placeholder for a missing or invalid `protocol.file`, so that the other settings can still be validated. */
 export const PLACEHOLDER_FILE = '(none)';
 
 const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [

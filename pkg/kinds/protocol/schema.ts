@@ -99,7 +99,7 @@ const protocolSchema = z
       .meta({
         description:
           'A JavaScript or TypeScript file that defines `checks`, `invariants`, `measures`, and `needs`, just as a ' +
-          'protocol does. These definitions apply to any `file` or `program`, in addition to the checks that a `file` defines.',
+          'protocol does. They work with either `file` or `program`, and are added to any checks that `file` defines.',
       }),
     settings: z.json().default({}).meta({
       title: 'any value',

@@ -12,13 +12,13 @@ const DELAYS = [1, { min: 1, max: 5 }, { min: 1, max: 20 }, { min: 1, max: 60 },
 const LOAD_FACTORS = [0.1, 0.3, 1];
 const FAULT_FACTORS = [0.3, 1, 2];
 
-/** `answerMs` is tuned to the configured delays. Variants use other delays, so we relax the deadline by this factor. */
+/** How much to relax `answerMs` in a variant, because the deadline was tuned for the original network delays. */
 const DEADLINE_FACTOR = 10;
 
 /**
  * Varies the cluster size, the delays, and the numbers of requests and faults. The fault types stay the same, because
- * they're what the protocol claims to tolerate. A bug often appears in only one variant. For example, a forgotten vote
- * matters only if two candidates run at once, and that requires slow messages and a small cluster.
+ * they're what the protocol claims to tolerate. Many bugs appear only in certain variants. For example, losing a vote
+ * in a leader election matters only with two simultaneous candidates, which needs slow messages and a small cluster.
  */
 export const protocolSwarm: Swarm<'protocol'> = {
   draw: drawVariant,

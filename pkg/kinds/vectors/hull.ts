@@ -19,7 +19,7 @@ export type HullProof =
     }
   | {
       readonly inside: false;
-      /** Coprime u and c, such that u . p + c <= 0 for every point p of the hull, and u . x + c > 0. */
+      /** Coprime u (`direction`) and c (`offset`) such that u·p + c <= 0 for all p in the hull, but u·x + c > 0. */
       readonly direction: readonly bigint[];
       readonly offset: bigint;
     };
@@ -42,14 +42,14 @@ class Tableau {
   readonly #objective: bigint[];
   /** The basic variable of each row. */
   readonly #basis: number[];
-  /** -1 for each equation that was negated to make its right-hand side nonnegative. */
+  /** The sign of each equation: -1 if we negated it to make its right-hand side nonnegative, and 1 otherwise. */
   readonly #signs: readonly bigint[];
   readonly #unit: bigint;
   #scale = 1n;
 
   constructor(points: readonly Point[], x: Point) {
     const all = [...points, x];
-    // Every coordinate is a multiple of 1/unit.
+    // Find a common denominator, so that scaling by it turns every coordinate into an integer.
     const unit = all.flat().reduce((multiple, { d }) => lcm(multiple, d), 1n);
     const equations = [
       ...x.map((_, i) => all.map((point) => scaled(point[i], unit))),
@@ -81,7 +81,7 @@ class Tableau {
       if (itemAt(row, entering) <= 0n) continue;
       if (leaving < 0 || this.#leavesBefore(i, leaving, entering)) leaving = i;
     }
-    // The objective is bounded below by 0, so some row bounds the entering variable.
+    // The loop always finds a leaving row, because the objective is bounded below by 0.
     this.#pivot(leaving, entering);
     return true;
   }
@@ -99,7 +99,7 @@ class Tableau {
     const dual = this.#signs.map(
       (sign, i) => sign * (itemAt(this.#objective, this.#pointCount + i) + this.#scale),
     );
-    // The coordinate equations were scaled by `unit`, but the last equation (the sum of the weights) wasn't.
+    // Convert back to the original coordinates. We scaled every equation by `unit` except the last (the weight sum).
     const all = dual.map((entry, i) => (i < dual.length - 1 ? entry * this.#unit : entry));
     const common = all.reduce(gcd, 0n);
     const [offset = 0n, ...direction] = all.map((entry) => entry / common).toReversed();

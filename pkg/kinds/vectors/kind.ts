@@ -42,7 +42,6 @@ declare module '../../experiment/experiment.ts' {
   }
 }
 
-/** Support for simulation testing, shrinking, and sweeps. */
 const vectorsSearch: KindSearch<'vectors'> = {
   createReader: ({ plan }) =>
     new HistoryReader(new VectorsHistory(plan), judgeVectors, metricsOfRun),
@@ -99,7 +98,6 @@ export const vectors: Kind<'vectors'> = {
   view: vectorsView,
 };
 
-/** Builds the plan for a validated configuration. */
 function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   const { rule, validity, f, epsilon, maxRounds } = config.vectors;
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
@@ -130,7 +128,7 @@ function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   };
 }
 
-/** Returns each node's input point. Random points use a separate stream for each node. */
+/** Returns each node's input point. Random inputs come from a separate random stream for each node. */
 function drawPoints(
   { vectors: { inputs } }: VectorsConfig,
   { nodes, random }: PlanContext,

@@ -15,7 +15,7 @@ import type { VectorsExperiment } from './schema.ts';
 /** For each fault type, the averaging rule that keeps points inside the hull. */
 const HULL_RULES = { crashes: 'mid-extremes', lies: 'safe-area' } as const;
 
-/** With more nodes than this, `safe-area` would examine over 126 points per round. */
+/** The node limit for the `safe-area` rule. With more nodes, the rule would examine over 126 points per round. */
 const SAFE_NODES_MAX = 10;
 
 const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
@@ -106,7 +106,7 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
   },
   { reads: ['nodes', 'vectors.f', 'faults.plan', 'faults.liars'], check: checkFaultBudget },
   {
-    // The proven round count must not exceed `vectors.maxRounds`.
+    // The number of rounds that guarantees convergence must not exceed `vectors.maxRounds`.
     reads: ['nodes', 'vectors'],
     check(experiment, refuse) {
       const { f, rule, epsilon, maxRounds } = experiment.vectors;
@@ -151,7 +151,7 @@ function inputDimension({ vectors: { inputs } }: VectorsExperiment): number {
   return 'uniform' in inputs ? inputs.uniform.dimension : (inputs[0]?.length ?? 0);
 }
 
-/** Returns the squared size of the inputs. For random inputs, returns an upper bound. */
+/** Returns the squared spread of the inputs, as the rule measures it. For random inputs, returns an upper bound. */
 function inputSizeSquared({ vectors: { inputs, rule } }: VectorsExperiment): Rational {
   if (!('uniform' in inputs)) {
     return VECTOR_RULES[rule].sizeSquared(parsePoints(inputs, inputs[0]?.length ?? 0));

@@ -40,7 +40,7 @@ import { verdictOfCheck } from '../../checkers/check.ts';
 /** The number of digits to show for a coordinate, unless epsilon requires more. */
 const DIGITS = 4;
 
-/** The tolerance for comparing square roots, which are rounded. */
+/** The slack that we allow when comparing distances, because their square roots have rounding errors. */
 const ROUNDING_FACTOR = 1 + 1e-9;
 
 export const vectorsView: KindView<'vectors'> = {
@@ -65,7 +65,7 @@ function vectorsProgress(config: VectorsConfig, seed: number): LineProgressView 
   });
 }
 
-/** Summarizes the outcome in one sentence. It says "agreed" only if the epsilon-agreement check passed. */
+/** Summarizes the outcome in one sentence, which says "agreed" only if the `epsilon-agreement` check passed. */
 function vectorsSummary(result: VectorsResult): string {
   const { nodes, checks, outsideHull } = result;
   const points = parsePoints(
@@ -131,7 +131,7 @@ function vectorsOutcome(result: VectorsResult, width: number): string[] {
   return titledLines(rows, width);
 }
 
-/** The resolution needed to print coordinates: epsilon or the input diameter, whichever is smaller. */
+/** The smallest difference that printed coordinates must show: epsilon, or the inputs' diameter if that's smaller. */
 function visibleDistance(epsilon: ValueJson, [inputs]: readonly VectorRoundResult[]): number {
   return smallestDistance(toNumber(exactValue('rational', epsilon)), inputs?.diameter ?? 0);
 }

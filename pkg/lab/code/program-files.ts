@@ -1,7 +1,7 @@
 /**
  * Finds the files of an external program in any language: the files on its command line, plus any files that those
- * import or read. We match imports by name instead of parsing the code, so a file that's only mentioned may be
- * included.
+ * import or read. We search the code for file names instead of parsing it, so the result can include a file that the
+ * code only mentions.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, extname, isAbsolute, join, parse, resolve } from 'node:path';
@@ -66,7 +66,7 @@ function importsOf(file: string, roots: readonly string[]): readonly string[] {
     .replaceAll(/^\s*(?:#|\/\/|--)(?!include).*$/gm, '')
     .replaceAll(/>>?\s*[\w./"'-]+\.\w+/g, '')
     .replaceAll(/^.*(?:open\(.*["'][wax][bt+]*["']|(?:write|append)File).*$/gm, '');
-  // Matches quoted relative paths, such as './quorum.mjs' or '../lib/quorum'. A match can also be a search path folder.
+  // Find quoted relative paths, such as './quorum.mjs' or '../lib/quorum'. Some may be folders to search for imports.
   const quoted = [...code.matchAll(/["'](\.\.?(?:\/[\w.\-/]*)?)["']/g)].map(([, path = '']) =>
     resolve(folder, path),
   );
@@ -92,8 +92,8 @@ function extensionOf(file: string, text: string): string {
 }
 
 /**
- * Finds the files named in `words`, and also searches any folders named there. A file in the same language as the
- * script matches even if it's named without its extension.
+ * Finds the files in `folder` whose names appear in `words`, and recurses into subfolders whose names appear there. For
+ * files in the script's own language, `words` can omit the extension.
  */
 function mentionedIn(
   folder: string,
@@ -108,7 +108,7 @@ function mentionedIn(
     const { name: stem, ext } = parse(name);
     const isLanguage = ext === extension || (SCRIPT.test(ext) && SCRIPT.test(extension));
     const isMentioned = words.has(stem) || (depth > 0 && (stem === '__init__' || stem === 'index'));
-    // Programs often mention their experiment file or documentation, which aren't part of the code.
+    // Exclude experiment files and documentation. Programs often mention them, but they aren't part of the code.
     const isNamed = !/^(?:|\.ya?ml|\.md)$/.test(ext) && words.has(name);
     return (isNamed || (isLanguage && isMentioned)) && isFile(path) ? [path] : [];
   });
@@ -125,7 +125,7 @@ function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder).toSorted();
   } catch {
-    // The program can't import from an unreadable folder either.
+    // Treat an unreadable folder as empty, because the program can't import from it either.
     return [];
   }
 }

@@ -1,14 +1,14 @@
 /**
- * Compares a node's settings with the master's. The master decides what the nodes do, so a setting on a node's command
- * line must either apply to that node's own connections or match the master's setting. Any other setting would be
- * silently ignored.
+ * Compares a node's settings with the master's. Nodes get the experiment from the master, so most settings on a node's
+ * command line would be silently ignored. We therefore require each setting to match the master's, unless it controls
+ * the node's own connections.
  */
 import { parsePath } from '../../config/overrides.ts';
 import { isMapping, valueAt } from '../../experiment/schema/problem.ts';
 import { digest } from '../../runtime/digest.ts';
 import { count } from '../../core/wording.ts';
 
-/** The settings that a node uses itself. */
+/** Matches the settings that a node takes from its own configuration, rather than from the master. */
 const OWN_FIELDS =
   /^(?:master|security|engine|name|sweep|network\.(?:frame|queue)BytesMax|nodes\.(?:\d+\.)?(?:ip|ports?|listen|hosts?))(?:\.|$)/;
 
@@ -59,7 +59,7 @@ export function fieldsForMaster(config: object): Readonly<Record<string, string>
   return Object.fromEntries(fieldsIn(config, ''));
 }
 
-/** Warns if a node's experiment file differs from the master's. It's not an error, since `--set` often causes this. */
+/** Returns a warning if a node's experiment differs from the master's. We only warn, because `--set` can cause it. */
 export function fileMismatch(
   id: string,
   file: Readonly<Record<string, string>>,

@@ -3,7 +3,7 @@ import type { FaultKind } from '../../experiment/common-result.ts';
 import type { CountedFault } from '../../experiment/schema/sections/random-faults.ts';
 
 interface FaultKindInfo {
-  /** The singular name. Absent if the kind is shown without a count. For example, we don't count each lost message. */
+  /** The singular name. Omitted for faults that we don't count individually, such as lost messages. */
   readonly one?: string;
   readonly many: string;
   /** The matching setting in `faults.random`. */

@@ -8,9 +8,9 @@ import { FAULT_KINDS } from './fault-kinds.ts';
 /** What a search or sweep keeps from each run. */
 export interface RunSummary {
   readonly verdict: Verdict;
-  /** The run is `unknown` only because it didn't test what it was meant to. */
+  /** Set if the run is `unknown` only because it didn't test what it was meant to. */
   readonly vacuous?: true | undefined;
-  /** Absent in runs stored by an earlier version. */
+  /** The faults and checks that the run tested. Missing from runs stored by older versions of Murmuration. */
   readonly exercised?: Exercised | undefined;
   readonly seen?: ConditionsMet | undefined;
 }
@@ -21,7 +21,7 @@ export interface Totals {
   /** How many of the `unknown` runs were vacuous. */
   readonly vacuous: number;
   readonly exercised: Exercised;
-  /** How many runs came from an earlier version that didn't record what they exercised. */
+  /** The number of runs from older versions of Murmuration, which didn't record what was tested. */
   readonly unreported: number;
   /** The number of runs that met each `sometimes` condition. */
   readonly seen: Counts;
@@ -89,7 +89,7 @@ export function runCount({ tally }: Pick<Totals, 'tally'>): number {
   return tally.pass + tally.fail + tally.unknown;
 }
 
-/** The overall verdict, before gaps are considered. Vacuous runs don't matter as long as another run passed. */
+/** Combines the runs' verdicts, ignoring coverage gaps. Vacuous runs are ignored as long as another run passed. */
 export function verdictOfRuns({ tally, vacuous }: Pick<Totals, 'tally' | 'vacuous'>): Verdict {
   if (tally.fail > 0) return 'fail';
   return tally.pass > 0 && tally.unknown === vacuous ? 'pass' : 'unknown';
@@ -116,7 +116,7 @@ function countsBy(of: (field: keyof FaultCounts) => number): FaultCounts {
 
 const count = z.int().min(0);
 
-/** `Exercised` as it's stored in `search.json` and `runs.jsonl`. */
+/** The schema for `Exercised` values in `search.json` and `runs.jsonl`. */
 export const exercisedSchema: z.ZodType<Exercised> = z.object({
   faults: z.record(z.string(), z.object({ planned: count, began: count, effective: count })),
   missed: z.record(z.string(), count),

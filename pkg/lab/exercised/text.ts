@@ -15,7 +15,7 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
     const { planned = 0, began = 0, effective = 0 } = faults[kind] ?? {};
     const { one, many } = FAULT_KIND_INFO[kind];
     const add = (part: string[], number: number): void => {
-      // If a kind has no count and any of its faults had an effect, don't also list it as idle or missed.
+      // For a kind that we don't count, such as lost messages, skip the idle and missed lists if any had an effect.
       if (number === 0 || (one === undefined && part !== tested && effective > 0)) return;
       if (kind === 'lie' && part === tested) part.push('forged or omitted messages');
       else part.push(one === undefined ? many : count(number, one, many));
@@ -102,7 +102,7 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
   return rows;
 }
 
-/** For example, `No run had partitions. Every run ended before these faults started. Try more runs.` */
+/** Formats a coverage gap and its fix, such as `No run had lost messages. Raise network.loss or try more runs.` */
 export function gapLine({ what, advice }: Gap): string {
   return `${what.startsWith('faults.') ? what : capitalize(what)}. ${advice}`;
 }
@@ -111,13 +111,13 @@ interface SummaryContext {
   readonly gaps: readonly Gap[];
   /** How many planned runs never ran. */
   readonly missing?: number;
-  /** The only check that counted. */
+  /** The check selected with `--check`, if any. */
   readonly check?: string | undefined;
   /** A suffix such as ` of part 3/8`. */
   readonly scope?: string;
 }
 
-/** Summarizes a set of runs with no failures in one sentence. */
+/** Returns a one-sentence summary for a set of runs in which none failed. */
 export function passedSentence(
   totals: Totals,
   { gaps: [gap], missing = 0, check, scope = '' }: SummaryContext,
@@ -145,7 +145,6 @@ export function passedSentence(
     : `${some}, and ${vacuous === 1 ? 'the other one was' : `the other ${formatInteger(vacuous)} were`} vacuous.`;
 }
 
-/** Shows the rows as a table in a report. */
 export function testedFigures(rows: readonly TestedRow[]): readonly TableFigure[] {
   if (rows.length === 0) return [];
   const caption = 'A fault counts toward a run only if it started and had an effect in that run.';
@@ -154,7 +153,7 @@ export function testedFigures(rows: readonly TestedRow[]): readonly TableFigure[
   ];
 }
 
-/** For example, `7 passed, 33 vacuous, 0 inconclusive, 0 failed`. */
+/** Formats run counts, such as `7 passed, 33 vacuous, 0 inconclusive, 0 failed`. */
 export function tallyText({ tally, vacuous }: Pick<Totals, 'tally' | 'vacuous'>): string {
   const untested = vacuous === 0 ? '' : `${vacuous} vacuous, `;
   return `${tally.pass} passed, ${untested}${tally.unknown - vacuous} inconclusive, ${tally.fail} failed`;

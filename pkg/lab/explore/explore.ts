@@ -19,7 +19,7 @@ export interface ExploreSettings extends GivenBounds, ResourceLimits {
 export interface ExploreReport extends Exploration {
   readonly verdict: Verdict;
   readonly covered: Coverage;
-  /** The features that the model checker left out even though the experiment uses them, one sentence each. */
+  /** One sentence for each feature that the experiment uses but the model checker didn't cover. */
   readonly leftOut: readonly string[];
   /** The limit that stopped an incomplete search. */
   readonly stoppedBy?: ExploreLimit;

@@ -34,7 +34,7 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
   const joinMs = Math.max(config.master.joinMs, MANUAL_JOIN_MS);
   const fixed: ExperimentConfig = { ...config, master: { ...config.master, port, joinMs } };
   const path = resolve(folder);
-  // Any seed will do, because the files that the run needs don't depend on it.
+  // Plan a run to find the files that it needs. Any seed works, because the files don't depend on the seed.
   const plan = planRun(fixed, fixed.seed ?? 0);
   const ids = nodeIds(fixed);
   try {
@@ -81,7 +81,7 @@ exec node "\${MURMURATION:-$program}/cmd/${launcher}" --config "$here/config.yam
   writeFileSync(file, script, { mode: 0o755 });
 }
 
-/** Finds a free port on this machine. If the port is taken by the time the master starts, the master reports it. */
+/** Finds a free port on this machine. If another process takes the port first, the master reports an error. */
 async function freePort(): Promise<number> {
   const server = createServer();
   return new Promise((done, fail) => {

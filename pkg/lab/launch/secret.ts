@@ -37,7 +37,7 @@ export function readSecret(
   return secret;
 }
 
-/** Whether other users can access the file. Windows doesn't have these permission bits and reports them as set. */
+/** Whether other users can access the file. Always false on Windows, where the permission bits are meaningless. */
 function isSharedWithOthers(file: string): boolean {
   return process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0;
 }

@@ -31,12 +31,12 @@ const PRECISE_ENOUGH_MS = 0.25;
 /** Don't start another pass over the nodes after this many ms. */
 const SURVEY_MS = 500;
 
-/** How many nodes to query at a time. Queued responses would inflate the round-trip times. */
+/** How many nodes to query at a time. With more, responses would queue up and inflate the round-trip times. */
 const CONCURRENT_MAX = 4;
 
 /**
- * Treats an offset within the measurement error as 0, because processes on one machine usually share a clock and
- * measurements on a busy machine are noisy.
+ * Measures the nodes' clock offsets. An offset within the measurement error is rounded to 0, because processes on one
+ * machine usually share a clock and measurements on a busy machine are noisy.
  * @returns the offsets of the nodes that responded.
  */
 export async function surveyClocks(

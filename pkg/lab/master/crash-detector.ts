@@ -32,7 +32,7 @@ export class CrashDetector {
       watched: () => run.nodes.idsIn('ready', 'running').filter((id) => !faults.isPaused(id)),
       ping: (id) => run.port.ping(id, run.options.setup.runMs),
       onSilent: (id, ms) => {
-        // Without a fault limit, the run ends at a fixed time, so there's no need to declare a silent node dead.
+        // Declare the node dead only if there's a fault limit. Runs without one end at a fixed time anyway.
         if (supervisor.monitor.budget.f < Infinity)
           this.declareDead(id, `it didn't respond for ${ms} ms`);
       },
@@ -48,7 +48,7 @@ export class CrashDetector {
     process.hasExited = true;
     this.#run.waits.recheck();
     // Wait for the link to close, because the node's last messages may still be in the socket. Wait longer if we lost
-    // its host, because the process may still be running.
+    // contact with the node's host, because the process may still be running.
     const timeoutMs = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_MESSAGES_MS;
     await this.#run.waits.within(timeoutMs, () => !this.#run.port.isConnected(id));
     const byItself = end.signal !== 'SIGKILL';
@@ -60,7 +60,7 @@ export class CrashDetector {
   async linkDown(id: NodeId): Promise<void> {
     this.#run.waits.recheck();
     const entry = this.#run.nodes.get(id);
-    // A manually started node can be started again while the master is still waiting for nodes to join.
+    // Ignore a manually started node that disconnects while nodes are joining, because the user can start it again.
     const isReplaceable = this.#run.phase === 'joining' && !this.#run.port.launchesNodes;
     if (entry === undefined || isReplaceable) return;
     const { process } = entry;
@@ -77,7 +77,7 @@ export class CrashDetector {
       this.#report(entry.id, { cause: 'it crashed as planned', planned: true, willRestart: false });
   }
 
-  /** Handles a scheduled kill. If the node was already dead, no exit will follow, so the kill is reported here. */
+  /** Handles a scheduled kill. If the node was already dead, we report the kill here, because no exit will follow. */
   killed(entry: NodeEntry): void {
     const willRestart = entry.process.kill?.willRestart === true;
     if (!entry.is('dead', 'crashed')) return;
@@ -89,7 +89,7 @@ export class CrashDetector {
     this.#run.waits.recheck();
   }
 
-  /** @param byItself The process exited on its own rather than from SIGKILL, so the crash wasn't planned. */
+  /** @param byItself Whether the process exited on its own rather than from SIGKILL, making the crash unplanned. */
   declareDead(id: NodeId, cause: string, byItself = false): void {
     const entry = this.#run.nodes.get(id);
     const isReported = entry?.is('crashed') === true;

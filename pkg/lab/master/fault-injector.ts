@@ -25,7 +25,7 @@ export class FaultInjector {
     this.runner = new FaultRunner(run.options.schedule, this.#faultPort());
   }
 
-  /** Starts a ready node with the currently active faults. A node that's being killed isn't started. */
+  /** Sends a ready node the active faults and tells it to start. Skips a node that's being killed. */
   release(entry: NodeEntry): void {
     const { port, clock } = this.#run;
     const { id } = entry;
@@ -34,21 +34,20 @@ export class FaultInjector {
     if (faults.length > 0) port.send(id, { kind: 'links', faults });
     for (const other of this.runner.pausedNodes)
       port.send(id, { kind: 'pause', id: other, on: true });
-    // Announce the pause again, because peers may have received the announcement before they had a link to this node.
+    // Announce a restarted node's pause again, because the first announcement may have come before peers had a link.
     if (entry.process.isRestart && this.runner.isPaused(id))
       this.#run.tellRunning({ kind: 'pause', id, on: true });
     if (this.runner.isBurning(id)) port.send(id, { kind: 'burn', on: true });
     port.sendGo(id, clock.epochMs);
   }
 
-  /** Stops a node's process once the node is holding back its events, unless the pause has already ended. */
+  /** Sends SIGSTOP after a node confirms that it has paused, unless the pause has already ended. */
   stopProcess(id: NodeId): void {
     if (this.runner.isPaused(id)) this.signal(id, 'SIGSTOP');
   }
 
   signal(id: NodeId, name: Signal): void {
-    // A failed signal only matters if the node is alive and was started manually. In that case, we can't apply the
-    // fault.
+    // Abort if we can't signal a live, manually started node, because then the fault can't be applied.
     if (this.#run.port.signal(id, name) || this.#run.port.launchesNodes) return;
     if (this.#run.nodes.get(id)?.is('dead', 'crashed') === true) return;
     this.#run.waits.abort(

@@ -2,8 +2,8 @@
  * Detects nodes that stop responding while their links are still up. For example, a host that loses power doesn't close
  * its connections. Each node is pinged regularly and must respond in time.
  *
- * Time is counted in the master's beats, so that nodes aren't blamed when the master itself stalls. If responses are
- * slow in general, such as on a busy machine, nodes get more time.
+ * We measure time in heartbeat intervals (beats), so that nodes aren't blamed when the master itself stalls. If
+ * responses are slow in general, such as on a busy machine, nodes get more time.
  */
 import { millis, type NodeId } from '../../core/ids.ts';
 import type { Clock } from '../../host/transport.ts';
@@ -25,13 +25,13 @@ interface HeartbeatOptions {
   readonly ping: (id: NodeId) => Promise<boolean>;
   /** Called when the node hasn't responded for `ms`. */
   readonly onSilent: (id: NodeId, ms: number) => void;
-  /** Called when a node that was unreachable for about `ms` responds again, or when the run ends. */
+  /** Called when a node responds after being unreachable for about `ms`, or is still unreachable when the run ends. */
   readonly onUnreachable: (id: NodeId, ms: number, isBack: boolean) => void;
 }
 
 interface PendingPing {
   beats: number;
-  /** False if the request failed. It's resent on the next beat. */
+  /** False if the ping failed, in which case we resend it on the next beat. */
   inFlight: boolean;
 }
 
@@ -60,7 +60,7 @@ export class Heartbeat {
   #beat(): void {
     const { watched, onSilent } = this.#options;
     const ids = watched();
-    // Reset the count for nodes that aren't currently being watched.
+    // Drop the pending pings of nodes that we're no longer watching, which resets their missed-beat counts.
     this.#pending = new Map([...this.#pending].filter(([id]) => ids.includes(id)));
     const beatsMax = Math.max(SILENT_BEATS, SLOWEST_ANSWER_FACTOR * this.#slowestBeats);
     for (const id of ids) {

@@ -1,4 +1,4 @@
-/** Creates the master's own node in the services layer. */
+/** Creates the `TcpNode` that the master uses to communicate with the experiment's nodes. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { Hosts } from '../../runtime/hosts/hosts.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';
@@ -21,9 +21,9 @@ export function createNetworkNode(
     run,
     secret,
     security,
-    // Experiment nodes already have all the code they need.
+    // Don't accept code over the network, because experiment nodes already have all the code they need.
     shippedCode: false,
-    // The master decides which nodes are dead.
+    // Disable the membership service, because the master decides which nodes are dead.
     membership: false,
     timeoutMs: setup.joinMs,
     limits,

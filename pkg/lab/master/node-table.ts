@@ -1,4 +1,4 @@
-/** What the master knows about each node: the state of its current process, and how much of its trace has arrived. */
+/** The master's view of each node: the state of its current process, and how much of its trace has arrived. */
 import type { NodeId } from '../../core/ids.ts';
 import { StateMachine, type Transitions } from '../../core/state-machine.ts';
 import type { NodeAddress } from '../control/messages.ts';
@@ -8,7 +8,7 @@ type NodeState =
   | 'starting'
   /** The node's address is known. */
   | 'joined'
-  /** The node has the setup and is waiting for `go`. */
+  /** The node has received the experiment and is waiting for the `go` message. */
   | 'ready'
   | 'running'
   /** The node has carried out its planned crash. Its process keeps running until its last messages are delivered. */
@@ -38,9 +38,9 @@ export interface Incarnation {
   address?: NodeAddress;
   /** The schedule's most recent request to kill this process. */
   kill?: { readonly willRestart: boolean };
-  /** The launcher saw the process exit. This can happen before or after the node is declared dead. */
+  /** Set when the launcher sees the process exit, which can be before or after the node is declared dead. */
   hasExited?: true;
-  /** The peers that never sent `fin` to this process. Set once it has drained. */
+  /** The peers that never sent this process their final `fin` message. Set once the process has drained. */
   missing?: readonly NodeId[];
 }
 

@@ -26,7 +26,7 @@ export type NodeStart =
 
 export interface MasterOptions {
   readonly setup: RunSetup;
-  /** The experiment. The settings of manually started nodes are compared against it. */
+  /** The experiment's configuration, for checking that manually started nodes have the same settings. */
   readonly config?: object;
   /** The fields of the trace's first record. */
   readonly header: JsonObject;
@@ -44,7 +44,7 @@ export interface MasterOptions {
   /** The faults that start during the run. */
   readonly schedule: readonly ScheduledFault[];
   readonly start: NodeStart;
-  /** If set, a user can inject any fault into any node during the run. */
+  /** If set, it's called with a handle that lets a user inject faults while the run is in progress. */
   readonly control?: (faults: FaultControl) => void;
   readonly observe: RunObserver;
   readonly log: Log;

@@ -15,7 +15,6 @@ export class Restarts {
   readonly #run: RunContext;
   readonly #faults: FaultInjector;
   readonly #supervisor: Supervisor;
-  /** The number of restarts so far. */
   #count = 0;
 
   constructor(run: RunContext, faults: FaultInjector, supervisor: Supervisor) {
@@ -33,9 +32,9 @@ export class Restarts {
     const { kill } = process;
     const isDead = (): boolean =>
       entry.is('dead') && (process.hasExited === true || !port.launchesNodes);
-    // If the node is killed again in the meantime, the later fault decides whether it restarts.
+    // Give up if the run ends or the node is killed again. In the second case, the later fault decides on a restart.
     const isCancelled = (): boolean => this.#run.phase !== 'running' || entry.process.kill !== kill;
-    // The old process exits quickly, but a busy machine can be slow to report it.
+    // Use a long timeout. The old process exits quickly, but a busy machine can be slow to report the exit.
     await waits.within(options.setup.runMs, () => isCancelled() || isDead());
     if (isCancelled() || !isDead()) return;
     entry.fire('restart');
@@ -45,7 +44,7 @@ export class Restarts {
 
   /** Sends the setup to a newly joined process, and sends the process's address to the other nodes. */
   introduce({ id, process, records, memorable }: NodeEntry, address: NodeAddress): void {
-    // The node may have been killed again before there was a process to kill.
+    // If the node was killed again while it was booting, the signal may have missed it, so send the signal now.
     if (process.kill !== undefined) this.#faults.signal(id, 'SIGKILL');
     if (process.kill !== undefined || this.#run.phase !== 'running') return;
     const restart = ++this.#count;

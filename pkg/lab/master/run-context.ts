@@ -10,7 +10,7 @@ import { NodeTable } from './node-table.ts';
 import type { MasterOptions } from './options.ts';
 import { WaitSet } from './wait-set.ts';
 
-/** See `master.ts`. Nodes are only restarted in the `running` phase, and crashes count until the `over` phase. */
+/** The phases of a run (see `master.ts`). Restarts happen only in `running`, and crashes are ignored in `over`. */
 type Phase = 'joining' | 'connecting' | 'running' | 'draining' | 'over';
 
 export class RunContext {
@@ -24,7 +24,7 @@ export class RunContext {
   /** When the trace started, as measured by `wallMs`. */
   startedAt: number | undefined;
   phase: Phase = 'joining';
-  /** The user interrupted the run. The same signal may have reached the nodes, so their crashes no longer count. */
+  /** Whether the user interrupted the run. If so, we ignore crashes, because the signal may have hit the nodes too. */
   isInterrupted = false;
 
   /** @param onRecord Called with each record that the master writes. */
@@ -56,7 +56,7 @@ export class RunContext {
     for (const id of ids) this.port.send(id, message);
   }
 
-  /** Sends a message to the running nodes. The other nodes catch up when they start. */
+  /** Sends a message to the running nodes only. Nodes that start later get the current state at that point. */
   tellRunning(message: ToNode): void {
     this.broadcast(message, this.nodes.idsIn('running'));
   }

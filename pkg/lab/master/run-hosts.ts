@@ -21,7 +21,7 @@ const ADDRESS_FIX =
 export class RunHosts {
   readonly agents: Hosts;
   readonly #names: readonly string[];
-  /** Each host's address, by name. The name '' is the master's own machine. */
+  /** Each host's address, by name. The empty name stands for the master's own machine. */
   readonly #ips = new Map<string, string>();
   /** The hosts that haven't responded yet. */
   readonly #pending: Set<string>;
@@ -37,7 +37,7 @@ export class RunHosts {
   }
 
   /**
-   * Starts the agents and checks their hosts.
+   * Starts a launch agent on each host and checks that the host can run nodes.
    * @returns the problems found, or '' if every host can run nodes.
    */
   async open({ ip, port }: NodeInfo, plan: ExperimentPlan): Promise<string> {
@@ -82,7 +82,7 @@ export class RunHosts {
   }
 }
 
-/** Reports a problem once when several hosts share it. */
+/** Joins the hosts' problems into one message, listing a problem only once if several hosts share it. */
 function mergeProblems(hosts: readonly string[], problems: readonly string[]): string {
   const alike = new Map<string, { readonly text: string; readonly others: string[] }>();
   for (const [i, host] of hosts.entries()) {
@@ -99,7 +99,7 @@ function mergeProblems(hosts: readonly string[], problems: readonly string[]): s
     .join('; ');
 }
 
-/** The wildcard address to listen on. A hostname can have both IPv4 and IPv6 addresses. */
+/** Returns the wildcard address to listen on. For a hostname, it has to cover both IPv4 and IPv6. */
 export function wildcardAddress(ip: string): string {
   return isIp(ip) && !ip.includes(':') ? '0.0.0.0' : ANY_ADDRESS;
 }

@@ -1,16 +1,16 @@
 /**
- * Detects when the whole run is suspended, such as after Ctrl-Z or while a laptop sleeps. The heartbeat can't detect a
- * suspension because the master stops too. Meanwhile, deadlines and the planned end time still follow the clock.
+ * Detects when the whole run is suspended, such as after Ctrl-Z or while a laptop sleeps. This matters because
+ * deadlines still expire during a suspension. The heartbeat can't detect one, because the master stops too.
  */
 import { millis } from '../../core/ids.ts';
 import type { Clock } from '../../host/transport.ts';
 
 const TICK_MS = millis(100);
 
-/** After SIGCONT, we know that the process was stopped, so even a short gap counts. */
+/** The shortest gap to report after SIGCONT. It can be short, because the signal proves that we were stopped. */
 const STOP_MIN_MS = 200;
 
-/** No signal reports system sleep. We detect it as a long gap in which, unlike a busy master, we used almost no CPU. */
+/** No signal reports system sleep, so we look for a long gap with almost no CPU use. A busy master would use CPU. */
 const SLEEP = { minMs: 2500, cpuShareMax: 0.02 };
 
 /** Information from the operating system about the master's process. */
@@ -31,14 +31,14 @@ export const OWN_PROCESS: ProcessMonitor = {
   },
 };
 
-/** Reports the length of each suspension when it ends. Returns a function that checks once more and stops watching. */
+/** Calls `report` with the length of each suspension. The returned function does a final check and stops watching. */
 export function watchSuspensions(
   run: { readonly clock: Clock; readonly wallMs: number },
   { cpuMs, onContinue }: ProcessMonitor,
   report: (ms: number) => void,
 ): () => void {
   let last = { at: run.wallMs, cpuMs: cpuMs() };
-  /** The last gap that didn't look like sleep. Timers run before signal handlers, so a SIGCONT may still follow. */
+  /** The last gap that didn't look like sleep. We save it in case a SIGCONT follows, since timers run first. */
   let unexplainedMs = 0;
   const check = (): void => {
     const now = { at: run.wallMs, cpuMs: cpuMs() };

@@ -10,7 +10,7 @@ import { TcpNode } from '../../runtime/tcp-node.ts';
 import { OWN_VERSION } from '../own-version.ts';
 import { LabNode, type NodeEnd } from './lab-node.ts';
 
-/** What a node needs in order to join, taken from its launch script or command line. */
+/** The settings that a node needs to join a run, taken from its launch script or command line. */
 interface JoinOptions {
   readonly id: NodeId;
   /** Where to listen. Port 0 picks a free port. */
@@ -24,7 +24,7 @@ interface JoinOptions {
   /** How long to wait for the master to come up and send the setup. */
   readonly joinMs: number;
   readonly limits: LinkLimits;
-  /** The settings from the node's command line, which the master must have too. */
+  /** The settings from the node's command line. They must match the master's settings. */
   readonly settings?: Readonly<Record<string, string>>;
   /** The settings in the node's experiment file. `warn` is called if they differ from the master's. */
   readonly file?: Readonly<Record<string, string>>;
@@ -32,7 +32,7 @@ interface JoinOptions {
   readonly log: Log;
   /** Called with each event that the node records. */
   readonly observe?: (fact: Fact) => void;
-  /** Aborting makes the node leave the run, with the signal's reason. */
+  /** Aborting this signal makes the node leave the run and report the abort reason. */
   readonly signal?: AbortSignal;
 }
 
@@ -49,7 +49,7 @@ export async function joinRun(options: JoinOptions): Promise<NodeEnd> {
     secret,
     security,
     shippedCode: false,
-    // The master decides which nodes are dead.
+    // Disable the membership service, because the master decides which nodes are dead.
     membership: false,
     timeoutMs: joinMs,
     limits,

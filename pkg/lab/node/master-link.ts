@@ -16,9 +16,9 @@ export interface MasterLinkOptions {
   /** The version of the node's program. */
   readonly version: string;
   readonly master: NodeInfo;
-  /** The node was started manually, so it must dial the master and send `join`. */
+  /** Whether the node was started manually, in which case it must dial the master and send `join`. */
   readonly byHand: boolean;
-  /** See the `join` message. */
+  /** The settings from the node's command line and experiment file, which it sends in its `join` message. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
   readonly file?: Readonly<Record<string, string>> | undefined;
 }
@@ -54,9 +54,9 @@ export class MasterLink {
   open(): void {
     const { master, byHand } = this.#options;
     const { mesh } = this.#node;
-    // Send records first, so that the trace never lags behind what peers have received.
+    // Write to the master before other peers, so that the trace never lags behind the messages that peers receive.
     mesh.writeFirstTo(MASTER);
-    // The master sends nothing on this channel.
+    // The parser doesn't matter, because the master never sends anything on this channel.
     this.#records = mesh.transport(RECORDS_CHANNEL, String);
     if (byHand) mesh.addPeer({ id: MASTER, ip: master.ip, port: master.port, dial: true });
   }
@@ -111,9 +111,9 @@ export class MasterLink {
 }
 
 /**
- * Peers can't dial a wildcard address, so announce the local address of the link to the master. If that's a loopback
- * address, the node is on the master's machine, so announce the master's hostname instead. The hostname may resolve to
- * a loopback address only on that machine.
+ * Chooses the address to announce for a node that listens on a wildcard address, which peers can't dial. Normally, we
+ * use the local address of the link to the master. If that's a loopback address, the node is on the master's machine,
+ * so we use the master's hostname, which other machines can resolve to a reachable address.
  */
 export function announcedIp(localIp: string, masterIp: string): string {
   return isLoopback(localIp) && !isIp(masterIp) ? masterIp : localIp;

@@ -45,8 +45,8 @@ export class NodeRecorder {
   }
 
   /**
-   * Reads what the previous process saved. Events that never reached the master are sent just before the next record,
-   * because this process doesn't have the run's clock until then.
+   * Reads what the previous process saved. Any saved events that never reached the master are sent just before the next
+   * record. We can't send them now, because the run's clock hasn't been set in this process yet.
    */
   recover({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): SavedNodeState {
     const facts = this.#storage?.read() ?? [];

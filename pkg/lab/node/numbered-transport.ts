@@ -8,7 +8,7 @@
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { Transport, TransportHandlers } from '../../host/transport.ts';
 
-/** More messages than any trace can hold. */
+/** The size of each link's ID range. It's larger than the number of messages that any trace can hold. */
 const IDS_PER_LINK = 1e9;
 
 interface Counts {

@@ -124,7 +124,7 @@ export function formatMean(value: number, report: AveragingReport): string {
   return formatShort(value, digitsFor(value, smallestDistance(bias, report.range / 100), 5));
 }
 
-/** @param factor The factor by which each cycle changed the imbalance or variance. */
+/** Describes the convergence rate. Each cycle multiplied the imbalance or variance by `factor`. */
 export function paceText({ imbalance }: AveragingReport, factor: number): string {
   const what = imbalance === undefined ? 'variance' : 'imbalance';
   return `Each cycle ${factor > 1 ? 'raises' : 'reduces'} the ${what} to ${percent(factor)} of its previous value`;

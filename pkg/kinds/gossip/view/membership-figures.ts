@@ -17,7 +17,7 @@ import { viewChanges } from '../checks/membership-views.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 import { wasOrWere } from '../../../core/wording.ts';
 
-/** The figure has a group per member and a row per observer. These limits keep them easy to compare. */
+/** The figure has a group per member and a row per observer. We cap both counts to keep the figure readable. */
 const GROUPS_MAX = 24;
 const ROWS_MAX = 60;
 
@@ -39,7 +39,7 @@ export function membershipFigures(history: GossipHistory): readonly Figure[] {
   );
   const bandsAt = (id: NodeId): readonly NodeBand[] =>
     bands.filter(({ role, nodes }) => {
-      // A partition affects the nodes on both sides.
+      // Show partitions for every node, because a partition affects both sides.
       return role === 'partition' || nodes.includes(places.get(id) ?? -1);
     });
   const wasSuspected = (id: NodeId): boolean => [...beliefs.values()].some((of) => of.has(id));
@@ -87,7 +87,7 @@ function beliefsOf(
   const beliefs = new Map<NodeId, Spans[number][]>();
   const place = places.get(observer) ?? -1;
   const deaths = bands.filter(({ role, nodes }) => role === 'dead' && nodes.includes(place));
-  /** An observer's view ends when the observer crashes. */
+  /** Returns when the observer next crashes, or else when the run ends. The observer's view ends at that time. */
   const lastsUntil = (from: number): number =>
     deaths.find((death) => death.from >= from)?.from ?? endMs;
   const open = new Map<NodeId, { readonly fromMs: number; readonly state: string }>();

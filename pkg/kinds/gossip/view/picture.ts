@@ -12,7 +12,7 @@ import { GossipProgress } from './progress.ts';
 const DEFAULT_COLUMNS = 80;
 const BAR_MAX = 40;
 const EVENTS_MAX = 8;
-/** With more nodes than this, we only show the ones that are suspected or considered dead. */
+/** In a larger cluster, we show only the nodes that are suspected or considered dead. */
 const NODES_MAX = 12;
 
 export class GossipPicture {

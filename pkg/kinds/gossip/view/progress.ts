@@ -38,7 +38,7 @@ export class GossipProgress extends RunProgress {
   everywhere = 0;
   /** The highest averaging cycle that any node has finished. */
   cycle = 0;
-  /** Notable events, one phrase each. */
+  /** Short descriptions of notable events, such as crashes and restarts. */
   readonly events: string[] = [];
   readonly #heard = new Map<string, number>();
   readonly #values = new Map<NodeId, number>();
@@ -105,7 +105,7 @@ export class GossipProgress extends RunProgress {
     if (heard === this.of - 1) this.everywhere += 1;
   }
 
-  /** Counts one step of a rumor in a large-scale simulation. Step 0 is the origin, so it isn't a delivery. */
+  /** Records one step of a rumor in a large-scale simulation. Step 0 starts the rumor, so it isn't a delivery. */
   #onLargeScaleStep({ step, heard, lacking }: LargeScaleFact<'spread'>): void {
     if (step === 0) this.published += 1;
     else this.deliveries += heard;

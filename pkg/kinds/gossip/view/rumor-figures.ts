@@ -17,7 +17,7 @@ import type { NodeId } from '../../../core/ids.ts';
 /** Limits the total number of curve points and tree edges, so that the page loads quickly. */
 const POINTS_MAX = 50_000;
 
-/** With more steps than this, a curve's steps would blur together. */
+/** The maximum number of steps to draw per curve, because more would blur together. */
 const STEPS_MAX = 200;
 
 /** A rumor and its deliveries in chronological order. Times are in ms since the rumor started. */

@@ -2,7 +2,7 @@
 import { Random } from '../../../core/random.ts';
 import { itemAt } from '../../../core/item-at.ts';
 
-/** A random choice: the index of the option that was taken, and the number of options. */
+/** A random choice. `taken` is the index of the chosen option, and `of` is the number of options. */
 export interface Choice {
   readonly taken: number;
   readonly of: number;
@@ -38,7 +38,7 @@ export class Choices implements Pick<Random, 'float' | 'integer'> {
     [this.#script, this.#made, this.#fallback] = [script, [], undefined];
   }
 
-  /** The scripts to try next. Each one changes a single choice that the current script didn't specify. */
+  /** The choice sequences to try next. Each one changes a single choice that the current sequence left open. */
   get alternatives(): readonly (readonly number[])[] {
     const taken = this.#made.map((choice) => choice.taken);
     return this.#made.flatMap(({ of }, place) =>

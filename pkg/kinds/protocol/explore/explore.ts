@@ -51,7 +51,7 @@ function* exploreAndLearn(task: Task, guard: HangGuard): KindExploration {
   }
 }
 
-/** @param reads Collects what user code reads. If it reads something that the model omits, the result is invalid. */
+/** @param reads Collects the data that user code reads. If the model omits any of that data, the result is invalid. */
 function* exploreModel(
   task: Task,
   model: ExploredModel,
@@ -88,8 +88,8 @@ function* exploreModel(
       },
     };
     const { violation, ...found } = yield* searchStates(system, limits);
-    // A replay can get stuck if we skipped a message that the original search delivered. If so, stop skipping that
-    // message and try again.
+    // A counterexample replay can get stuck if we pruned a message that the original search delivered. In that case,
+    // stop pruning the message and try again.
     const stuckAt =
       found.complete && violation === undefined ? limits.prefix?.[found.depth] : undefined;
     if (stuckAt !== undefined) idle.keep((message) => isAboutMessage(stuckAt, message, nodes));
@@ -147,7 +147,7 @@ function doubtsAbout(
     reads.has('clock') &&
       'The protocol reads the clock, but the checker only tried one timing, in which messages arrive instantly.',
     choices.hasDrawnFloats &&
-      `The only random numbers tried were ${joinWords(FLOATS.map(String))}. To let the checker try every option, use node.pick instead of Math.random(). You can still add random jitter to a single timer, as in node.after(100 + 50 * Math.random(), name).`,
+      `The checker only tried the random numbers ${joinWords(FLOATS.map(String))}. To let it try every option, use node.pick instead of Math.random(). You can still add random jitter to a single timer, as in node.after(100 + 50 * Math.random(), name).`,
     choices.isPartial && 'A step makes too many random choices to try every combination.',
     ...[...digest.opaque].map(
       (kind) =>

@@ -9,9 +9,7 @@ import type { NodeLocalState, LocalStateSpace } from './nodes.ts';
 /** If no node has this many local states, we attribute the size of the search to interleavings. */
 const FEW_STATES = 30;
 
-/**
- * The maximum number of snapshots to compare. The limit keeps the comparison fast but still finds the growing field.
- */
+/** The maximum number of snapshots to compare. A sample is faster and is enough to find the growing field. */
 const COMPARED_MAX = 50_000;
 
 export function growthOf(nodes: LocalStateSpace): Growth | undefined {

@@ -8,7 +8,7 @@ import type { PausingSearch, SearchProgress } from '../../../sim/explore/search.
 import { runGuarded, runOnce } from '../../../user-code/loop-guard.ts';
 import { TimeLimitError, userCodeTimeouts } from '../../../user-code/timeouts.ts';
 
-/** A batch stops taking new states after this long. */
+/** After this long, a batch stops starting work on new states. */
 const BATCH_MS = 20;
 
 export class HangGuard {
@@ -32,7 +32,7 @@ export class HangGuard {
     }
   }
 
-  /** Runs one step of a node. A step that hangs produces a `threw` event. */
+  /** Runs one step of a node. If the step hangs, it's reported as a `threw` event. */
   step<M>(task: () => readonly Effect<M>[]): readonly Effect<M>[] {
     const hanging = this.#hangingStep;
     if (hanging === undefined || this.#calls < hanging.call) return this.#call(task);
@@ -84,8 +84,8 @@ export class HangGuard {
       else this.#batchMs *= 8;
     } catch (error) {
       if (!(error instanceof TimeLimitError)) throw error;
-      // If the check itself ran only briefly, the timeout may mean that our process was suspended, not that the check
-      // hung.
+      // Count the timeout as a hang only if the check itself ran for a long time. Otherwise, our process may just have
+      // been suspended.
       if (hasHung() && error.ranMs >= userCodeTimeouts.stepMs / 2)
         this.#hangingChecks.add(this.#calls);
       else this.#batchMs *= 8;

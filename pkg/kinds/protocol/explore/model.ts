@@ -1,4 +1,4 @@
-/** The model that the checker explores: the experiment's faults, plus whatever user code is known to read. */
+/** Defines the model to explore: the experiment's faults, plus the optional data that user code is known to read. */
 import { BACK, DOWN } from '../../../core/process.ts';
 import { requestedFaults, type FaultBounds } from '../../../experiment/coverage.ts';
 import type { ExploreTask } from '../../../experiment/explore.ts';
@@ -6,15 +6,15 @@ import type { ProtocolPlan } from '../../../user-code/plan.ts';
 import { Realm } from '../../../user-code/realm.ts';
 import { withVisibleThis } from '../../../user-code/memory-digest.ts';
 
-/** Prefixes a `Reading` that names a top-level variable modified by handlers. */
+/** The prefix for a `Reading` that names a top-level variable that handlers modify. */
 export const CHANGED = 'changed:';
 
-/** Marks a `Reading` that holds an arrow function's source. Applies to stored arrow functions that use `this`. */
+/** The prefix for a `Reading` that holds the source code of a stored arrow function that uses `this`. */
 export const ARROW = 'arrow:';
 
 /**
- * Something that the checker tracks only after it sees user code use that thing. Handlers can read `clock` and `up`.
- * Checks can read `facts`, and the `times` of requests, responses, and emitted events.
+ * Data that the checker starts tracking only after user code reads it. Handlers can read `clock` and `up`. Checks can
+ * read emitted events (`facts`), and the timestamps of requests, responses, and emitted events (`times`).
  */
 export type Reading =
   'clock' | 'up' | 'facts' | 'times' | `${typeof CHANGED | typeof ARROW}${string}`;

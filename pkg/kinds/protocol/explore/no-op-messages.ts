@@ -6,10 +6,10 @@
 import type { NodeLocalState, LocalStateSpace, LocalOutcome } from './nodes.ts';
 
 export class NoOpMessageFilter {
-  /** The number of (local state, message) pairs tried. */
+  /** The number of times that we've tested a skipped message against a local state. */
   audited = 0;
   readonly #nodes: LocalStateSpace;
-  /** The messages that turned out to have an effect later. */
+  /** The messages that we skipped but that turned out to have an effect in a later state. */
   readonly #acting = new Set<number>();
   /** A copy of `#acting`, taken when this search started so that transitions can't change mid-search. */
   #kept: ReadonlySet<number> = new Set();
@@ -94,7 +94,7 @@ function isWithoutEffect({
   error,
   diesAfter,
 }: LocalOutcome): boolean {
-  // Crashing during a step that has no effect is equivalent to crashing between steps.
+  // Ignore outcomes in which the node crashes, because crashing during a no-op is the same as crashing between steps.
   if (diesAfter !== undefined) return true;
   return next === from && sends.length === 0 && observations.length === 0 && error === undefined;
 }

@@ -4,7 +4,7 @@
  * conservative: it fails if a random float reaches any unrecognized statement.
  */
 
-/** A name whose value depends on a random float. Includes the range of lines where the name is in scope. */
+/** A variable or function whose value depends on a random float, and the range of lines where it's in scope. */
 interface Source {
   readonly name: string;
   readonly from: number;

@@ -31,7 +31,7 @@ export class StateChecker {
   readonly #nodes: LocalStateSpace;
   readonly #histories: Histories;
   readonly #own: UserCheckRunner;
-  /** Many states look identical to a check, so we evaluate only one state from each such group. */
+  /** The states that we've checked. Many global states look identical to a check, so we check only one of them. */
   readonly #judgedStates = new VectorSet();
   readonly #judgedHistories = new Set<ExploredHistory>();
   readonly #judgedEnds = new VectorSet();
@@ -105,10 +105,9 @@ export class StateChecker {
     return this.#judgeEnds([cluster]);
   }
 
-  /** Checks a trap, which is a set of states with no exit. With `forMs` or `settleMs`, a run can end in any of them. */
+  /** Checks a set of states that the system can never leave. A fixed-duration run can end in any of these states. */
   judgeTrap(worlds: readonly GlobalState[]): string | undefined {
-    // Report nothing if the nodes hold data that we can't compare, because states that seem to repeat may really
-    // differ.
+    // Don't report a loop if nodes hold data that we can't compare, because the states may not really repeat.
     const { opaque, hiddenThis } = this.#nodes.digest;
     if (
       opaque.size + hiddenThis.size > 0 ||
@@ -137,7 +136,7 @@ export class StateChecker {
     return `${broken}${unstartedNote(unstarted.map(({ node }) => this.#nodes.idOf(node)))}`;
   }
 
-  /** Runs the checks whose violations are permanent. These checks don't have to wait for the run to end. */
+  /** Runs the safety checks on a history. Later events can't undo a violation, so the run doesn't have to be over. */
   #judgeHistory(history: ExploredHistory): string | undefined {
     if (this.#judgedHistories.has(history)) return undefined;
     this.#judgedHistories.add(history);
@@ -176,7 +175,7 @@ export class StateChecker {
     );
   }
 
-  /** A check only fails if it fails in every one of these possible end states. */
+  /** Runs the user's checks on a set of possible end states. A check fails only if it fails in all of the states. */
   #judgeEnds(worlds: readonly GlobalState[]): string | undefined {
     const { checks, unseen } = this.#own;
     if (checks.length + unseen.size === 0) return undefined;

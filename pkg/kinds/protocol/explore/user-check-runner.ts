@@ -36,7 +36,7 @@ type Argument = (revive: Reviver) => object;
 /** A check's result for one state: a violation message, `pass`, or `unknown`. */
 export type UserCheckVerdict = { readonly objection: string } | 'pass' | 'unknown';
 
-/** We only know the order of events, so a check must give the same result for very short and very long steps. */
+/** The checker orders events but doesn't time them, so we run each check with very short and very long steps. */
 const STEP_MS = { short: 0.001, long: 1_000_000 };
 /**
  * Step durations between the two extremes, which catch checks that test for a specific duration. We try these durations
@@ -57,12 +57,12 @@ export class UserCheckRunner {
   readonly #guard: HangGuard;
   readonly #onRead: (what: Reading) => void;
   readonly #hanging = new Set<NamedUserFunction>();
-  /** Computes a digest of everything that the functions can retain between calls. */
+  /** Computes a digest of all the data that the user's functions can retain between calls. */
   readonly #memory: () => string;
   readonly #firstMemory: string;
   #haveRemembered = false;
   #ladders = 0;
-  /** Tracks the special fields that the current call has read. */
+  /** Records whether the current call has read a timestamp, or a field that the checker doesn't model. */
   #read: { times?: true; unknowable?: string } = {};
 
   /** @param changed The top-level variables that handlers are known to change. */
@@ -132,12 +132,12 @@ export class UserCheckRunner {
       if (isSame(STEP_MS.long) && (!isThorough || LADDER_MS.every(isSame))) return verdict;
       return this.doubt(
         check,
-        'The result depends on how long events take, but the model checker only knows their order.',
+        'The result depends on how long events take, but the model checker only tracks their order.',
       );
     });
   }
 
-  /** Whether a function has modified a variable that outlives the call, which makes its results unreliable. */
+  /** Whether a user function has modified a variable that outlives the call, which makes its results unreliable. */
   haveRemembered(): boolean {
     return (this.#haveRemembered ||= this.#memory() !== this.#firstMemory);
   }
@@ -204,7 +204,7 @@ export class UserCheckRunner {
     return (revive) => this.#withReadTracking(runOf(history, revive), stepMs);
   }
 
-  /** Adds getters to detect reads of certain fields. The explored state omits those fields until a check reads them. */
+  /** Adds getters that detect when a check reads timestamps, emitted events, or fields that we don't model. */
   #withReadTracking(copy: ReturnType<typeof runOf>, stepMs: number): object {
     const watchTime = (item: UnknownRecord, field: string): void =>
       watchField(item, field, (place) => {

@@ -35,7 +35,7 @@ import {
 } from '../checks/linearizable.ts';
 import { requestText } from '../requests.ts';
 
-/** With more responses than this, the dots would blur together. */
+/** The maximum number of responses to plot, because more dots would blur together. */
 const ANSWERS_MAX = 1000;
 
 export function protocolFigures(
@@ -46,7 +46,7 @@ export function protocolFigures(
   return [...contradictionFigures(history), ...figuresOf(history, records)];
 }
 
-/** Shows the cause first. Includes state and latency plots only if they're relevant to the violation. */
+/** Builds the figures for a failed run, starting with the cause. Omits plots that are unrelated to the violation. */
 export function protocolFailureFigures(
   plan: ProtocolPlan,
   records: readonly TraceRecord[],
@@ -91,7 +91,7 @@ function figuresOf(history: ProtocolHistory, records: readonly TraceRecord[]): r
   ];
 }
 
-/** Draws the contradictory operations as bars that run from request to response. */
+/** Draws the operations that violate linearizability, as bars that run from request to response. */
 function contradictionFigures(history: ProtocolHistory): readonly SpansFigure[] {
   const core = history.plan.asksRegisters ? contradictingRequests(history) : [];
   const last = lastAnswered(core);

@@ -19,7 +19,7 @@ export interface RowStyle {
   readonly nodes: readonly string[];
   /** Messages that arrive after this time are shown as in flight. */
   readonly endMs: number;
-  /** A brief row has one line for state changes and one for effects, and omits routine effects. */
+  /** Whether to limit each row to one line of state changes and one line of effects, omitting routine effects. */
   readonly isBrief: boolean;
 }
 

@@ -26,7 +26,7 @@ const HOLDERS_MAX = 4;
 /** Two nodes must hold the same role simultaneously for at least this long before we mention it. */
 const OVERLAP_MS_MIN = 1;
 
-/** A band with the nodes that it affects. */
+/** A shaded time interval in a figure, and the nodes that it applies to. */
 type StateBand = Band & { readonly ids: readonly NodeId[] };
 
 export function stateFigures(
@@ -98,7 +98,7 @@ function lanesFigure(
   for (const { state, fromMs, untilMs } of stretches) {
     totals.set(state, (totals.get(state) ?? 0) + untilMs - fromMs);
   }
-  // The most common state is the least interesting, so it goes last. The title describes the second most common state.
+  // List the most common state last, because it's the least interesting. The title describes the second most common.
   const [usual = '', ...others] = [...totals].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
   const states = [...others, usual];
   return {
@@ -144,7 +144,7 @@ function stretchesOf(
   });
 }
 
-/** Lists the nodes that held a state, in order: `First n3 was leader, then n1`. */
+/** Builds a title that lists the nodes that held a role, in order, such as `First n3 was leader, then n1`. */
 function titleOf(
   state: string | undefined,
   stretches: readonly ValueInterval[],
