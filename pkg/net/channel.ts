@@ -1,4 +1,4 @@
-/** A host's transport: one numbered channel. All hosts in a process share the same links to their peers. */
+/** A numbered channel that serves as one host's transport. All channels in a process share one link per peer. */
 import { LabError, errorText, invariant } from '../core/errors.ts';
 import { millis } from '../core/ids.ts';
 import type { Millis, NodeId } from '../core/ids.ts';
@@ -20,7 +20,7 @@ export interface ChannelOwner {
   /** Returns the link to a peer, or undefined if the peer was removed. Passing an unknown peer is a bug. */
   linkTo(id: NodeId): Link | undefined;
   congested(): boolean;
-  /** Tells the links to deliver the frames they were holding for a channel that has just opened. */
+  /** Delivers any frames that the links buffered while the channel was paused or unbound. */
   releaseHeld(): void;
 }
 
@@ -29,7 +29,7 @@ export interface MessageFormat<M> {
   /** Turns a message into the body to be encoded. */
   readonly write: (message: M) => unknown;
   readonly parse: (body: unknown) => M;
-  /** Whether a message can use the reserve space when the queue is full. See `Outbox.add`. */
+  /** Whether a message may use the queue's reserved space when the rest of the queue is full. See `Outbox.add`. */
   readonly isEssential?: (message: M) => boolean;
 }
 

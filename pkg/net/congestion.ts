@@ -47,7 +47,7 @@ export class CongestionMonitor {
   }
 
   /**
-   * While a stall is expected, the link is never congested.
+   * Turns congestion detection off while a stall is expected, and back on afterward.
    * @param bytes The current queue size.
    */
   expectStall(isExpected: boolean, bytes: number): void {
@@ -64,7 +64,7 @@ export class CongestionMonitor {
     this.#events.changed();
   }
 
-  /** @returns whether the link had stalled. */
+  /** Clears the stalled state, and returns true if the link was stalled. */
   #resume(): boolean {
     if (!this.#isStalled) return false;
     this.#isStalled = false;

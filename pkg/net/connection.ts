@@ -1,6 +1,6 @@
 /**
- * A single TCP connection, split into frames. The connection is unauthenticated, and the handshake limits apply, until
- * `establish` hands it to a link. Socket errors are reported only through the `closed` handler.
+ * Reads and writes frames on a single TCP connection. The handshake's size limit and timeout apply until `establish`
+ * marks the peer as authenticated. Socket errors are reported only through the `closed` handler.
  */
 import type { Socket } from 'node:net';
 import { LabError } from '../core/errors.ts';
@@ -84,7 +84,7 @@ export class Connection implements LinkSocket {
 
   write(bytes: Uint8Array): boolean {
     const socket = this.#socket;
-    // `write` returns false after any large write, even if the kernel took it all, so also check for an empty buffer.
+    // `socket.write` returns false after any large write, even if the kernel took all of it, so check the buffer too.
     return socket.writable && (socket.write(bytes) || socket.writableLength === 0);
   }
 
@@ -121,8 +121,8 @@ export class Connection implements LinkSocket {
   }
 
   /**
-   * If this process was busy, the timer can fire while frames are still unread, so let the event loop read them first.
-   * The timeout is extended once for a peer that has sent a frame.
+   * Closes the connection if the peer hasn't authenticated. A peer that has sent a frame gets one extension. We let the
+   * event loop read pending frames first, because in a busy process the timer can fire before they've been read.
    */
   #onHandshakeTimeout(handshakeMs: number): void {
     setImmediate(() => {
@@ -186,7 +186,7 @@ export class Connection implements LinkSocket {
         this.#isUnauthenticated ? this.#onHandshakeFrame : this.#handlers.frame,
       );
     } catch (error) {
-      // Any other error is a local bug rather than the peer's fault.
+      // Only a `LabError` indicates a protocol violation by the peer. Anything else is a local bug, so rethrow it.
       if (!(error instanceof LabError)) throw error;
       this.#handlers.broken(error);
     }

@@ -30,12 +30,10 @@ const TRANSIENT_REFUSALS: readonly string[] = [
 /** Errors that TLS reports before our handshake starts. Retrying wouldn't help. */
 const PERMANENT_ERRORS: readonly string[] = ['ERR_WRONG_SECRET', 'ERR_WRONG_MODE'];
 
-/**
- * The connect timeout for each resolved address. Starts at the Node.js default and grows after an attempt times out.
- */
+/** The connect timeout for each IP address of a host. It starts at the Node.js default and grows after a timeout. */
 const ATTEMPT_MS = { first: 250, factor: 4, max: 16_000 };
 
-/** Explains an invalid frame in the reply to our hello. It means that the other program isn't Murmuration. */
+/** Rewords a framing error during the handshake, which means that the program we dialed isn't Murmuration. */
 function explainForeignReply(error: LabError, { ip, port }: Address): LabError {
   if (error.code !== 'ERR_FRAME_TOO_BIG' && error.code !== 'ERR_BAD_FRAME') return error;
   return new LabError(
@@ -46,7 +44,7 @@ function explainForeignReply(error: LabError, { ip, port }: Address): LabError {
 
 interface PeerDialerOptions {
   readonly self: ProcessIdentity;
-  /** This process's session with the peer. See `LinkPosition`. */
+  /** The token that identifies this process on its link to the peer. See `LinkPosition`. */
   readonly session: string;
   readonly to: NodeId;
   readonly address: Address;
@@ -83,8 +81,8 @@ export class PeerDialer {
   }
 
   /**
-   * Whether an attempt is in progress, or succeeded so recently that the peer may not know yet. During that window, an
-   * incoming connection can mean that both sides dialed at once. Later, it means that the peer lost the connection.
+   * Whether an attempt is in progress or has only just succeeded. If the peer connects to us during that time, both
+   * sides may have dialed at once. If the peer connects later, it must have lost the existing connection.
    */
   get isDialing(): boolean {
     if (this.#attempt !== undefined) return true;
@@ -122,7 +120,7 @@ export class PeerDialer {
     socket.once('connect', () => connection.writeFrame(FRAME.hello, handshake.hello()));
   }
 
-  /** Gives way to the connection that the peer opened. The dialer stays idle until that connection is lost. */
+  /** Stops dialing because the peer connected to us first. Dialing resumes if that connection is lost. */
   yieldToPeer(): void {
     this.#ownsConnection = false;
     this.#connectedAt = performance.now();
@@ -139,8 +137,8 @@ export class PeerDialer {
   }
 
   /**
-   * Handles a `refuse` frame, which arrives either instead of the welcome or after the proof. Closes the connection,
-   * and gives up unless the rejection is transient.
+   * Handles a `refuse` frame, which the peer can send in response to our `hello` or `proof` frame. Closes the
+   * connection, and gives up unless the rejection is transient.
    */
   handleRefusal(connection: Connection, payload: Uint8Array): void {
     const { code, why } = parseRefusal(payload);

@@ -56,9 +56,9 @@ export interface ProcessIdentity {
   readonly secret: string;
 }
 
-/** The state of the link to a peer, as this process reports it in a handshake. */
+/** The state of the link to a peer, which this process reports during the handshake. */
 export interface LinkPosition {
-  /** A random token. It's generated at startup, and again if the peer is removed. A new session resets all counts. */
+  /** A random token for this process, regenerated when a removed peer is re-added. A new token resets all counts. */
   readonly session: string;
   /** The number of data frames received from the peer. */
   readonly received: number;
@@ -76,7 +76,7 @@ export interface AuthenticatedPeer {
 /** Rejects an authenticated peer. This is the only kind of error whose message is sent to the peer. */
 export class ExplainedRefusal extends LabError {}
 
-/** The process that responded belongs to the run, but isn't the one we dialed. */
+/** Thrown when we dial one process, but a different process from the same run responds. */
 export class WrongPeerError extends LabError {
   readonly answered: NodeId;
 
@@ -157,7 +157,7 @@ export class AcceptorHandshake {
   #dialer: Party | undefined;
   #announced: LinkPosition = { session: '', received: 0, acked: 0 };
 
-  /** @param isOwnSession Checks whether a session is ours. If it is, this process has dialed its own address. */
+  /** @param isOwnSession Checks whether a session token is ours, which means that this process dialed itself. */
   constructor(self: ProcessIdentity, isOwnSession: (session: string) => boolean) {
     this.#self = self;
     this.#isOwnSession = isOwnSession;

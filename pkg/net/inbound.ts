@@ -9,10 +9,10 @@ import { CHANNELS_MAX, FRAME, HOLD_BYTES } from './frames.ts';
 import { FrameQueue, frameEnd } from './frame-queue.ts';
 import type { MeshLimits } from './limits.ts';
 
-/** We ack once the unacked bytes reach this fraction of the queue limit, so that the sender's queue doesn't fill. */
+/** We send an ack once the unacknowledged bytes reach this fraction of the limit, so the sender's queue can't fill. */
 const ACK_QUEUE_SHARE = 1 / 4;
 
-/** An encoded body in `buffer[start, end)`. It's only valid during the call. */
+/** An encoded body in `buffer[start, end)`. It's reused, so it's only valid until `Receiver.receive` returns. */
 export interface FrameBody {
   buffer: Uint8Array;
   start: number;
@@ -21,7 +21,6 @@ export interface FrameBody {
   frameBytes: number;
 }
 
-/** The receiver of a channel's messages. */
 export interface Receiver {
   /** Whether messages can be delivered now. */
   readonly open: boolean;
@@ -49,7 +48,7 @@ export class Inbound {
   #ackedCount = 0;
   #unackedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
-  /** When the timer was set. */
+  /** When the acknowledgment timer was started. */
   #armedAt = 0;
 
   constructor(options: InboundOptions) {
@@ -176,7 +175,7 @@ function readHold(buffer: Uint8Array, start: number, end: number): number {
   return holdMs;
 }
 
-/** Overwrites the type byte of a stored frame once it is delivered. */
+/** A marker that replaces a stored frame's type byte once the frame has been delivered. */
 const DELIVERED = 0;
 
 /**
@@ -188,7 +187,7 @@ const DELIVERED = 0;
 export class HeldFrames {
   readonly #queue = new FrameQueue();
   #releasing = false;
-  /** Set by a reentrant `release`. The scan then restarts, so that a newly opened channel gets its frames in order. */
+  /** Set when `release` is called during a scan. The scan restarts so a newly opened channel gets frames in order. */
   #needsPass = false;
 
   /** The number of bytes in memory. */
@@ -216,7 +215,7 @@ export class HeldFrames {
 
   /**
    * Delivers, in order, every frame whose channel is currently open.
-   * @param receive Is allowed to pause and resume channels, and to call `release`.
+   * @param receive Handles each frame. It may pause or resume channels, and may call `release`.
    */
   release(isOpen: (channel: number) => boolean, receive: FrameHandler): void {
     this.#needsPass = true;

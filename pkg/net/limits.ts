@@ -19,14 +19,13 @@ export interface MeshLimits {
   /** An acknowledgment is also due after this many frames. Each acknowledgment costs both sides a system call. */
   readonly ackFrames: number;
   /**
-   * How long to wait before piggybacking an acknowledgment on outgoing data. The delay is deliberately long. Each
-   * acknowledgment makes both sides run code and touch memory that they otherwise wouldn't, which is expensive for a
-   * mostly idle process.
+   * How long to wait before piggybacking an acknowledgment on outgoing data. The delay is long to keep acknowledgments
+   * rare. Each one runs cold code on both sides, which is expensive for a mostly idle process.
    */
   readonly ackPiggybackMs: number;
   /**
-   * How long to wait before sending a standalone acknowledgment, which can then cover many rounds. A long wait is safe
-   * because, under light traffic, only a closing process needs acknowledgments, and it requests them explicitly.
+   * How long to wait before sending a standalone acknowledgment. A long wait lets one acknowledgment cover many rounds.
+   * It's safe because, under light traffic, a process only needs acknowledgments at shutdown, and then asks for them.
    */
   readonly ackDelayMs: number;
   /** How long an incoming connection has to authenticate. The timeout is doubled if the peer has sent a frame. */

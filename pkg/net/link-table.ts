@@ -114,7 +114,7 @@ export class LinkTable implements LinkOwner, ChannelOwner {
     this.#schedule();
   }
 
-  /** Writes immediately, unless there's a priority peer. In that case, all writes wait for the end of the turn. */
+  /** Writes immediately. If a priority peer is set, waits for the next flush so that the priority peer goes first. */
   writeUrgently(link: Link): void {
     if (this.priorityPeer === undefined) link.write(false);
   }

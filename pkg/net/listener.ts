@@ -44,13 +44,13 @@ export async function openServer({
   });
 }
 
-/** Returns the host to listen on. Imports are lazy to speed up startup, because most nodes use an IP address. */
+/** Returns the host to listen on. Most nodes use an IP address, so we load the DNS and OS modules only if needed. */
 async function resolveListenHost(ip: string): Promise<string> {
   if (isIp(ip) || ip === 'localhost') return resolveLocalhost(ip);
   // Avoid `import()`, which fails on Node.js 20 in a script that was loaded from the code cache.
   const { lookup } = process.getBuiltinModule('node:dns/promises');
   const { hostname } = process.getBuiltinModule('node:os');
-  // Ignore lookup failures here. `server.listen` reports an unknown name.
+  // Ignore a failed lookup, because `server.listen` will report the unknown hostname.
   const found = await lookup(ip, { all: true }).catch(() => []);
   return listenHost(
     ip,
@@ -92,7 +92,7 @@ export class Listener {
     this.#options = options;
     this.#server = server;
     server.on('connection', (socket) => this.#accept(socket));
-    // These errors affect only the one connection that couldn't be accepted.
+    // Keep listening after an error, because it only affects the connection that couldn't be accepted.
     server.on('error', (error) => options.rejected('unknown', error));
   }
 
@@ -150,7 +150,7 @@ export class Listener {
     const [oldest] = this.#unauthenticated;
     if (oldest === undefined) return;
     this.#unauthenticated.delete(oldest);
-    // Don't call `refuse`, which keeps the connection open for a while. We already have too many.
+    // Close the connection immediately. `refuse` would keep it open for a while, and we already have too many open.
     const { unauthenticatedMax } = this.#options.limits;
     const reason = `Dropped because ${unauthenticatedMax} newer connections are waiting to authenticate`;
     const busy = new LabError('ERR_BUSY', reason);

@@ -14,7 +14,7 @@ export type MeshLog = (
 
 /** Except for `peerReplacing`, handlers run on a later turn of the event loop, never during a call into the mesh. */
 export interface MeshEvents {
-  /** From now on, messages to the peer go to its replacement process. `peerReplaced` follows this event. */
+  /** A new process is replacing the peer, and will receive all later messages. Called before `peerReplaced`. */
   readonly peerReplacing?: (id: NodeId) => void;
   /** The peer has connected or reconnected. */
   readonly peerUp?: (id: NodeId) => void;
@@ -31,8 +31,8 @@ export interface MeshEvents {
    */
   readonly peerReplaced?: (id: NodeId) => void;
   /**
-   * A different process from the same run responded at the peer's address. The peer has been removed and never received
-   * anything from this process. If this handler isn't set, the peer's link fails instead.
+   * We dialed the peer, but a different process from the same run responded. The mesh has removed the peer, which never
+   * received any messages from us. If this handler isn't set, the mesh fails the peer's link instead.
    */
   readonly otherAnswered?: (
     called: NodeId,

@@ -37,9 +37,9 @@ interface MeshParts {
 }
 
 /**
- * Errors that are expected in normal operation, and so are logged at `debug` level. When both sides dial, one
- * connection is dropped. A process aborts its attempts when it exits or no longer needs them. A peer that disconnects
- * without sending anything is harmless, and a dialer that reached the wrong process reports the error itself.
+ * Errors that are expected in normal operation, so we log them at `debug` level. They occur when both sides dial at
+ * once, when a process exits or cancels an attempt, or when a peer disconnects without sending anything. If a dialer
+ * reaches the wrong process, the dialer reports that error itself.
  */
 const HARMLESS_ERRORS: readonly string[] = [
   'ERR_WRONG_PEER',
@@ -49,7 +49,7 @@ const HARMLESS_ERRORS: readonly string[] = [
   'ECONNRESET',
 ];
 
-/** The errors that a replacement process retries, because the peer may still be connected to the old process. */
+/** Rejections that a replacement process retries, because the peer may still be connected to the old process. */
 const SUCCESSOR_REFUSALS: readonly string[] = ['ERR_DUPLICATE_ID'];
 
 export class Mesh {
@@ -167,8 +167,8 @@ export class Mesh {
   }
 
   /**
-   * Removes a crashed peer, dropping both queued and future messages to it. The peer isn't dialed or accepted unless
-   * it's added again. Adding it again starts a new link, on which the peer treats this process as a new process.
+   * Removes a crashed peer and drops all queued and future messages to it. We don't dial the peer or accept its
+   * connections until it's added again. At that point a new link starts, and the peer sees us as a new process.
    * @param expectSuccessor Whether another process will replace the peer. If the replacement connects too early, it
    *   gets a transient rejection.
    */
@@ -197,17 +197,17 @@ export class Mesh {
     return this.#table.channels[channel]?.counts;
   }
 
-  /** Changes the `successors` option for peers that dial this process. */
+  /** Changes the `successors` option, which controls whether a new process may connect with a known peer's ID. */
   acceptSuccessors(on: boolean): void {
     this.#sessions.successors = on ? 'accept' : 'refuse';
   }
 
-  /** While a stall is expected, the peer's queue can grow to `queueBytesMax` without congesting the link. */
+  /** Turns congestion detection off for a peer that's expected to stall. Its queue can grow to `queueBytesMax`. */
   expectStall(id: NodeId, isExpected: boolean): void {
     this.#table.links.get(id)?.expectStall(isExpected);
   }
 
-  /** From now on, data for this peer is written before data for others in the same turn. */
+  /** Gives a peer priority, so that each event loop turn writes data to that peer before any other. */
   writeFirstTo(id: NodeId): void {
     this.#table.priorityPeer = id;
   }
@@ -297,7 +297,6 @@ export class Mesh {
     this.#table.defer(() => this.#events.peerDown?.(peer, error));
   }
 
-  /** Handles a permanent failure to reach the peer whose ID is `to`. */
   #dialerGaveUp(to: NodeId, error: LabError): void {
     const link = this.#sessions.ensureLink(to);
     const { otherAnswered } = this.#events;

@@ -1,6 +1,6 @@
 /**
- * Decodes a frame body. A body that's a single string, as in gossip and membership, is read directly by native code.
- * msgpackr would make a dozen more function calls, and in a mostly idle process, none of that code is in the CPU cache.
+ * Decodes a frame body. Gossip and membership bodies are single strings, which we decode directly instead of using
+ * msgpackr. This saves a dozen function calls, which are slow in a mostly idle process because the CPU cache is cold.
  */
 import { Buffer } from 'node:buffer';
 import { decode, stringDataStart } from '../wire/codec.ts';

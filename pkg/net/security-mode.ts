@@ -4,7 +4,7 @@ import { isLoopback } from '../core/ip.ts';
 export const SECURITY_MODES = ['auth', 'tls', 'off'] as const;
 export type SecurityMode = (typeof SECURITY_MODES)[number];
 
-/** Traffic that can leave this machine is encrypted by default. */
+/** Defaults to TLS unless the address is loopback, so that traffic that can leave this machine is encrypted. */
 export function defaultSecurityMode(ip: string): SecurityMode {
   return isLoopback(ip) ? 'auth' : 'tls';
 }

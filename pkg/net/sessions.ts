@@ -108,8 +108,8 @@ export class Sessions {
     }
     if (link.error !== undefined) throw new LabError(link.error.code, link.error.message);
     if (link.acceptsSession(session)) return link;
-    // Another process holds this ID, but its machine may have lost power. If so, the probe causes the dead connection
-    // to close, which frees the ID before the new process redials.
+    // Another process is using this ID, but its machine may have lost power. Probe the connection so that, if it's
+    // dead, it closes and frees the ID before the new process redials.
     link.probe();
     const state = link.connected ? 'is connected' : 'was last connected';
     throw new ExplainedRefusal(

@@ -35,7 +35,7 @@ export interface Sockets {
   readonly explainError: (error: Error) => Error;
 }
 
-/** The most bytes that Node.js reads at once. Sockets can share one buffer because reads are handled one by one. */
+/** The most bytes that Node.js reads at once. All sockets can share a buffer, because reads never overlap. */
 const READ_BYTES = 65_536;
 const readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
 
@@ -52,8 +52,8 @@ function connectPlain(to: Destination): Socket {
 }
 
 /**
- * Returns the socket options for a destination. For `localhost`, tries 127.0.0.1 first, because nodes listen there even
- * if the system resolves that name only to ::1.
+ * Returns the socket options for a destination. For `localhost`, we try 127.0.0.1 first, because nodes listen on that
+ * address even if the system resolves `localhost` only to ::1.
  */
 export function connectOptions({ ip, port, attemptMs }: Destination): TcpNetConnectOpts {
   const options = { host: ip, port, autoSelectFamilyAttemptTimeout: attemptMs };

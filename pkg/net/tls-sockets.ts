@@ -11,7 +11,7 @@ import { connectOptions, wrongModeError } from './sockets.ts';
 import type { Sockets } from './sockets.ts';
 
 const CIPHER = 'ECDHE-PSK-CHACHA20-POLY1305';
-/** The default curve in Node.js is four times slower, and a large run opens thousands of connections at startup. */
+/** We prefer X25519 because the Node.js default is four times slower, and large runs open thousands of connections. */
 const CURVES = 'X25519:P-256';
 const IDENTITY = 'murmuration';
 const KEY_BYTES = 32;

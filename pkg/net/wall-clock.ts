@@ -1,4 +1,4 @@
-/** A real-time clock for hosts. It measures milliseconds since an epoch and uses Node.js timers. */
+/** A real-time clock that measures milliseconds since a configurable start time and uses Node.js timers. */
 import { millis, type Millis } from '../core/ids.ts';
 import type { Clock } from '../host/transport.ts';
 

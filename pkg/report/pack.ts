@@ -7,7 +7,7 @@
 import type { MessageFate, Figure, MessageColumns, MessagesFigure, Page } from './page.ts';
 
 const FATES: readonly MessageFate[] = ['received', 'dropped', 'lost', 'open'];
-/** Smaller time differences wouldn't be visible in a figure. */
+/** Times are rounded to hundredths of a millisecond, because smaller differences wouldn't be visible in a figure. */
 const TICKS_PER_MS = 100;
 const NUMBER_BYTES = 4;
 const NUMBER_MAX = 2 ** 32 - 1;
@@ -59,7 +59,7 @@ function columnsOf(messages: MessageColumns): number[][] {
     [...from],
     [...to],
     sent.map((at, i) => at - (sent[i - 1] ?? 0)),
-    // 0 means that the message never arrived.
+    // Store the latency plus 1, so that 0 can mean that the message never arrived.
     receivedMs.map((at, i) => (at === null ? 0 : 1 + toTicks(at) - (sent[i] ?? 0))),
     fate.map((one) => FATES.indexOf(one)),
     [...text],
@@ -94,7 +94,7 @@ function encodeColumn(numbers: readonly number[]): Uint8Array {
   for (const [i, number] of numbers.entries()) {
     const whole = Math.min(NUMBER_MAX, Math.max(0, number));
     for (let byte = 0; byte < NUMBER_BYTES; byte++) {
-      // A Uint8Array keeps only the lowest eight bits.
+      // There's no need to mask the value, because a Uint8Array keeps only the lowest eight bits.
       bytes[byte * numbers.length + i] = whole >>> (8 * byte);
     }
   }

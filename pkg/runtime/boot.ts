@@ -11,12 +11,12 @@ import { TcpNode, serverOf } from './tcp-node.ts';
 /** How often a node checks whether the process that started it is alive. */
 const ORPHAN_CHECK_MS = 1000;
 
-/** An additional role for a node. The extension is created before the node starts listening, and started afterward. */
+/** Adds behavior to a node. The extension is created before the node starts listening, and started afterward. */
 export interface NodeExtension {
   begin(): void;
   /** Shuts down the node because its parent process has exited. */
   leave(reason: string): void;
-  /** Handles SIGTERM and SIGHUP. Default: SIGTERM closes the node. */
+  /** Handles SIGTERM and SIGHUP. If this method is omitted, SIGTERM closes the node. */
   terminate?(): void;
   /** Resolves to the exit code once the node has shut down completely. */
   ended(): Promise<number>;
@@ -94,7 +94,7 @@ async function runOnStartAndReport(
   await new Promise<void>((resolve, reject) => {
     services.reportReady(parent, { ready, timeoutMs: bootMs }, (error) => {
       if (error === null) resolve();
-      // Don't blame the parent if `onStart` stopped this node.
+      // If `onStart` stopped this node, report that instead of an error from the parent.
       else if (errorCode(error) === 'ERR_STOPPED' && node.closing) reject(stoppedEarlyError());
       else reject(new LabError('ERR_PARENT', `${addressText(parent)}: ${errorText(error)}`));
     });

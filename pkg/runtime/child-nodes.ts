@@ -40,7 +40,7 @@ export interface ChildFiles {
 const HOST_IGNORED_WARNING =
   "Starting the node on this machine. To start it on the host that you specified, set the launch option (for example, 'ssh {host}').";
 
-/** How many nodes can boot at once per CPU. Several can share a CPU because they often wait for their parent. */
+/** How many nodes can boot at once per CPU. Booting nodes often wait for their parent, so several can share a CPU. */
 const BOOTING_PER_PROCESSOR = 4;
 
 export class ChildNodes implements SpawnPort {
@@ -53,7 +53,7 @@ export class ChildNodes implements SpawnPort {
     this.#options = options;
   }
 
-  /** Assumes that each remote host has as many CPUs as this one. */
+  /** How many nodes can boot at once. We assume that each remote host has as many CPUs as this one. */
   get concurrency(): number {
     const hosts = Math.max(1, this.#options.hosts?.all.length ?? 0);
     return BOOTING_PER_PROCESSOR * availableParallelism() * hosts;
@@ -73,8 +73,7 @@ export class ChildNodes implements SpawnPort {
     let launcher: Launcher = this.#children;
     try {
       if (typeof host === 'string') {
-        // A `host` with no launch command only gets a warning, because the program might use that field for its own
-        // data.
+        // If `host` is set without a launch command, only warn, because the program may use `host` for its own data.
         if (hosts === undefined)
           write('warn', 'host-ignored', { host, message: HOST_IGNORED_WARNING });
         else launcher = hosts.on(host);

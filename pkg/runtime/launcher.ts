@@ -7,7 +7,6 @@ import { streamLog } from './log.ts';
 import { Watchdog } from './watchdog.ts';
 import { isRecord, tryParseJson, type UnknownRecord } from '../core/json.ts';
 
-/** How a process ended. */
 export interface ProcessEnd {
   /** The exit code, or null if the process didn't exit on its own. */
   readonly code: number | null;
@@ -92,7 +91,7 @@ export class LocalLauncher implements Launcher {
       if (this.#ending) throw new LabError('ERR_SPAWN', 'The parent node is shutting down');
       child = spawnNode(invitation, logFile, this.#stdout);
     } catch (error) {
-      // We're out of file descriptors, the log folder is gone, or the launcher is shutting down.
+      // We're out of file descriptors, the log folder is gone, or we're shutting down. Report it through `ended`.
       setImmediate(() => ended({ code: null, signal: null, lastWords: errorTextWithFix(error) }));
       return { pid: undefined, signal: () => false };
     }
@@ -114,7 +113,7 @@ export class LocalLauncher implements Launcher {
       ended({ code, signal, lastWords: text });
     };
     child.once('error', (error) => end(null, null, errorTextWithFix(error)));
-    // `close` comes after `exit`, once all of the child's output has been read.
+    // If we're capturing stderr, wait for `close` instead of `exit`, so that all of the child's output has been read.
     child.once(logFile === undefined ? 'close' : 'exit', (code, signal) =>
       end(code, signal, readError(code)),
     );
@@ -170,8 +169,8 @@ function forwardStderr(child: ChildProcess): () => string {
 }
 
 /**
- * Returns the last error in a process's log. If the process failed without logging an error, we log the exit code.
- * That write also reveals whether the log is writable.
+ * Returns the last error in a process's log. If the process failed without logging an error, we append its exit code
+ * to the log. If that write fails too, we report that the log isn't writable.
  */
 export function readLastError(logFile: string, code: number | null): string {
   try {
@@ -186,9 +185,7 @@ export function readLastError(logFile: string, code: number | null): string {
   }
 }
 
-/**
- * Extracts the error from the last log entry. If the last line isn't a log entry, uses what Node.js printed instead.
- */
+/** Extracts the error from a log's last entry. If the last line isn't an entry, looks for an uncaught error instead. */
 function lastError(log: string): string {
   const line = log.trimEnd().split('\n').at(-1) ?? '';
   // The node's program may write lines that aren't log entries.
@@ -207,7 +204,7 @@ function extractThrownError(text: string): string {
   return at < 0 ? text : text.slice(at);
 }
 
-/** Keeps the beginning, which is the most informative part of an error. */
+/** Shortens an error message, keeping the beginning because it's the most informative part. */
 function truncate(text: string): string {
   return text.length <= ERROR_CHARACTERS_MAX ? text : `${text.slice(0, ERROR_CHARACTERS_MAX)}...`;
 }
@@ -217,7 +214,7 @@ function errorTextWithFix(error: unknown): string {
   return remedy === undefined ? errorText(error) : `${errorText(error)}. ${remedy}`;
 }
 
-/** A process that was never started has neither an exit code nor a signal. */
+/** Describes how a process ended. If it never started, there's no exit code or signal, so we return only the error. */
 export function describeProcessEnd({ code, signal, lastWords }: ProcessEnd): string {
   if (code === null && signal === null) return lastWords;
   const cause = signal === null ? `exit code ${code}` : signal;

@@ -44,7 +44,7 @@ function describeUnknownField(
   );
 }
 
-/** Programs can store their own data in unknown fields, so we can only guess at typos from similar spellings. */
+/** Warns about a field whose name is one edit away from an option. Other unknown fields may be the program's data. */
 function describeTypo(fields: object): string | undefined {
   for (const name of Object.keys(fields)) {
     const [typed, isKnown] = [name.toLowerCase(), OPTION_NAMES.includes(name)];
@@ -80,7 +80,7 @@ export function parseDistributionConfig(
   // A `launch` value without `{host}` isn't a command, so store it with the node like any other unknown field.
   const launcher = typeof launch === 'string' && launch.includes('{host}') ? launch : undefined;
   const node = asNodeInfo(launcher === undefined ? others : plain, 'config');
-  // A typo in `security` is fatal, because the node could be less secure than intended. Other typos only warn.
+  // Reject a typo in `security`, because it could leave the node less secure than intended. Other typos get a warning.
   const securityMistake = describeUnknownField(security, 'config.security', [
     'mode',
     'shippedCode',

@@ -115,7 +115,8 @@ export class PeerTable {
   }
 
   /**
-   * Queues calls in case the peer is replaced. Supervised nodes skip this, because they reconnect to the same process.
+   * Holds calls to a disconnected peer, so that they can go to a new process if one replaces the peer. Supervised
+   * nodes don't need this, because they reconnect to the same process.
    */
   #queueCalls(id: NodeId): void {
     if (!this.#options.supervised) this.transport.peerDown(id);
@@ -130,8 +131,8 @@ export class PeerTable {
   }
 
   /**
-   * Handles a peer that was started under a different address than the one we dialed. We reconnect using the peer's
-   * real ID, because we may already have a connection under that ID.
+   * Handles a peer that responded with a different ID, because we dialed it at an alternate address. We switch to the
+   * peer's real ID, because we may already have a connection under that ID.
    */
   #otherAnswered(called: NodeId, answered: NodeId, unsent: readonly unknown[]): void {
     const address = this.#dialled.get(called);
@@ -142,11 +143,11 @@ export class PeerTable {
     this.#peerUnreachable(called, 'a different node is now using its address');
   }
 
-  /** Reports a failure only for calls and responses. Gossip and membership updates get resent or relayed anyway. */
+  /** Fails an oversized call or response. Gossip and membership messages are just dropped, because they get resent. */
   #messageTooBig(peer: NodeId, message: ServiceMessage, { code, message: why }: LabError): void {
     if (message.kind !== 'call' && message.kind !== 'answer') return;
     const { kind, id } = message;
-    // Deferred, because the step that sent the message is still running.
+    // Defer the report, because the step that sent the message is still running.
     queueMicrotask(() => this.#options.command(MESSAGE_TOO_BIG, { peer, kind, id, code, why }));
   }
 
@@ -154,7 +155,7 @@ export class PeerTable {
   #peerUnreachable(id: NodeId, reason: string): void {
     if (this.#options.supervised) return;
     this.#options.mesh()?.removePeer(id);
-    // The peer may come back and dial this node.
+    // Add the peer again without dialing it, so that it can connect to us if it comes back.
     this.#options.mesh()?.addPeer({ id, dial: false });
     // Fail the calls last, because a caller can retry immediately, and the retry must find the old link already gone.
     this.forget(id, reason);

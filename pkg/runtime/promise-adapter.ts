@@ -14,7 +14,7 @@ import type { Log } from './log.ts';
 
 /** A promise that tracks whether it has been awaited. */
 class Answer extends Promise<unknown> {
-  /** `then` returns an ordinary promise. */
+  /** Makes `then` return an ordinary promise instead of another `Answer`. */
   static override get [Symbol.species](): PromiseConstructor {
     return Promise;
   }
@@ -77,7 +77,7 @@ function createDeferred(): { readonly promise: Answer; readonly reply: Reply } {
   return { promise, reply: (...answer) => reply?.(...answer) };
 }
 
-/** A group call resolves with its per-node errors, so that one node's failure doesn't hide the other results. */
+/** Settles a promise. A group call resolves even if some nodes fail, so that the other results aren't lost. */
 function settle(
   [error, value, more]: Parameters<Reply>,
   resolve: (value: unknown) => void,

@@ -3,14 +3,14 @@ import { createHash, randomBytes } from 'node:crypto';
 
 const SECRET_BYTES = 32;
 
-/** Shorter secrets can be guessed. */
+/** The minimum recommended length of a secret. Shorter secrets could be guessed. */
 export const SECRET_CHARACTERS_MIN = 16;
 
 export function generateSecret(): string {
   return randomBytes(SECRET_BYTES).toString('base64url');
 }
 
-/** Nodes with the same secret belong to the same run. The name reveals nothing about the secret. */
+/** Derives a run name that all nodes with this secret share. It's a hash, so it doesn't expose the secret. */
 export function runName(secret: string): string {
   return createHash('sha256').update(`run:${secret}`).digest('hex').slice(0, 12);
 }

@@ -1,6 +1,6 @@
 /**
- * Bundles a call's arguments with the code that they need on another node. A service needs its class's methods. A group
- * needs the templates that the program added on this node, because other nodes may not have those templates.
+ * Adds the code that a call's arguments need on another node. For `routes.put`, that's the service's inherited methods.
+ * For `groups.put`, it's the service templates that the program added here, which other nodes may not have.
  */
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';

@@ -2,8 +2,8 @@
  * Times out pending calls, using a single timer.
  *
  * If the timer fires late, this node was too busy to read its messages, so responses may already be waiting. The calls
- * then get a grace period equal to the timer's lag. If the grace period also ends late, it's renewed, but only for
- * calls to peers that responded during that period.
+ * then get a grace period equal to the timer's lag. If the timer for the grace period is also late, we extend the grace
+ * period, but only for calls to peers that responded during it.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { PendingCalls } from './pending-calls.ts';

@@ -29,7 +29,7 @@ export class DuplicateFilter {
     return window.accept(id);
   }
 
-  /** Whether the given process has made calls and hasn't been forgotten since. */
+  /** Whether we're currently tracking calls from the process identified by `from` and `epoch`. */
   knows(from: NodeId, epoch: number): boolean {
     return this.#peers.get(from)?.has(epoch) === true;
   }

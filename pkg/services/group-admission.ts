@@ -1,6 +1,6 @@
 /**
- * Spawns nodes into a group. Nodes that boot together are admitted as a batch. Otherwise, every member would be called
- * and would connect to each new node while the remaining nodes were still competing for CPU time.
+ * Spawns nodes into a group. Nodes that boot together are added as a batch. If we added them one by one, every member
+ * would connect to each new node while the remaining nodes were still booting and competing for CPU time.
  */
 import { callEach } from './call-each.ts';
 import { type Reply, tryOrReply } from './method.ts';
@@ -13,7 +13,7 @@ import type { GroupContext } from './built-in.ts';
 /** How long `spawn` waits for members to accept or reject the new node. */
 const ADMISSION_MS = millis(1000);
 
-/** Booted nodes are admitted in batches. These limit how long a batch waits for another node, and its size. */
+/** A batch of booted nodes is admitted when no other node boots within this time, or when it reaches this size. */
 const NEXT_BOOT_MS = millis(500);
 const BATCH_SIZE_MAX = 128;
 
@@ -32,9 +32,8 @@ export class GroupAdmission {
   }
 
   /**
-   * Starts a node and adds it to the group, as seen by the new node, this node, and every member. If any of those nodes
-   * knows a different node with the same short ID, the new node is stopped. Members that don't respond learn about the
-   * new node later.
+   * Starts a node and adds it to the group on the new node, this node, and every member. If any of them reports a short
+   * ID collision, the new node is stopped. Members that don't respond learn about the new node later.
    */
   spawn(config: unknown, reply: Reply): void {
     const { gid, groups, spawner, process } = this.#context;
@@ -60,7 +59,7 @@ export class GroupAdmission {
         if (failure === null) reply(null, node);
         else discardNode(context, node, () => reply(failure));
       };
-      // The group may have been deleted in the meantime.
+      // Check that the group still exists, because it may have been deleted while the node was booting.
       tryOrReply(settle, () => {
         groups.get(gid);
         groups.add(gid, node);
@@ -73,8 +72,8 @@ export class GroupAdmission {
     const ready: BootedNode[] = [];
     let pending = added.length;
     const nodes = added.map(({ node }) => node);
-    // New nodes receive the whole group, so they don't need the announcements. Restarted nodes still need them,
-    // because they have an older view of the group.
+    // Don't announce this batch to its own nodes, because they receive the whole group. The exception is restarted
+    // nodes, which have an older view of the group.
     const informed = nodes
       .filter((node) => !spawner.isSuccessor(node))
       .map((node) => groups.sidOf(node));

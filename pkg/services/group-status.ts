@@ -6,7 +6,6 @@ import { GroupAdmission } from './group-admission.ts';
 import { callAll } from './group-services.ts';
 import type { GroupContext } from './built-in.ts';
 
-/** The status keys whose values are summed across a group. */
 const SUMMED_KEYS: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
 
 /** `<gid>.status`: reports the status of the whole group, spawns nodes into it, and stops all its nodes. */

@@ -1,4 +1,4 @@
-/** Types and parsers for the entries in the group update log (`update-log.ts`) and their summaries. */
+/** Types and parsers for the updates in the group update log (`update-log.ts`), and for summaries of those updates. */
 import { anything, object, type TypeOf, asArray, asOneOf, asString } from '../wire/schema.ts';
 import { updateStampFields } from './message.ts';
 import { encode } from '../wire/codec.ts';
@@ -18,7 +18,7 @@ const updateSchema = object({
 });
 export type GroupUpdate = TypeOf<typeof updateSchema>;
 
-/** An update's subject and timestamp, without its content. */
+/** Identifies what an update changes and when, without the method or arguments. */
 const summarySchema = object({ ...updateStampFields, service: asString });
 export type UpdateSummary = TypeOf<typeof summarySchema>;
 

@@ -2,13 +2,13 @@
 import type { MemberState } from '../algorithms/membership/claims.ts';
 import type { NodeInfo } from './node-info.ts';
 
-/** `join`, `reach`, and `state` change independently of each other. */
+/** A peer's state. The `join`, `reach`, and `state` fields change independently of each other. */
 export interface KnownNode {
   readonly node: NodeInfo;
   /**
-   * - `pending`: we need to join this peer if the peer is in `all`.
+   * - `pending`: if the peer is in the `all` group, we need to send it a join request.
    * - `joined`: the membership protocol knows the peer, or the peer will contact us.
-   * - `unanswered`: the peer left earlier, and hasn't responded since we tried to join it again.
+   * - `unanswered`: the peer left earlier, and hasn't responded to our new join request.
    */
   readonly join: 'pending' | 'joined' | 'unanswered';
   /** Set to `unreachable` when a connection fails, and reset when the peer's next message arrives. */
@@ -34,12 +34,12 @@ export function enterState(
 ): { readonly member: KnownNode; readonly action: GroupAction } {
   const member = { ...before, state };
   if (state === 'dead' || state === 'left') {
-    // Reset the join state. If the member returns to `all`, the roster's next search for new nodes joins it again.
+    // Reset the join state, so that the roster sends a new join request if the member is added to `all` again.
     const join = before.join === 'joined' ? 'pending' : before.join;
     return { member: { ...member, join }, action: 'remove' };
   }
   if (isSuccessor || before.state === 'dead') return { member, action: 'readmit' };
   if (state === 'alive' && before.state !== 'suspect') return { member, action: 'restore' };
-  // The member is or was suspect. If it was dead before that, it may not be back in its groups yet.
+  // The member is or was suspect. Readmit it if needed, because it may have been removed as dead before that.
   return { member, action: 'readmit if absent' };
 }

@@ -23,8 +23,8 @@ export interface Method {
   /** The number of leading arguments that are never treated as the callback, even if they're functions. Default: 0. */
   readonly fixedArguments?: number;
   /**
-   * Set if the method has a second, later response. `at` is the argument index of the callback that receives it. If the
-   * caller uses promises, the second promise is attached to the first as the property `name`.
+   * Set if the method responds a second time, later. `at` is the argument index of the callback for that response. If
+   * the caller uses promises, the second promise is a property of the first, and `name` is the property's name.
    */
   readonly second?: { readonly name: string; readonly at: number };
 }
@@ -68,7 +68,7 @@ function describeObject(thrown: object): string {
   try {
     return JSON.stringify(thrown);
   } catch {
-    // This can happen if the object contains a cycle, for example.
+    // Fall back to a plain description if the object can't be serialized, for example because it has a cycle.
     return errorText(thrown);
   }
 }

@@ -25,7 +25,7 @@ const SID_DIGITS = 5;
 const IP_MAX = 255;
 const PORT_MAX = 65_535;
 
-/** Long enough that peer IDs don't collide in practice. */
+/** The number of hex digits in a peer ID, which is enough to avoid collisions in practice. */
 const PEER_ID_DIGITS = 24;
 
 /** Returns a node's ID, which depends only on its address. */
@@ -61,9 +61,7 @@ export function addressText({ ip, port }: NodeInfo): string {
   return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
-/**
- * Returns the address that a node binds to. This is `listen` if that's an IP address (such as 0.0.0.0), or else `ip`.
- */
+/** Returns the address to bind to: the node's `listen` field if it's an IP address (such as 0.0.0.0), or else `ip`. */
 export function listenIpOf({ ip, listen }: NodeInfo): string {
   return typeof listen === 'string' && isIp(listen) ? listen : ip;
 }

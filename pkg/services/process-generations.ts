@@ -6,8 +6,8 @@ import type { KeyOf, NodeInfo } from './node-info.ts';
 const ADDRESSES_MAX = 16_384;
 
 /**
- * Epochs tell processes apart, and membership incarnations put processes in order. We can't use clocks for either
- * purpose, because a machine's clock can go backward when it reboots.
+ * Identifies one process at an address. The epoch distinguishes processes, and the incarnation number orders them. We
+ * can't use clocks for either purpose, because a machine's clock can go backward when it reboots.
  */
 export interface Generation {
   readonly epoch: number;

@@ -19,7 +19,7 @@ import { callUserFunction } from './user-functions.ts';
  */
 export const INTERNAL_RPC: CallTarget = { service: 'rpc of the node', method: 'call' };
 
-/** How many function numbers each epoch has. Multiplying this by any epoch still gives a safe integer. */
+/** The number of function IDs reserved for each epoch. Multiplying this by any epoch still gives a safe integer. */
 const NUMBERS_PER_EPOCH = 2 ** 20;
 
 interface RpcOptions {
@@ -51,7 +51,7 @@ export class Rpc {
     this.#lastNumber = this.#base;
   }
 
-  /** Creates the service that receives calls. If `isPublic`, a function number can also be relative to this epoch. */
+  /** Creates the `rpc` service. If `isPublic` is set, it also accepts function numbers that omit the epoch. */
   service(isPublic: boolean): Methods {
     return {
       call: ([given, args], reply) => {
@@ -106,7 +106,7 @@ export class Rpc {
       : this.#createStub(owner, number);
   }
 
-  /** @param onUse Called whenever the stub is called or serialized. Until then, no node can call it by number. */
+  /** @param onUse Called whenever the stub is called or serialized, so that its function can be registered lazily. */
   #createStub(node: NodeInfo, rpc: number, onUse: () => void = () => undefined): Callable {
     const { send, toApi, snapshot } = this.#options;
     const relay: Method = (args, reply) => send(node, args, reply);

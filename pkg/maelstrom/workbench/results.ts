@@ -60,8 +60,8 @@ export function checkAvailability(
 }
 
 /**
- * Lists the causes of indefinite operations, most frequent first, with one example of each. The result is purely
- * informational, so it's always valid. Source: `jepsen.checker/unhandled-exceptions`.
+ * Lists the errors that left an operation's outcome unknown, most frequent first, with one example of each. The list is
+ * only informational, so this check always passes. Source: `jepsen.checker/unhandled-exceptions`.
  */
 export function checkExceptions(history: OperationHistory): CheckResult {
   const indefinite = history.filter(
@@ -79,12 +79,12 @@ function classOf({ error }: Op): string {
   return textOrJson(jsonListOf(error)[0] ?? error);
 }
 
-/** Functions that are allowed to fail every time, because the `kafka` workload uses them to disrupt clients. */
+/** Operations that never have to succeed, because the `kafka` workload only uses them to disrupt clients. */
 const MAY_ALL_FAIL = new Set(['crash', 'debug-topic-partitions']);
 
 /**
- * Counts operations by result. The history is valid if every function succeeded at least once, because a run in which
- * every `cas` failed proves nothing. Source: `jepsen.checker/stats`.
+ * Counts operations by result. Each type of operation must succeed at least once. For example, a run in which every
+ * `cas` failed proves nothing about `cas`. Source: `jepsen.checker/stats`.
  */
 export function checkStats(
   history: OperationHistory,

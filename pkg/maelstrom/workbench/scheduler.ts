@@ -39,8 +39,8 @@ export class TaskScheduler {
   }
 
   /**
-   * Runs every task that's due by `ms`. Each task sees its own due time on the clock, or `ms - lateMs` if that's later.
-   * This keeps overdue tasks from appearing to run on time after the machine stalls.
+   * Runs every task that's due by `ms`. The clock advances to each task's due time, but never lags more than `lateMs`
+   * behind `ms`. Otherwise, overdue tasks would appear to run on time after the machine stalls.
    */
   advance(ms: number, lateMs = Infinity): void {
     while (this.#tasks.nextAt <= ms) {

@@ -21,7 +21,7 @@ export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchServ
 
 /**
  * Connects the services to a run's network. Service messages have the same latency as node messages.
- * @param onReply Called when a node sends a response to a service. The service stays silent to avoid an endless loop.
+ * @param onReply Called when a node sends a response to a service. The service doesn't reply, because that could loop.
  */
 export function startServices(
   network: Network,
@@ -45,7 +45,7 @@ export function startServices(
   }
 }
 
-/** Detects responses. Known request types never count, because some libraries set `in_reply_to` even on requests. */
+/** Detects responses. Some libraries set `in_reply_to` on requests too, so we rule out known request types first. */
 function isReply({ type, in_reply_to: id = null }: AnyBody): boolean {
   const name = typeof type === 'string' ? type : '';
   if (['read', 'write', 'cas', 'ts'].includes(name)) return false;
@@ -65,8 +65,8 @@ function linearizableKv(): WorkbenchService {
 const STATES_KEPT = 32;
 
 /**
- * Implements `seq-kv`, a sequentially consistent store that keeps its last 32 states. A request that changes nothing
- * can use any state that's at least as new as the last one its sender saw. Other requests use the newest state.
+ * Implements `seq-kv`, a sequentially consistent store that keeps its last 32 states. A read-only request may see a
+ * stale state, but never one older than its sender last saw. Requests that change a value run against the newest state.
  */
 function sequentialKv(random: Random): WorkbenchService {
   /** The versions of each key, oldest first, tagged with the state that wrote them. */
@@ -83,7 +83,7 @@ function sequentialKv(random: Random): WorkbenchService {
     written !== undefined && jsonText(lookUp(written.key, state)) !== jsonText(written.value);
   const write = (key: string, value: BigJson): void => {
     const older = versions.get(key) ?? [];
-    // Drop versions that no retained state can see. The oldest retained state sees the last version at or before it.
+    // Drop old versions that can no longer be read, but keep the version that's visible in the oldest retained state.
     const oldestReadable = older.findLastIndex(({ state }) => state <= newest - STATES_KEPT + 1);
     versions.set(key, [...older.slice(Math.max(0, oldestReadable)), { state: newest, value }]);
   };
@@ -112,8 +112,8 @@ interface Replica {
 }
 
 /**
- * Implements `lww-kv`, an eventually consistent store with two replicas. Each request first merges a random replica
- * into a random replica, keeping the later Lamport timestamp for each key, and then runs against a random replica.
+ * Implements `lww-kv`, an eventually consistent store with two replicas. Before each request, one random replica is
+ * merged into another (or itself), and the later Lamport timestamp wins. A random replica then handles the request.
  */
 function lastWriteWinsKv(random: Random): WorkbenchService {
   const replicas = Array.from({ length: REPLICAS }, (): Replica => ({

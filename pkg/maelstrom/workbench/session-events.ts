@@ -11,7 +11,7 @@ export interface NodePort {
   kill(node: string): void;
   pause(node: string): void;
   resume(node: string): void;
-  /** Returns the number of messages that are waiting for a node to read or send them. */
+  /** Returns the number of messages that are queued to or from a node. */
   backlog?(node: string): number;
   /** Returns the partial line at the end of a node's output. Omit this method if the nodes don't write to a stream. */
   unfinished?(node: string): string;

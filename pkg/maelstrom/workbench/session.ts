@@ -30,7 +30,7 @@ interface SessionOptions {
   readonly observer: SessionObserver;
 }
 
-/** As in Maelstrom, we only check the type of the response to `init`. */
+/** The `init` RPC. Like Maelstrom, we check only the `type` field of the response. */
 const INIT: RpcDefinition = { type: 'init', doc: '', request: {}, reply: {}, open: true };
 const INIT_TIMEOUT_MS = 10_000;
 const SETUP_TIMEOUT_MS = 5000;
@@ -90,7 +90,7 @@ export class Session {
     });
   }
 
-  /** Undefined until the run ends, at which point the history is complete. */
+  /** How the run ended, or undefined while it's still running. Once it's set, the history is complete. */
   get outcome(): SessionOutcome | undefined {
     return this.#outcome;
   }
@@ -254,7 +254,7 @@ export class Session {
     return this.#options.port.unfinished?.(node) ?? '';
   }
 
-  /** Records an oddity, but only for messages from nodes. A late response from a service isn't any node's fault. */
+  /** Records a protocol warning if a node sent the message. Nodes aren't to blame for a service's late response. */
   #recordOddity(kind: ProtocolWarning, envelope: RoutedMessage, description: string): void {
     const { src } = envelope.message;
     if (this.#nodes.has(src)) this.oddities.add(src, kind, envelope.line, description);

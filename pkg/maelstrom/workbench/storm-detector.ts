@@ -4,7 +4,7 @@ import { count } from '../../core/wording.ts';
 import type { BigJson } from '../json.ts';
 import { textOrJson } from './checkers/values.ts';
 
-/** The queue limit for one node. It rises as the run goes on, because a node might resend every value it has seen. */
+/** Sets the limit on a node's queue. The limit grows during the run, because nodes may resend every value they have. */
 const BACKLOG = { base: 20_000, perOperation: 100, perMsWithPauses: 10, max: 200_000 };
 const RECENT_MAX = 1000;
 

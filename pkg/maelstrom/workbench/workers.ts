@@ -1,6 +1,6 @@
 /**
  * Runs client operations. Each worker performs one operation at a time, and worker w always talks to node w mod N.
- * After an indefinite operation, the worker continues as a new process. Source: Jepsen, `generator/interpreter.clj`.
+ * If an operation's outcome is unknown, its worker gets a new process ID. Source: Jepsen, `generator/interpreter.clj`.
  */
 import type { BigJson } from '../json.ts';
 import type { Random } from '../../core/random.ts';
@@ -37,7 +37,7 @@ interface Worker {
   readonly node: string;
   process: number;
   busy: boolean;
-  /** Created on the worker's first operation. Unless the client is reusable, an indefinite operation replaces it. */
+  /** Created on first use. If an operation's outcome is unknown, the client is replaced unless it's reusable. */
   client: { readonly rpc: RpcClient; readonly program: WorkloadClient } | undefined;
 }
 
@@ -102,7 +102,7 @@ export class Workers {
   /** Starts every operation that's due. Called when a worker becomes idle and when the next operation is due. */
   #dispatch(): void {
     const phase = this.#phase;
-    // An operation can complete while it's being started. In that case, let the outer call continue dispatching.
+    // Guard against reentry, which happens when an operation completes synchronously. The outer call keeps dispatching.
     if (phase === undefined || this.#dispatching) return;
     this.#dispatching = true;
     this.#startDue(phase);
@@ -144,7 +144,7 @@ export class Workers {
       this.#start(worker, next);
       return true;
     }
-    // No worker has anything to do, now or later.
+    // End the phase once all workers are idle and the generator has no more operations for any of them.
     if (isExhausted && this.#workers.every(({ busy }) => !busy)) phase.exhausted = true;
     if (waitUntilMs < Infinity) this.#scheduleWakeUp(phase, waitUntilMs);
     return false;
@@ -212,7 +212,7 @@ export class Workers {
 
   /**
    * Returns true if the operation definitely didn't happen or wouldn't have changed anything. As in Maelstrom, a
-   * malformed response always makes the operation indefinite.
+   * malformed response always counts as an unknown outcome.
    */
   #hadNoEffect({ f }: Invocation, { definite, malformed }: RequestFailure): boolean {
     const { idempotent } = this.#options.workload;

@@ -92,7 +92,7 @@ export function tableHtml({ name, columns, rows }: DataTable, exact = true): str
 function seriesTable({ title, x, y, series }: LinesFigure): DataTable {
   const xs = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
   const points = series.reduce((sum, one) => sum + one.points.length, 0);
-  // If the curves have different x values, a table with one column per curve would be mostly empty.
+  // Use one row per point if there are many curves, or if their x values differ so much that most cells would be empty.
   if (series.length > SERIES_COLUMNS_MAX || xs.length * series.length > 3 * points) {
     return {
       name: title,

@@ -11,7 +11,7 @@ export const DIRECT_LABELS_MAX = 14;
 const GAP_PX = 16;
 /** How much wider bold text is than regular text. */
 const BOLD_WIDTH_FACTOR = 1.14;
-/** If the labels need more than this fraction of the chart's width, a legend is used instead. */
+/** If the labels need more than this fraction of the chart's width, we use a legend instead. */
 const WIDTH_SHARE_MAX = 0.24;
 
 interface DirectLabel {
@@ -73,7 +73,7 @@ export function placeDirectLabels(
   const [best] = sides
     .filter(({ side }) => side === 'right' || (startTogether && !isComparison))
     .toSorted((a, b) => a.moved - b.moved);
-  // A label that moved too far would end up next to the wrong curve.
+  // Don't use direct labels if they had to move far, because they could end up next to the wrong curves.
   if (isComparison && (best?.moved ?? 0) > GAP_PX) return undefined;
   return best === undefined || best.width > WIDTH_SHARE_MAX * width ? undefined : best;
 }

@@ -38,8 +38,8 @@ export interface MessageLayout {
 }
 
 /**
- * Limits the number of lines, because too many lines blur together and are slow to draw. The limit applies separately
- * to two groups: messages that are significant or dropped, and all other messages.
+ * Limits the number of lines, because too many lines blur together and are slow to draw. Significant and dropped
+ * messages share one limit of this size, and all other messages share another.
  */
 const LINES_MAX = 2500;
 
@@ -110,7 +110,7 @@ export function kindOfMessageText(text: string): string {
 /** The kind of each entry of `texts`. */
 const kindsOf = memoizeWeakly(({ texts }: MessageColumns) => texts.map(kindOfMessageText));
 
-/** The mean latency. Undelivered messages use it for the slope of their lines. */
+/** Returns the mean latency. We use it to choose a slope for undelivered messages, which have no arrival time. */
 const meanLatencyMs = memoizeWeakly(({ messages, endMs }: MessagesFigure): number => {
   let [sum, count] = [0, 0];
   for (const [i, received] of messages.receivedMs.entries()) {

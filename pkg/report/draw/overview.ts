@@ -1,4 +1,4 @@
-/** Draws the overview strip of a message diagram. It shows a histogram of all messages, faults, and the viewport. */
+/** Draws the overview strip of a message diagram: a histogram of message counts, the faults, and the visible range. */
 import { px } from '../markup.ts';
 import type { MessageColumns, MessagesFigure } from '../page.ts';
 import type { Drawing } from './drawing.ts';

@@ -38,15 +38,15 @@ export function linearScale(values: Ends, pixels: Ends): Scale {
   });
 }
 
-/** Returns the length of the domain. Labels on a linear scale need enough digits to resolve this difference. */
+/** Returns the size of the scale's domain, which determines how many digits its labels need. */
 export function domainLength({ values: [from, until] }: Scale): number {
   return Math.abs(until - from);
 }
 
-/** Axes that span up to this many decades always get ticks at 2 and 5. Longer axes get those ticks if they fit. */
+/** A log axis of up to this many decades always gets ticks at 2× and 5× each power of ten. Others do if they fit. */
 const DECADES_FEW = 2;
 
-/** Absorbs rounding errors at exact powers of ten. */
+/** A tolerance for floating-point errors in the logarithms of exact powers of ten. */
 const LOG_TOLERANCE = 1e-9;
 
 /** @param values Must be positive. */

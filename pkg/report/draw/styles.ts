@@ -24,7 +24,7 @@ const ROLE_STYLES: Readonly<Record<Role, LineStyle>> = {
 /** Dash patterns that distinguish lines with the same role, indexed by variant. */
 const DASHES = [undefined, '10 3 2 3', '2 4', '14 5', '6 3 2 3 2 3', '7 4'] as const;
 
-/** In a comparison, each series also gets its own color. */
+/** The colors for series with the `compared` role, indexed by variant. */
 const COMPARED_COLOURS = ['correct', 'faulty', 'goal', 'chosen', 'suspect', 'ink'] as const;
 
 /** @param variant The series index among those with the same role. */

@@ -116,7 +116,7 @@ class Agent {
   }
 
   #sendLogs(): void {
-    // On a slow connection, don't let logs delay the report that a node has exited.
+    // Skip this update if stdout is backed up, so that logs don't delay reports of node exits on a slow connection.
     if (process.stdout.writableNeedDrain) return;
     for (const child of this.#children.keys()) {
       const log = this.#readNewLog(child);
@@ -139,7 +139,7 @@ class Agent {
 
 /**
  * The entry point, called by `BOOTSTRAP` in `host-agent.ts`.
- * @param lines The master's messages, after the first line.
+ * @param lines The master's messages. The first line, which holds the agent's source, has already been read.
  */
 export async function serveAgent(lines: AsyncIterableIterator<string>): Promise<void> {
   const agent = new Agent();
@@ -147,7 +147,7 @@ export async function serveAgent(lines: AsyncIterableIterator<string>): Promise<
   // Writes fail once the master is gone, so ignore errors.
   process.stdout.on('error', () => undefined);
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, leave);
-  // A login script may have printed something without a trailing newline.
+  // Start a fresh line, in case a login script printed something without a trailing newline.
   process.stdout.write('\n');
   const idleTimer = setTimeout(leave, AGENT_IDLE_MS);
   try {

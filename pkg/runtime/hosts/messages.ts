@@ -54,13 +54,13 @@ export type FromAgent =
       readonly code: number | null;
       readonly signal: string | null;
       readonly lastWords: string;
-      /** The rest of the output, in the same encoding. */
+      /** The remaining output, encoded as in a `log` message. */
       readonly log: string;
       /** The node's stable storage, if it may be restarted. */
       readonly memory?: string | undefined;
     };
 
-/** Escapes U+2028 and U+2029, which JSON allows unescaped but the reader treats as line breaks. */
+/** Encodes a message as one JSON line. We escape U+2028 and U+2029, because the reader treats them as line breaks. */
 export function encodeAgentLine(message: ToAgent | FromAgent): string {
   return `${JSON.stringify(message)
     .replaceAll('\u2028', String.raw`\u2028`)

@@ -1,10 +1,10 @@
 /**
- * The state of one agreement instance's exchange with one other member.
+ * Reliably exchanges the algorithm's messages (called bodies) with one other member of an agreement.
  *
- * A node drops the entries for an agreement that its program hasn't started yet, so the sender keeps every message body
- * from the algorithm in case it must be resent. The sender's first entry sets `want`, which asks the peer for all of
- * its bodies. The sender then sends no new bodies until the peer responds. Bodies are numbered so that each one reaches
- * the algorithm once and in order. Repeating the `want` request recovers any lost bodies.
+ * A node drops messages for an agreement that its program hasn't started yet, so the sender keeps every body in case it
+ * must be resent. The sender's first message sets `want`, which asks the peer for all of its bodies. The sender then
+ * holds back new bodies until the peer responds. Bodies are numbered so that each one reaches the algorithm once and in
+ * order. Repeating the `want` request recovers any lost bodies.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Coordinates, InstanceEntry } from './message.ts';
@@ -23,7 +23,7 @@ export class MemberChannel {
   #hasAsked = false;
   #mustAsk = false;
   #mustTell = false;
-  /** The epoch of the member's first process to contact us. We ignore later processes, which have lost its state. */
+  /** The epoch of the first process that contacted us as this member. We ignore restarts, which lose their state. */
   #epoch: number | undefined;
 
   constructor(member: Participant, id: NodeId) {
@@ -58,7 +58,7 @@ export class MemberChannel {
     this.#sent = 0;
   }
 
-  /** Returns the new bodies. After a gap, returns nothing until the missing bodies have been resent. */
+  /** Returns the bodies that we haven't seen before. If earlier ones are missing, returns none until they're resent. */
   receive(epoch: number, { at, bodies, want }: InstanceEntry): readonly unknown[] {
     this.#epoch ??= epoch;
     if (this.#epoch !== epoch) return [];

@@ -21,16 +21,14 @@ interface RoundsOptions {
 }
 
 interface RoundsPort {
-  /** A body is `[coordinate, message]`. */
+  /** Sends a message, where `body` is `[coordinate index, algorithm message]`. */
   readonly send: (to: NodeId, body: unknown) => void;
   readonly decide: (value: Coordinates) => void;
 }
 
 type Algorithm = Pick<AgreementPlan, 'model' | 'rule' | 'stop' | 'rounds'>;
 
-/**
- * This many rounds are enough for any values that the settings allow, because each round at least halves the spread.
- */
+/** The round limit. Each round at least halves the spread, so this is enough for any values that the settings allow. */
 const ROUNDS_MAX = 64;
 
 export class CoordinateRounds {
@@ -73,7 +71,7 @@ export class CoordinateRounds {
     if (body !== undefined) this.#step(given[0], { kind: 'message', from, body }, now);
   }
 
-  /** Ignores timer effects, because asynchronous algorithms don't set timers. */
+  /** Passes an event to one coordinate's algorithm. Asynchronous algorithms set no timers, so we don't handle any. */
   #step(index: number, event: Event<AgreementMessage>, now: Millis): void {
     for (const effect of this.#rounds[index]?.step(event, now) ?? []) {
       if (effect.kind === 'send') this.#port.send(effect.to, [index, effect.body]);

@@ -15,7 +15,7 @@ export interface AgreeSettings {
   readonly timeoutMs: Millis;
 }
 
-/** The k in n > kf. `least` is the lower bound for any algorithm, and `withoutRange` applies if no range is given. */
+/** Tolerating f faults requires n > kf members. k is `least` if a range is given, and `withoutRange` otherwise. */
 const MEMBERS_PER_FAULT = {
   crashes: { least: 2, withoutRange: 3 },
   lies: { least: 3, withoutRange: 5 },

@@ -9,9 +9,7 @@ import type { Reply } from '../method.ts';
 const OUTCOMES_MAX = 16_384;
 
 export class TellOutcomes {
-  /**
-   * For each instance key, holds whichever arrived first: the method's outcome or the caller's request for the outcome.
-   */
+  /** For each instance key, holds whichever arrived first: the method's outcome or the caller's request for it. */
   readonly #waiting = new Map<string, { readonly error: unknown } | { readonly asker: Reply }>();
 
   end(key: string, error: unknown): void {

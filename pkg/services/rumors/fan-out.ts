@@ -28,15 +28,15 @@ export interface GossipFanOut {
 const LN_CONSTANT = { min: -10, max: 100 };
 
 /**
- * In groups up to this size, the origin sends a rumor directly to every other node. Relaying would save it little,
- * because it gets a receipt from every node anyway. A single hop is the fastest and cheapest route, as long as one
- * process can quickly send a message to each node.
+ * In groups up to this size, a rumor's origin sends it directly to every other node. Relaying would save the origin
+ * little work, because every node sends it an acknowledgment anyway. Direct delivery is fastest and cheapest as long as
+ * one process can quickly send a message to each node.
  */
 const DIRECT_MAX = 64;
 
 /**
- * `spec` uses the fan-out from the course handout. With a fan-out of ln n + 3, the reliable protocol reaches every node
- * without repair 95% of the time (exp(-e^-3)), even before its broadcast tree is built.
+ * The default fan-outs. `spec` uses 3, as in the CS1380 course handout. `reliable` uses ln n + 3, which reaches every
+ * node without repair 95% of the time (exp(-e^-3)), even before the broadcast tree is built.
  */
 const DEFAULT_POLICIES: Readonly<Record<GroupGossipMode, FanOutPolicy>> = {
   spec: { kind: 'fixed', peers: 3 },
@@ -64,7 +64,6 @@ export function asFanOut(value: unknown, path: string): FanOutPolicy {
   );
 }
 
-/** If `name` is the object's only field and holds a number, returns that number. */
 function soleNumberField(value: unknown, name: string): number | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const [[key, field] = [], ...more] = Object.entries(value);
@@ -119,7 +118,7 @@ export class GroupFanOut {
     this.#cached = this.#compute();
   }
 
-  /** If `subset` throws while we're forwarding a rumor, there's no caller to notify, so the rumor isn't forwarded. */
+  /** The current fan-out. It's 0 if `subset` throws while we forward a rumor, because there's no caller to notify. */
   get peers(): number {
     try {
       this.#cached ??= this.#compute();

@@ -16,7 +16,7 @@ const TYPES = ['ok', 'info', 'fail'] as const;
 /** The maximum number of points to draw. Larger sets are downsampled by keeping every kth point. */
 const POINTS_MAX = 20_000;
 
-/** The target number of averaging windows in a run, and their minimum and maximum length in seconds. */
+/** We split a run into about 30 windows for averaging. The limits below bound each window's length, in seconds. */
 const WINDOWS = 30;
 const WINDOW_MIN_S = 0.5;
 const WINDOW_MAX_S = 30;
@@ -24,7 +24,6 @@ const WINDOW_MAX_S = 30;
 /** Latencies are clamped to this minimum because the axis is logarithmic. */
 const LATENCY_MIN_MS = 0.01;
 
-/** A completed operation. */
 interface Point {
   readonly f: string;
   readonly type: keyof typeof ROLES;
@@ -80,7 +79,6 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
   ];
 }
 
-/** Converts a fault phase to a band that's drawn behind the curves. */
 function bandOf(phase: FaultPhase): Band {
   const { fault, from, until } = phase;
   return { text: fault, role: bandRoleOf(phase), from: from / 1e9, until: until / 1e9 };
@@ -99,14 +97,14 @@ function pointOf({ invoke, completion }: HistoryCall): readonly Point[] {
   ];
 }
 
-/** Groups the points by function, sorted by name. */
+/** Groups the points by operation name (`f`), and sorts the groups by that name. */
 function groupByFunction(
   points: readonly Point[],
 ): readonly (readonly [f: string, readonly Point[]])[] {
   return [...groupBy(points, ({ f }) => f)].toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** Builds a series for each function and result. Color shows the result, and marker shape shows the function. */
+/** Builds one series per operation name and result. Color shows the result, and marker shape shows the name. */
 function seriesByResult(
   points: readonly Point[],
   draw: (some: readonly Point[]) => Pick<Series, 'points' | 'scattered'>,

@@ -2,10 +2,10 @@
 import type { OperationHistory } from '../history.ts';
 import type { TestSettings } from '../settings.ts';
 
-/** We warn if less than this fraction of the requested operations started. */
+/** We warn if the run started less than this fraction of the requested operations. */
 const SHARE_MIN = 0.9;
 
-/** If fewer operations than this are expected, random variation could explain a shortfall. */
+/** We don't warn if fewer operations than this were expected, because a shortfall could then be due to chance. */
 const EXPECTED_MIN = 1000;
 
 const NS_PER_S = 1e9;

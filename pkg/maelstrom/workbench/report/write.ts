@@ -15,7 +15,6 @@ import { faultPhasesOf } from './phases.ts';
 import { plotsOf } from './plots.ts';
 import { timelineHtml } from './timeline-html.ts';
 
-/** A completed run with its results. */
 export interface FinishedRun {
   readonly workload: string;
   /** The options of the run, for `test.json`. */
@@ -110,7 +109,7 @@ function writeFailedKeys(folder: string, { workload, history, results }: Finishe
   }
 }
 
-/** Writes a description of each anomaly to a file named after the anomaly. */
+/** Writes one file per anomaly type, such as `elle/G0.txt`, that describes each occurrence. */
 function writeAnomalies(folder: string, results: CheckResult): void {
   const anomalies = Object.entries(jsonObjectOf(jsonObjectOf(results['workload'])['anomalies']));
   if (anomalies.length === 0) return;

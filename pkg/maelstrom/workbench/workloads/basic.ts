@@ -14,7 +14,6 @@ import type { Random } from '../../../core/random.ts';
 /** The number of distinct strings that `echo` sends. */
 const TEXTS = 128;
 
-/** The `echo` workload, in which nodes send back whatever they receive. */
 export const echoWorkload: Workload = {
   name: 'echo',
   doc: 'Respond to each request with the text it contains. This is the simplest workload.',
@@ -38,7 +37,6 @@ export const echoWorkload: Workload = {
   check: checkEcho,
 };
 
-/** The `unique-ids` workload, in which nodes generate IDs that are unique across the cluster. */
 export const uniqueIdsWorkload: Workload = {
   name: 'unique-ids',
   doc: 'Respond to each request with an ID that no node has returned before. IDs can have any type.',
@@ -52,7 +50,6 @@ export const uniqueIdsWorkload: Workload = {
   check: checkUniqueIds,
 };
 
-/** The `broadcast` workload, in which a value sent to one node must reach every node. */
 export const broadcastWorkload: Workload = {
   name: 'broadcast',
   doc:
@@ -87,7 +84,6 @@ export const broadcastWorkload: Workload = {
   check: (history) => checkSetFull(history, { add: 'broadcast' }),
 };
 
-/** The `g-set` workload, which tests a grow-only set. */
 export const gSetWorkload: Workload = {
   name: 'g-set',
   doc: 'Maintain a set that all nodes eventually agree on. Elements are unique.',
@@ -162,7 +158,7 @@ function distinctValues(f: string): () => Invocation {
   return () => ({ f, value: next++ });
 }
 
-/** Generates an even mix of adds and reads, followed by one final read per thread after recovery. */
+/** Generates an even mix of adds and reads, followed by one final read per worker after recovery. */
 function addAndRead(add: () => Invocation, random: Random): WorkloadPlan {
   return {
     main: mix([add, () => ({ f: 'read', value: null })], random),

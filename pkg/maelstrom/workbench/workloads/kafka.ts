@@ -81,8 +81,8 @@ class KafkaClient implements WorkloadClient {
 
   /**
    * Keeps the client's position in logs that stay assigned and starts new logs at offset 0. We request the committed
-   * offsets but ignore them. Maelstrom effectively does the same, because it looks for them in the wrong part of the
-   * response, and published message counts depend on that behavior.
+   * offsets but ignore them, to match Maelstrom, which looks for them in the wrong part of the response. Published
+   * message counts depend on that behavior.
    */
   *#assign(keys: readonly string[], seekToBeginning: boolean): OperationProgram {
     if (!seekToBeginning) yield { type: 'list_committed_offsets', keys };

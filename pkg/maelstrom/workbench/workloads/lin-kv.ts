@@ -9,7 +9,7 @@ import { jsonListOf } from '../checkers/values.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 
 const TIMEOUT_MIN_MS = 1000;
-/** About one in five `cas` calls guesses the old value. If more than this many run and all fail, it isn't bad luck. */
+/** If every `cas` fails, up to this many failures could be bad luck, because only one in five guesses the old value. */
 const MISSES_MAX = 100;
 
 export const linKvWorkload: Workload = {

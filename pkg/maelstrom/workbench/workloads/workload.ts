@@ -11,7 +11,6 @@ import type { OperationHistory } from '../history.ts';
 import type { TestSettings } from '../settings.ts';
 import type { CheckResult } from '../verdict.ts';
 
-/** An operation that's about to be invoked. */
 export interface Invocation {
   readonly f: string;
   readonly value: BigJson;
@@ -27,7 +26,7 @@ export interface Invocation {
  */
 export type OperationProgram = globalThis.Generator<Body, OperationResult, AnyBody>;
 
-/** The result of an operation. `info` means that the process has to be replaced. */
+/** The result of an operation. After an `info` result, the worker continues with a new process ID. */
 export interface OperationResult {
   readonly type: 'ok' | 'info';
   readonly value: BigJson;
@@ -38,7 +37,6 @@ export interface WorkloadClient {
   invoke(invocation: Invocation): OperationProgram;
 }
 
-/** The generators for the main and final phases. */
 export interface WorkloadPlan {
   readonly main: Generator;
   /** Generates the operations that run back to back after all faults have stopped. */
@@ -51,11 +49,11 @@ export interface Workload {
   readonly doc: string;
   readonly rpcs: readonly RpcDefinition[];
   /**
-   * The operations that don't change any state, so they definitely have no effect when they fail. `never` means that
-   * clients don't interpret errors, so every error makes the operation indefinite.
+   * The read-only operations, which are recorded as `fail` on error because they can't have had any effect. With
+   * `never`, clients don't interpret errors at all, so every error leaves the outcome unknown.
    */
   readonly idempotent: readonly string[] | 'never';
-  /** Whether a client can be reused after an indefinite operation. */
+  /** Whether a client can be reused after an operation whose outcome is unknown. */
   readonly reusable: boolean;
   /** Builds the setup request that's sent to each node before operations start. */
   readonly setup?: (settings: TestSettings) => Body;
@@ -63,7 +61,7 @@ export interface Workload {
   readonly timeoutMs?: (settings: TestSettings) => number;
   /** Returns an error message with a suggested fix if the settings don't suit this workload, or else undefined. */
   readonly validate?: (settings: TestSettings) => string | undefined;
-  /** Whether a correct node could have rejected every `f` operation. If so, the test can pass even if none succeed. */
+  /** Whether a correct node could reject every `f` operation. If so and none succeed, the verdict is `unknown`. */
   readonly mayRejectAll?: (f: string, history: OperationHistory) => boolean;
   readonly client: () => WorkloadClient;
   readonly plan: (settings: TestSettings, random: Random) => WorkloadPlan;
