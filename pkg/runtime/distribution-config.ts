@@ -15,7 +15,7 @@ export interface DistributionConfig extends NodeInfo {
    */
   readonly secret?: string;
   readonly security?: {
-    /** Default: `auth` on loopback addresses, and `tls` otherwise. `off` is only allowed on loopback addresses. */
+    /** The security mode. Default: `auth` on loopback addresses, and `tls` otherwise. `off` requires loopback. */
     readonly mode?: SecurityMode;
     /**
      * Whether functions can be sent as source code. Default: true, except in `off` mode, where sending code is
@@ -38,6 +38,6 @@ export interface DistributionConfig extends NodeInfo {
    * `status.spawn` uses it for nodes that have a `host`. Default: all nodes are started on this machine.
    */
   readonly launch?: unknown;
-  /** Default: warnings and errors, as JSON lines on stderr. */
+  /** The node's logger. By default, warnings and errors are written to stderr as JSON lines. */
   readonly log?: Log;
 }

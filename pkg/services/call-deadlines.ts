@@ -21,7 +21,7 @@ export class CallDeadlines {
   readonly #now: () => Millis;
   /** The deadline that the timer is set for. */
   #armedFor = Infinity;
-  /** The peers that have responded during the current grace period, if there is one. */
+  /** The peers that have responded during the current grace period. Undefined outside of a grace period. */
   #answering: Set<NodeId> | undefined;
 
   /** @param now Returns the time of the current step. */

@@ -39,7 +39,7 @@ const PROBE_TIMEOUT_MS = 5000;
 class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'murmuration-host-'));
   readonly #watchdog = new Watchdog({ signal: 'KILL', folder: this.#folder });
-  /** Children write their stdout to our stderr, because our stdout carries messages to the master. */
+  /** Starts the children. Their stdout goes to our stderr, because our stdout carries messages to the master. */
   readonly #launcher = new LocalLauncher(process.stderr.fd);
   readonly #children = new Map<number, Child>();
   readonly #logBytesSent = new Map<number, number>();

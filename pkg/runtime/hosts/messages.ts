@@ -24,7 +24,7 @@ export type ToAgent =
       readonly kind: 'start';
       /** The number that identifies the process in later messages. */
       readonly child: number;
-      /** Whether output is written to a log and sent periodically. If false, output goes straight to stderr. */
+      /** Whether the child's output is logged and periodically sent to the master. If not, it goes to stderr. */
       readonly logged: boolean;
       readonly invitation: Invitation;
     }
@@ -35,9 +35,9 @@ export type ToAgent =
 export type FromAgent =
   | {
       readonly kind: 'checked';
-      /** The required executable and files that are missing on the host. */
+      /** The names of any required files, including the executable, that are missing on the host. */
       readonly missing: readonly string[];
-      /** The local address from which the host reached the master. */
+      /** The host's own IP address on its test connection to the master. */
       readonly ip?: string | undefined;
       /** Why the host could not reach the master. */
       readonly unreached?: string | undefined;

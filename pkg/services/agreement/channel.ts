@@ -23,7 +23,7 @@ export class MemberChannel {
   #hasAsked = false;
   #mustAsk = false;
   #mustTell = false;
-  /** The epoch of the first process that contacted us as this member. We ignore restarts, which lose their state. */
+  /** The epoch of the first process to contact us as this member. A restarted one has no state, so we ignore it. */
   #epoch: number | undefined;
 
   constructor(member: Participant, id: NodeId) {
