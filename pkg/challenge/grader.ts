@@ -14,7 +14,7 @@ export interface Grade {
   readonly submission: string;
   /** The file that was graded, or an empty string if the submission contains no program. */
   readonly file: string;
-  /** `unknown` means that grading didn't finish, so the submission may deserve more points. */
+  /** The overall result. `unknown` means that grading didn't finish, so the submission may deserve more points. */
   readonly verdict: Verdict;
   /** The number of scenarios passed (`points`) and the total number of scenarios (`of`). */
   readonly points: number;

@@ -30,7 +30,7 @@ export interface Attempt {
 export interface ScenarioResult {
   readonly world: string;
   readonly verdict: Verdict;
-  /** If the scenario didn't pass, the reason and the check that reported it. */
+  /** Why the scenario didn't pass, if it didn't. `check` names the check that reported the problem. */
   readonly reason?: string;
   readonly check?: string;
   /** The run that failed. */

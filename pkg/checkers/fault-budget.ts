@@ -22,7 +22,7 @@ interface BudgetFields {
   /** If set, a node still counts as faulty after it restarts. */
   readonly countsRestarts?: true;
   readonly outsideModel?: string;
-  /** If set, f is a per-node limit: each nonfaulty node can have f faulty in-neighbors. `speaksTo` has the edges. */
+  /** If set, each nonfaulty node can have up to f faulty in-neighbors. `speaksTo` lists each node's out-neighbors. */
   readonly fPer?: 'neighbourhood';
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
 }
@@ -32,7 +32,7 @@ export class FaultBudget {
   static readonly UNLIMITED = new FaultBudget({ f: Infinity, liars: [] });
 
   readonly f: number;
-  /** Nodes that forge messages or deliberately omit them. Both types count against f. */
+  /** Nodes that forge messages or deliberately omit them. All of these nodes count against f. */
   readonly liars: readonly NodeId[];
   /** The subset of `liars` that is exempt from all checks. */
   readonly byzantine: readonly NodeId[];

@@ -10,7 +10,7 @@ export class ProcessHistory {
   readonly counts: Counts[] = [];
   /** The node's last record before a planned crash. */
   crash: { readonly afterSends: number; readonly at: number } | undefined;
-  /** Set once the master records that the process has exited. */
+  /** Why the process exited, and whether the exit was planned. Undefined until the master records the exit. */
   gone: { readonly planned: boolean; readonly cause: string } | undefined;
   restarts = 0;
   /** Peers whose link was closed. Messages in flight on such a link, or sent later, are lost. */

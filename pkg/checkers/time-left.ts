@@ -11,7 +11,7 @@ export const FALSE_ALARM_PROBABILITY = 1e-6;
 
 /** How quickly a protocol produces an expected event. */
 interface ProtocolPace {
-  /** The maximum time until the event if no messages are lost. */
+  /** The maximum time until the expected event happens, assuming that no messages are lost. */
   readonly firstMs: number;
   /** The maximum time between attempts. */
   readonly retryMs: number;

@@ -62,7 +62,7 @@ export function configOf(
 }
 
 interface Place {
-  /** Determines the experiment's folder and its default name. */
+  /** The path that determines the experiment's folder and default name. */
   readonly file: string;
   /** The file name to show in messages. */
   readonly label: string;

@@ -32,7 +32,7 @@ const DEPTH_MAX = 100;
 const SYNTAX_ISSUES_MAX = 5;
 
 export interface YamlSource {
-  /** Plain data, apart from any `LongNumber` values. Null if the text is empty. */
+  /** The parsed YAML, or null if the text is empty. It's plain data, except that it can contain `LongNumber`s. */
   readonly value: unknown;
   /**
    * Returns the 1-based line of the key or list entry at a path, falling back to the nearest ancestor that appears in

@@ -26,7 +26,7 @@ export interface ConfigIssue {
   readonly source?: string;
   /** The offending value, formatted as a string. */
   readonly value?: string;
-  /** What's wrong and how to fix it. If it starts with `must` or `is missing`, `path` is the sentence's subject. */
+  /** What's wrong and how to fix it. If the message starts with `must` or `is missing`, its subject is `path`. */
   readonly message: string;
 }
 

@@ -59,7 +59,7 @@ export const STORED_EVENTS = {
   message: (body: string, from: string, to: string): string => `${body} from ${from} to ${to}`,
   loss: (message: string): string => `${message} is lost`,
   allLost: ALL_LOST,
-  /** @param subject A node ID, or undefined if this phrase continues the description of that node's step. */
+  /** @param subject The ID of the node that crashes. Pass undefined to say "it" if the node was already named. */
   crash: (subject: string | undefined, isRestart: boolean): string =>
     `${subject ?? 'it'} ${isRestart ? 'is killed for a restart' : 'crashes'}`,
   crashPoint: (recordKind: string): string => CRASH_POINTS[recordKind] ?? 'at once',

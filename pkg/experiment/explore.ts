@@ -16,9 +16,9 @@ export type KindExploration = PausingSearch<CoveredExploration>;
 
 export interface CoveredExploration extends Exploration {
   readonly covered: Coverage;
-  /** One sentence for each thing that couldn't be checked. The caller checks fault coverage separately. */
+  /** One sentence for each thing that couldn't be checked. Fault coverage is left for the caller to check. */
   readonly doubts: readonly string[];
-  /** Present if the search hit a limit and the cause is known. */
+  /** Why the state space grew so large. Only present if the search hit a limit and the cause is known. */
   readonly growth?: Growth | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface Growth {
   /** The node with the most local states. */
   readonly node: string;
   readonly localStates: number;
-  /** The state field with the most distinct values, such as `state.term`. Absent if the cause is something else. */
+  /** The state field with the most distinct values, such as `state.term`. Absent if no field caused the growth. */
   readonly field?: string;
   /** The cause, and how to reduce the number of states. */
   readonly text: string;

@@ -25,7 +25,7 @@ export interface RunSetup<P extends ExperimentPlan = ExperimentPlan> {
   readonly trace: TraceLevel;
   /** How long the nodes have to connect to each other. */
   readonly joinMs: number;
-  /** How long a node can run once `joinMs` has elapsed. It then exits, no matter what happens to the master. */
+  /** The run's time limit. Each node exits after at most `joinMs` + `runMs`, no matter what happens to the master. */
   readonly runMs: number;
 }
 

@@ -4,9 +4,9 @@ import type { Disturbance, Timeline } from '../trace/timeline.ts';
 
 /** How long a protocol can take to recover from a fault. */
 interface RecoveryTimes {
-  /** The recovery time after a crash, pause, or partition ends. For a permanent fault, it counts from the start. */
+  /** The time to recover after a crash, pause, or partition ends. If the fault never ends, we count from its start. */
   readonly outageMs: number;
-  /** The recovery time after an overload, message loss, or delay ends. No deadline expires during such a fault. */
+  /** The time to recover after an overload, message loss, or delay ends. Deadlines can't expire during such a fault. */
   readonly impairmentMs: number;
 }
 

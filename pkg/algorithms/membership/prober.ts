@@ -164,7 +164,7 @@ class Probe {
   /** The sequence number used in the ping, the `ping-req` messages, and their responses. */
   readonly sequence: number;
   answered = false;
-  /** Whether the probe has already been extended because this node was running late. */
+  /** Whether the probe's deadline has already been extended because this node was running late. */
   prolonged = false;
   /** The members that were asked to probe the target as well. */
   helpers: ReadonlySet<NodeId> = new Set();

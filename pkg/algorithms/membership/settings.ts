@@ -26,41 +26,41 @@ export interface MembershipSettings {
    */
   readonly helpers: number;
   /**
-   * If the target doesn't respond within this fraction of `directMs`, a helper sends a nack to show that the helper
-   * itself is reachable.
+   * How long a helper waits for the target before it sends a nack, as a fraction of `directMs`. The nack shows that the
+   * helper itself is reachable.
    */
   readonly nackShare: number;
   /**
-   * The minimum time before a suspect is declared dead. The time is multiplied by max(1, log10(members)). Allow several
-   * periods, because the member has to learn of the suspicion and the member's refutation has to spread.
+   * The minimum time before a suspect is declared dead. It's multiplied by max(1, log10(members)). Allow several
+   * protocol periods, because the suspect has to learn of the suspicion, and then its refutation has to spread.
    */
   readonly suspicionMinMs: number;
-  /** The timeout for an unconfirmed suspicion, as a multiple of the minimum. This limits false failure detections. */
+  /** The timeout for an unconfirmed suspicion, as a multiple of the minimum timeout. It limits false positives. */
   readonly suspicionFactor: number;
   /** The number of additional accusers needed to reduce the suspicion timeout to its minimum. */
   readonly confirmations: number;
   /** The worst possible health score. Timeouts are multiplied by (score + 1), so 0 gives plain SWIM. */
   readonly healthMax: number;
   /**
-   * If an event is handled more than this many ms late, it counts against the node's local health. This threshold
-   * should be less than `directMs` and greater than the typical timer delay.
+   * How late an event can be handled before the delay counts against the node's local health. This should be less than
+   * `directMs` and greater than the typical timer delay.
    */
   readonly lagMs: number;
   /**
-   * Each update is sent `retransmit` * ceil(log10(members + 1)) times. Higher values make dissemination more reliable,
-   * but increase message size.
+   * The retransmission multiplier. Each update is sent `retransmit` * ceil(log10(members + 1)) times. Higher values
+   * make dissemination more reliable, but increase message size.
    */
   readonly retransmit: number;
   /**
-   * When a member's state changes, the update is pushed to this many peers without waiting for the next probe. Those
-   * peers forward the update if it's new to them. When a member joins through a node, that node notifies all of its own
-   * contacts, and the update is forwarded to twice this many peers. With a value of 0, updates are only piggybacked on
-   * probes, so an update can be delayed by up to half a second.
+   * The number of peers that a node pushes a state change to, without waiting for the next probe. Those peers forward
+   * the update if it's new to them. Joins spread more widely. The node that a new member contacts notifies all of its
+   * own contacts, and each of those forwards the update to twice `pushPeers` peers. With a value of 0, updates are only
+   * piggybacked on probes, which can delay them by up to half a second.
    */
   readonly pushPeers: number;
   /**
-   * Updates are batched for this long before a push, or for 2 ms per queued update if that's longer. An unhealthy node
-   * waits longer, because bursts of updates would only add load when every node is already busy.
+   * How long to batch updates before a push. The wait is 2 ms per queued update if that's longer. An unhealthy node
+   * waits longer still, because bursts of updates would only add load when every node is already busy.
    */
   readonly pushMs: number;
   /**

@@ -31,7 +31,7 @@ export class Suspicion {
   readonly #startedAt: number;
   readonly #accusers = new Set<NodeId>();
   #isReportedDead = false;
-  /** Whether the suspicion has already been extended because this node was running late. */
+  /** Whether the suspicion timeout has already been extended because this node was running late. */
   prolonged = false;
 
   constructor(times: SuspicionTimes, startedAt: number) {

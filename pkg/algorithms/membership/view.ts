@@ -44,7 +44,7 @@ export class MembershipView {
   #joined: NodeId[] = [];
   /** New members that contacted this node directly, so other nodes might not know about them yet. */
   #newcomers: NodeId[] = [];
-  /** Whether any pending update is something other than a join. Only such updates justify opening new connections. */
+  /** Whether any pending update isn't a join. Joins alone don't justify opening new connections. */
   #urgent = false;
   /** The number of times that this node has refuted a claim about itself. */
   refutations = 0;

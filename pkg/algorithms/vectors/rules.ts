@@ -22,7 +22,7 @@ export type VectorValidity = 'hull' | 'box';
 export interface VectorRule {
   /** The most severe fault type that the rule tolerates. */
   readonly tolerates: 'crashes' | 'lies';
-  /** The k in the resilience condition n > kf, for the given dimension. */
+  /** Returns the k in the resilience condition n > kf, for the given dimension. */
   readonly nodesPerFault: (dimension: number) => number;
   /** The maximum number of faults that the rule supports, regardless of n. */
   readonly faultsMax: number;
@@ -36,9 +36,9 @@ export interface VectorRule {
   readonly snaps: boolean;
   /** The strongest validity condition that the rule guarantees. */
   readonly validity: VectorValidity;
-  /** Returns the squared size of a point set, by the measure that the rule shrinks. It's at least diameter squared. */
+  /** Returns the squared diameter or squared bounding-box diagonal of the points, whichever the rule shrinks. */
   readonly sizeSquared: (points: readonly Point[]) => Rational;
-  /** The worst-case factor by which `sizeSquared` shrinks in a round where every two nodes have a common sender. */
+  /** The worst-case ratio of new to old `sizeSquared` in a round where every two nodes hear from a common sender. */
   readonly factorSquared: Rational;
 }
 

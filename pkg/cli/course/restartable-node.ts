@@ -16,19 +16,19 @@ const DEFAULT_ADDRESS = { ip: '127.0.0.1', port: 8080 };
 
 /** A single runtime node, from creation to shutdown. */
 interface Incarnation {
-  /** The configuration that the program passed. It doesn't include the secret from the working directory. */
+  /** The program's configuration for this node, without the secret that we read from the working directory. */
   readonly config: NodeInfo;
   readonly distribution: Distribution;
   server?: Server;
   isClosed?: true;
-  /** Whether the service objects that the program holds are bound to this node. */
+  /** Whether the program's existing service objects have been bound to this incarnation of the node. */
   hasServices?: true;
 }
 
 export class RestartableNode {
   #incarnation: Incarnation;
   #starting: Promise<Server> | undefined;
-  /** The first node's services. Programs keep references to them, so later nodes reuse the same objects. */
+  /** The first incarnation's services. Programs keep references to these objects, so later incarnations reuse them. */
   #local: LocalServices | undefined;
 
   /** @throws {LabError} `ERR_BAD_SHAPE`, `ERR_SECRET`. */

@@ -31,7 +31,7 @@ export interface StoredTest {
   readonly report: string | undefined;
   /** The lines that explain what went wrong in the run. */
   readonly problems: readonly string[];
-  /** A warning if the operation rate was lower than requested. */
+  /** A warning to show if the operation rate was lower than requested. */
   readonly rateWarning: string | undefined;
 }
 

@@ -8,7 +8,7 @@ export interface FieldLabels {
   /** The short form for legends and panel titles, such as `n`. */
   readonly symbol: string;
   readonly unit?: string;
-  /** Whether the values make sense without the setting's name, as `w-msr` does. */
+  /** Set if a value is clear without the setting's name next to it. For example, `w-msr` needs no name. */
   readonly speaksForItself?: true;
   /** An older label that options such as `--only` still accept. */
   readonly alias?: string;

@@ -161,7 +161,7 @@ export interface PlotLayout {
     readonly name: string;
     readonly curves: readonly PlottedCurve[];
   }[];
-  /** A title suffix that says how many curves are shown. We use the title because exported figures have no caption. */
+  /** A title suffix that says how many curves are shown. It goes in the title, as exported figures lack captions. */
   readonly omission: string | undefined;
   /** Sentences for the caption. */
   readonly remarks: readonly string[];
@@ -172,7 +172,7 @@ export interface PlottedCurve {
   readonly name: string | undefined;
   readonly variant: number;
   readonly cells: readonly CellReport[];
-  /** The curve's combinations across all panels. They're needed for the legend, which the panels share. */
+  /** The curve's combinations from all panels. The legend needs all of them because the panels share one legend. */
   readonly allCells: readonly CellReport[];
 }
 

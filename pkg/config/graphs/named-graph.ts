@@ -10,7 +10,7 @@ export const FILE_EDGES_MAX = 2_000_000;
 export type GraphFormat = (typeof GRAPH_FORMATS)[number];
 
 export interface GraphOptions extends FileLayout {
-  /** Defaults to what the file declares. Edge lists default to two-way edges. */
+  /** Whether edges are one-way. Defaults to what the file declares, or to false for an edge list. */
   readonly directed?: boolean | undefined;
   /** Whether the caller will reverse the edges. */
   readonly reversed?: boolean | undefined;
@@ -18,7 +18,7 @@ export interface GraphOptions extends FileLayout {
 }
 
 export interface NamedGraph {
-  /** Numeric names are sorted in ascending order. Other names stay in file order. */
+  /** The node names. Numeric names are sorted in ascending order, and other names stay in file order. */
   readonly names: readonly string[];
   readonly hasNumbers: boolean;
   /** The edges in file order, without duplicates or self-loops. Endpoints are indexes into `names`. */

@@ -36,7 +36,7 @@ export interface Column {
 export interface Selection extends FileLayout {
   readonly column?: string | number | undefined;
   readonly row?: string | number | undefined;
-  /** Whether a row that's selected by position starts with a name or with a value. */
+  /** Whether the row's first cell is a name or a value. Applies when a row is selected by position. */
   readonly firstCell?: 'name' | 'value' | undefined;
 }
 
@@ -221,7 +221,7 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
 interface ColumnPosition {
   /** The 0-based column index. */
   readonly place: number;
-  /** Undefined if there's no header, or if the header is simply the text above the first number. */
+  /** The header row. Undefined if there's none, or if any text above the first number serves as the header. */
   readonly header: Row | undefined;
 }
 

@@ -23,11 +23,11 @@ import {
 import { isSummaryTitle, summaryColumn } from './summaries.ts';
 
 export interface Matrix {
-  /** The row and column names, which are in the same order. Undefined if the file has none. */
+  /** The names of the rows, which are also the names of the columns. Undefined if the file has no names. */
   readonly titles: readonly string[] | undefined;
   /** Whether the file has both a header and row labels. */
   readonly hasAllTitles: boolean;
-  /** Numbers in JavaScript notation, or fractions such as `2/5`. */
+  /** The text of each entry, which is a number in JavaScript notation or a fraction such as `2/5`. */
   readonly entries: readonly (readonly string[])[];
 }
 
