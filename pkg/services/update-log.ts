@@ -66,12 +66,12 @@ export class UpdateLog implements UpdateObserver {
   readonly #groups: Groups;
   /** Keyed by subject. */
   readonly #updates = new Map<string, GroupUpdate>();
-  /** The subjects of removals, oldest first. These are the only updates that are evicted to save space. */
+  /** The subject of each update that removes something, oldest first. Only removals are evicted to save space. */
   readonly #removals = new Set<string>();
   readonly #tieBreaker: number;
   readonly #startedAt: number;
   #newestTimestamp = 0;
-  /** The highest timestamp that peers have reported for updates that supersede this node's own. */
+  /** The latest timestamp of any update that, according to a peer, supersedes one of this node's updates. */
   #newestConflict = 0;
 
   constructor(ports: ServicePorts, process: ServiceProcess, groups: Groups) {

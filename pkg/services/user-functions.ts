@@ -8,7 +8,7 @@ import { asResponseError, asError, replyOnce, type Reply } from './method.ts';
 export interface UserCall {
   readonly args: readonly unknown[];
   readonly reply: Reply;
-  /** Whether the caller needs no value. If so, a function that doesn't use its callback is done once it returns. */
+  /** Whether the result is optional. If so, a function that doesn't use its callback is done when it returns. */
   readonly mayReturnNothing?: boolean;
 }
 

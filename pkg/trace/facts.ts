@@ -78,7 +78,7 @@ export const MASTER_FACTS = declareFacts({
   back: { id: asNodeId },
   /** A live node didn't respond for a while. */
   unreachable: { id: asNodeId, forMs: asNumber, isBack: optional(asBoolean) },
-  /** The master was suspended for `forMs`, ending at this record. We assume that the nodes were suspended too. */
+  /** The master was suspended for `forMs` and has just woken up. We assume that the nodes were suspended too. */
   suspended: { forMs: asNumber },
   /** The last record in a trace. */
   end: {
@@ -93,8 +93,8 @@ export const MASTER_FACTS = declareFacts({
     /** The indices of scheduled faults that started but didn't affect any message or delay any event. */
     idleFaults: optional(list(natural, Infinity)),
     /**
-     * The `network` fault settings that affected no messages. The value `cut` refers to all link cuts in a large-scale
-     * simulation, because those cuts aren't recorded individually.
+     * The `network` fault settings that affected no messages. A large-scale simulation doesn't record link cuts
+     * individually, so the value `cut` stands for all of them.
      */
     idleNetwork: optional(list(oneOf(...NETWORK_FAULTS, 'cut'), Infinity)),
   },
@@ -109,7 +109,7 @@ const peerCounts = that(
 );
 
 export const HOST_FACTS = declareFacts({
-  /** A planned crash. It can happen mid-step, so `view` may include changes whose events were never recorded. */
+  /** A planned crash. It can interrupt a step, so the node's state in `view` may include unrecorded changes. */
   crash: { afterSends: natural, view: optional(anyObject) },
   /** The link to a peer was closed permanently. */
   severed: { peer: asNodeId, code: optional(anyText) },
@@ -122,7 +122,9 @@ export const HOST_FACTS = declareFacts({
     duplicatedByFault: natural,
     /** The total size of the frames passed to links. */
     bytes: natural,
-    /** Whether the counts include this node's earlier, killed processes. Only the simulator can include them. */
+    /**
+     * Whether the counts include this node's earlier processes that were killed. Only the simulator can count those.
+     */
     isComplete: optional(asBoolean),
     byKind: byName(natural),
     peers: byName(peerCounts),
@@ -137,10 +139,10 @@ export type Counts = Omit<HostFact<'counts'>, 'kind' | 'view'>;
 
 /** Per-message records, written only with `trace.level: full`. Older traces have no message IDs. */
 export const MESSAGE_FACTS = declareFacts({
-  /** `copies` is set if a fault duplicated the message. The copies have consecutive IDs. */
+  /** A sent message. If a fault duplicated it, `copies` is set, and the copies have consecutive IDs. */
   send: { to: asNodeId, id: optional(asNumber), copies: optional(natural), body: anyJson },
   drop: { to: asNodeId, body: anyJson },
-  /** `over` is set if the message arrived after the experiment ended. */
+  /** A received message. `over` is set if it arrived after the experiment ended. */
   receive: { from: asNodeId, id: optional(asNumber), over: optional(asBoolean), body: anyJson },
 });
 

@@ -17,7 +17,7 @@ type Fate = 'received' | 'dropped' | 'lost' | 'open';
 interface Copy {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Identifies the copy, together with `from` and `to`. Undefined for dropped messages and in older traces. */
+  /** The copy's ID, unique for a given `from` and `to`. Undefined for dropped messages and in older traces. */
   readonly id: number | undefined;
 }
 

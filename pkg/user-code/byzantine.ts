@@ -371,7 +371,7 @@ function handlerCall(name: string, args: readonly Json[]): Event<UserMessage> {
  * Order doesn't matter, so a message that's merely late doesn't count.
  */
 class LieCounter {
-  /** The expected count minus the sent count, for each combination of receiver and message. */
+  /** For each receiver and message, how many copies an honest node would have sent, minus how many were sent. */
   readonly #balance = new Map<string, number>();
 
   countExpected(send: Send): void {

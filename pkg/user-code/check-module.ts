@@ -42,7 +42,7 @@ export class CheckModule {
   readonly exported: UnknownRecord;
   readonly #instance: ModuleInstance;
   readonly #reviver: StateReviver;
-  /** The kind of copy to pass to each function that is known to write to its argument. */
+  /** For each function that's known to modify its argument, the kind of copy that we pass to it. */
   readonly #access = new Map<UserFunction, Access>();
   /** The closure variables that the protocol's handlers modified. */
   readonly #captured: readonly string[];
@@ -51,7 +51,7 @@ export class CheckModule {
   /** Caches, for each function and constant, whether the function might compare a value to that constant. */
   readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();
   #judge: UserFunction | undefined;
-  /** Errors that user code caught during this call and that occur only because it was given a restored state. */
+  /** Errors that user code caught in this call. Includes only those caused by using a rebuilt copy of a state. */
   #caught: unknown[] = [];
   #isCalling = false;
   #unreadable: UnreadableError | undefined;

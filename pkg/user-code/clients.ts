@@ -33,7 +33,7 @@ export function requestTimer(id: number): string {
 export class Clients {
   readonly #requests: readonly PlannedRequest[];
   readonly #timeoutMs: number;
-  /** The latest request ID for each client that waits for responses. */
+  /** For each client that waits for responses, the ID of its latest request. */
   readonly #latestRequests = new Map<number, number>();
 
   constructor(

@@ -9,7 +9,7 @@ import type { UserCodeFact } from './facts.ts';
 export class DeterminismCheck implements Process<UserMessage> {
   readonly #first: Process<UserMessage>;
   readonly #second: Process<UserMessage>;
-  /** Set once the copies diverge or the first one throws. After that, we stop running the second copy. */
+  /** True once the two copies diverge or the first copy throws. After that, we stop running the second copy. */
   #isOver = false;
 
   constructor(first: Process<UserMessage>, second: Process<UserMessage>) {

@@ -45,7 +45,7 @@ export interface ProtocolPlan {
   readonly forMs?: number;
   /** If set, the run ends this many ms after the last request or fault, whichever is later. */
   readonly settleMs?: number;
-  /** The time limit for a response. It starts when the request arrives or when the last fault ends. */
+  /** The time limit for responding to a request, counted from its arrival. The countdown restarts after a fault. */
   readonly answerMs?: number;
   /** The condition that ends the run if neither `forMs` nor `settleMs` is set. */
   readonly until: 'decided' | 'answered';

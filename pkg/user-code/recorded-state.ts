@@ -14,8 +14,9 @@ export type StatePath = readonly (string | number)[];
 
 export type StateType = {
   /**
-   * For a primitive, `undefined`, `hole`, `number`, `-0`, `bigint`, `symbol`, or `function`. For an object, its built-in
-   * class, such as `Set`. `alias` is a second reference to an object, and `too-deep` is a part that wasn't recorded.
+   * The kind of value. A primitive is `undefined`, `hole`, `number`, `-0`, `bigint`, `symbol`, or `function`. An object
+   * uses its built-in class name, such as `Set`. `alias` marks a second reference to an object, and `too-deep` marks a
+   * part that wasn't recorded.
    */
   readonly is?: string;
   /** The types of the items or fields that aren't plain data. */
@@ -26,7 +27,7 @@ export type StateType = {
   readonly prototype?: string | null;
   /** For an alias, the path where the object first appears. */
   readonly path?: StatePath;
-  /** For a symbol, its description and whether it comes from `Symbol.for`. */
+  /** For a symbol, its description. `isRegistered` is set if the symbol comes from `Symbol.for`. */
   readonly description?: string;
   readonly isRegistered?: true;
   /** Set if the object is a Proxy, which may have values for keys that weren't recorded. */

@@ -9,7 +9,7 @@ import { DEPTH_MAX } from './plain-data.ts';
 import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 
 export interface ModuleInfo {
-  /** The names of the module's top-level values and their parts, such as `Role.Leader`. */
+  /** Maps the module's top-level values, and the values nested in them, to names such as `Role.Leader`. */
   readonly names: ReadonlyMap<unknown, string>;
   /** Whether the code can add symbol keys or non-enumerable keys. If not, we skip the slow search for them. */
   readonly mayHideKeys: boolean;
@@ -36,11 +36,11 @@ interface Entry {
   /** The part of the value's type that doesn't depend on its contents. */
   readonly type: StateType | undefined;
   readonly slots: Slot[];
-  /** For a Map, one `[key, value]` array per item. They're reused, so that unchanged items look unchanged. */
+  /** For a Map, one `[key, value]` array per item. We reuse the arrays, so an unchanged item keeps its identity. */
   readonly pairs: unknown[][] | undefined;
   hiddenKeys: readonly (string | symbol)[];
   recorded: RecordedState | undefined;
-  /** The number of the last traversal to reach this value. A second visit in the same traversal is an alias. */
+  /** The number of the last traversal that reached this value. If one traversal reaches it twice, it's aliased. */
   walk: number;
   parent: Entry | undefined;
   key: string | number;
@@ -55,7 +55,7 @@ const TOO_DEEP: RecordedState = { state: '[nested too deeply]', types: { is: 'to
 
 export class StateRecorder {
   readonly #module: ModuleInfo;
-  /** We prune this Map manually, because a WeakMap would cost more in garbage collection. */
+  /** The entry for each value seen. We prune this Map manually, because a WeakMap makes garbage collection slower. */
   readonly #entries = new Map<WeakKey, Entry>();
   #pruneAt = ENTRIES_MIN;
   readonly #root: Slot[] = [];

@@ -17,7 +17,7 @@ export type Access = 'frozen' | 'copy' | 'deep-copy';
 export interface ReviverOptions {
   /** Finds one of the module's top-level values by its name. */
   readonly declared: (name: string) => unknown;
-  /** Whether the function being called might compare a value to this constant by identity. */
+  /** Whether the user function that we're calling might compare a value to the named constant by identity. */
   readonly isCompared: (name: string) => boolean;
   /** Returns a global from the user's realm, such as its `Set`. */
   readonly builtIn: (name: string) => unknown;

@@ -1,10 +1,10 @@
 /** Real-time limits on user code. They're mutable so that tests can shorten them when testing code that hangs. */
 export const userCodeTimeouts = {
-  /** The limit for one protocol step or one call to an averaging rule. Both normally take less than a millisecond. */
+  /** The time limit for one protocol step or one call to an averaging rule. Both normally take under 1 ms. */
   stepMs: 3000,
-  /** The limit for a response from an external program, which may be slow to start. */
+  /** The time limit for a response from an external program, which may be slow to start. */
   answerMs: 10_000,
-  /** If the load average per CPU exceeds this, a slow response doesn't necessarily mean that the program hung. */
+  /** The load average per CPU above which a slow response doesn't necessarily mean that the program hung. */
   load: 2,
 };
 

@@ -42,7 +42,7 @@ export function writeHeader(
 export class FrameDecoder {
   #limit: number;
   #stopped = false;
-  /** Holds the start of a partial frame in `#tail[0, #tailBytes)`. */
+  /** Holds the part of an incomplete frame that has arrived so far. Only the first `#tailBytes` bytes are valid. */
   #tail = new DataView(new ArrayBuffer(0));
   #tailBytes = 0;
 

@@ -6,7 +6,7 @@ import type { Reply } from '../method.ts';
 interface ResponseCollectorOptions {
   /** Maps the peer ID of each expected node to its short ID. The collector takes ownership of this map. */
   readonly from: Map<NodeId, string>;
-  /** When to stop waiting. `timeoutMs` is the length of the wait, for error messages. */
+  /** The time at which to stop waiting. The next field, `timeoutMs`, is used only in error messages. */
   readonly deadline: number;
   readonly timeoutMs: number;
   /** Called once, with the errors and values keyed by short ID. */

@@ -27,7 +27,7 @@ export interface StepOutcome {
   readonly next: LocalState;
   readonly facts: readonly Fact[];
   readonly sends: readonly number[];
-  /** The total number of messages that the process has sent. Set only if it crashes in this step. */
+  /** The total number of messages that the process has sent. Set only if the process crashes in this step. */
   readonly afterSends?: number;
 }
 

@@ -15,7 +15,7 @@ export const EMPTY_OUTLINE = 0;
 
 export class OutlineTable {
   readonly #known = new Interner<Outline>();
-  /** Caches the results of `extend`. The key packs the outline and the outcome into one number. */
+  /** Caches the results of `extend`. Each key combines an outline's ID and a step outcome's ID in one number. */
   readonly #extensions = new Map<number, number>();
 
   constructor() {

@@ -107,7 +107,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
   /** The state from which each state was first reached. */
   readonly #parents = new IntList();
   readonly #graph = new StateGraph();
-  /** States numbered below this were reached while replaying `prefix`, so we follow only one event from each. */
+  /** The number of the first state after `prefix` is replayed. From earlier states, we follow only the prefix. */
   #firstFree = 0;
   #transitions = 0;
   #endings = 0;

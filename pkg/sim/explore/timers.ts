@@ -37,7 +37,7 @@ const sum = (a: number, b: number): number => a + b - (a % 2 === 0 && b % 2 === 
 export class PendingTimers {
   /** The pending timers, in the order that they were set. */
   readonly timers: readonly Timer[];
-  /** One possible clock reading. It assumes that time passes only while this process waits for its own timers. */
+  /** One possible reading of the process's clock, assuming that time passes only while it waits for its timers. */
   readonly now: Millis;
   readonly #zone: Zone;
 

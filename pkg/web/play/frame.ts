@@ -11,7 +11,7 @@ import { numberInMessageText } from '../../report/draw/message-layout.ts';
 /** The point in the run to draw. */
 export interface PlayerFrame {
   readonly atMs: number;
-  /** Messages stay on screen for at least this much simulated time, so that fast messages are visible. */
+  /** The minimum time that a message stays on screen, in simulated ms. This keeps fast messages visible. */
   readonly minVisibleMs: number;
   /** Set if the run fails, so that the nodes' decisions aren't drawn in the success color. */
   readonly hasFailed?: boolean;

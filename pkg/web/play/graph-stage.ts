@@ -5,7 +5,7 @@ import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { planRun } from '../../lab/planner.ts';
 
 export interface GraphStage extends Layout {
-  /** For each node, the time it decided or the times it stopped spreading each rumor. */
+  /** For each node, the times at which it stopped: either when it decided or when it stopped spreading each rumor. */
   readonly stopsMs: readonly (readonly number[])[];
   /** The minimum, mean, and maximum of the initial values. Only set for averaging. */
   readonly inputs?: { readonly low: number; readonly mean: number; readonly high: number };

@@ -5,7 +5,7 @@ interface StoryScene {
   /** A short description of what changed since the previous scene. */
   readonly change: string;
   readonly sentence: string;
-  /** Shown when the run ends. `VALUE` and `OTHER` are replaced with the final values of the two `WATCHED` nodes. */
+  /** The text shown when the run ends. `VALUE` and `OTHER` stand for the final values of the two `WATCHED` nodes. */
   readonly outcome: string;
   readonly isGood: boolean;
   /** How many values a node drops from each end of the sorted list. */

@@ -40,7 +40,7 @@ class ObjectNode implements ValuePath {
   readonly parent: ValuePath | undefined;
   readonly key: string | number;
   readonly parts: Parts;
-  /** The items in `parts`, with primitives packed and objects replaced by their nodes. */
+  /** The items in `parts`. Each primitive is packed, and each object is replaced by its `ObjectNode`. */
   readonly items: (Json | ObjectNode)[] = [];
   shared = false;
   /** This object's index in the table of shared objects, once it has been added. */

@@ -19,7 +19,7 @@ export class PlainCopier {
   /** The objects visited so far, to detect shared ones. `#copies` holds their copies in the same order. */
   readonly #originals: object[] = [];
   readonly #copies: object[] = [];
-  /** The same objects as `#originals`, once there are too many for a linear search. */
+  /** A Set of the objects in `#originals`. Created once there are too many of them for a linear search. */
   #originalSet: Set<object> | undefined;
   #lookup: { copyOf: Map<unknown, object>; originalOf: Map<unknown, object> } | undefined;
 
