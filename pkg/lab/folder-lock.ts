@@ -14,7 +14,7 @@ interface Claim {
 }
 
 export class FolderLock {
-  /** This process's tokens, which distinguish its claims from those of an earlier process that had the same PID. */
+  /** The tokens of this process's claims. They let us recognize a stale claim from a process with the same PID. */
   static readonly #held = new Set<string>();
   readonly #path: string;
   readonly #token: string;

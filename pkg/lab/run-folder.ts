@@ -21,7 +21,7 @@ interface RunFolderOptions {
   readonly source?: string;
   /** What the folder will hold. Default: a run. */
   readonly holds?: 'run' | 'sweep' | 'search';
-  /** If false, `runs/latest` isn't updated until `markLatest` is called. */
+  /** Whether to point `runs/latest` at this folder right away. If false, that waits until `markLatest` is called. */
   readonly isLatest?: boolean;
   readonly now?: Date;
 }

@@ -22,14 +22,14 @@ export interface LedgerEntry {
 
 /** The outcome of a request. A timestamp is undefined if that event never happened. */
 export interface RequestOutcome extends PlannedRequest {
-  /** An `open` request was sent, and its client is still waiting. An `unsent` request wasn't due to be sent yet. */
+  /** The status is `open` if the client sent the request and is still waiting, or `unsent` if it wasn't due yet. */
   readonly fate: 'answered' | 'lost' | 'open' | 'unsent';
   /** When the request reached its node. */
   readonly askedAt: number | undefined;
   readonly answer: LedgerEntry | undefined;
   /** The time that the node crashed with this request unanswered. A response may still have arrived later. */
   readonly lostAt: number | undefined;
-  /** Whether a later response had a different value. The client receives only the first response. */
+  /** Whether a later response had a different value from the first. The client receives only the first. */
   readonly isContradicted: boolean;
 }
 

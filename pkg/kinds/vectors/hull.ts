@@ -19,7 +19,10 @@ export type HullProof =
     }
   | {
       readonly inside: false;
-      /** Coprime u (`direction`) and c (`offset`) such that u·p + c <= 0 for all p in the hull, but u·x + c > 0. */
+      /**
+       * With `offset`, a hyperplane that separates the tested point x from the hull. `direction·p + offset` is at most
+       * 0 for every point p in the hull, but positive for p = x. The coefficients are coprime.
+       */
       readonly direction: readonly bigint[];
       readonly offset: bigint;
     };

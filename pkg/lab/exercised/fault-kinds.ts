@@ -3,7 +3,7 @@ import type { FaultKind } from '../../experiment/common-result.ts';
 import type { CountedFault } from '../../experiment/schema/sections/random-faults.ts';
 
 interface FaultKindInfo {
-  /** The singular name. Omitted for faults that we don't count individually, such as lost messages. */
+  /** The fault's name in the singular. Omitted for faults that we don't count individually, such as lost messages. */
   readonly one?: string;
   readonly many: string;
   /** The matching setting in `faults.random`. */

@@ -8,7 +8,7 @@ import { FAULT_KINDS } from './fault-kinds.ts';
 /** What a search or sweep keeps from each run. */
 export interface RunSummary {
   readonly verdict: Verdict;
-  /** Set if the run is `unknown` only because it didn't test what it was meant to. */
+  /** Set if the run's verdict is `unknown` only because the run didn't test what it was meant to test. */
   readonly vacuous?: true | undefined;
   /** The faults and checks that the run tested. Missing from runs stored by older versions of Murmuration. */
   readonly exercised?: Exercised | undefined;

@@ -25,7 +25,7 @@ interface HeartbeatOptions {
   readonly ping: (id: NodeId) => Promise<boolean>;
   /** Called when the node hasn't responded for `ms`. */
   readonly onSilent: (id: NodeId, ms: number) => void;
-  /** Called when a node responds after being unreachable for about `ms`, or is still unreachable when the run ends. */
+  /** Reports that a node was unreachable for about `ms`. Called when the node responds again, or when the run ends. */
   readonly onUnreachable: (id: NodeId, ms: number, isBack: boolean) => void;
 }
 

@@ -46,7 +46,7 @@ export interface Incarnation {
 
 export class NodeEntry extends StateMachine<NodeState, NodeEvent> {
   readonly id: NodeId;
-  /** How many of the node's records have arrived, and how many of those are also in its stable storage. */
+  /** The number of records received from the node. `memorable` counts those that are also in its stable storage. */
   records = 0;
   memorable = 0;
   #process: Incarnation = { isRestart: false };

@@ -24,7 +24,7 @@ export class RunContext {
   /** When the trace started, as measured by `wallMs`. */
   startedAt: number | undefined;
   phase: Phase = 'joining';
-  /** Whether the user interrupted the run. If so, we ignore crashes, because the signal may have hit the nodes too. */
+  /** Whether the user interrupted the run. If so, we ignore crashes, since the same signal may have killed nodes. */
   isInterrupted = false;
 
   /** @param onRecord Called with each record that the master writes. */

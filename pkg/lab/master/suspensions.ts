@@ -16,7 +16,7 @@ const SLEEP = { minMs: 2500, cpuShareMax: 0.02 };
 /** Information from the operating system about the master's process. */
 export interface ProcessMonitor {
   readonly cpuMs: () => number;
-  /** Calls the listener whenever the process resumes after being stopped. Returns a function that removes it. */
+  /** Adds a listener for when the process resumes after being stopped. Returns a function that removes the listener. */
   readonly onContinue: (listener: () => void) => () => void;
 }
 

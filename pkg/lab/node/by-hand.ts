@@ -16,7 +16,7 @@ interface JoinOptions {
   /** Where to listen. Port 0 picks a free port. */
   readonly ip: string;
   readonly port: number;
-  /** The address to listen on, if it's different from the one that other nodes dial. */
+  /** The address to listen on, if it's different from the address that other nodes dial. */
   readonly listen?: string | undefined;
   readonly master: { readonly ip: string; readonly port: number };
   readonly security: SecurityMode;

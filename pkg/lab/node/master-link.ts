@@ -18,15 +18,15 @@ export interface MasterLinkOptions {
   readonly master: NodeInfo;
   /** Whether the node was started manually, in which case it must dial the master and send `join`. */
   readonly byHand: boolean;
-  /** The settings from the node's command line and experiment file, which it sends in its `join` message. */
+  /** The node's command-line settings. Its `join` message carries these and the experiment file's settings (`file`). */
   readonly settings?: Readonly<Record<string, string>> | undefined;
   readonly file?: Readonly<Record<string, string>> | undefined;
 }
 
 interface MasterLinkPort {
-  /** Why the last attempt to dial the master failed, if it did. */
+  /** Returns the reason that the last attempt to dial the master failed, or undefined if it didn't fail. */
   readonly dialFailure: () => string | undefined;
-  /** Called when the link has been down for too long, or the deadline has passed. */
+  /** Called when the link has been down for too long, or when the deadline from `setDeadline` passes. */
   readonly onTimeout: (reason: string) => void;
 }
 

@@ -7,7 +7,7 @@ import type { Clock, Transport } from '../../host/transport.ts';
 
 export class PauseGate {
   #isClosed = false;
-  /** This queue stays short, because the process is stopped for most of a pause. */
+  /** The events waiting for the gate to open. There are few, because the process is stopped for most of a pause. */
   #waiting: (() => void)[] = [];
 
   /** Closes the gate, or opens it and runs the waiting events in order. */

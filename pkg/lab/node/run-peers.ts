@@ -34,9 +34,9 @@ export class RunPeers {
   readonly #paused = new Set<NodeId>();
   /** Peers whose link has failed. They may be alive, but their in-flight messages are lost. */
   readonly #failedLinks = new Set<NodeId>();
-  /** Why the last attempt to dial each peer failed, and when attempts started failing for that reason. */
+  /** For each peer, the reason that the last dial failed, and the time when dials began failing for that reason. */
   readonly #dialFailures = new Map<NodeId, { readonly reason: string; readonly since: number }>();
-  /** Dead nodes whose last messages may still arrive, each with a function that ends the wait. */
+  /** The dead nodes whose last messages may still arrive. Each maps to a function that stops waiting for them. */
   readonly #lastMessages = new Map<NodeId, () => void>();
   /** The sequence number of the restart that created this process, or 0 for the node's first process. */
   #ownRestart = 0;

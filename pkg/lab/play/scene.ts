@@ -41,7 +41,7 @@ export interface PlayLaunch {
   readonly text?: string;
   /** The file's path, as the user would type it. */
   readonly file?: string;
-  /** The outcome of the TCP run that the user opened. The page can only rerun it in the simulator. */
+  /** A summary of the original run's result, if it ran over TCP. The page can rerun it only in the simulator. */
   readonly overTcp?: string;
   /** The command that runs an experiment, such as `node cmd/run.js --config`. */
   readonly run?: string;

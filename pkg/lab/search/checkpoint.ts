@@ -10,7 +10,7 @@ import type { SearchOutcome } from './search.ts';
 const SAVE_EVERY_MS = 1000;
 
 export class SearchCheckpoint {
-  /** This shard's previous results. A checkpoint from a different search or different code is ignored. */
+  /** This shard's results from its checkpoint. We ignore a checkpoint if the search or the code has changed. */
   readonly earlier: MergedSearch | undefined;
   readonly #file: string;
   readonly #head: object;

@@ -6,7 +6,7 @@ import { itemAt } from '../../../core/item-at.ts';
 export interface Choice {
   readonly taken: number;
   readonly of: number;
-  /** The value, if it came from `node.random()` or `Math.random()`. */
+  /** The random float that was drawn, if this choice came from `node.random()` or `Math.random()`. */
   readonly float?: number;
 }
 

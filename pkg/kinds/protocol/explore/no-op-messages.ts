@@ -9,7 +9,7 @@ export class NoOpMessageFilter {
   /** The number of times that we've tested a skipped message against a local state. */
   audited = 0;
   readonly #nodes: LocalStateSpace;
-  /** The messages that we skipped but that turned out to have an effect in a later state. */
+  /** The messages that we skipped, but later found to have an effect in a subsequent state. */
   readonly #acting = new Set<number>();
   /** A copy of `#acting`, taken when this search started so that transitions can't change mid-search. */
   #kept: ReadonlySet<number> = new Set();

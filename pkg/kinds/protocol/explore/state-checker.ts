@@ -31,7 +31,7 @@ export class StateChecker {
   readonly #nodes: LocalStateSpace;
   readonly #histories: Histories;
   readonly #own: UserCheckRunner;
-  /** The states that we've checked. Many global states look identical to a check, so we check only one of them. */
+  /** The states that we've checked, as a check sees them. If several global states look the same, we check only one. */
   readonly #judgedStates = new VectorSet();
   readonly #judgedHistories = new Set<ExploredHistory>();
   readonly #judgedEnds = new VectorSet();

@@ -50,7 +50,7 @@ export class UserCheckRunner {
   readonly checks: readonly NamedUserFunction[];
   /** The `sometimes` conditions that haven't been true in any run yet. */
   readonly unseen: Set<NamedUserFunction>;
-  /** Maps a function's name to the reason that it was inconclusive in some state. */
+  /** For each user function that was inconclusive in some state, the reason why. Keyed by function name. */
   readonly doubts = new Map<string, string>();
   readonly #plan: ProtocolPlan;
   readonly #inputs: RecordedState;
@@ -62,7 +62,7 @@ export class UserCheckRunner {
   readonly #firstMemory: string;
   #haveRemembered = false;
   #ladders = 0;
-  /** Records whether the current call has read a timestamp, or a field that the checker doesn't model. */
+  /** Whether the current call has read a timestamp, and the name of any unmodeled field that it has read. */
   #read: { times?: true; unknowable?: string } = {};
 
   /** @param changed The top-level variables that handlers are known to change. */
