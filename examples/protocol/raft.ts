@@ -26,8 +26,9 @@ type State = {
   committed: number;
   executed: number;
   values: Record<string, unknown>;
-  /** Used by candidates and leaders: who voted for this node, and how many entries each peer is known to have. */
+  /** The nodes that voted for this node. Only used by candidates and leaders. */
   votes: string[];
+  /** How many log entries each peer is known to have. */
   has: Record<string, number>;
   /** Client requests that this node hasn't responded to yet. */
   waiting: Record<number, Request>;

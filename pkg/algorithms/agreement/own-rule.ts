@@ -17,7 +17,7 @@ export interface RuleContext {
   readonly heard: readonly number[];
   /** The node's ID when running on a graph (`sync-graph`). Otherwise, an empty string. */
   readonly self: string;
-  /** On a graph, each in-neighbor's value by ID. A silent neighbor's value is `own`. Empty if there's no graph. */
+  /** The in-neighbors' values by ID, or empty if there's no graph. If a neighbor sent nothing, its entry is `own`. */
   readonly neighbours: Readonly<Record<string, number>>;
 }
 

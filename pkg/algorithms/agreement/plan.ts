@@ -98,8 +98,9 @@ export interface AgreementPlan {
   /** The nodes that each node sends to. If absent, the graph is complete. */
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
   /**
-   * For an incomplete graph that tolerates f Byzantine nodes: if the honest nodes are split into any two groups, one
-   * group influences all of the other within this many rounds (see `algorithms/topology/propagation.ts`).
+   * The most rounds needed for one group of honest nodes to influence all the rest. For every split into two groups,
+   * at least one group does so in this many rounds. Only for incomplete graphs that tolerate f Byzantine nodes (see
+   * `algorithms/topology/propagation.ts`).
    */
   readonly propagation?: number;
   /**
@@ -122,7 +123,7 @@ export interface AgreementPlan {
   readonly mixed?: FaultMix;
   /** For async-delphi, the parameters of the checkpoint grid. */
   readonly delphi?: DelphiSpec;
-  /** For sync-fca, d_0, the maximum distance between honest inputs. */
+  /** For sync-fca, the maximum distance between honest inputs (d_0). */
   readonly delta?: ValueJson;
   /** The maximum allowed distance between decisions. Must be positive. */
   readonly epsilon: ValueJson;

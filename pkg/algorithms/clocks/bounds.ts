@@ -39,11 +39,11 @@ export interface ClockSetting {
 export interface RoundBound {
   /** The bound beta. All correct clocks reach the round's start time within this much real time of each other. */
   readonly apartMs: number;
-  /** The bound e on the error in an estimate of a correct clock. */
+  /** The bound e: the maximum error in a node's estimate of a correct clock. */
   readonly errorMs: number;
   /** The maximum skew between two correct clocks, measured while the leading clock goes from T^r to T^(r+1). */
   readonly skewMs: number;
-  /** The most that a round's real duration can differ from the period, for both the leading and trailing clocks. */
+  /** The most that a round's real duration can differ from the period. Applies to the leading and trailing clocks. */
   readonly rateMs: number;
 }
 

@@ -11,7 +11,7 @@ export interface ClocksPlan extends ClockSetting {
   readonly inputs: Readonly<Record<string, number>>;
   /** R, the number of times that the clocks are corrected. */
   readonly rounds: number;
-  /** The clock time T^0 when round 0 starts, which is one period after the highest initial clock reading. */
+  /** The clock time T^0 when round 0 starts. It's one period after the highest initial clock reading. */
   readonly firstMs: number;
   /** The time W that a node spends collecting a round's messages, as measured by its own clock. */
   readonly waitMs: number;

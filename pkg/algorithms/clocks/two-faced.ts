@@ -15,11 +15,11 @@ const [EARLY_TIMER, LATE_TIMER] = ['early', 'late'];
 export class TwoFacedClock implements Process<ClockMessage> {
   readonly #honest: ClockNode;
   readonly #plan: ClocksPlan;
-  /** How early or late to send ticks. Equals the maximum skew between correct clocks, so late ticks arrive in time. */
+  /** How early or late to send ticks. It's the maximum skew between correct clocks, so late ticks aren't missed. */
   readonly #leadMs: number;
   /** The peers, sorted from furthest ahead to furthest behind. */
   #ranked: readonly NodeId[];
-  /** The rounds of the next early tick and of the next late tick. */
+  /** The round that the next early tick is for. `#lateRound` is the same for late ticks. */
   #earlyRound = 0;
   #lateRound = 0;
   /** The number of mistimed ticks sent. Every tick that this node sends is mistimed. */

@@ -4,7 +4,7 @@
  */
 
 interface FrontierOptions {
-  /** Returns the nodes that `node` could push to or that could pull from it. Undefined means all nodes. */
+  /** Returns the nodes that can get the rumor from `node`, by push or pull. Undefined means all nodes. */
   readonly audienceOf: (node: number) => readonly number[] | undefined;
   /** Whether a node is still spreading the rumor. */
   readonly isSpreading: (node: number) => boolean;

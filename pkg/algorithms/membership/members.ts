@@ -12,7 +12,7 @@ import { isLiving } from './claims.ts';
 export const MEMBERS_MAX = 16_384;
 
 export interface Member extends MemberStatus {
-  /** When the member entered this state, on this node's clock. If a peer reported the state, its age is subtracted. */
+  /** When the member entered this state, on this node's clock. A peer's report is backdated by its `ageMs`. */
   readonly since: number;
 }
 

@@ -51,7 +51,7 @@ interface Divergence {
 export interface WorstRound {
   /** Largest spread(after) / spread(before). */
   readonly factor: Rational;
-  /** An execution that attains the factor. Absent if the factor is 0. */
+  /** An execution whose spread changes by exactly `factor`. Absent if `factor` is 0. */
   readonly parting?: Divergence;
   /** Whether validity holds: if all inputs are equal, every node keeps that value. */
   readonly valid: boolean;

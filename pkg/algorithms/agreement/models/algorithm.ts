@@ -33,7 +33,7 @@ export interface Algorithm {
   readonly retransmits: boolean;
   /** The supported averaging rules. The first is the default. */
   readonly rules: readonly [RuleName, ...RuleName[]];
-  /** Set if the algorithm's `mean` rule does more than average the trimmed values, so custom rules aren't allowed. */
+  /** Set if custom rules can't replace the `mean` rule, because it does more than average the trimmed values. */
   readonly specialMean?: true;
   readonly stops: readonly StopKind[];
   /** The k in the resilience condition n > kf, which depends on the stop mode. */
@@ -52,7 +52,7 @@ export interface Algorithm {
   ): { readonly least: number; readonly most: number; readonly own: boolean };
   /** How to handle a value that's missing when a round ends: leave it out, use the node's own value, or use 0. */
   readonly missing: 'left out' | 'own' | 'zero';
-  /** Set if any two nodes are guaranteed to share n - f values, even if some senders are Byzantine. */
+  /** Set if any two nodes always receive at least n - f values in common, even if some senders are Byzantine. */
   readonly commonCore?: true;
   /**
    * The number of values to drop from each end.
@@ -68,7 +68,7 @@ export interface Algorithm {
    * condition holds. A factor of 1 or more means that the spread might not shrink.
    */
   factor(setting: AgreementSetting): Rational;
-  /** Set if a round's factor depends on how many nodes crash during that round. */
+  /** Set if a round's contraction factor depends on how many nodes crash during that round. */
   readonly factorByCrashes?: true;
   /** Set if nodes vote on each other's values and drop any value that gets too few votes. */
   readonly vouchesForValues?: true;
@@ -79,8 +79,8 @@ export interface Algorithm {
   /** Set if nodes can disagree after a round even when f is 0, because they might not use the same values. */
   readonly differsWithoutFaults?: true;
   /**
-   * Set if the only guarantee is that the spread after R rounds is at most `factor`^R times the input spread. A round
-   * that starts with a spread below this bound can increase the spread.
+   * Set if the only guarantee is that the spread after R rounds is at most `factor`^R times the input spread. A single
+   * round can still increase the spread, as long as the spread stays within this bound.
    */
   readonly boundsWholeRunOnly?: true;
   /**

@@ -12,7 +12,7 @@ const weight = that(
 
 const averagingMessage = messages({
   offer: { value: finite },
-  /** Must be delivered at most once, because a duplicate would create mass. The weight is 0 except in push-sum. */
+  /** Transfers mass. It must not be delivered twice, which would create mass. `weight` is 0 except in push-sum. */
   mass: { mass: finite, weight },
 });
 export type AveragingMessage = TypeOf<typeof averagingMessage>;

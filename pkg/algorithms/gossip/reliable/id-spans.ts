@@ -104,7 +104,7 @@ function isIdSpan(value: unknown): value is IdSpan {
  * IDs, because a few runs can cover thousands of IDs.
  */
 export class SpanSet {
-  /** Sorted ranges, flattened as [first, last, first, last, ...]. There is always a gap between two runs. */
+  /** Each origin's sorted ranges, flattened as [first, last, first, last, ...]. Ranges never touch or overlap. */
   readonly #runs = new Map<string, number[]>();
 
   get spans(): IdSpan[] {

@@ -42,7 +42,7 @@ const reliableMessage = messages({
     pushed: asBoolean,
     /** Whether the root sends the rumor directly to every node. If so, other nodes only forward it on request. */
     direct: asBoolean,
-    /** The IDs of the sender's other rumors. For a receiver that published any of them, the IDs also serve as acks. */
+    /** The IDs of other rumors that the sender has. If the receiver published one of them, its ID acts as an ack. */
     has: asIdSpans,
     payload: rumorFields.payload,
   },

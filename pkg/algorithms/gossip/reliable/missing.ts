@@ -68,10 +68,11 @@ const GRAFTED_MAX = 64;
 export class MissingRumors {
   readonly #settings: ReliableSettings;
   readonly #rumors = new Map<RumorId, MissingRumor>();
-  /** Maps each rumor that was fetched by request, before any push arrived, to the time of its first announcement. */
+  /** When each rumor was first announced. Only holds rumors that were fetched by request before any push arrived. */
   #grafted: Map<RumorId, number> | undefined;
-  /** Estimates of how far payloads lag behind announcements, and how long responses take. */
+  /** An estimate of how long a payload takes to arrive after its announcement. */
   readonly #lag: DelayEstimate;
+  /** An estimate of how long a peer takes to respond to a request. */
   readonly #replyDelay: DelayEstimate;
 
   constructor(settings: ReliableSettings) {

@@ -53,7 +53,7 @@ export interface ReliableOptions extends GossipOptions {
   readonly settings?: Partial<ReliableSettings>;
   /** Fixed routes for payloads, to use instead of broadcast trees. */
   readonly routes?: RumorRoutes;
-  /** Limits which peers a node contacts, which helps if each pair of nodes needs a connection. Defaults to all. */
+  /** Chooses the peers that a node contacts (by default, all). Useful if each pair of nodes needs a connection. */
   readonly overlay?: Overlay | undefined;
 }
 

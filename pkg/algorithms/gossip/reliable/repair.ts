@@ -21,7 +21,7 @@ export class Repair {
   readonly #missing: MissingRumors;
   /** The rumors received since the last announcement. */
   #unannounced: ParsedRumorId[] = [];
-  /** The publishers of the direct rumors waiting to be announced. Each gets the announcement, which acts as an ack. */
+  /** The publishers of any direct rumors in `#unannounced`. They get the next announcement, which acts as an ack. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
   grafts = 0;

@@ -26,7 +26,7 @@ interface Run {
  * counters in an abandoned gap become members of the set.
  */
 export class CounterSet {
-  /** Sorted in ascending order. Each run has a gap below it, and lower gaps are older. */
+  /** The runs in ascending order. A gap precedes each run, and earlier gaps in the list are older. */
   readonly #runs: Run[] = [];
   #watermark = 0;
 

@@ -7,7 +7,7 @@ import { IDS_MAX } from './id-spans.ts';
 
 export interface ReliableSettings {
   /**
-   * The sender announces payloads larger than this many bytes and waits for a request before sending them. Each node
+   * The largest payload, in bytes, that is pushed. Larger payloads are announced, and only sent on request. Each node
    * then receives only one copy, at the cost of an extra round trip per hop.
    */
   readonly eagerBytesMax: number;
@@ -38,14 +38,14 @@ export interface ReliableSettings {
   readonly graftMs: number;
   /**
    * The minimum time to wait for a requested payload before asking the next peer that announced it. The timeout doubles
-   * after every two requests, up to 4 times.
+   * after every two requests, for at most 4 doublings.
    */
   readonly graftAgainMs: number;
   /** The upper limit for the timeouts that start at `graftMs` and `graftAgainMs`. */
   readonly graftMsMax: number;
   /**
-   * The maximum number of outstanding payload requests, and the maximum number of payloads sent in response to one
-   * request. This limits the size of a request storm.
+   * The maximum number of payload requests in flight. It's also the maximum number of payloads sent in response to one
+   * request. These limits keep request storms small.
    */
   readonly graftsMax: number;
   /** The maximum total payload size in a response, in bytes. A payload that exceeds this by itself is still sent. */
@@ -57,18 +57,18 @@ export interface ReliableSettings {
   /** Whether nodes acknowledge each rumor to its origin, and the origin requests any missing acks. */
   readonly receipts: boolean;
   /**
-   * For rumors that the origin sends directly to every node, control messages are delayed so that most can piggyback on
-   * this node's own rumors. The delay is `paceMs` * participants * rumors in the last second, up to `paceMsMax` ms.
-   * Higher values send fewer messages, but delay acks and repairs by the same amount.
+   * Scales how long a node delays control messages, so that most can piggyback on the node's own rumors. This only
+   * applies to rumors that the origin sends directly to every node. The delay in ms is `paceMs` * participants * rumors
+   * in the last second, up to `paceMsMax`. A longer delay saves messages, but holds up acks and repairs for that long.
    */
   readonly paceMs: number;
   readonly paceMsMax: number;
   /** How long to batch acks and other control messages for directly sent rumors, in ms. Batches are per origin. */
   readonly ackMs: number;
   /**
-   * The origin requests missing acks after this many ms plus the control delay (`paceMs`), or after three times the
-   * typical time for half of the acks to arrive, whichever is longer. Requests to a silent peer are retried with
-   * exponential backoff from `askMs` up to `askMsMax`.
+   * The base time in ms that the origin waits before it requests missing acks. The actual wait is `askMs` plus the
+   * control message delay (see `paceMs`), but at least three times as long as half of the acks typically take to
+   * arrive. Requests to a silent peer are retried with exponential backoff from `askMs` up to `askMsMax`.
    */
   readonly askMs: number;
   readonly askMsMax: number;

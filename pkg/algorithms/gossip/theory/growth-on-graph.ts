@@ -55,8 +55,9 @@ export class GraphGrowth {
   readonly #pulls: boolean;
   /** For each node, the nodes that can pull from it. */
   readonly #pullers: Graph;
-  /** Per-node scratch space: the probability that no push reaches the node, and how many neighbors it can pull from. */
+  /** Scratch space that holds, for each node, the probability that no push reaches it. */
   readonly #missed: Float64Array;
+  /** Scratch space that holds, for each node, the number of neighbors that it can pull the rumor from. */
   readonly #pullable: Int32Array;
 
   constructor(options: GraphGrowthOptions) {
