@@ -17,7 +17,7 @@ interface FirstViolation {
   readonly step: TraceRecord;
   /** The check's finding at that record. */
   readonly finding: Finding;
-  /** True if the check points to this step, but fails only because of what happened later. */
+  /** True if the check reports the violation at `step`, but needs later records to detect it. */
   readonly needsLaterSteps?: boolean;
 }
 

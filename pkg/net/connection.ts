@@ -18,7 +18,7 @@ const noop = (): void => {};
 const KEEP_ALIVE_MS = 60_000;
 
 interface ConnectionHandlers {
-  /** Throws a `LabError` when the frame violates the protocol. */
+  /** Handles a received frame. Throws a `LabError` if the frame violates the protocol. */
   readonly frame: FrameHandler;
   /** Called if a frame is invalid or `frame` throws. The handler must close the connection. */
   readonly broken: (error: LabError) => void;
@@ -192,7 +192,7 @@ export class Connection implements LinkSocket {
     }
   }
 
-  /** Looks up the handler for every frame, because the handshake can complete in the middle of a chunk. */
+  /** Passes each frame to the current handler. That handler can change mid-chunk, when the handshake completes. */
   readonly #onHandshakeFrame: FrameHandler = (type, buffer, start, end) => {
     this.#hasReceivedFrame = true;
     this.#handlers.frame(type, buffer, start, end);

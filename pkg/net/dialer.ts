@@ -52,7 +52,7 @@ interface PeerDialerOptions {
   readonly limits: MeshLimits;
   /** Additional rejection codes that are worth retrying. */
   readonly transientRefusals: readonly string[];
-  /** Returns the number of data frames received from the peer in this session. */
+  /** Returns the number of data frames received from peer `id` in the peer's given session. */
   readonly receivedFrom: (id: NodeId, session: string) => number;
   /** Called once the peer is authenticated. The handler must call `establish` on the connection. */
   readonly connected: (connection: Connection, peer: AuthenticatedPeer) => void;

@@ -52,13 +52,16 @@ export interface ProcessIdentity {
   /** The run's name, used to detect processes from other runs. At most 128 characters. */
   readonly run: string;
   readonly mode: SecurityMode;
-  /** Known only to the run's processes. Empty in `off` mode. */
+  /** A secret that only the run's processes know. Empty if the security mode is `off`. */
   readonly secret: string;
 }
 
 /** The state of the link to a peer, which this process reports during the handshake. */
 export interface LinkPosition {
-  /** A random token for this process, regenerated when a removed peer is re-added. A new token resets all counts. */
+  /**
+   * A random token that identifies this process to the peer. If the peer is removed and re-added, we generate a new
+   * token, which resets the link's frame counts.
+   */
   readonly session: string;
   /** The number of data frames received from the peer. */
   readonly received: number;

@@ -31,7 +31,7 @@ export interface Receiver {
 export interface InboundOptions {
   readonly peer: NodeId;
   readonly limits: MeshLimits;
-  /** Indexed by channel number. Receivers can be added later. */
+  /** Each channel's receiver, indexed by channel number. Receivers can be added later. */
   readonly receivers: readonly (Receiver | undefined)[];
   /** Called when an acknowledgment needs to be written. See `takeAckCount`. */
   readonly ackDue: () => void;
@@ -44,7 +44,7 @@ export class Inbound {
   #received = 0;
   /** Set when the link closes. Any later frames are ignored. */
   #stopped = false;
-  /** The count in the last acknowledgment, and the bytes received since then. */
+  /** The number of frames that we've acknowledged. `#unackedBytes` counts the bytes received since the last ack. */
   #ackedCount = 0;
   #unackedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -187,7 +187,7 @@ const DELIVERED = 0;
 export class HeldFrames {
   readonly #queue = new FrameQueue();
   #releasing = false;
-  /** Set when `release` is called during a scan. The scan restarts so a newly opened channel gets frames in order. */
+  /** Whether to restart the scan because `release` was called again. This keeps a newly opened channel in order. */
   #needsPass = false;
 
   /** The number of bytes in memory. */

@@ -3,9 +3,9 @@
 export interface MeshLimits {
   /** The maximum size of a frame in bytes, including its type and payload. */
   readonly frameBytesMax: number;
-  /** A link becomes congested when its queue exceeds this many bytes. It recovers at half this many. */
+  /** A link becomes congested when its queue exceeds this many bytes. It recovers when the queue drops to half that. */
   readonly congestedBytes: number;
-  /** A link fails when more bytes than this are queued, on either side. */
+  /** The maximum number of bytes in a link's send or receive queue. The link fails if either queue exceeds this. */
   readonly queueBytesMax: number;
   /**
    * Whether a slow peer affects only the messages sent to it. If true, a slow peer never fails its link or congests the
@@ -14,18 +14,19 @@ export interface MeshLimits {
   readonly isolatesPeers: boolean;
   /** A congested link stalls after this long without progress. A stalled link fails unless `isolatesPeers` is set. */
   readonly stallMs: number;
-  /** An acknowledgment is due after this many bytes, or a quarter of `queueBytesMax` if that's less. */
+  /** How many bytes we receive before an acknowledgment is due. Capped at a quarter of `queueBytesMax`. */
   readonly ackBytes: number;
-  /** An acknowledgment is also due after this many frames. Each acknowledgment costs both sides a system call. */
+  /** How many frames we receive before an acknowledgment is due. Each ack costs both sides a system call. */
   readonly ackFrames: number;
   /**
-   * How long to wait before piggybacking an acknowledgment on outgoing data. The delay is long to keep acknowledgments
-   * rare. Each one runs cold code on both sides, which is expensive for a mostly idle process.
+   * How long to wait before piggybacking an acknowledgment on outgoing data. The long delay keeps acknowledgments rare.
+   * They're expensive for a mostly idle process, because each one runs rarely used code on both sides.
    */
   readonly ackPiggybackMs: number;
   /**
    * How long to wait before sending a standalone acknowledgment. A long wait lets one acknowledgment cover many rounds.
-   * It's safe because, under light traffic, a process only needs acknowledgments at shutdown, and then asks for them.
+   * Waiting is safe, because a process with light traffic doesn't need acknowledgments until it shuts down. At that
+   * point, it explicitly requests them.
    */
   readonly ackDelayMs: number;
   /** How long an incoming connection has to authenticate. The timeout is doubled if the peer has sent a frame. */

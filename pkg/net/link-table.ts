@@ -22,7 +22,7 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   readonly links = new Map<NodeId, Link>();
   /** Removed peers, whose connections are rejected until they're added again. */
   readonly removed = new Set<NodeId>();
-  /** Data for this peer is written before data for any other peer. */
+  /** The peer whose data is written before any other peer's. */
   priorityPeer: NodeId | undefined;
   /** Indexed by channel number. */
   readonly channels: (AnyChannel | undefined)[] = [];

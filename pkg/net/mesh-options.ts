@@ -14,7 +14,7 @@ export type MeshLog = (
 
 /** Except for `peerReplacing`, handlers run on a later turn of the event loop, never during a call into the mesh. */
 export interface MeshEvents {
-  /** A new process is replacing the peer, and will receive all later messages. Called before `peerReplaced`. */
+  /** Called before `peerReplaced`, when a new process is replacing the peer. Later messages go to the new process. */
   readonly peerReplacing?: (id: NodeId) => void;
   /** The peer has connected or reconnected. */
   readonly peerUp?: (id: NodeId) => void;

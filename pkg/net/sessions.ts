@@ -21,7 +21,7 @@ export class Sessions {
   readonly #limitsOf: MeshOptions['limitsOf'];
   readonly #onReplaced: (id: NodeId) => void;
   readonly #defaultSession = randomToken();
-  /** Overrides `#defaultSession` for peers that were removed and re-added, so that their links start over. */
+  /** Our new session token for each removed and re-added peer. It overrides `#defaultSession` to reset the link. */
   readonly #renewedSessions = new Map<NodeId, string>();
   /** Removed peers that another process will replace. */
   readonly #awaitingSuccessor = new Set<NodeId>();

@@ -27,7 +27,7 @@ export interface Destination extends Address {
 }
 
 export interface Sockets {
-  /** The caller must add a `data` listener immediately. Each chunk is only valid during its event. */
+  /** Opens a connection. Add a `data` listener immediately. Each chunk is only valid while that listener runs. */
   readonly connect: (to: Destination) => Socket;
   /** Wraps an incoming connection in TLS. Undefined in modes without TLS. */
   readonly secure?: (socket: Socket) => Socket;

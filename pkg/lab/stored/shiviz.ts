@@ -20,7 +20,7 @@ type VectorClock = Readonly<Record<string, number>>;
 
 interface Host {
   clock: VectorClock;
-  /** Events that can't be written yet, because the first one is a receive whose matching send we haven't read. */
+  /** The events that can't be written yet. The first is a receive event, and we haven't read its send event. */
   readonly waiting: TraceRecord[];
 }
 

@@ -57,7 +57,7 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
 class RumorReader {
   readonly #add: (cells: ExportRow['cells']) => void;
   readonly #publishedAt = new Map<Json | undefined, number>();
-  /** Deliveries that appear in the trace before their rumor's publication, because of clock skew between processes. */
+  /** Deliveries that the trace lists before their rumor was published. Clock skew between processes causes this. */
   #early: TraceRecord[] = [];
 
   constructor(add: (cells: ExportRow['cells']) => void) {

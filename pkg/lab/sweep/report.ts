@@ -24,9 +24,9 @@ export interface SweepReport {
   readonly repeat: number;
   /** The shard that this report covers. Absent if it covers the whole sweep. */
   readonly shard?: string;
-  /** `fail` if any run failed, or `pass` if every combination passed with no missing runs or coverage gaps. */
+  /** `fail` if any run failed, `pass` if all combinations passed with no missing runs or `gaps`, or else `unknown`. */
   readonly verdict: Verdict;
-  /** What was tested across all runs. Reports from earlier versions lack this field and the next three. */
+  /** Totals of what all the runs tested. Reports from older versions lack this field and the next three. */
   readonly totals?: Totals;
   /** Conditions that the experiments require but that never occurred in any run. */
   readonly gaps?: readonly Gap[];
@@ -54,7 +54,7 @@ export interface CellReport {
   readonly cell: number;
   /** The swept values, by setting path. */
   readonly values: Values;
-  /** Why no guarantees apply, if the combination is outside its fault model (`agreement.outsideModel`). */
+  /** Set if the combination is outside its fault model (`agreement.outsideModel`). Says why no guarantees apply. */
   readonly outsideModel?: string;
   readonly runs: number;
   readonly verdicts: Readonly<Record<Verdict, number>>;
@@ -68,13 +68,16 @@ export interface CellReport {
   readonly failedChecks?: Readonly<Record<string, number>>;
   /** Quantiles of the spread in each round, starting at round 0. Omits rounds that fewer than half the runs reached. */
   readonly spreadByRound?: readonly RoundQuantiles[];
-  /** The axes of `spreadByRound` in a gossip sweep, where that field holds coverage or error instead of spread. */
+  /** The axes for `spreadByRound` in a gossip sweep. Gossip sweeps plot coverage or error instead of spread. */
   readonly spreadAxes?: SpreadAxes;
   /** For gossip, the number of runs that ended while a rumor was still spreading. Absent if none did. */
   readonly truncatedRuns?: number;
-  /** The command that reproduces the first failed run, or else the first inconclusive one. */
+  /** The command that reproduces the first failed run. If none failed, it reproduces the first inconclusive run. */
   readonly replay?: string;
-  /** Statistics for each metric, by name. Runs without a value count as `missing`. Null if any run wasn't measured. */
+  /**
+   * Each metric's statistics, by name. A run that was measured but produced no value counts as `missing`. If any run
+   * didn't measure a metric at all, that metric's entry is null.
+   */
   readonly figures: Readonly<Record<string, Summary | null>>;
 }
 

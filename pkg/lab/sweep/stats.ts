@@ -6,9 +6,9 @@ export interface Summary {
   readonly count: number;
   /** The number of runs that have no value because the measured event never happened. These runs sort last. */
   readonly missing: number;
-  /** Null if any values are missing, because averaging only the known values would look better as more runs failed. */
+  /** The mean, or null if any run has no value. Skipping those runs would improve the mean as more runs failed. */
   readonly mean: number | null;
-  /** The 95% confidence interval for the mean. Null if it can't be estimated, such as from a single value. */
+  /** The bounds of the mean's 95% confidence interval. Null if it can't be estimated, as with a single value. */
   readonly low: number | null;
   readonly high: number | null;
   /** Quantiles over all runs. A quantile is null if it falls among the missing values. */

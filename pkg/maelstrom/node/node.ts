@@ -54,7 +54,7 @@ interface NodeOptions {
   readonly self: NodeId;
   /** All nodes, including this one. */
   readonly ids: readonly NodeId[];
-  /** Changes on every restart, so that a node can generate unique values even though a crash erases its memory. */
+  /** A number that changes on every restart. It lets a node generate unique values after a crash erases its memory. */
   readonly incarnation: number;
   /** This node's random stream. */
   readonly random: Random;
@@ -76,7 +76,7 @@ export class Node implements Process<Envelope> {
   #timerCount = 0;
   #effects: Effect<Envelope>[] = [];
   #now = millis(0);
-  /** Starts as true, because the program's setup counts as part of the first step. */
+  /** Whether a step is running. It starts as true, because the program's setup counts as part of the first step. */
   #isInStep = true;
 
   constructor({ self, ids, incarnation, random, driver }: NodeOptions, program: Program) {

@@ -85,7 +85,7 @@ const UINT32_MAX = 0xffff_ffff;
  * memory. A node usually appends to its set, so its earlier reads are prefixes of its later ones and can share a list.
  */
 class ReadStore {
-  /** Each node's longest recent read result. Shorter results that are prefixes of this list share its memory. */
+  /** The list of values that each node most recently returned. Reads that are prefixes of it share its memory. */
   readonly #latest = new Map<string, BigJson[]>();
 
   /** Stores a value and returns a function that produces a fresh copy of it. */

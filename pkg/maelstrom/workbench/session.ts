@@ -48,7 +48,7 @@ export class Session {
   readonly #plan: WorkloadPlan;
   readonly #nodes: ReadonlySet<string>;
   readonly #lineCounts = new Map<string, number>();
-  /** Incremented whenever a node starts or is killed, so we can ignore responses to requests from before a restart. */
+  /** A counter per node, incremented on each start or kill. It lets us ignore responses that predate a restart. */
   readonly #incarnations = new Map<string, number>();
   #clientCount = 0;
   #phase: SessionPhase = 'starting';

@@ -24,7 +24,7 @@ export interface TestSettings {
   readonly rate: number;
   readonly latency: Latency;
   readonly nemesis: readonly FaultName[];
-  /** The mean time between consecutive nemesis actions (starts and stops) for each fault. */
+  /** The mean time from a fault's start to its stop, and from its stop to its next start. */
   readonly nemesisIntervalMs: number;
   /** How long to wait after stopping all faults before running the final operations. */
   readonly recoveryMs: number;

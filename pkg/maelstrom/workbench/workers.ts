@@ -37,14 +37,17 @@ interface Worker {
   readonly node: string;
   process: number;
   busy: boolean;
-  /** Created on first use. If an operation's outcome is unknown, the client is replaced unless it's reusable. */
+  /**
+   * The worker's client, created on first use. Unless the workload is `reusable`, we replace the client after any
+   * operation whose outcome is unknown.
+   */
   client: { readonly rpc: RpcClient; readonly program: WorkloadClient } | undefined;
 }
 
 /** The state of the main or final phase. */
 interface WorkPhase {
   readonly generator: Generator;
-  /** The gap between operations is uniformly distributed from 0 to this many milliseconds. */
+  /** The maximum gap between operations. Each gap is drawn uniformly from 0 to this value. */
   readonly gapMsMax: number;
   readonly untilMs: number;
   readonly onEnd: () => void;

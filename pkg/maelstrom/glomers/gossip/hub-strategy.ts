@@ -22,9 +22,9 @@ import type { GossipBatch } from './batch.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts';
 
 interface RoundSettings {
-  /** The wait between receiving the hub's batch and sending our own. A round takes this long plus two hops. */
+  /** How long a node waits after the hub's batch before sending its own. A round takes this long plus two hops. */
   readonly pauseMs: number;
-  /** How long the hub waits for the remaining batches after the first batch of a round arrives. */
+  /** Bounds on how long the hub waits for the rest of a round's batches after the first one arrives. */
   readonly gatherMs: { readonly minMs: number; readonly maxMs: number };
   /** How long to wait for the hub to respond before suspecting that it has failed. */
   readonly hubTimeoutMs: number;
@@ -53,7 +53,7 @@ class HubRounds implements RumorForwarder {
   readonly #lateness: DelayEstimate;
   /** The nodes whose batches the hub will acknowledge in its next merged batch. */
   readonly #collected = new Set<NodeId>();
-  /** Whether the current batch's sender treats this node as the hub. If so, we must forward the batch's rumors. */
+  /** Whether we're handling a batch whose sender treats us as the hub. If so, we must forward the batch's rumors. */
   #collecting = false;
   /** When the last batch from the hub arrived. */
   #hubBatchAt = -Infinity;

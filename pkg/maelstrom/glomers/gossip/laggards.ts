@@ -21,14 +21,14 @@ interface DigestSnapshot {
 /** Tracks when we last sent our digest to a laggard. */
 interface Backoff {
   readonly sentAt: number;
-  /** The minimum wait before resending. It doubles each time, because the laggard may never catch up. */
+  /** The minimum wait before resending. It doubles after each resend, in case the laggard never catches up. */
   readonly delayMs: number;
 }
 
 export class LaggardDetector {
   readonly #node: Pick<Node, 'now'>;
   readonly #outbox: Pick<GossipOutbox, 'digest'>;
-  /** The two most recent snapshots, taken at least `PROPAGATION_MS` apart. */
+  /** The older of our digest's last two snapshots. They're taken at least `PROPAGATION_MS` apart. */
   #earlier: DigestSnapshot = { at: -Infinity, digest: [] };
   #later: DigestSnapshot = this.#earlier;
   readonly #backoffs = new Map<NodeId, Backoff>();

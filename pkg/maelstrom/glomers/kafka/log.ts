@@ -16,7 +16,7 @@ export function kafkaEntriesFrom(messages: readonly BigJson[], offset = 0): Kafk
 
 export class KafkaLog {
   readonly #messages: BigJson[] = [];
-  /** Messages that arrived out of order and are waiting for a gap to be filled. */
+  /** Messages that arrived out of order and are waiting for earlier messages. */
   readonly #outOfOrder = new Map<number, BigJson>();
 
   /** @returns the offset of the new message. */

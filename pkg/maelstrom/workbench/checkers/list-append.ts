@@ -273,7 +273,7 @@ function elementBefore(versions: ListVersions | undefined, element: BigJson): Bi
 
 interface ListVersions {
   readonly key: BigJson;
-  /** The longest list that was read, with duplicates removed. This is the append order. */
+  /** The elements in the order they were appended. This is the longest list that was read, without duplicates. */
   readonly elements: readonly BigJson[];
   readonly positions: ReadonlyMap<ValueKey, number>;
   /** Two observed lists where neither is a prefix of the other. Undefined if there's no such pair. */

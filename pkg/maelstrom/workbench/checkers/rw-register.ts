@@ -128,9 +128,9 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
 interface RegisterVersions {
   readonly key: BigJson;
   readonly values: readonly BigJson[];
-  /** Each value's successors, by number. B succeeds A if a transaction read A and then wrote B. */
+  /** Each value's successors, as indices into `values`. B follows A if a transaction read A and then wrote B. */
   readonly next: readonly ReadonlySet<number>[];
-  /** Groups of values whose order forms a cycle. No dependencies can be inferred from such an order. */
+  /** Groups of values that follow each other in a cycle. A cyclic order can't be used to infer dependencies. */
   readonly cyclic: readonly (readonly BigJson[])[];
 }
 

@@ -27,13 +27,13 @@ interface ElementResult {
 
 interface Element {
   readonly value: BigJson;
-  /** The completion that first confirmed the element: either its add or a read that returned it. */
+  /** The first completion that proved the element exists. It belongs to the add or to a read that returned it. */
   known: Op | undefined;
   /** The invocation of the latest read that returned the element. */
   lastPresent: Op | undefined;
-  /** The invocation of the latest read that omitted the element, among the first `readsProcessed` reads. */
+  /** The invocation of the latest read that omitted the element. Only covers the first `readsProcessed` reads. */
   lastAbsent: Op | undefined;
-  /** The number of reads applied to this element, in completion order. All later reads omitted the element. */
+  /** How many reads this record covers, counted in completion order. Every read since has omitted the element. */
   readsProcessed: number;
 }
 
@@ -55,8 +55,8 @@ class SetFullChecker {
   readonly #elements = new Map<ValueKey, Element>();
   readonly #pendingReads = new Map<Op['process'], Op>();
   /**
-   * Completed reads, in completion order. We drop a read as soon as a read that started after it completes. The
-   * remaining reads all overlap in time, so there's at most one per client.
+   * The most recent completed reads, in completion order. When a read completes, we drop the reads that started before
+   * it. The remaining reads all overlap in time, so there's at most one per client.
    */
   readonly #latest: { readonly read: number; readonly invoke: Op }[] = [];
   #reads = 0;

@@ -6,7 +6,7 @@ import type { OperationHistory } from '../history.ts';
 export interface FaultPhase {
   /** The fault's name, such as `partition` or `kill`. */
   readonly fault: string;
-  /** The affected nodes or links that the nemesis recorded, as one line of JSON. */
+  /** The nodes or links that the fault affected, as one line of JSON taken from the nemesis's history entry. */
   readonly detail: string;
   /** Nanoseconds since the start of the run. */
   readonly from: number;

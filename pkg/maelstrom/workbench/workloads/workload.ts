@@ -49,8 +49,8 @@ export interface Workload {
   readonly doc: string;
   readonly rpcs: readonly RpcDefinition[];
   /**
-   * The read-only operations, which are recorded as `fail` on error because they can't have had any effect. With
-   * `never`, clients don't interpret errors at all, so every error leaves the outcome unknown.
+   * The names of the read-only operations. These can't have had any effect, so an error is recorded as `fail`. If this
+   * field is `never`, clients don't interpret errors, so every error leaves the operation's outcome unknown.
    */
   readonly idempotent: readonly string[] | 'never';
   /** Whether a client can be reused after an operation whose outcome is unknown. */
@@ -61,7 +61,10 @@ export interface Workload {
   readonly timeoutMs?: (settings: TestSettings) => number;
   /** Returns an error message with a suggested fix if the settings don't suit this workload, or else undefined. */
   readonly validate?: (settings: TestSettings) => string | undefined;
-  /** Whether a correct node could reject every `f` operation. If so and none succeed, the verdict is `unknown`. */
+  /**
+   * Whether a correct node could reject every operation named `f`. If it could, and none of those operations succeed,
+   * the verdict is `unknown`.
+   */
   readonly mayRejectAll?: (f: string, history: OperationHistory) => boolean;
   readonly client: () => WorkloadClient;
   readonly plan: (settings: TestSettings, random: Random) => WorkloadPlan;

@@ -7,9 +7,9 @@ import { wasCertainlySent, type LogEntry, type LogOps } from './log-ops.ts';
 /** The message order of one log. Offsets can have gaps, so the used offsets are also indexed consecutively from 0. */
 export interface LogOrder {
   readonly key: string;
-  /** For each index, the offset and every message observed there. A correct log has one message per offset. */
+  /** The observed offsets in order, each with every message seen there. A correct log has one message per offset. */
   readonly slots: readonly { readonly offset: Integer; readonly messages: readonly BigJson[] }[];
-  /** Returns the index of a message, or its last index if it appears more than once. */
+  /** Returns a message's index in `slots`. If the message appears more than once, returns the last index. */
   readonly indexOf: (message: BigJson) => number | undefined;
   readonly messageAt: (index: number) => BigJson;
 }

@@ -28,7 +28,7 @@ export interface FoundCycle {
 
 interface CycleSearch {
   readonly cycles: readonly FoundCycle[];
-  /** The cycle types whose search hit the edge limit without finding anything. */
+  /** The cycle types for which the search reached `EDGES_MAX` edges without finding a cycle. */
   readonly gaveUp: readonly CycleAnomaly[];
 }
 
@@ -40,7 +40,7 @@ interface CycleSpec {
   readonly base: CycleType;
   readonly order: 'process' | 'realtime' | undefined;
   readonly relations: ReadonlySet<Relation>;
-  /** A relation that every cycle of this type contains. The search starts from one such edge, called the anchor. */
+  /** An edge type that appears in every such cycle. The search starts from an edge of this type, called the anchor. */
   readonly anchor: Relation;
 }
 

@@ -18,7 +18,7 @@ export type Relation = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 export interface EdgeReason {
   readonly relation: Relation;
   readonly key?: BigJson;
-  /** The version that T1 wrote or read. Null means the initial version. */
+  /** The version that T1, the edge's source transaction, wrote or read. Null means the initial version. */
   readonly value?: BigJson;
   /** The version that T2 wrote, for `ww` and `rw`. */
   readonly next?: BigJson;
