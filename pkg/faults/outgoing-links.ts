@@ -61,8 +61,8 @@ interface SharedRuleLinksParts {
   /** The label of each rule's random stream. */
   readonly labels: readonly string[];
   /**
-   * The generator that all links share. Before each use, we load the link's random stream into it. Shared rules must
-   * not keep any other state.
+   * The random generator that all links share. Before a rule runs on a link, we load the saved state for that link
+   * and rule into it. The rules are also shared, so they must not keep any other state.
    */
   readonly cursor: Random;
   readonly random: Random;
@@ -75,7 +75,7 @@ const STREAM_WORDS = 4;
 /** Shares rules among links that differ only in their random streams, so each link needs just 16 bytes per rule. */
 class SharedRuleLinks implements OutgoingLinks {
   readonly #parts: SharedRuleLinksParts;
-  /** Stream states, by link and rule. A valid state is never all zeros, so zeros mark a link that hasn't been used. */
+  /** The saved random generator state for each link and rule. All zeros (never a valid state) marks an unused link. */
   readonly #streams: Int32Array;
 
   constructor(parts: SharedRuleLinksParts) {

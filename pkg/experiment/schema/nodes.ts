@@ -13,7 +13,6 @@ export interface NodePlace {
   readonly port: number;
   /** The address that the node listens on, if it differs from `ip`. */
   readonly listen?: string;
-  /** The machine that the node runs on, if one is specified. */
   readonly host?: string;
 }
 

@@ -14,7 +14,7 @@ export interface ExportShape {
   readonly oneRequired: readonly string[];
   /** A minimal default export, for error messages. */
   readonly example: string;
-  /** Exports that belong in other kinds of user files and would have no effect in this one. */
+  /** The names of exports that have no effect in this kind of user file, because they belong in another kind. */
   readonly unsupported?: readonly string[];
 }
 

@@ -5,7 +5,7 @@ interface DeclineOptions extends Pick<LinesFigure, 'title' | 'caption'> {
   /** The x-axis label, such as rounds or cycles. The axis starts at 0. */
   readonly step: string;
   readonly y: Axis;
-  /** The x value of each entry, if some steps are skipped. Defaults to the entry's index. */
+  /** The x value of each entry in `measured`, for data that skips steps. Defaults to the entry's index. */
   readonly steps?: readonly number[];
   /** The measured value at each step. */
   readonly measured: readonly number[];

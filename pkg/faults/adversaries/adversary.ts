@@ -29,7 +29,7 @@ export interface AdversaryContext<M, V> {
   readonly liars: readonly NodeId[];
   /** The range of the honest inputs. It's available to the adversary before any messages arrive. */
   readonly inputs: { readonly min: V; readonly max: V } | undefined;
-  /** Fixed sides for the whole run. If undefined, strategies that need sides derive them from the latest values. */
+  /** The two groups to keep apart for the whole run. If undefined, strategies group nodes by their latest values. */
   readonly sides: Sides | undefined;
   /** The last round in which `silent-after` sends. */
   readonly lastRound: number;
@@ -74,8 +74,8 @@ export interface ByzantineStrategy extends Documented {
   /** The message feature that the protocol must support. */
   readonly needs?: LensFeature;
   /**
-   * Set if the strategy needs fixed sides. They come from a graph cut, or from splitting all nodes (including faulty
-   * ones) by input.
+   * Set if the strategy needs the nodes divided into two fixed groups. `cut` takes the groups from a graph cut.
+   * `everyone` splits all nodes by input, including the faulty ones.
    */
   readonly sides?: 'cut' | 'everyone';
   /** The scheduler to use with this strategy. */
@@ -86,7 +86,7 @@ export interface ByzantineStrategy extends Documented {
 /** The information available to a scheduler. It doesn't change during a run. */
 export interface SchedulerContext {
   readonly sides: Sides;
-  /** The number of faults tolerated. An honest node finishes a round without waiting for this many nodes. */
+  /** The number of faults tolerated. An honest node can finish a round without hearing from `f` of the nodes. */
   readonly f: number;
   /** The node that `slow-node` slows down. */
   readonly node: NodeId | undefined;

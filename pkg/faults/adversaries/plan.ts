@@ -23,7 +23,8 @@ export interface AdversaryPlan {
   /** The value that `constant` sends. */
   readonly value?: number;
   /**
-   * The two groups to keep apart. Set if there's a scheduler, the strategy needs them, or the experiment sets a size.
+   * The two groups of nodes that the adversary tries to keep apart. Only set if there's a scheduler, if the strategy
+   * needs fixed groups, or if the experiment specifies a group size.
    */
   readonly sides?: Sides;
   readonly scheduler?: SchedulerPlan;

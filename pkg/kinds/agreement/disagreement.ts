@@ -17,7 +17,7 @@ interface Disagreement {
   readonly sentence: string;
   /** The round in which Byzantine nodes sent different values to different nodes. */
   readonly round?: number;
-  /** Whether all honest nodes received the same honest values, so that only Byzantine messages can have split them. */
+  /** Whether all honest nodes got the same values from honest senders. If so, Byzantine messages caused the split. */
   readonly isOnlyLies?: boolean;
 }
 

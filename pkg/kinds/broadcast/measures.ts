@@ -64,14 +64,13 @@ export interface BroadcastMeasures {
   readonly broadcasts: number;
   /** Messages between nodes per client operation, including reads. */
   readonly messagesPerOp: number;
-  /**
-   * The number of values that are neither lost nor unread. A value counts as `neverRead` if no read returned it, and as
-   * `lost` if a surviving node's final read missed it.
-   */
+  /** The number of broadcast values that are neither `lost` nor `neverRead`. */
   readonly stable: number;
+  /** The number of values that some read returned but a surviving node's final read missed. */
   readonly lost: number;
+  /** The number of values that no read returned. */
   readonly neverRead: number;
-  /** Quantiles of how long reads kept missing a value after its broadcast, in ms. Empty if no value is stable. */
+  /** Quantiles of the time in ms from a value's broadcast until reads stop missing it. Empty if no value is stable. */
   readonly stableLatencies: Readonly<Record<string, number>>;
 }
 

@@ -15,14 +15,14 @@ export interface ConfigRule<E = Experiment> {
   readonly doc?: string;
   /** Every setting that `check` reads. The rule is skipped if any of them is invalid. */
   readonly reads: readonly FieldName[];
-  /** Set if the rule is one of the fault model's assumptions. */
+  /** Set if the rule checks an assumption of the fault model. `outsideModel: label` lets a run violate such rules. */
   readonly ofModel?: true;
   check(experiment: E, refuse: Reject): void;
 }
 
 /** A problem with a setting, for callers that need the description and the fix separately. */
 export interface RuleViolation extends Pick<Problem, 'code'> {
-  /** What's wrong, without the fix. If a run is outside its fault model, this text is also used as its label. */
+  /** What's wrong, without advice on fixing it. Also used to label a run that's outside its fault model. */
   readonly text: string;
   readonly fix?: string | undefined;
 }

@@ -38,9 +38,9 @@ export interface ModelSupport {
   ) => number | undefined;
   /** The round count for `stop: rounds`, if it differs from `provenRounds`. */
   readonly fixedRounds?: (experiment: AgreementExperiment, spread: Rational) => number | undefined;
-  /** Overrides the default validation, which requires a proven round count when nodes stop on their own. */
+  /** Validates the round count. Replaces the default check that nodes that stop on their own get enough rounds. */
   readonly checkRounds?: (experiment: AgreementExperiment, refuse: Reject) => void;
-  /** Whether one of the model's `rules` replaces its usual condition on n and f. */
+  /** Whether to skip the model's usual condition on n and f, because one of its `rules` applies instead. */
   readonly waivesResilience?: (experiment: AgreementExperiment) => boolean;
   readonly field?: OwnField;
   /** Validation rules that apply only to experiments that use this model. */
@@ -50,9 +50,9 @@ export interface ModelSupport {
     experiment: AgreementExperiment,
     inputs: HonestInputs,
   ) => Partial<AgreementPlan>;
-  /** Generates a random value for `field`, for use with `--swarm`. */
+  /** Generates a random value for the model's own setting (named by `field`), for `--swarm`. */
   readonly drawField?: (f: number, random: Random) => unknown;
-  /** Returns a value for `field` that works with n nodes, for use in the playground. */
+  /** Returns a value for the model's own setting (named by `field`) that works with n nodes, for the playground. */
   readonly sampleField?: (n: number) => unknown;
   /** The model requires `arithmetic: rational`. */
   readonly isExact?: true;
@@ -68,7 +68,7 @@ export interface Contraction {
   readonly ratio: (plan: AgreementPlan, rounds: number) => Rational | undefined;
   /** Reports violations of proven bounds other than `roundFactor`. */
   readonly violations?: (history: AgreementHistory, rows: readonly RoundRow[]) => readonly string[];
-  /** Set if `violations` checks everything that's proven for this model, so that no contraction factor is needed. */
+  /** Set if the model needs no contraction factor, because `violations` checks all of its proven bounds. */
   readonly replacesFactor?: true;
   /** A sentence that states the proven bound, if the bound isn't a contraction factor. */
   readonly proofText?: (plan: AgreementPlan) => string | undefined;

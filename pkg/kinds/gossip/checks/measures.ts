@@ -35,10 +35,11 @@ export interface RumorMeasures {
   readonly rumors: number;
   /** How many peers a node sends to at a time. A custom mode can ignore this setting. */
   readonly fanOut: number;
-  /** The mean fraction of nodes that a rumor reached, and the fraction of rumors that reached all nodes. */
+  /** The mean fraction of nodes that a rumor reached. */
   readonly coverage: number;
+  /** The fraction of rumors that reached all nodes. */
   readonly all: number;
-  /** The run ended while a rumor was still spreading, so coverage and times are lower bounds. */
+  /** Set if the run ended while a rumor was still spreading. The coverage and times are then lower bounds. */
   readonly truncated?: true;
   /** Payload messages per delivery (at least 1). Subtract 1 for the relative message redundancy (Plumtree, 4.1). */
   readonly payloadsPerDelivery: number | null;
@@ -51,8 +52,8 @@ export interface RumorMeasures {
   /** The time from the start of a rumor until its origin knew that all nodes had it. */
   readonly completeMs: DurationQuantiles | null;
   /**
-   * The exact theoretical prediction for a fault-free run. It's available for `spec`, for push, pull, and push-pull
-   * without a stop rule, and for push with a counter or coin stop rule (unless `roundsMax` stops the nodes first).
+   * The exact theoretical prediction for a fault-free run. It's available for `spec`, and for push, pull, and push-pull
+   * with no stop rule. It's also available for push with a counter or coin rule, unless `roundsMax` stops nodes first.
    */
   readonly theory: RumorTheory | null;
   /** Only present if `topology` is set. */

@@ -31,9 +31,9 @@ interface ViewCount {
 }
 
 export interface ViewsReport {
-  /** The number of distinct views (sets of live members) in the run, ignoring views during initial discovery. */
+  /** How many distinct views (sets of live members) nodes held during the run, not counting initial discovery. */
   readonly ever: number;
-  /** The number of distinct views over time, limited to the first `CHANGES_MAX` changes. */
+  /** How the number of distinct views changed over time. Only the first `CHANGES_MAX` changes are kept. */
   readonly overTime: readonly ViewCount[];
 }
 

@@ -16,7 +16,7 @@ export interface FinalRumor {
 
 interface EndedRun {
   readonly plan: GossipPlan;
-  /** Infinity if the run ended because nothing more could happen. */
+  /** The time at which the run ended, or Infinity if it ended because nothing more could happen. */
   readonly endsAt: number;
 }
 

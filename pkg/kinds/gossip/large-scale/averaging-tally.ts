@@ -7,10 +7,11 @@ const QUANTILES = [0, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 1] as const;
 
 export class AveragingTally {
   #cycles: number;
-  /** Both arrays are indexed by node. A node's result is NaN until it finishes. */
+  /** Each node's input, by node index. */
   readonly #inputs: Float64Array;
+  /** Each node's result, by node index. It's NaN until the node finishes. */
   readonly #results: Float64Array;
-  /** These fields cover the reports since the last `endCycle`. */
+  /** This field and the next five summarize the node reports received since the last call to `endCycle`. */
   #cycle = 0;
   #count = 0;
   #mean = 0;
@@ -24,8 +25,9 @@ export class AveragingTally {
   readonly #magnitude = new CompensatedSum();
   #ended = 0;
   #weightMin = Infinity;
-  /** The largest mass that any node held, sent, or received. `#balanceError` is the worst mismatch in a node's mass. */
+  /** The largest mass that any node held, sent, or received. */
   #largest = 0;
+  /** The largest difference between a node's reported mass and its expected mass. */
   #balanceError = 0;
 
   /** @param cycles The last cycle, after which nodes report their results. */

@@ -9,15 +9,13 @@ import { invariant } from '../../../core/errors.ts';
 
 /** One hop or round of a rumor. */
 export interface StepFact extends Omit<LargeScaleFact<'spread'>, 'kind' | 'id'> {
-  /**
-   * The step number, starting at 0. If a record merges several steps of a long run on a graph, this is the last one.
-   */
+  /** The step number, from 0. Long runs on a graph merge several steps into one record, which uses the last number. */
   readonly step: number;
   readonly at: number;
 }
 
 export interface LargeScaleRumor extends Omit<LargeScaleFact<'known'>, 'kind'> {
-  /** Starts with step 0, when only the origin knows the rumor. */
+  /** The records of the rumor's spread. The first is for step 0, when only the origin knows the rumor. */
   readonly steps: StepFact[];
   /** The number of live nodes that don't have the rumor, as of the latest record. */
   missed: number;

@@ -3,8 +3,9 @@ import type { EdgeCuts } from '../../../algorithms/gossip/edge-cuts.ts';
 import type { Random } from '../../../core/random.ts';
 
 export class LargeScaleLinks {
-  /** The number of messages dropped by `network.loss` and by cuts, respectively. */
+  /** The number of messages dropped by `network.loss`. */
   lost = 0;
+  /** The number of messages dropped by cut links. */
   cut = 0;
   /** The number of messages that idle nodes sent. These are counted as received without being simulated. */
   skipped = 0;

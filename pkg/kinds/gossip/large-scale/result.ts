@@ -36,14 +36,15 @@ export interface LargeScaleResult {
 interface LargeScaleRumorResult {
   readonly id: string;
   readonly atMs: number;
-  /** The number of nodes that received the rumor (excluding its origin), and the number of live nodes that didn't. */
+  /** The number of nodes that received the rumor, excluding its origin. */
   readonly delivered: number;
+  /** The number of live nodes that never received the rumor. */
   readonly missed: number;
   /** Quantiles of the time to receive the rumor. The unit is rounds, hops, or ms (see `hasMillisecondSteps`). */
   readonly steps: { readonly p50: number; readonly p99: number; readonly max: number };
   /**
-   * Deliveries per step, starting with step 1. On a graph, or when steps are milliseconds, steps after 1,024 are merged
-   * into groups of 2, then 4, and so on.
+   * The number of deliveries in each step, starting with step 1. On a graph, or when steps are milliseconds, entries
+   * after step 1,024 cover several steps each: first 2, then 4, and so on.
    */
   readonly byStep: readonly number[];
 }

@@ -72,13 +72,13 @@ class LargeScaleSimulation {
   readonly #context: LargeScaleContext;
   readonly #ids: readonly NodeId[];
   readonly #driver: Cycles<SubProtocolMessage> | Events<SubProtocolMessage>;
-  /** The same object as `#driver`. Only set if messages have delays. */
+  /** The event-driven simulator, which also serves as `#driver`. Only set if messages have delays. */
   readonly #events: Events<SubProtocolMessage> | undefined;
   readonly #userMode: UserModeSupport | undefined;
   readonly #processes: CyclesOptions<SubProtocolMessage>['processes'];
   /** The reason that the run can't continue. */
   #failure: string | undefined;
-  /** On a graph, messages from nodes that have stopped or crashed can still be in flight until this time. */
+  /** The time until which messages from stopped or crashed nodes can still be in flight. Only used on a graph. */
   #underWayUntil = 0;
   /** When a rumor last started or reached a new node. */
   #newsAt = 0;
@@ -88,8 +88,9 @@ class LargeScaleSimulation {
   readonly #dead: Uint8Array;
   #living: number;
   readonly #rumors = new Map<string, RumorTally>();
-  /** `#graph` is set if rumors spread on a graph, and `#watch` is set if averaging runs on a graph. */
+  /** Only set if rumors spread on a graph. */
   readonly #graph: RumorGraph | undefined;
+  /** Only set if averaging runs on a graph. */
   readonly #watch: AveragingMonitor | undefined;
   readonly #cuts: EdgeCuts;
   readonly #idle: IdleSenders | undefined;

@@ -32,9 +32,10 @@ export class GossipProgress extends RunProgress {
   /** The number of nodes. */
   readonly of: number;
   readonly ids: readonly NodeId[];
-  /** Counts of started rumors, deliveries, and rumors that have reached all nodes. */
+  /** The number of rumors that have started. */
   published = 0;
   deliveries = 0;
+  /** The number of rumors that have reached all nodes. */
   everywhere = 0;
   /** The highest averaging cycle that any node has finished. */
   cycle = 0;
