@@ -51,7 +51,7 @@ export const TOPOLOGIES: Readonly<Record<TopologyName, string>> = {
   'imperfect-honeycomb': 'a hexagonal grid in which each node has one extra random neighbor',
   'two-cliques': 'two equal cliques, with each node linked to its counterpart in the other',
   hypercube: 'connects nodes whose zero-based indices differ in one bit (n must be a power of 2)',
-  torus: 'a grid with full rows, `columns` nodes wide, that wraps around at the edges',
+  torus: 'a grid that wraps around at the edges (n must be a multiple of `columns`, its width)',
   tree: 'a tree in which each node has up to `k` children',
   chord: 'a directed circle in which each node sends to the nodes `offsets` positions ahead',
   core: '`size` core nodes are connected to every node, and the rest only to the core',

@@ -49,7 +49,7 @@ export const witnessLies: ByzantineStrategy = {
  */
 export const gradeSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'gets its value accepted with grade 1 by only the higher-valued nodes, and is then detected',
+  doc: 'makes only the nodes with higher values accept its value (with grade 1), and is then detected',
   needs: 'quote',
   create: splitGrades,
 };
