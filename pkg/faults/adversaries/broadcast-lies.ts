@@ -49,7 +49,7 @@ export const witnessLies: ByzantineStrategy = {
  */
 export const gradeSplit: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'makes only the nodes with higher values accept its value (with grade 1), and is then detected',
+  doc: 'convinces only half of the honest nodes to accept its value (with grade 1), and is then detected',
   needs: 'quote',
   create: splitGrades,
 };

@@ -20,8 +20,8 @@ export type HullProof =
   | {
       readonly inside: false;
       /**
-       * With `offset`, a hyperplane that separates the tested point x from the hull. `direction·p + offset` is at most
-       * 0 for every point p in the hull, but positive for p = x. The coefficients are coprime.
+       * `direction` and `offset` define a hyperplane that separates the tested point x from the hull: `direction·p +
+       * offset` is at most 0 for every point p in the hull, but positive for p = x. The coefficients are coprime.
        */
       readonly direction: readonly bigint[];
       readonly offset: bigint;

@@ -101,7 +101,8 @@ function coverageOutcome(history: LargeScaleHistory): Outcome {
   const text = `${measuredText}. ${expectationText(theory)}`;
   return conclude({
     violations: unlikely.map(
-      ({ id }) => `${text} The way rumor ${id} spread is too unlikely to be due to chance`,
+      ({ id }) =>
+        `${text} The spread of rumor ${id} differs from the prediction by more than chance can explain`,
     ),
     doubts,
     confirmed: text,
