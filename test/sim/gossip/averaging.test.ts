@@ -4,6 +4,7 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import { run } from '../../../pkg/lab/index.ts';
 import { AVERAGING_MODES, AveragingRig } from '../../support/gossip/averaging.ts';
 
 /** Rounding of sums of some thousand numbers up to 100. */
@@ -113,3 +114,17 @@ for (const mode of AVERAGING_MODES) {
     });
   });
 }
+
+describe('averaging that ends after one cycle', () => {
+  for (const protocol of AVERAGING_MODES) {
+    it(`suggests more cycles instead of calling the nodes slow: ${protocol}`, async () => {
+      const experiment = {
+        experiment: 'gossip',
+        nodes: { count: 7, inputs: { uniform: { min: 0, max: 10 } } },
+        averaging: { protocol, cycles: 1 },
+      } as const;
+      const { checks } = await run(experiment, { engine: 'sim', seed: 5 });
+      expect(checks.find(({ name }) => name === 'average')?.detail).to.include('averaging.cycles');
+    });
+  }
+});

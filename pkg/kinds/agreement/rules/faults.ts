@@ -13,7 +13,7 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
     reads: ['agreement.model', 'faults.liars'],
     check({ agreement: { model }, faults }, refuse) {
       if (faults.liars === undefined || ALGORITHMS[model].tolerates !== 'crashes') return;
-      const tolerant = Object.values(ALGORITHMS).filter(({ tolerates }) => tolerates !== 'crashes');
+      const tolerant = Object.values(ALGORITHMS).filter(({ tolerates }) => tolerates === 'lies');
       refuse.withoutValue(
         'faults.liars',
         `${model} doesn't tolerate Byzantine nodes. Use one of these models: ${tolerant.map((it) => it.model).join(', ')}.`,

@@ -1,4 +1,5 @@
 /** Validation rules for the inputs, epsilon, and the number of rounds. */
+import { count } from '../../../core/wording.ts';
 import { provenFactor } from '../../../algorithms/agreement/bounds/contraction.ts';
 import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';
 import { nodeCount } from '../../../experiment/schema/nodes.ts';
@@ -81,7 +82,9 @@ function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
         `f = ${setting.f}. Use stop: master.`,
     );
   } else
-    fail(`This run needs more than ${maxRounds} rounds. Raise agreement.maxRounds or epsilon.`);
+    fail(
+      `This run needs more than ${count(maxRounds, 'round')}. Raise agreement.maxRounds or epsilon.`,
+    );
 }
 
 /** Returns the distance from a nonnegative double to the next larger one. */

@@ -37,14 +37,15 @@ export class GossipProgress extends RunProgress {
   deliveries = 0;
   /** The number of rumors that have reached all nodes. */
   everywhere = 0;
-  /** The highest averaging cycle that any node has finished. */
+  /** The last averaging cycle that every live node has finished. */
   cycle = 0;
+  /** The spread of the estimates at the end of `cycle`. Undefined until every live node has reported. */
+  range: number | undefined;
   /** Short descriptions of notable events, such as crashes and restarts. */
   readonly events: string[] = [];
   readonly #heard = new Map<string, number>();
-  readonly #values = new Map<NodeId, number>();
-  /** The spread of the estimates in a large-scale simulation, where one record covers all nodes. */
-  #range: number | undefined;
+  /** The estimates for the cycles that some nodes haven't finished yet, by cycle and then by node. */
+  readonly #estimates = new Map<number, Map<NodeId, number>>();
   /** Member states, by observer and then by member. */
   readonly #views = new Map<NodeId, Map<NodeId, string>>();
   /** The nodes that all other nodes consider dead. */
@@ -54,13 +55,6 @@ export class GossipProgress extends RunProgress {
     super();
     this.ids = isLargeScale(config) ? [] : nodeIds(config);
     this.of = nodeCount(config);
-  }
-
-  /** The spread of the latest estimates. Undefined before the first report. */
-  get range(): number | undefined {
-    if (this.#values.size === 0) return this.#range;
-    const values = [...this.#values.values()];
-    return Math.max(...values) - Math.min(...values);
   }
 
   /** How the other live nodes see this node. Undefined if membership is disabled. */
@@ -88,7 +82,7 @@ export class GossipProgress extends RunProgress {
     if (fact?.kind === 'spread') this.#onLargeScaleStep(fact);
     if (fact?.kind === 'averages') {
       this.cycle = fact.cycle;
-      this.#range = fact.most - fact.least;
+      this.range = fact.most - fact.least;
     }
     if (fact?.kind === 'killed') this.#addEvent(record, `${count(fact.nodes, 'node')} crashed`);
     if (fact?.kind === 'member') this.#onMember(node, fact.id, fact.state);
@@ -114,8 +108,12 @@ export class GossipProgress extends RunProgress {
   }
 
   #onAverage(node: NodeId, { cycle, value }: GossipFact<'average'>): void {
-    this.cycle = Math.max(this.cycle, cycle);
-    this.#values.set(node, value);
+    if (cycle < this.cycle) return;
+    const estimates = getOrInsert(this.#estimates, cycle, () => new Map()).set(node, value);
+    if (!this.ids.every((id) => estimates.has(id) || this.timeline.isDead(id))) return;
+    this.cycle = cycle;
+    this.range = Math.max(...estimates.values()) - Math.min(...estimates.values());
+    for (const each of this.#estimates.keys()) if (each <= cycle) this.#estimates.delete(each);
   }
 
   #onMember(observer: NodeId, id: NodeId, state: string): void {

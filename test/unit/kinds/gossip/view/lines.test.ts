@@ -89,8 +89,10 @@ describe('GossipLines', () => {
       ...average('n2', 0, 5),
       ...average('n1', 1, 2),
       ...average('n2', 1, 4.5),
-      ...average('n2', 2, 2.0001),
+      ...average('n2', 2, 2.5001),
+      ...average('n2', 3, 9),
+      ...average('n1', 2, 2.5),
     ]);
-    expectLines(told, [1, 3], [2, 0.0001]);
+    expectLines(told, [1, 2.5], [2, 0.0001]);
   });
 });

@@ -92,6 +92,7 @@ describe('GossipPicture', () => {
     const events = [
       ...record('n1', 'average', averageOf(2, 0.25)),
       ...record('n2', 'average', averageOf(2, 0.5)),
+      ...record('n3', 'average', averageOf(2, 0.4)),
     ];
     const before = picture('averaging: {cycles: 9}', []);
     const shown = picture('averaging: {cycles: 9}', events);

@@ -28,6 +28,9 @@ const saw = (state: string, id: string, ...observers: readonly string[]): RunEve
 
 const N4 = nodeId('n4');
 
+const cycle = (number: number, ...values: number[]) =>
+  values.flatMap((value, index) => record(`n${index + 1}`, 'average', averageOf(number, value)));
+
 describe('GossipProgress', () => {
   it('follows a run from its start to its end', () => {
     expect(known()).to.deep.include({ of: 4, joined: 0, connected: 0, phase: 'starting' });
@@ -46,14 +49,11 @@ describe('GossipProgress', () => {
     expect(some).to.deep.include({ published: 2, deliveries: 5, everywhere: 1 });
   });
 
-  it('knows how far apart the latest values are, and the latest cycle', () => {
-    expect(known().range).to.equal(undefined);
-    const values = [
-      ...record('n1', 'average', averageOf(0, 1)),
-      ...record('n2', 'average', averageOf(0, 5)),
-      ...record('n1', 'average', averageOf(1, 2)),
-    ];
-    expect(known(...values)).to.deep.include({ cycle: 1, range: 3 });
+  it('reports the spread of the last cycle that every node has finished', () => {
+    expect(known(...cycle(0, 1, 5)).range).to.equal(undefined);
+    const first = cycle(0, 1, 5, 2, 3);
+    expect(known(...first, ...cycle(1, 3, 3))).to.deep.include({ cycle: 0, range: 4 });
+    expect(known(...first, ...cycle(1, 3, 3, 2, 3))).to.deep.include({ cycle: 1, range: 1 });
   });
 
   it('counts the views of a node, without dead observers and its own', () => {
