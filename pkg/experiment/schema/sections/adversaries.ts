@@ -22,7 +22,7 @@ export const liarNodes = z
   });
 
 const LIARS_DOC =
-  'Byzantine nodes. They count toward f. The model or rule must tolerate Byzantine or omission faults.';
+  'Byzantine nodes, which count toward the fault limit f. To use them, choose a model or rule that tolerates Byzantine or omission faults.';
 
 /** Byzantine nodes in clock synchronization experiments. */
 export const twoFacedSchema = z
@@ -43,8 +43,8 @@ export const pointLiarsSchema = z
       .default('split-brain')
       .meta({
         description:
-          'The Byzantine strategy ([more](adversaries.md)). Points are ordered by their first coordinate, and a ' +
-          'single number applies to every coordinate.',
+          'The Byzantine strategy ([more](adversaries.md)). Strategies order points by their first coordinate. ' +
+          'A strategy that normally sends a fixed number sends a point with that number in every coordinate.',
       }),
   })
   .optional()
@@ -107,9 +107,9 @@ export const highSideSchema = z
   .optional()
   .meta({
     description:
-      'The size of the upper group, for strategies that split the honest nodes into two groups. The upper group has the ' +
-      'largest inputs. By default, it contains the nodes at or above the midpoint of the input range, and Byzantine ' +
-      "nodes choose new groups every round unless there's a scheduler.",
+      'Some strategies split the honest nodes into two groups by input. This setting is the size of the group with the ' +
+      'larger inputs. By default, that group contains the nodes at or above the midpoint of the input range. Unless you ' +
+      'set this size or a scheduler, Byzantine nodes choose new groups every round.',
     unit: 'nodes',
   });
 

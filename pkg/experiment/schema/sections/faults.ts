@@ -12,7 +12,7 @@ import { scheduleSchema } from './schedule.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';
 
 const CRASHES =
-  "Random crashes, chosen before the run starts. Together with Byzantine nodes and other crashes, they can't " +
+  "Random crashes, chosen before the run starts. The total number of crashed and Byzantine nodes can't " +
   'exceed f. A node that is permanently paused or partitioned counts as crashed, except in custom protocols.';
 
 const probability = shareSchema.default(0).meta({
@@ -33,8 +33,8 @@ const crash = z
         title: 'a list with the number of crashes in each round, such as [1, 1, 2]',
         description:
           'The number of nodes that crash in each round, starting at round 0. Nodes with the lowest inputs crash ' +
-          'first, after sending only to the nodes that will crash in the next round. This pattern does the most harm when ' +
-          'the nodes that crash in round 0 have input 0 and all other nodes have input 1.',
+          'first. Each one crashes mid-broadcast, as soon as it has sent its value to the nodes that will crash in the next round. This ' +
+          'pattern does the most harm when the nodes that crash in round 0 have input 0 and all other nodes have input 1.',
       }),
   })
   .prefault({})

@@ -91,7 +91,7 @@ const links = z.strictObject({
     .default(16 * 2 ** 20)
     .meta({
       description:
-        'The maximum size of a message between nodes. Exact fractions can get large after many rounds.',
+        'The maximum size of a message between nodes. With exact arithmetic, messages can get large after many rounds, because the fractions grow.',
       unit: 'bytes',
     }),
   queueBytesMax: z
@@ -144,7 +144,7 @@ export const networkSchema = links
       .meta({
         description:
           'Whether each link delivers messages in order, like a TCP connection. If so, a slow message holds up the messages ' +
-          'behind it, and `reorder` only delays messages.',
+          "behind it, and `reorder` delays messages but can't change their order.",
       }),
   })
   .prefault({})

@@ -64,7 +64,7 @@ const counted = z.strictObject({
   ip: ip.meta({
     description:
       'The address that every node listens on. With 0.0.0.0, each node listens on all interfaces, and its peers ' +
-      'connect to the address from which the node contacted the master.',
+      'reach it at the source address of its connection to the master.',
   }),
   hosts: z
     .array(hostNameSchema)
@@ -103,7 +103,7 @@ const listed = z.strictObject({
   host: hostNameSchema.optional().meta({
     description:
       "The machine that this node runs on, as in `nodes.hosts`. Default: the master's machine. Other nodes reach this node at " +
-      "`ip`. If `ip` is omitted, they use the address from which this node's machine connected to the master.",
+      "`ip`. If `ip` is omitted, they use the source address of that machine's connection to the master.",
   }),
   port: portSchema.default(0).meta({
     description:

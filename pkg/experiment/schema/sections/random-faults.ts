@@ -11,7 +11,7 @@ const times = z.int().min(0).max(100).optional();
 const common = z.strictObject({
   all: times.meta({
     description:
-      'The default for each of the fault counts below. Without this setting, the counts default to 0. With it, each run leaves out some of the fault types, depending on the seed.',
+      'The default count for each fault type below. If you set it, each run also skips some of the fault types, chosen at random. Otherwise, the counts default to 0.',
   }),
   restarts: times.meta({
     description:
@@ -21,7 +21,10 @@ const common = z.strictObject({
     description: 'How many times a minority is partitioned from the rest.',
   }),
   pauses: times.meta({ description: 'How many times nodes are temporarily paused.' }),
-  splits: times.meta({ description: 'How many times the nodes are split into two new groups.' }),
+  splits: times.meta({
+    description:
+      'How many times the network is split in two. Each split replaces the previous one.',
+  }),
   churn: z
     .strictObject({
       stayMs: millisSchema
@@ -41,7 +44,7 @@ const common = z.strictObject({
     .gt(0)
     .optional()
     .meta({
-      description: `The length of the window in which faults occur. By default, the window lasts ${WINDOW_MS} ms, or until the run would end without these faults if that's sooner. Setting this value speeds up simulation testing, because Murmuration otherwise has to simulate a short run twice to find out when it would end.`,
+      description: `The length of the window in which faults occur. Default: ${WINDOW_MS} ms, or less if the run would end sooner without these faults. To find out when a short run would end, Murmuration has to simulate it an extra time, so setting this value speeds up simulation testing.`,
       unit: 'ms',
     }),
   lastMs: millisSchema
