@@ -38,7 +38,7 @@ export const omit: ByzantineStrategy = {
  */
 export const ownSide: ByzantineStrategy = {
   kind: 'liar',
-  doc: 'sends correct values, but only to nodes whose inputs are in the same half as its own',
+  doc: 'groups the nodes by input (low or high), and sends correct values only to its own group',
   truthful: true,
   partial: true,
   sides: 'everyone',

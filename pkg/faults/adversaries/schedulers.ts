@@ -9,7 +9,7 @@ import type { Scheduler, SchedulerContext } from './adversary.ts';
  */
 export const slowSide: Scheduler = {
   kind: 'scheduler',
-  doc: 'delays messages to low-valued nodes from the f highest-valued honest nodes, and vice versa',
+  doc: 'makes each node hear late from the f honest nodes at the opposite end of the input range',
   isSlow: isFarthest,
 };
 
@@ -51,7 +51,7 @@ export const slowNode: Scheduler = {
  */
 export const coreSplit: Scheduler = {
   kind: 'scheduler',
-  doc: 'gives low-valued nodes only the n - f shared values, and high-valued nodes f extra high values',
+  doc: 'makes low-valued nodes end each round with just n - f values, while the rest also get the f highest',
   needs: 'report',
   isSlow: ({ sides }, _from, to) => sides.low.includes(to) || sides.high.includes(to),
   holdFactor({ sides, f }, lens, to, body) {

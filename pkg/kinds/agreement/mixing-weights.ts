@@ -50,7 +50,7 @@ export const weightRules: readonly ConfigRule<AgreementExperiment>[] = [
   {
     doc:
       "`agreement.weights` requires f = 0 and a built-in rule. No weight can be negative, including a node's own. " +
-      '`metropolis` and `step` require bidirectional edges, and a matrix must converge.',
+      '`metropolis` and `step` require bidirectional edges. A weight matrix must make the values converge.',
     reads: ['nodes', 'agreement.f', 'agreement.rule', 'agreement.topology', FIELD],
     check(experiment, refuse) {
       const problem = weightsProblem(experiment);

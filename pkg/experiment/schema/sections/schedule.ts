@@ -58,8 +58,8 @@ const after = z
 
 const latestMs = millisSchema.optional().meta({
   description:
-    "The time at which a fault that's waiting for `after` starts anyway. Default: 1 s after `atMs`. A `split` starts at `atMs` + `forMs` " +
-    'if that is sooner, and a `restart` waits indefinitely unless `protocol.settleMs` is set.',
+    "If the action named in `after` hasn't happened by this time, the fault starts anyway. Default: 1 s after `atMs`. For a `split`, the default " +
+    'is `atMs` + `forMs` if that is sooner. By default, a `restart` waits indefinitely unless `protocol.settleMs` is set.',
   unit: 'ms',
 });
 
@@ -70,8 +70,8 @@ const forMs = millisSchema
   .optional()
   .meta({
     description:
-      'How long the fault lasts. Default: until the end of the run. With the default, the run waits until `master.runMs` for ' +
-      "paused or partitioned nodes, because they haven't crashed. A `crash` doesn't take `forMs`.",
+      'How long the fault lasts. Default: until the end of the run. Nodes that stay paused or partitioned ' +
+      "haven't crashed, so the run waits for them until `master.runMs`. A `crash` doesn't take `forMs`.",
     unit: 'ms',
   });
 
@@ -143,7 +143,7 @@ const split = entry('split', '`split` is a partition that replaces any earlier `
   nodes,
   ...healable,
   after: z.literal('emit').optional().meta({
-    description: 'For `split`, waits until any node calls `emit`.',
+    description: 'For `split`, waits to start the fault until any node calls `emit`.',
   }),
   latestMs,
 });
@@ -216,6 +216,6 @@ export const scheduleSchema = z
     description:
       'Faults that start at a given time, in a given round, or once nodes have decided. Each entry needs exactly ' +
       'one of `atMs`, `atRound`, or `whenDecided`. The effects of overlapping faults add up. A node can be killed ' +
-      'more than once, and the last fault that killed the node determines whether the node restarts. A restarted process ' +
+      'more than once. In that case, the last fault to kill it determines whether it restarts. A restarted process ' +
       "doesn't inherit a `pause` or `burn` from the old one.",
   });

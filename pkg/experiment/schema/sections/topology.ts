@@ -129,7 +129,7 @@ const withParameters = <S extends z.ZodType>(seed: S) =>
     }),
     z.strictObject({
       kind: kind('core'),
-      size: size.meta({ description: 'The number of core nodes, which come first.' }),
+      size: size.meta({ description: 'The size of the core, which consists of the first nodes.' }),
     }),
     z.strictObject({
       kind: kind('barbell'),
@@ -149,7 +149,11 @@ const withParameters = <S extends z.ZodType>(seed: S) =>
     }),
     z.strictObject({
       kind: kind('geometric'),
-      radius: z.number().gt(0).max(2).meta({ description: 'The maximum distance to a neighbor.' }),
+      radius: z
+        .number()
+        .gt(0)
+        .max(2)
+        .meta({ description: 'Nodes within this distance are linked.' }),
       seed,
     }),
     z.strictObject({
@@ -159,7 +163,8 @@ const withParameters = <S extends z.ZodType>(seed: S) =>
         .regex(/^[\d\s>-]+$/)
         .meta({
           title: 'a string',
-          description: 'The compact form used to store large graphs, by node position: `1-2 2>3`.',
+          description:
+            'A compact edge list for storing large graphs, such as `1-2 2>3`. The numbers are node positions.',
         }),
     }),
     ...IMPERFECT.map((name) => z.strictObject({ kind: kind(name), seed })),
@@ -182,7 +187,7 @@ export const topologySchema = forms(fixedSeed)
   .meta({
     title,
     description:
-      'The communication graph for `sync-graph`. Nodes are placed on the graph in file order. Random graphs have ' +
+      'The communication graph for `sync-graph`. Nodes are assigned to vertices in the order in which the experiment lists them. Random graphs have ' +
       'their own `seed`. For a description of each topology, use `run --list topologies`.',
   });
 

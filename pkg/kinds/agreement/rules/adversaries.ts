@@ -43,7 +43,7 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
   },
   {
     doc:
-      '`faults.scheduler` requires an asynchronous model, and `core-split` requires a model in which nodes report their deliveries. ' +
+      '`faults.scheduler` requires an asynchronous model, and `core-split` requires a model in which nodes report which broadcasts they have delivered. ' +
       "`withhold-and-split` always uses the `withhold` scheduler, and `own-side` can't be combined with a scheduler.",
     reads: ['agreement.model', 'faults.liars', 'faults.scheduler'],
     check({ agreement: { model }, faults: { liars, scheduler } }, refuse) {

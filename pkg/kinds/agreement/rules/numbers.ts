@@ -24,7 +24,7 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
   },
   {
     doc:
-      'With `float`, epsilon must be at least n times the gap between the largest input and the next double. ' +
+      'With `float`, epsilon must be at least n times the spacing between adjacent doubles near the largest input. ' +
       'Otherwise, the nodes might never converge.',
     reads: ['nodes', 'agreement.arithmetic', 'agreement.epsilon'],
     // Require epsilon >= n * gap, because rounding a mean can add an error of one gap between doubles at each node.
@@ -44,8 +44,8 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
   },
   {
     doc:
-      '`agreement.stop: rounds` and `local` require a rule with a proven contraction factor, except that `rounds` also works if the inputs ' +
-      'are already within epsilon. The round count must fit within `agreement.maxRounds`, including one extra round for the `local` estimate.',
+      'If `agreement.stop` is `rounds` or `local`, the rule must have a proven contraction factor. (`rounds` also works without one if the inputs ' +
+      'are already within epsilon.) The round count must not exceed `agreement.maxRounds`. With `local`, that count includes one extra round, in which nodes estimate how many rounds they need.',
     reads: ['nodes', 'agreement'],
     check: checkRounds,
   },
