@@ -41,7 +41,7 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
       ip: stringOption('Listen on this IP address (default: 127.0.0.1)'),
       port: stringOption('Listen on this port (0 picks a free port)'),
       config: stringOption(
-        'Pass the settings as JSON, such as {"ip":"127.0.0.1","port":7001}. To include an onStart function, encode them with util.serialize',
+        'Pass the settings as JSON, such as {"ip":"127.0.0.1","port":7001}. To include an onStart function, encode the settings with util.serialize',
       ),
     })
     .group(['ip', 'port', 'config', 'secretFile'], 'Options:')

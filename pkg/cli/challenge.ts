@@ -53,7 +53,7 @@ export const main = defineCommand('challenge', async (argv, script) => {
     .option('hint', {
       type: 'number',
       default: 1,
-      describe: 'Show this many hints (2 if you omit the number)',
+      describe: 'Show this many hints for a failure (--hint without a number shows 2)',
     })
     .option('seed', numberOption('Start from this seed to reproduce the same runs'))
     .option('json', flagOption('Print only one line of JSON per scenario'))

@@ -26,7 +26,10 @@ const texts = (describe: string) => ({ ...text(describe), array: true, nargs: 1 
 
 export function withFigureOptions<T>(parser: Argv<T>) {
   return parser
-    .option('y', text('Plot this sweep metric, such as rounds, sent, or spread (convergence)'))
+    .option(
+      'y',
+      text('Plot this sweep metric, such as rounds or sent (use spread to plot convergence)'),
+    )
     .option('x', text('Put this swept setting on the x-axis'))
     .option('curves', text('Draw one curve for each value of this swept setting'))
     .option('only', texts('Plot only the matching sweep combinations, as in --only f=1'))

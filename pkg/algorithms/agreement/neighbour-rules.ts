@@ -31,7 +31,7 @@ export const NEIGHBOUR_RULES: Readonly<Record<NeighbourRuleName, NeighbourRule>>
   'w-msr': {
     name: 'w-msr',
     summary:
-      "the mean of the node's own value and its neighbors' values, after dropping up to f higher and f lower values",
+      "the mean of the node's own value and its neighbors' values, dropping up to f above its own and up to f below",
     keep: ({ compare }, own, others, f) => {
       const lower = others.filter((value) => compare(value, own) < 0).length;
       const higher = others.filter((value) => compare(value, own) > 0).length;

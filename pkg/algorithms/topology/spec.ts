@@ -51,10 +51,12 @@ export const TOPOLOGIES: Readonly<Record<TopologyName, string>> = {
   'imperfect-honeycomb': 'a hexagonal grid in which each node has one extra random neighbor',
   'two-cliques': 'two equal cliques, with each node linked to its counterpart in the other',
   hypercube: 'connects nodes whose zero-based indices differ in one bit (n must be a power of 2)',
-  torus: 'a grid that wraps around at the edges (n must be a multiple of `columns`, its width)',
+  torus:
+    'a grid with `columns` columns that wraps around at the edges (n must be a multiple of `columns`)',
   tree: 'a tree in which each node has up to `k` children',
-  chord: 'a directed circle in which each node sends to the nodes `offsets` positions ahead',
-  core: '`size` core nodes are connected to every node, and the rest only to the core',
+  chord:
+    'a directed ring in which each node sends to the node k positions ahead, for each k in `offsets`',
+  core: 'a core of `size` nodes is connected to every node, and the other nodes are connected only to the core',
   barbell: 'two cliques of `clique` nodes each, joined by a line of the remaining nodes',
   'random-regular': 'each node has `degree` neighbors, chosen at random',
   'erdos-renyi': 'each pair of nodes is connected with the given `probability`',

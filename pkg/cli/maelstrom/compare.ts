@@ -47,7 +47,7 @@ const OPTIONS = {
     type: 'string',
     default: WORLDS.join(','),
     describe:
-      'Run over pipes (stdio), in virtual time (virtual), over TCP (tcp), or in the simulator (sim)',
+      'Compare these environments (comma-separated): stdio (pipes), virtual (virtual time), tcp, or sim (the simulator)',
   },
 } as const;
 

@@ -25,7 +25,7 @@ export const TEST_OPTIONS = {
   rate: { ...numberOption('Send this many operations per second in total'), default: 5 },
   latency: { ...numberOption('Set the mean latency between nodes, in ms'), default: 0 },
   concurrency: stringOption(
-    'Use this many workers, where 2n means two per node (default: 1n, or 2n for lin-kv)',
+    'Run this many concurrent clients, as a number or a multiple of the node count, such as 2n (default: 1n, or 2n for lin-kv)',
   ),
   nemesis: stringOption(`Inject these faults (comma-separated): ${FAULTS.join(', ')}`),
   seed: numberOption(
@@ -37,13 +37,13 @@ export const TEST_OPTIONS = {
   ),
   engine: {
     ...stringOption(
-      "Run real processes, or use sim for virtual time (requires runNode from 'murmuration/maelstrom')",
+      "Run nodes as real processes or in virtual time (sim). To use sim, your program must call runNode from 'murmuration/maelstrom'",
     ),
     choices: ['processes', 'sim'] as const,
     default: 'processes',
   },
   'test-count': { ...numberOption('Run this many tests, stopping if one fails'), default: 1 },
-  runs: numberOption('Run this many tests, like --test-count (--engine sim stores only one run)'),
+  runs: numberOption('Same as --test-count. With --engine sim, only one of the runs is saved'),
   node: { ...stringOption('Add a node by name (repeatable)'), alias: 'n', array: true, nargs: 1 },
   nodes: stringOption('Use these comma-separated node names (default: n1,n2,n3,n4,n5)'),
   'nodes-file': stringOption('Read node names from this file, one per line'),
@@ -53,7 +53,7 @@ export const TEST_OPTIONS = {
     default: 'constant',
   },
   'nemesis-interval': {
-    ...numberOption('Set the mean time between actions for each fault, in seconds'),
+    ...numberOption('Start or stop each --nemesis fault at this average interval, in seconds'),
     default: 10,
   },
   'recovery-time': {

@@ -34,7 +34,7 @@ export const asyncCrash: Algorithm = {
     caveats: [
       'Message delays alone can produce the worst-case factor, even if no node crashes.',
       'With n = 2f, the two halves of the cluster might never hear from each other.',
-      '`stop: local` requires n > 3f, because in round 0, a node has only n - f values and drops the f lowest and f highest.',
+      '`stop: local` requires n > 3f, because in round 0, a node has only n - f values and must have at least one left after dropping the f lowest and f highest.',
     ],
   },
 };
@@ -86,7 +86,7 @@ export const asyncWitness: Algorithm = {
       "Each node sends its value by reliable broadcast (Bracha 1987), so even a Byzantine node can't make two nodes accept different values from it. Each node then reports whose values it has accepted, and waits until it has accepted every value in the reports of n - f nodes, called its witnesses. This guarantees that any two nodes share n - f values. Finally, the node drops the f lowest and f highest values and takes the midpoint of the rest.",
     messages: 'n ((n - 1) + 2 n (n - 1)) + n (n - 1)',
     messagesNote:
-      "this includes broadcasts and reports, and the count is lower if a node accepts a value before the original sender's message arrives",
+      "this includes broadcasts and reports; the count is lower if a node accepts a value before the original sender's message arrives",
     caveats: [
       "In the paper, nodes estimate how many rounds they need. Murmuration doesn't support `stop: local` for this algorithm.",
     ],

@@ -46,7 +46,7 @@ export const syncOmission: Algorithm = {
   model: 'sync-omission',
   doc: 'send omission faults: averages all received values',
   source:
-    'Fekete 1990 (the spread can shrink twice as much per round as with Byzantine faults); Azadmanesh and Kieckhafer 2000',
+    'Fekete 1990 (each round can reduce the spread twice as much as it can with Byzantine faults); Azadmanesh and Kieckhafer 2000',
   ...TIMED_ROUNDS,
   tolerates: 'omissions',
   rules: ['select', 'mean', 'midpoint', 'median'],
@@ -126,7 +126,7 @@ export const syncByzantine: Algorithm = {
 export const syncMixed: Algorithm = {
   model: 'sync-mixed',
   mixesFaults: true,
-  doc: 'mixed faults, n > 3a + 2s + b: drops the a + s lowest and highest values and averages the rest',
+  doc: 'mixed faults, n > 3a + 2s + b: drops the a + s lowest and a + s highest values and averages the rest',
   source: 'Kieckhafer, Azadmanesh 1994',
   ...TIMED_ROUNDS,
   tolerates: 'lies',
@@ -185,7 +185,7 @@ function mixedFactor(setting: AgreementSetting): Rational {
 /** Synchronous Byzantine agreement that assumes a known bound on the distance between honest values. */
 export const syncFca: Algorithm = {
   model: 'sync-fca',
-  doc: 'Byzantine faults, n > 3f: keeps only values that are close to at least n - f values',
+  doc: 'Byzantine faults, n > 3f: keeps a value only if at least n - f received values are close to it',
   source: 'Mahaney, Schneider 1985 (fast convergence algorithm)',
   ...TIMED_ROUNDS,
   tolerates: 'lies',
@@ -203,7 +203,7 @@ export const syncFca: Algorithm = {
   messagesPerRound: allToAll,
   page: {
     update:
-      "Every node knows a bound d on the spread. Initially, d is the spread of the honest inputs, which the master provides. Each round multiplies d by 2f/n. A value is acceptable if it's within d of n - f received values. Each node takes the mean of the acceptable values.",
+      'Every node knows a bound d on the spread. Initially, d is the spread of the honest inputs, which the master provides. Each round multiplies d by 2f/n. A value is acceptable if at least n - f received values, including itself, are within d of it. Each node takes the mean of the acceptable values.',
     messages: 'n (n - 1)',
     caveats: [
       'Values can leave the range of honest inputs by up to f/(n - 2f) times the spread of those inputs.',
@@ -236,7 +236,7 @@ export const syncGradecast: Algorithm = {
       'Each round has three phases. Every node sends its value, relays the values that it received, and votes for the values that n - f nodes received. A value gets grade 2 if it has n - f votes, or grade 1 if it has f + 1 votes. If one correct node gives a value grade 2, every correct node gives that value at least grade 1. Each node takes the graded values, substitutes 0 for any that are missing, drops the f lowest and f highest, and takes the mean. From then on, it ignores any node whose grade was below 2.',
     messages: '3 n (n - 1)',
     caveats: [
-      'Each Byzantine node can disrupt only one round. If t_1, ..., t_R Byzantine nodes do so in rounds 1 to R, at most t_1 ... t_R / (n - 2f)^R of the spread remains, and f + 1 rounds give exact agreement. The factor in the table is for a single round.',
+      'Each Byzantine node can disrupt only one round. If t_r Byzantine nodes disrupt round r, then after R rounds, the spread is at most (t_1 × ... × t_R) / (n - 2f)^R times the initial spread. As a result, f + 1 rounds give exact agreement. The factor in the table is for a single round.',
       'A message contains up to n values, because all the gradecasts in a round are batched together.',
     ],
   },
