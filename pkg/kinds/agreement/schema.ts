@@ -39,7 +39,7 @@ const factor = z
   .meta({
     title: 'a number that is at least 0 and less than 1, or a fraction such as 1/2',
     description:
-      'The contraction factor that the rule claims, which is the largest fraction of the spread that a round can leave. ' +
+      'The contraction factor that you claim for the rule: after each round, the spread is at most this fraction of what it was before. ' +
       'The `contraction` check searches for a counterexample. Without a factor, you must use `stop: master`.',
   });
 
@@ -79,7 +79,7 @@ const weightsSchema = z
     description:
       'For `sync-graph` with f = 0, the [mixing weights](theory.md#mixing-weights) that a node gives its neighbors. The ' +
       "remaining weight goes to the node's own value. `equal` (the default) uses 1/(1 + d) for a node with d neighbors. " +
-      '`metropolis` uses 1/(1 + d), where d is the larger degree of the two nodes. `{file}` reads `matrix` from a file.',
+      "`metropolis` uses 1/(1 + d), where d is the node's degree or the neighbor's degree, whichever is larger. `{file}` reads `matrix` from a file.",
   });
 
 function isFactor(text: string): boolean {
@@ -125,7 +125,7 @@ const agreementSchema = z
       .meta({
         description:
           'For `sync-graph`, how `f` is counted. `graph` (the default) limits the total number of faulty nodes (f-total). ' +
-          "`neighbourhood` limits each honest node's Byzantine neighbors (f-local), and doesn't allow crashes.",
+          "`neighbourhood` limits the number of Byzantine neighbors that each honest node can have (f-local), and doesn't allow crashes.",
       }),
     mixed: z
       .strictObject({
@@ -151,7 +151,7 @@ const agreementSchema = z
       .strictObject({
         rho0: positiveValueSchema.meta({
           description:
-            'The spacing of the finest checkpoints. Decisions can fall outside the range of the ' +
+            'The smallest spacing between checkpoints, which are the evenly spaced values that nodes vote on. Decisions can fall outside the range of the ' +
             'inputs by up to this amount.',
         }),
         delta: positiveValueSchema.meta({
@@ -172,7 +172,7 @@ const agreementSchema = z
         description:
           'When the nodes stop. With `master`, the master watches all values and tells the nodes when to decide, ' +
           "which is convenient but isn't a distributed protocol. With `rounds`, the round count is computed in " +
-          'advance from the input spread and the proven factor. With `local`, each node estimates the round count ' +
+          "advance from the input spread and the rule's proven contraction factor. With `local`, each node estimates the round count " +
           'and halts on its own. In `async-crash`, `local` requires n > 3f.',
       }),
     maxRounds: z.int().min(1).max(ROUNDS_LIMIT).default(200).meta({

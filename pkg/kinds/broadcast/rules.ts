@@ -35,7 +35,7 @@ export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
     },
   },
   {
-    doc: '`master.runMs` must be greater than `loadMs` plus `recoveryMs` plus 2 s.',
+    doc: '`master.runMs` must exceed the sum of `loadMs` and `recoveryMs` by more than 2 s.',
     reads: ['broadcast', 'master.runMs'],
     check({ broadcast, master }, refuse) {
       const durationMs = broadcast.loadMs + broadcast.recoveryMs + FINAL_READS_MS;

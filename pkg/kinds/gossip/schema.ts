@@ -101,7 +101,8 @@ const stop = z
           'A node stops spreading a rumor after sending it this many times (see `feedback`).',
       }),
       feedback: z.boolean().default(true).meta({
-        description: 'Only count a send if the recipient already knew the rumor.',
+        description:
+          'If `true`, a send counts toward `counter` only if the recipient already knew the rumor.',
       }),
     }),
     z.strictObject({
@@ -110,7 +111,8 @@ const stop = z
           'Each time a node sends a rumor, it stops spreading that rumor with probability 1/k, where k is this value (see `feedback`).',
       }),
       feedback: z.boolean().default(true).meta({
-        description: 'Only count a send if the recipient already knew the rumor.',
+        description:
+          'If `true`, a node flips the coin only after sending to a peer that already knew the rumor.',
       }),
     }),
   ])
@@ -172,8 +174,8 @@ const gossipSchema = z
     topology: drawnTopologySchema,
     settleMs: millisSchema.optional().meta({
       description:
-        'How long the run waits for rumors to spread after the last one starts. Default: 5000, but simulated runs ' +
-        'and round-based modes with a `topology` continue for as long as a rumor is still spreading.',
+        'How long the run waits for rumors to spread after the last one starts. Default: 5000, but the run continues for as long as a ' +
+        'rumor is still spreading if you use the simulator, or if you use a round-based mode with a `topology`.',
       unit: 'ms',
     }),
   })
@@ -219,7 +221,7 @@ const averagingSchema = z
         }),
         cycles: z.int().min(1).max(1000).default(3).meta({
           description:
-            "The number of consecutive stable cycles required. Cycles in which nothing arrives don't count.",
+            "How many consecutive cycles the estimate must be stable for. Cycles in which the node receives nothing don't count.",
           unit: 'cycles',
         }),
       })

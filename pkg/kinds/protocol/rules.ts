@@ -33,7 +33,7 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
     },
   },
   {
-    doc: 'Each entry in `protocol.requests` must go to an existing node and be sent before `master.runMs`.',
+    doc: 'Each entry in `protocol.requests` must go to an existing node and be sent before the `master.runMs` time limit.',
     reads: ['nodes', 'protocol.requests', 'master.runMs'],
     check(experiment, refuse) {
       for (const [i, { node, atMs }] of experiment.protocol.requests.entries()) {
@@ -100,7 +100,7 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
       checkFaultBudget(experiment, refuse, 'raise protocol.f or list fewer nodes'),
   },
   {
-    doc: '`faults.random.crashes` requires a `protocol.f` that allows at least one crash.',
+    doc: 'To use `faults.random.crashes`, `protocol.f` must be high enough to allow at least one crash.',
     reads: [
       'nodes',
       'protocol.f',

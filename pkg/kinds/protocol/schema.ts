@@ -68,7 +68,7 @@ const load = z
   .meta({
     description:
       'Sends client requests to random nodes at random times. If every operation is `read`, `write`, or `cas`, the ' +
-      '`linearizable` check verifies the responses. Respond to a read with the value, and to a failed operation with `false`.',
+      '`linearizable` check verifies the responses. Your protocol should respond to a read with the value, and to a failed operation with `false`.',
   });
 
 const protocolSchema = z
@@ -99,7 +99,7 @@ const protocolSchema = z
       .meta({
         description:
           'A JavaScript or TypeScript file that defines `checks`, `invariants`, `measures`, and `needs`, just as a ' +
-          'protocol does. They work with either `file` or `program`, and are added to any checks that `file` defines.',
+          'protocol file does. You can use this file with either `file` or `program`. Its checks are added to any that `file` defines.',
       }),
     settings: z.json().default({}).meta({
       title: 'any value',

@@ -42,12 +42,12 @@ const vectorsSchema = z
       .meta({
         description:
           'How a node computes its next point ([details](theory.md#vectors)). `mid-extremes` takes the ' +
-          'midpoint of the two farthest points. It stays in the convex hull of the inputs and shrinks the ' +
+          'midpoint of the two points that are farthest apart. It stays in the convex hull of the inputs and shrinks the ' +
           'diameter by a factor of sqrt(7/8) per round. `coordinate-wise` takes the midpoint of each coordinate. ' +
-          "It halves the bounding box's diagonal each round, but can leave the hull. Two rules tolerate Byzantine nodes. " +
-          '`trimmed-midpoint` is like `coordinate-wise`, but discards the f lowest and f highest values (n > 5f). ' +
-          '`safe-area` applies `mid-extremes` to the points where the hulls of two groups of received points intersect. ' +
-          'It stays in the hull, requires f = 1 and n > d + 4 for d coordinates, and rounds to a grid with ' +
+          "It halves the bounding box's diagonal each round, but can leave the hull. The other two rules tolerate Byzantine nodes. " +
+          '`trimmed-midpoint` requires n > 5f. It works like `coordinate-wise`, but first discards the f lowest and f highest values. ' +
+          '`safe-area` finds safe points, where the hulls of two groups of received points intersect, and then applies `mid-extremes` to those safe points. ' +
+          'It stays in the hull and requires f = 1 and n > d + 4, where d is the number of coordinates. It rounds its results to a grid with ' +
           'a spacing of at most epsilon / 256.',
       }),
     validity: z
@@ -72,7 +72,7 @@ const vectorsSchema = z
     }),
     maxRounds: z.int().min(1).max(ROUNDS_MAX).default(200).meta({
       description:
-        'The round limit. The experiment is rejected if the proven contraction factor implies that more rounds may be needed.',
+        "The maximum number of rounds. The experiment is rejected if the rule's proven contraction factor doesn't guarantee agreement within this many rounds.",
       unit: 'rounds',
     }),
     outsideModel: outsideModelSchema,
