@@ -29,8 +29,7 @@ export class SilentMembers {
 
   /**
    * Starts or restarts a member's timeout. Call this when the member stops responding, or when it sends a message but
-   * is
-   * still reported as dead. If a pending call to the member has a later deadline, the timeout is extended to match.
+   * is still reported as dead. If a pending call to the member has a later deadline, the timeout is extended to match.
    */
   begin(id: NodeId): void {
     setBounded(this.#silent, id, true, SILENT_MAX);

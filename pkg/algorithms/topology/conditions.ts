@@ -69,7 +69,10 @@ export function robustness(graph: Graph): number {
   return r;
 }
 
-/** Looks for a cut with each set of `faulty` nodes. Uses smaller sets if fewer than two other nodes would remain. */
+/**
+ * Tries every node subset of size `faulty` as the faulty set, and returns the first cut found. The size is capped so
+ * that at least two nodes remain outside the set.
+ */
 function findCut(
   graph: Graph,
   threshold: number,

@@ -84,8 +84,8 @@ export function graphOfMatrix(
   if (directed === true)
     graph.remark(
       reversed === true
-        ? 'columns send to rows'
-        : 'rows send to columns (for the opposite, set reversed: true)',
+        ? "each row lists a node's incoming edges"
+        : "each row lists a node's outgoing edges (for incoming edges, set reversed: true)",
     );
   if (values.some((row) => row.some((value) => value !== 0 && value !== 1)))
     graph.remark('weights ignored (to use them, set agreement.weights)');

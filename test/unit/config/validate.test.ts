@@ -158,7 +158,7 @@ master: {port: 7000}
         '6: faults.liars',
         'async-crash',
         ...Object.values(ALGORITHMS)
-          .filter(({ tolerates }) => tolerates !== 'crashes')
+          .filter(({ tolerates }) => tolerates === 'lies')
           .map(({ model }) => model),
       ],
     ],

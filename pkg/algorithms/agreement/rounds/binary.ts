@@ -169,8 +169,7 @@ export class EchoRound<V> {
 
   /**
    * The values that the round ended with, paired with the nodes that voted for them. Undefined until the round ends.
-   * The
-   * votes are ECHO2s if there's one value, and ECHOs if there are two.
+   * The votes are ECHO2s if there's one value, and ECHOs if there are two.
    */
   get outcome(): readonly ReceivedValue<V>[] | undefined {
     const all = [...this.#support.values()];

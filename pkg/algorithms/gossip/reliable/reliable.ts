@@ -136,8 +136,7 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
 
   /**
    * Called after the host has piggybacked `digest` on its own messages. Receivers can use that digest to find the
-   * rumors
-   * that they're missing, so we skip the next anti-entropy comparison.
+   * rumors that they're missing, so we skip the next anti-entropy comparison.
    */
   onDigestSent(now: Millis): void {
     this.#antiEntropy.postpone(now);

@@ -133,8 +133,7 @@ export class Repair {
       left -= 1;
       bytesLeft -= rumor.bytes;
       // Don't add the peer as a child if routes are fixed or the rumor is direct. Neither case uses a tree, and a
-      // direct
-      // rumor's root will send its next rumor straight to this peer.
+      // direct rumor's root will send its next rumor straight to this peer.
       const child = adopt && routes === undefined && !rumor.direct;
       if (child) this.#broadcast.addChild(rumor, peer);
       effects.send(peer, this.#broadcast.rumorMessage(rumor, child));

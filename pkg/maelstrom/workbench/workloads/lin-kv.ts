@@ -9,7 +9,7 @@ import { jsonListOf } from '../checkers/values.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 
 const TIMEOUT_MIN_MS = 1000;
-/** If every `cas` fails, up to this many failures could be bad luck, because only one in five guesses the old value. */
+/** How many `cas` calls can all fail by bad luck. Each call has only a one-in-five chance of guessing the old value. */
 const MISSES_MAX = 100;
 
 export const linKvWorkload: Workload = {
