@@ -85,26 +85,28 @@ function cells(line: string): string[] {
 export interface Block {
   readonly language: string;
   readonly code: string;
-  /** The name in its first line, if it is a whole file. */
+  /** The file name in the comment on its first line, if it has one. */
   readonly file: string | undefined;
+  /** The instructions in the `<!-- test: A; B -->` comment above it. */
+  readonly notes: readonly string[];
+  readonly line: number;
 }
 
 export function blocksOf(document: string): Block[] {
-  return [...read(document).matchAll(/^```(\w+)\n([^]*?)^```$/gm)].map(
-    ([, language = '', code = '']) => ({
-      language,
-      code,
-      file: /^(?:\/\/|#) (\S+\.\w+)\n/.exec(code)?.[1],
-    }),
+  const text = read(document);
+  const pattern = /(?:^ *<!-- test: (.*) -->\n+)?^( *)```(\w*)\n([^]*?)^\2```$/gm;
+  return [...text.matchAll(pattern)].map(
+    ({ 1: notes, 2: indent, 3: language = '', 4: body = '', index }) => {
+      const code = body.replaceAll(new RegExp(`^${indent}`, 'gm'), '');
+      return {
+        language,
+        code,
+        file: ['sh', 'text'].includes(language)
+          ? undefined
+          : /^(?:\/\/|#) (\S+\.\w+)\n/.exec(code)?.[1],
+        notes: notes?.split('; ') ?? [],
+        line: text.slice(0, index).split('\n').length,
+      };
+    },
   );
-}
-
-/** The patterns of the lines that a page says are printed; `…` stands for anything, `[...]` for lines left out. */
-export function printedPatterns(printed: string): RegExp[] {
-  return printed
-    .trimEnd()
-    .split('\n')
-    .filter((line) => line !== '' && line.trim() !== '[...]')
-    .map((line) => line.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll('…', '.+'))
-    .map((pattern) => new RegExp(`^${pattern}`, 'm'));
 }

@@ -1,0 +1,146 @@
+/**
+ * Follows a page of the manual the way a reader would: saves its files, applies its diffs, runs its commands, and
+ * compares the quoted output with the real output. CONTRIBUTING.md describes the conventions.
+ */
+import { spawn } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { blocksOf, type Block } from '../documents.ts';
+import { TOP } from '../repository.ts';
+import { missingLine } from './quotes.ts';
+
+const COPIED = ['cmd', 'config.yaml', 'dist/lib', 'dist/types', 'docs', 'examples', 'package.json'];
+
+export class Reader {
+  readonly #folder: string;
+  readonly #saved = new Set<string>();
+  /** The output of the most recent shell block, or undefined if that block didn't run. */
+  #output: string | undefined;
+
+  /** Turns an empty folder into a built copy of the repository. */
+  constructor(folder: string) {
+    this.#folder = folder;
+    for (const path of COPIED) cpSync(join(TOP, path), join(folder, path), { recursive: true });
+    symlinkSync(join(TOP, 'node_modules'), join(folder, 'node_modules'));
+    // Keep `--open` from starting a real browser.
+    mkdirSync(join(folder, '.bin'));
+    for (const opener of ['open', 'xdg-open'])
+      writeFileSync(join(folder, '.bin', opener), '#!/bin/sh\n', { mode: 0o755 });
+  }
+
+  /** @returns one message for each block that doesn't behave as the page says. */
+  async follow(page: string, includeLong: boolean): Promise<string[]> {
+    const blocks = blocksOf(page);
+    const problems: string[] = [];
+    for (const [index, block] of blocks.entries()) {
+      const isSkipped = hasNote(block, 'skip') || (hasNote(block, 'long') && !includeLong);
+      if (block.language === 'sh') this.#output = undefined;
+      if (isSkipped) continue;
+      const problem = await this.#step(block, quotesAfter(blocks, index));
+      if (problem !== undefined) problems.push(`${page}:${block.line}: ${problem}`);
+    }
+    return problems;
+  }
+
+  /** Runs a shell script. With `stopAt`, presses Ctrl-C as soon as the output matches. */
+  run(script: string, stopAt?: RegExp): Promise<{ code: number | null; output: string }> {
+    const PATH = [join(this.#folder, '.bin'), dirname(process.execPath), process.env['PATH']].join(
+      ':',
+    );
+    const child = spawn('sh', ['-ec', `exec 2>&1\n${script}`], {
+      cwd: this.#folder,
+      env: { ...process.env, PATH, NO_COLOR: '1' },
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
+    let output = '';
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
+      if (!child.killed && stopAt?.test(output) === true) child.kill('SIGINT');
+    });
+    return new Promise((resolve) => {
+      child.on('close', (code) => resolve({ code: child.killed ? 0 : code, output }));
+    });
+  }
+
+  async #step(block: Block, quotes: string): Promise<string | undefined> {
+    if (block.file !== undefined) return this.#saveOrCompare(block.file, block.code);
+    if (block.language === 'diff') return this.#applyDiff(block.code);
+    if (block.language === 'sh') return this.#runCommands(block, quotes);
+    if (block.language !== 'text' || this.#output === undefined) return undefined;
+    const missing = missingLine(block.code, this.#output, hasNote(block, 'numbers vary'));
+    return missing === undefined
+      ? undefined
+      : `The output doesn't have this line here:\n${missing}\n--- Actual output:\n${this.#output}`;
+  }
+
+  /** A file that the page didn't create, such as an example, must contain the quoted text. */
+  #saveOrCompare(file: string, code: string): string | undefined {
+    const path = join(this.#folder, file);
+    if (!this.#saved.has(path) && (existsSync(path) || file.startsWith('examples/'))) {
+      const missing = missingLine(code.replace(/.*\n/, ''), readFileSync(path, 'utf8'));
+      return missing === undefined ? undefined : `${file} doesn't have this line here:\n${missing}`;
+    }
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, code);
+    this.#saved.add(path);
+    return undefined;
+  }
+
+  #applyDiff(diff: string): string | undefined {
+    const side = (omitted: string): string =>
+      diff
+        .split('\n')
+        .filter((line) => !line.startsWith(omitted))
+        .map((line) => line.slice(1))
+        .join('\n');
+    const [before, after] = [side('+'), side('-')];
+    const places = [...this.#saved].flatMap((path) =>
+      readFileSync(path, 'utf8')
+        .split(before)
+        .slice(1)
+        .map(() => path),
+    );
+    const [path] = places;
+    if (path === undefined || places.length > 1)
+      return `The diff must match one place, but matches ${places.length}: ${places.map((each) => basename(each)).join(', ')}`;
+    writeFileSync(
+      path,
+      readFileSync(path, 'utf8').replace(before, () => after),
+    );
+    return undefined;
+  }
+
+  async #runCommands(block: Block, quotes: string): Promise<string | undefined> {
+    const script = block.code.trimEnd();
+    const extra = noteValue(block, 'with');
+    const expected = Number(noteValue(block, 'exit') ?? exitCodeOf(quotes));
+    for (const each of extra === undefined ? [script] : [script, `${script} ${extra}`]) {
+      const { code, output } = hasNote(block, 'server')
+        ? await this.run(`exec ${each}`, /http:\/\/\S+\s/)
+        : await this.run(each);
+      if (code !== expected) return `Expected exit code ${expected}, but got ${code}:\n${output}`;
+      this.#output = output;
+    }
+    return undefined;
+  }
+}
+
+const noteValue = ({ notes }: Block, name: string): string | undefined =>
+  notes.find((note) => `${note} `.startsWith(`${name} `))?.slice(name.length + 1);
+
+const hasNote = (block: Block, name: string): boolean => noteValue(block, name) !== undefined;
+
+/** Returns the output that the page quotes between a block and the next command. */
+function quotesAfter(blocks: readonly Block[], index: number): string {
+  const rest = blocks.slice(index + 1);
+  const end = rest.findIndex(({ language }) => language === 'sh');
+  return (end < 0 ? rest : rest.slice(0, end))
+    .filter((block) => block.language === 'text' && !hasNote(block, 'skip'))
+    .map(({ code }) => code)
+    .join('');
+}
+
+function exitCodeOf(quotes: string): number {
+  if (/^(?:FAIL| *✗) /m.test(quotes)) return 1;
+  return /^UNKNOWN /m.test(quotes) ? 2 : 0;
+}
