@@ -1,4 +1,4 @@
-// Uses the API to compare three averaging rules. See "Run experiments from a program" in docs/getting-started.md.
+// Uses the API to compare three averaging rules. See docs/from-code.md.
 import { run } from 'murmuration/lab';
 
 for (const rule of ['mean', 'midpoint', 'select']) {

@@ -50,7 +50,7 @@ const ownRule = z.strictObject({
     .meta({
       description:
         'The path to a custom rule, relative to the experiment file. This is a JavaScript or TypeScript file with ' +
-        '`export default (values, {n, f, own, heard, neighbours}) => number`. See [protocols.md](protocols.md#averaging-rules).',
+        '`export default (values, {n, f, own, heard, neighbours}) => number`. See [the guide](custom-rules.md#write-an-averaging-rule).',
     }),
   factor: factor.optional(),
 });
