@@ -58,11 +58,15 @@ describe('the experiments that come with the lab', () => {
     }
   });
 
-  it('are all listed in examples/README.md', () => {
+  it('are all listed in examples/README.md, except under their old names', () => {
     const list = readFileSync('examples/README.md', 'utf8');
-    expect(EXAMPLES.filter((file) => !list.includes(file.replace('examples/', '')))).to.deep.equal(
-      [],
+    const unlisted = EXAMPLES.filter(
+      (file) => !list.includes(`(${file.replace('examples/', '')})`),
     );
+    const aliases = EXAMPLES.filter((file) =>
+      /^# Another name for /m.test(readFileSync(file, 'utf8')),
+    );
+    expect(unlisted).to.deep.equal(aliases);
   });
 
   it('survive every --set that their comments suggest, or are refused where they say so', () => {
