@@ -1,67 +1,53 @@
+/** Runs each services page as one program, and compares every `js` block's output with the `text` block below it. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import { blocksOf } from '../../support/documents.ts';
 import { runModule } from '../../support/processes/module-run.ts';
 import { read } from '../../support/repository.ts';
 
-/** Printed after each block, so that what each has printed can be told apart. */
-const CUT = '--- end of block ---';
+/** Printed after each snippet, so that we can split the program's output by snippet. */
+const SEPARATOR = '--- end of snippet ---';
 
-/** A block of code, and what the page says that it prints. */
-interface Block {
+interface Snippet {
+  readonly line: number;
   readonly code: string;
-  readonly printed: string;
+  /** The output that the page quotes. A snippet without a `text` block must print nothing. */
+  readonly output: string;
 }
 
-function blocksOf(document: string): Block[] {
-  const found = read(document).matchAll(/^```js\n([^]*?)^```\n(?:\n```text\n([^]*?)^```\n)?/gm);
-  return [...found].map(([, code = '', printed = '']) => ({ code, printed }));
-}
-
-function flat(text: string): string {
-  return text.replaceAll(/\s+/g, ' ').trim();
-}
-
-/** `…` stands for anything within a line, and how an object is broken into lines is no matter. */
-function matches(printed: string, expected: string): boolean {
-  const escaped = flat(expected).replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`);
-  return new RegExp(`^${escaped.replaceAll('…', '.+?')}$`).test(flat(printed));
-}
-
-/** A block that begins with an import begins a program; those after it continue it. */
-function programsOf(blocks: readonly Block[]): Block[][] {
-  const programs: Block[][] = [];
-  for (const block of blocks) {
-    if (block.code.startsWith('import ')) programs.push([]);
-    programs.at(-1)?.push(block);
-  }
-  return programs;
-}
-
-describe('the page on services', () => {
-  const blocks = blocksOf('docs/services.md');
-  const programs = programsOf(blocks);
-
-  it('has a running example for every topic', () => {
-    expect(blocks.length).to.be.greaterThan(10);
-    expect(matches('a 7 c\n', 'a … c')).to.equal(true);
-    expect(matches('a 7 d\n', 'a … c')).to.equal(false);
+function snippetsOf(page: string): Snippet[] {
+  const blocks = blocksOf(page);
+  return blocks.flatMap(({ language, line, code }, index) => {
+    const next = blocks[index + 1];
+    const output = next?.language === 'text' ? next.code : '';
+    return language === 'js' ? [{ line, code, output }] : [];
   });
+}
 
-  for (const [number, program] of programs.entries()) {
-    it(`prints what it says: program ${number + 1}`, async () => {
-      const text = program.map(({ code }) => `${code}\nconsole.log('${CUT}');\n`).join('');
-      const { code, stdout, stderr } = await runModule(text);
+describe('the services documentation', () => {
+  for (const page of ['docs/services.md', 'docs/services-api.md']) {
+    it(`shows the real output of every snippet in ${page}`, async () => {
+      const snippets = snippetsOf(page);
+      expect(snippets.length).to.be.greaterThan(5);
+
+      const program = snippets.map(({ code }) => `${code}\nconsole.log('${SEPARATOR}');\n`);
+      const { code, stdout, stderr } = await runModule(program.join(''));
       expect({ code, stderr }).to.deep.equal({ code: 0, stderr: '' });
-      const parts = stdout.split(`${CUT}\n`);
-      for (const [index, { code: source, printed }] of program.entries()) {
-        const part = parts[index] ?? '';
-        const told = `${source}\nprinted\n${part}\nand not\n${printed}`;
-        expect(matches(part, printed), told).to.equal(true);
-      }
+
+      const outputs = stdout.split(`${SEPARATOR}\n`);
+      for (const [index, { line, output }] of snippets.entries())
+        expect(outputs[index], `${page}:${line}`).to.equal(output);
     });
   }
 
-  it('has an example in which processes agree, despite a wrong reading and a kill', async () => {
+  it('has an example that calls a service on three nodes', async () => {
+    const { code, stdout, stderr } = await runModule(read('examples/services.mjs'));
+    expect({ code, stderr }).to.deep.equal({ code: 0, stderr: '' });
+    expect(stdout).to.include('errors: {}');
+    expect(stdout.match(/: 3\b/g)).to.have.length(3);
+  });
+
+  it('has an example in which nodes agree despite a bad reading and a crash', async () => {
     const { code, stdout } = await runModule(read('examples/agree.mjs'));
     const lists = [...stdout.matchAll(/\[[^\]]*\]/g)].map(([list]): number[] => JSON.parse(list));
     expect({ code, answers: lists.map((list) => list.length) }).to.deep.equal({
@@ -72,10 +58,5 @@ describe('the page on services', () => {
       expect(Math.max(...values) - Math.min(...values)).to.be.at.most(0.01);
       for (const value of values) expect(value).to.be.within(20.8, 22.2);
     }
-  });
-
-  it('begins with the example', () => {
-    const example = read('examples/services.mjs').replace(/^\/\/.*\n/, '');
-    expect(programs[0]?.map(({ code }) => code)).to.deep.equal([example]);
   });
 });
