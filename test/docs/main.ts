@@ -1,6 +1,6 @@
 /** `npm run docs`: regenerates what is generated: from the schema of the experiment file, and from registries. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { adversariesMarkdown } from './adversaries/docs.ts';
+import { adversariesMarkdown, measurementsMarkdown } from './adversaries/docs.ts';
 import { allRows } from './adversaries/matrix.ts';
 import { apiMarkdown } from './api.ts';
 import { configMarkdown } from './config.ts';
@@ -16,7 +16,8 @@ const THEORY = new URL('theory.md', DOCS);
 
 mkdirSync(IMAGES, { recursive: true });
 writeFileSync(new URL('config.md', DOCS), configMarkdown());
-writeFileSync(new URL('adversaries.md', DOCS), adversariesMarkdown(await allRows()));
+writeFileSync(new URL('adversaries.md', DOCS), adversariesMarkdown());
+writeFileSync(new URL('adversary-measurements.md', DOCS), measurementsMarkdown(await allRows()));
 writeFileSync(new URL('api.md', DOCS), apiMarkdown());
 // Only editors read it.
 writeFileSync(new URL('config.schema.json', DOCS), `${JSON.stringify(editorSchema())}\n`);

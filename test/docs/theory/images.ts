@@ -1,4 +1,4 @@
-/** The images of `docs/theory.md`: guarantees compared, and a simulated run beside what is proven of it. */
+/** The figures in `docs/theory.md`: a comparison of guarantees, and a simulated run with its proven bounds. */
 import { fileURLToPath } from 'node:url';
 import { lowerBoundRatio } from '../../../pkg/algorithms/agreement/bounds/lower-bound.ts';
 import type { AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -34,15 +34,15 @@ function guaranteesSvg(): string {
   const setting: AgreementSetting = { model: 'sync-byzantine', rule: 'select', n, f };
   return curvesSvg(
     {
-      title: `largest spread that ${f} lying nodes of ${n} can leave, from 1`,
-      yLabel: '',
+      title: `Worst-case spread with ${n} nodes, ${f} of them Byzantine`,
+      yLabel: 'Fraction of the initial spread',
     },
     [
       curve('select', setting),
       curve('midpoint', { ...setting, rule: 'midpoint' }),
       curve('sync-gradecast', { model: 'sync-gradecast', rule: 'mean' }),
       {
-        name: 'lower bound',
+        name: 'Lower bound',
         values: rounds.map((round) => toNumber(lowerBoundRatio(setting, round))),
       },
     ],
@@ -51,20 +51,20 @@ function guaranteesSvg(): string {
 
 async function clocksSvg(): Promise<string> {
   const config = loadConfig({ file: fileURLToPath(CLOCKS) });
-  invariant(config.experiment === 'clocks', 'the example is about clocks');
+  invariant(config.experiment === 'clocks', 'The example must be a clocks experiment');
   const run = planRun(config, SEED);
   const { rounds, lowerBoundMs } = reportClocks(run.setup.plan, await recordsOf(run));
   return curvesSvg(
-    { title: 'examples/clocks.yaml', yLabel: 'largest difference of two clocks, ms' },
+    { title: 'Clock skew in examples/clocks.yaml', yLabel: 'Largest difference between clocks (ms)' },
     [
-      { name: 'measured', values: rounds.map(({ skewMs }) => skewMs) },
-      { name: 'proven', values: rounds.map(({ boundMs }) => boundMs) },
-      { name: 'lower bound', values: rounds.map(() => lowerBoundMs) },
+      { name: 'Measured', values: rounds.map(({ skewMs }) => skewMs) },
+      { name: 'Proven bound', values: rounds.map(({ boundMs }) => boundMs) },
+      { name: 'Lower bound', values: rounds.map(() => lowerBoundMs) },
     ],
   );
 }
 
-/** The trace of a simulated run. */
+/** Simulates a run and returns its trace. */
 async function recordsOf(plan: RunPlan): Promise<readonly TraceRecord[]> {
   const records: TraceRecord[] = [];
   await simEngine({ fast: true })(plan, {

@@ -1,10 +1,10 @@
-/** Curves over rounds, on a logarithmic scale. */
+/** Plots values by round on a logarithmic scale. */
 import { figureFile } from '../../../pkg/report/draw/figure.ts';
 import type { Series } from '../../../pkg/report/page.ts';
 
 export interface Curve {
   readonly name: string;
-  /** One value per round, from round 0 on. The scale has no place for 0, so zeros are left out. */
+  /** One value per round, starting at round 0. Zeros are omitted because a logarithmic scale can't show them. */
   readonly values: readonly number[];
 }
 
@@ -18,7 +18,7 @@ export function curvesSvg({ title, yLabel }: Frame, curves: readonly Curve[]): s
     kind: 'lines',
     title,
     caption: '',
-    x: { name: 'round', counted: true },
+    x: { name: 'Round', counted: true },
     y: { name: yLabel, logarithmic: true },
     series: curves.map(({ name, values }, variant): Series => {
       const points = values.map((value, round) => [round, value] as const);

@@ -1,4 +1,4 @@
-/** The parts of `docs/theory.md` that follow from registries and formulas in `pkg`. */
+/** The parts of `docs/theory.md` that are generated from the registries and formulas in `pkg`. */
 import type { Algorithm } from '../../../pkg/algorithms/agreement/models/algorithm.ts';
 import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
 import { provenFactor, roundsToReach } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
@@ -15,9 +15,10 @@ import {
 import { meanOf, quantileOf } from '../../../pkg/algorithms/gossip/theory/distribution.ts';
 import { infectAndDieReach } from '../../../pkg/algorithms/gossip/theory/infect-and-die.ts';
 import { roundsToInformAll } from '../../../pkg/algorithms/gossip/theory/rounds.ts';
+import { capitalize } from '../../../pkg/core/wording.ts';
 import { roundsFormula } from '../../support/rounds-formula.ts';
 
-/** The sections by name, in the order of the page. */
+/** The generated sections by name, in page order. */
 export const SECTIONS: Readonly<Record<string, () => string>> = {
   models: modelsTable,
   algorithms: () => Object.values(ALGORITHMS).map(algorithmText).join('\n\n'),
@@ -26,28 +27,28 @@ export const SECTIONS: Readonly<Record<string, () => string>> = {
   reach: reachTable,
 };
 
-/** Every model tolerates so many faults with so many nodes, so their figures can be compared. */
+/** Every model supports this n and f, so the rows of the table are comparable. */
 const SIZE = { n: 16, f: 3 };
 const THOUSANDTH = fraction(1n, 1000n);
 const ROUNDS_MAX = 10_000;
 
 const FAULTS: Readonly<Record<Algorithm['tolerates'], string>> = {
-  crashes: 'crash',
-  omissions: 'omit messages',
-  lies: 'lie',
+  crashes: 'Crash',
+  omissions: 'Omission',
+  lies: 'Byzantine',
 };
 
 function modelsTable(): string {
   const rules: readonly RuleName[] = ['select', 'mean', 'midpoint'];
   return table(
     [
-      'model',
-      'faulty nodes may',
-      'needs',
+      'Model',
+      'Faults',
+      'Requires',
       ...rules.map((rule) => `\`${rule}\``),
-      'rounds',
-      'at least',
-      'messages',
+      'Rounds',
+      'Lower bound',
+      'Messages',
       '`stop: local`',
     ],
     Object.values(ALGORITHMS).map((algorithm: Algorithm) => {
@@ -69,7 +70,7 @@ function modelsTable(): string {
         enough.length === 0 ? '–' : `${Math.min(...enough)}`,
         isBounded ? `${lowerBoundRounds(setting, ONE, THOUSANDTH)}` : '–',
         algorithm.messagesPerRound(setting).toLocaleString('en'),
-        algorithm.stops.includes('local') ? 'yes' : '–',
+        algorithm.stops.includes('local') ? 'Yes' : 'No',
       ];
     }),
   );
@@ -81,11 +82,12 @@ function factorText(setting: AgreementSetting): string {
 }
 
 function algorithmText({ model, page, source }: Algorithm): string {
-  // The page says this number once, for all algorithms without another one.
+  // The page states the usual message count once, so we only list the exceptions.
   const isUsual = page.messages === 'n (n - 1)';
+  const note = page.messagesNote === undefined ? '' : ` ${capitalize(page.messagesNote)}.`;
   const points = [
     ...page.caveats,
-    ...(isUsual ? [] : [`Messages: ${[page.messages, page.messagesNote].filter(Boolean).join(': ')}.`]),
+    ...(isUsual ? [] : [`Messages per round: ${page.messages}.${note}`]),
     `Source: ${source}.`,
   ];
   return [`### \`${model}\``, '', page.update, '', ...points.map((point) => `- ${point}`)].join(
@@ -95,14 +97,14 @@ function algorithmText({ model, page, source }: Algorithm): string {
 
 function vectorsTable(): string {
   return table(
-    ['rule', 'faulty nodes may', 'needs', 'validity', 'factor', 'rounds'],
+    ['Rule', 'Faults', 'Requires', 'Validity', 'Contraction factor', 'Rounds'],
     VECTOR_RULE_NAMES.map((name) => {
       const rule: VectorRule = VECTOR_RULES[name];
       return [
         `\`${name}\``,
-        rule.tolerates === 'lies' ? 'lie' : 'crash',
+        FAULTS[rule.tolerates],
         vectorCondition(rule),
-        rule.validity,
+        capitalize(rule.validity),
         Math.sqrt(toNumber(rule.factorSquared)).toFixed(3),
         `${vectorRounds({ rule: name, f: 1 }, ONE, THOUSANDTH, ROUNDS_MAX) ?? '–'}`,
       ];
@@ -119,21 +121,25 @@ function vectorCondition({ nodesPerFault, faultsMax }: VectorRule): string {
 function roundsTable(): string {
   const sizes = [10, 100];
   const formulas = {
-    push: 'log2 n + ln n',
-    pull: 'log2 n + log2 ln n',
-    'push-pull': 'log3 n + log2 ln n',
+    push: 'log₂ n + ln n',
+    pull: 'log₂ n + log₂ ln n',
+    'push-pull': 'log₃ n + log₂ ln n',
   } as const;
   return table(
-    ['mode', 'many nodes', ...sizes.map((n) => `n = ${n}: formula, mean, 99 %`)],
-    (['push', 'pull', 'push-pull'] as const).map((mode) => [
-      `\`${mode}\``,
-      formulas[mode],
-      ...sizes.map((n) => {
+    ['Protocol', 'Formula', 'Nodes', 'Formula value', 'Exact mean', '99th percentile'],
+    (['push', 'pull', 'push-pull'] as const).flatMap((mode) =>
+      sizes.map((n) => {
         const exact = roundsToInformAll({ mode, n, loss: 0 });
-        const figures = [roundsFormula(mode, n).toFixed(1), meanOf(exact).toFixed(1)];
-        return [...figures, quantileOf(exact, 0.99)].join(', ');
+        return [
+          `\`${mode}\``,
+          formulas[mode],
+          `${n}`,
+          roundsFormula(mode, n).toFixed(1),
+          meanOf(exact).toFixed(1),
+          `${quantileOf(exact, 0.99)}`,
+        ];
       }),
-    ]),
+    ),
   );
 }
 
@@ -141,19 +147,19 @@ function reachTable(): string {
   const sizes = [10, 100, 1000];
   const more = [0, 1, 3, 5];
   return table(
-    ['fan-out', 'formula', ...sizes.map((n) => `n = ${n}`)],
+    ['Fan-out', 'Limit', ...sizes.map((n) => `${n.toLocaleString('en')} nodes`)],
     more.map((c) => [
       c === 0 ? 'ln n' : `ln n + ${c}`,
       Math.exp(-Math.exp(-c)).toFixed(3),
       ...sizes.map((n) => {
         const fanOut = Math.min(n - 1, Math.ceil(Math.log(n) + c));
-        return `${infectAndDieReach({ n, fanOut, loss: 0 }).all.toFixed(3)} (${fanOut})`;
+        return `${infectAndDieReach({ n, fanOut, loss: 0 }).all.toFixed(3)} (k = ${fanOut})`;
       }),
     ]),
   );
 }
 
-function table(titles: readonly string[], rows: readonly (readonly string[])[]): string {
-  const [head, ...lines] = [titles, ...rows].map((cells) => `| ${cells.join(' | ')} |`);
-  return [head, `|${'---|'.repeat(titles.length)}`, ...lines].join('\n');
+function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
+  const [head, ...lines] = [headings, ...rows].map((cells) => `| ${cells.join(' | ')} |`);
+  return [head, `|${'---|'.repeat(headings.length)}`, ...lines].join('\n');
 }
