@@ -1,4 +1,4 @@
-/** `docs/challenges.md`: each task with the smallest run in which its start fails, as a sentence and a picture. */
+/** Generates the task list in `docs/challenges.md`, with a description and diagram of how each starter file fails. */
 import { loadChallenge, builtInChallengeFolders, starterFileOf, type Challenge } from '../../pkg/challenge/definition.ts';
 import { judgeAttempt, reasonOf } from '../../pkg/challenge/judge.ts';
 import { summarizeFailure } from '../../pkg/challenge/failure-summary.ts';
@@ -6,7 +6,7 @@ import { figureFile } from '../../pkg/report/draw/figure.ts';
 
 const GENERATED = /(<!-- generated[^>]*-->\n).*(<!-- end -->)/s;
 
-/** The page with its generated part replaced, and its pictures, by their paths from the top level. */
+/** Returns the updated page and its diagrams, keyed by their paths in the repository. */
 export async function challengeDocuments(page: string): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>();
   const sections: string[] = [];
@@ -17,11 +17,11 @@ export async function challengeDocuments(page: string): Promise<ReadonlyMap<stri
     const image = `docs/images/challenge-${name}.svg`;
     files.set(image, svg);
     sections.push(
-      `## \`${name}\`: ${title}`,
+      `### \`${name}\`: ${title}`,
       idea,
-      `**Your task** (about ${minutes} minutes): ${task}`,
-      `Where you begin: ${reason}`,
-      `![The messages of that run](${image.replace('docs/', '')})`,
+      `**Your task (about ${minutes} minutes):** ${task}`,
+      `**How the starter fails:** ${reason}`,
+      `![A sequence diagram of a run in which the starter file fails](${image.replace('docs/', '')})`,
     );
   }
   const text = page.replace(GENERATED, (_, begin: string, end: string) => `${begin}\n${sections.join('\n\n')}\n\n${end}`);
@@ -35,5 +35,5 @@ async function firstFailure(challenge: Challenge): Promise<{ reason: string; svg
     const figure = (await story?.page())?.figures.find((each) => each.kind === 'messages');
     if (story !== undefined && figure !== undefined) return { reason: reasonOf(story.finding, program), svg: figureFile(figure) };
   }
-  throw new Error(`the start of ${challenge.name} does not fail`);
+  throw new Error(`The starter file for ${challenge.name} should fail, but it doesn't.`);
 }
