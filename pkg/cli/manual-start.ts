@@ -9,8 +9,8 @@ import { stringOption } from './option-types.ts';
 export function withSecretOption<T>(argv: Argv<T>) {
   return argv.option('secretFile', {
     ...stringOption(
-      "Read the run's shared secret from this file, creating it if needed (default: .murmuration-secret " +
-        'next to the experiment file)',
+      "Read the run's shared secret from this file (default: .murmuration-secret next to the experiment " +
+        'file, created if needed)',
     ),
     alias: 'secret-file',
   });

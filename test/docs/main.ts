@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { adversariesMarkdown, measurementsMarkdown } from './adversaries/docs.ts';
 import { allRows } from './adversaries/matrix.ts';
 import { apiMarkdown } from './api.ts';
+import { cliMarkdown } from './cli.ts';
 import { configMarkdown } from './config.ts';
 import { editorSchema } from './schema.ts';
 import { theoryImages } from './theory/images.ts';
@@ -18,6 +19,7 @@ mkdirSync(IMAGES, { recursive: true });
 writeFileSync(new URL('config.md', DOCS), configMarkdown());
 writeFileSync(new URL('adversaries.md', DOCS), adversariesMarkdown());
 writeFileSync(new URL('adversary-measurements.md', DOCS), measurementsMarkdown(await allRows()));
+writeFileSync(new URL('cli.md', DOCS), cliMarkdown());
 writeFileSync(new URL('api.md', DOCS), apiMarkdown());
 // Only editors read it.
 writeFileSync(new URL('config.schema.json', DOCS), `${JSON.stringify(editorSchema())}\n`);

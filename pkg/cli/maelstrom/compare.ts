@@ -37,7 +37,7 @@ const OPTIONS = {
   'time-limit': { ...TEST_OPTIONS['time-limit'], default: 20 },
   rate: { ...TEST_OPTIONS.rate, default: 100 },
   latency: { ...TEST_OPTIONS.latency, default: 100 },
-  seed: { ...TEST_OPTIONS.seed, default: 1 },
+  seed: { ...TEST_OPTIONS.seed, default: 1, describe: 'Set the random seed' },
   variants: {
     type: 'string',
     default: 'direct,batched',

@@ -124,8 +124,9 @@ export function findField(
 
 /** Splits an option value such as `f=1` into a name and a value. Throws a `UsageError` if it's malformed. */
 export function splitAssignment(option: string, text: string): readonly [string, string] {
+  // A name can contain " = " itself, as in `f = 1, rule = mean=Mean`, so prefer an equals sign without spaces.
   const [, name, value] =
-    /^(.+? = .+?|[^=]+?)=(.*)$/s.exec(text) ?? /^(.+?) = (.*)$/s.exec(text) ?? [];
+    /^(.+?)(?:(?<! )=|=(?! ))(.*)$/s.exec(text) ?? /^(.+? = .+?|.+?) = (.*)$/s.exec(text) ?? [];
   if (name === undefined || value === undefined)
     throw new UsageError(`${option} must have the form NAME=VALUE, but got ${text}.`);
   return [name.trim(), value.trim()];

@@ -200,7 +200,7 @@ export class GuidedTour {
     const dropped = STORY[this.#index]?.dropped ?? 0;
     if (dropped === 0) return;
     this.#sorted.append(
-      element('p', {}, 'Round 1 values, sorted (forged ones are boxed):'),
+      element('p', {}, 'Round 1, sorted (forged values in boxes):'),
       ...WATCHED.map((node) => sortedRow(sortedValues(run, node, dropped))),
     );
   }

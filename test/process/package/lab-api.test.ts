@@ -81,13 +81,4 @@ describe('run, for programs, over TCP', () => {
     expect(await program.end()).to.deep.equal({ code: null, signal: 'SIGINT' });
     expect(readdirSync(temporary)).to.deep.equal([]);
   });
-
-  it('prints what the documentation says', async () => {
-    const example = read('examples/lab.mjs').replace(/^\/\/.*\n/, '');
-    const { code, stdout, stderr } = await runModule(example);
-    expect({ code, stderr }).to.deep.equal({ code: 0, stderr: '' });
-    expect(read('docs/getting-started.md')).to.include(
-      `\`\`\`js\n${example}\`\`\`\n\n\`\`\`text\n${stdout}\`\`\`\n`,
-    );
-  });
 });

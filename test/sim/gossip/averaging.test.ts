@@ -115,6 +115,17 @@ for (const mode of AVERAGING_MODES) {
   });
 }
 
+describe('the average check', () => {
+  it('prints the common value with enough digits for the tolerance', async () => {
+    const nodes = { inputs: [30_212, 30_213, 30_215] };
+    const { checks } = await run(
+      { experiment: 'gossip', nodes, averaging: {} },
+      { engine: 'sim', seed: 1 },
+    );
+    expect(checks.find(({ name }) => name === 'average')?.detail).to.include('30213.33');
+  });
+});
+
 describe('averaging that ends after one cycle', () => {
   for (const protocol of AVERAGING_MODES) {
     it(`suggests more cycles instead of calling the nodes slow: ${protocol}`, async () => {

@@ -37,7 +37,7 @@ function isProgram(path: string): boolean {
 }
 
 /** For `before` hooks: starts the browser, or skips the tests and says so. */
-export async function startBrowser(test: Context): Promise<Browser> {
+export async function startBrowser(test: Pick<Context, 'skip'>): Promise<Browser> {
   const executablePath = browserPath();
   if (executablePath === undefined) {
     const message = 'there is no Chromium on the PATH';

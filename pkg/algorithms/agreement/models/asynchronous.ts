@@ -151,7 +151,7 @@ export const asyncDelphi: Algorithm = {
       'Values can leave the range of honest inputs by up to the spread of those inputs or `rho0`, whichever is larger.',
       'The honest inputs must be at most `delta` apart.',
       "Each round halves the differences between weights, but the values don't necessarily get closer in every round.",
-      "`stop: rounds` runs four more rounds than the authors' implementation. See `pkg/algorithms/agreement/rounds/delphi-grid.ts` for the reason.",
+      "`stop: rounds` runs four more rounds than the authors' implementation, because the error bound that we can prove is up to 15 times as large as theirs.",
     ],
   },
 };

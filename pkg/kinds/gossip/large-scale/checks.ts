@@ -3,6 +3,7 @@
  * theoretical models as the regular checks in `checks/registry.ts`.
  */
 import { deliverySummaryText } from '../../../checkers/accounting.ts';
+import { digitsFor } from '../../../core/digits.ts';
 import { formatRoundedUp, formatShort } from '../../../core/rounding.ts';
 import {
   conclude,
@@ -204,7 +205,7 @@ function checkAverage(history: LargeScaleHistory): Outcome {
   return conclude({
     violations: [
       !(distance <= allowed) &&
-        `A node's final estimate was ${formatShort(distance, 3)} away from the common value ${formatShort(settled)} ${limit}`,
+        `A node's final estimate was ${formatShort(distance, 3)} away from the common value ${formatShort(settled, digitsFor(settled, allowed, 4))} ${limit}`,
     ],
     doubts: [doubt],
     excuse:
@@ -212,7 +213,7 @@ function checkAverage(history: LargeScaleHistory): Outcome {
       (isGuaranteed
         ? undefined
         : 'convergence is only guaranteed with enough cycles and no crashes or lost messages'),
-    confirmed: `All final estimates were within ${formatRoundedUp(distance)} of ${formatShort(settled)} ${limit}.`,
+    confirmed: `All final estimates were within ${formatRoundedUp(distance)} of ${formatShort(settled, digitsFor(settled, allowed, 4))} ${limit}.`,
   });
 }
 

@@ -128,6 +128,18 @@ describe('the labels of a plot', () => {
     expect(() => plot({ label: ['yours=x'] })).to.throw('mean; mine');
   });
 
+  it('can be replaced for a value that consists of several settings', () => {
+    const { plot } = sweepOf({
+      'nodes.count': [7, 9],
+      agreement: [
+        { f: 1, rule: 'mean' },
+        { f: 2, rule: 'midpoint' },
+      ],
+    });
+    const label = ['f = 1, rule = mean=Mean', 'f = 2, rule = midpoint=Midpoint, f = 2'];
+    expect(names(plot({ label }).series)).to.deep.equal(['Mean', 'Midpoint, f = 2']);
+  });
+
   it('stand in several rows where names would overlap', () => {
     const { plot } = sweepOf({ 'agreement.rule': ['mean', 'midpoint', 'select', 'median'] });
     const rowsAt = (width: number): number => {

@@ -1,0 +1,45 @@
+/** The manual's test is only useful if it notices a wrong page. */
+import { writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { Reader } from '../../support/manual/reader.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const block = (language: string, ...lines: string[]): string =>
+  ['```' + language, ...lines, '```', ''].join('\n');
+
+const PRINT = block('sh', 'echo one 1; echo two 2; echo three 3');
+const SAVE = block('js', '// a.mjs', 'console.log(1);');
+
+describe('the reader of the manual', () => {
+  const folder = temporaryFolders();
+
+  for (const [name, problems, ...blocks] of [
+    ['omitted lines', 0, PRINT, block('text', 'one 1', '[...]', 'three 3')],
+    ['lines that are omitted silently', 1, PRINT, block('text', 'one 1', 'three 3')],
+    ['lines in the wrong order', 1, PRINT, block('text', 'three 3', '[...]', 'one 1')],
+    ['part of a line', 1, PRINT, block('text', 'one')],
+    ['a wrong number', 1, PRINT, block('text', 'two 5')],
+    ['a number that varies', 0, PRINT, '<!-- test: numbers vary -->', block('text', 'two 5')],
+    ['an unexpected exit code', 1, block('sh', 'false', 'true')],
+    ['a quoted failure that exits with 0', 1, block('sh', 'echo FAIL x'), block('text', 'FAIL x')],
+    ['an outdated quote from an example', 1, block('yaml', '# config.yaml', 'name: other')],
+    ['a diff that matches nothing', 1, SAVE, block('diff', '-console.log(2);')],
+    [
+      'a diff that changes the output',
+      0,
+      SAVE,
+      block('diff', '-console.log(1);', '+console.log(2);'),
+      block('sh', 'node a.mjs'),
+      block('text', '2'),
+    ],
+  ] as const) {
+    it(`${problems === 0 ? 'accepts' : 'reports'} ${name}`, async () => {
+      const page = join(folder(), 'page.md');
+      writeFileSync(page, blocks.join('\n'));
+      expect(await new Reader(folder()).follow(relative(TOP, page), true)).to.have.length(problems);
+    });
+  }
+});
