@@ -7,6 +7,8 @@ import { fieldWords, valueLabel, type FieldLabels } from './field-labels.ts';
 import { settingLabel, shortFieldName, wholeSettingText } from './table.ts';
 
 export interface PlottedField extends FieldLabels {
+  /** Whether to show a value's label without the setting's name. */
+  readonly omitsPrefix?: boolean;
   readonly path: string;
   /** Returns a short, unique label for this setting's value in a combination. */
   readonly labelOf: (cell: CellReport) => string;
@@ -31,10 +33,13 @@ export function sweptFields(
   return fields.map((field) => {
     const isAmbiguous = fields.some((other) => other !== field && other.name === field.name);
     const own = namesOf(field).flatMap((name) => texts.get(name) ?? []);
+    const areAllNamed = labelsIn(cells, field).every((label) => texts.has(label));
     const [name = isAmbiguous ? field.path : undefined] = own;
     return {
       ...field,
       ...(name !== undefined && { name, symbol: name }),
+      // If the user named every value but not the setting, the legend needs no prefix.
+      ...(name === undefined && areAllNamed && { omitsPrefix: true }),
       labelOf: (cell) => texts.get(field.labelOf(cell)) ?? field.labelOf(cell),
     };
   });
@@ -102,8 +107,9 @@ export function labelsIn(
 
 /** Formats a setting as `n = 5`, `maximum delay = 20 ms`, `attack: extreme`, or just `w-msr`. */
 export function formatSetting(field: PlottedField, label: string): string {
-  const { symbol, unit, speaksForItself } = field;
-  if (!/^-?\d/.test(label)) return speaksForItself === true ? label : `${symbol}: ${label}`;
+  const { symbol, unit, speaksForItself, omitsPrefix } = field;
+  if (!/^-?\d/.test(label))
+    return (speaksForItself ?? omitsPrefix) === true ? label : `${symbol}: ${label}`;
   return `${symbol} = ${label}${unit === undefined ? '' : ` ${unit}`}`;
 }
 

@@ -1,4 +1,5 @@
 /** Describes what a single run or a set of runs exercised. */
+import { SEEN_ANSWER } from '../../core/stored-phrases.ts';
 import { count, formatInteger, joinWords, capitalize, wasOrWere } from '../../core/wording.ts';
 import type { Exercised } from '../../experiment/common-result.ts';
 import { FAULT_KIND_INFO, FAULT_KINDS } from './fault-kinds.ts';
@@ -82,7 +83,7 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
   const rows = [
     ...faults,
     ...Object.entries(seen).map(([name, times]): TestedRow => [
-      name,
+      name === SEEN_ANSWER ? 'At least one response' : name,
       share(times, runCount(totals)),
     ]),
     ...checks,

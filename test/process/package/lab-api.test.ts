@@ -5,8 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { Bench, PATIENCE_MS, until } from '../../support/processes/lab-process.ts';
-import { runModule } from '../../support/processes/module-run.ts';
-import { TOP, read } from '../../support/repository.ts';
+import { TOP } from '../../support/repository.ts';
 
 /** More runs at once than Node lets listen to one event without a warning. */
 const PROGRAM = `
