@@ -18,6 +18,7 @@ import {
   selectCells,
   formatSetting,
   splitAssignment,
+  labelContaining,
   sweptFields,
   type PlottedCurve,
   type PlottedField,
@@ -126,13 +127,19 @@ function parseLabelOptions(
   cells: readonly CellReport[],
 ): ReadonlyMap<string, string> {
   const fields = sweptFields(cells, new Map());
-  const texts = new Map(labels.map((text) => splitAssignment('--label', text)));
-  for (const name of texts.keys()) {
-    if (fields.some((field) => [...namesOf(field), ...labelsIn(cells, field)].includes(name)))
+  const texts = new Map<string, string>();
+  for (const [name, text] of labels.map((label) => splitAssignment('--label', label))) {
+    const isExact = fields.some((field) =>
+      [...namesOf(field), ...labelsIn(cells, field)].includes(name),
+    );
+    const found = isExact ? name : labelContaining(name, cells);
+    if (found !== undefined) {
+      texts.set(found, text);
       continue;
+    }
     const known = fields.map((field) => `\n  ${field.path}: ${labelsIn(cells, field).join('; ')}`);
     throw new UsageError(
-      `--label ${name} doesn't match a swept setting or value. Choose from:${known.join('')}`,
+      `--label ${name} doesn't match exactly one swept setting or value. Choose from:${known.join('')}`,
     );
   }
   for (const [i, field] of sweptFields(cells, texts).entries())
@@ -229,6 +236,7 @@ function measuresOf({ config }: SweepReport): readonly Measure[] {
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   'sent in all': 'sent',
   'messages of the whole run': 'sent',
+  'agreed, ms': 'agreedMs',
   'decided, ms': 'decidedMs',
   'largest error of a decision': 'decisionError',
   'living nodes declared dead': 'falseRemovals',

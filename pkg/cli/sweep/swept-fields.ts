@@ -4,7 +4,7 @@ import { valueAt, isMapping } from '../../experiment/schema/problem.ts';
 import type { CellReport } from '../../lab/sweep/report.ts';
 import { UsageError } from '../command.ts';
 import { fieldWords, valueLabel, type FieldLabels } from './field-labels.ts';
-import { settingLabel, shortFieldName, wholeSettingText } from './table.ts';
+import { settingLabel, shortFieldName, wholeSettingText, withoutShared } from './table.ts';
 
 export interface PlottedField extends FieldLabels {
   /** Whether to show a value's label without the setting's name. */
@@ -68,14 +68,6 @@ function fieldOf(path: string, cells: readonly CellReport[]): PlottedField {
   };
 }
 
-/** Removes the keys that have the same value in every variant of a swept section. */
-function withoutShared(value: unknown, all: readonly unknown[]): unknown {
-  if (!isMapping(value)) return value;
-  const differs = (key: string): boolean =>
-    new Set(all.map((each) => JSON.stringify(valueAt(each, [key])))).size > 1;
-  return Object.fromEntries(Object.entries(value).filter(([key]) => differs(key)));
-}
-
 /** Labels a swept `nodes` section by its node count. Sections with the same count get a letter suffix. */
 function nodesField(cells: readonly CellReport[]): PlottedField {
   const counts = new Map(cells.map((cell) => [nodesKeyOf(cell), nodeCountOf(cell)]));
@@ -111,6 +103,22 @@ export function formatSetting(field: PlottedField, label: string): string {
   if (!/^-?\d/.test(label))
     return (speaksForItself ?? omitsPrefix) === true ? label : `${symbol}: ${label}`;
   return `${symbol} = ${label}${unit === undefined ? '' : ` ${unit}`}`;
+}
+
+/**
+ * Returns the label of the only swept section that contains `word` as a value, such as `w-msr` in `{f: 1, rule: w-msr}`.
+ * A file matches without its folder and extension. Returns undefined if there isn't exactly one such section.
+ */
+export function labelContaining(word: string, cells: readonly CellReport[]): string | undefined {
+  const contains = (value: unknown): boolean =>
+    isMapping(value) ? Object.values(value).some(contains) : valueLabel(value) === word;
+  const labels = sweptFields(cells, new Map()).flatMap((field) =>
+    labelsIn(
+      cells.filter(({ values }) => contains(values[field.path])),
+      field,
+    ),
+  );
+  return labels.length === 1 ? labels[0] : undefined;
 }
 
 /** @throws {UsageError} unless exactly one swept setting has that name. */

@@ -98,7 +98,7 @@ const protocolSchema = z
       .optional()
       .meta({
         description:
-          'A JavaScript or TypeScript file that defines `checks`, `invariants`, `measures`, and `needs`, just as a ' +
+          'A JavaScript or TypeScript file that defines `checks`, `invariants`, `measures`, `sometimes`, and `needs`, just as a ' +
           'protocol file does. You can use this file with either `file` or `program`. Its checks are added to any that `file` defines.',
       }),
     settings: z.json().default({}).meta({

@@ -91,7 +91,7 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
   if (totals.vacuous > 0) {
     rows.push([
       'Vacuous',
-      "runs in which no scheduled fault started, a Byzantine node behaved honestly, or the check selected with --check didn't apply",
+      "runs in which no scheduled fault started, a Byzantine node behaved honestly, no request succeeded, or the check selected with --check didn't apply",
     ]);
   }
   if (unreported > 0) {

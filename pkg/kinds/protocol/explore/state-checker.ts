@@ -234,7 +234,7 @@ function contradictionText(run: ProtocolHistory): string {
     });
   const reason =
     others.length === 0
-      ? 'No request had written that value.'
+      ? 'No request had written that value, apart from any that were rejected.'
       : `This contradicts ${joinWords(others)}.`;
   return `${describe(last)}. ${reason}`;
 }

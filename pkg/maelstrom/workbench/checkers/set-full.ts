@@ -1,6 +1,7 @@
 /**
  * The checker for `broadcast` and `g-set`. It checks that elements stay in the set once they've been added. Source:
- * `jepsen.checker/set-full` 0.3.7, including its quirks.
+ * `jepsen.checker/set-full` 0.3.7, including its quirks, with one exception. Jepsen considers only the last read of the
+ * whole run, so a node that never returns an element can pass. We also require the element in every final read.
  */
 import type { BigJson } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
@@ -35,6 +36,8 @@ interface Element {
   lastAbsent: Op | undefined;
   /** How many reads this record covers, counted in completion order. Every read since has omitted the element. */
   readsProcessed: number;
+  /** Whether a final read omitted the element, even though the element was known to exist before the read started. */
+  isMissingAtEnd?: true;
 }
 
 export function checkSetFull(history: OperationHistory, options: SetFullOptions): CheckResult {
@@ -130,6 +133,12 @@ class SetFullChecker {
     if (invoke === undefined) return;
     for (const value of jsonListOf(op.value)) this.#markPresent(value, invoke, op);
     this.#reads += 1;
+    if (invoke.final === true) {
+      for (const element of this.#elements.values()) {
+        const isKnown = element.known !== undefined && element.known.index < invoke.index;
+        if (isKnown && element.readsProcessed < this.#reads) element.isMissingAtEnd = true;
+      }
+    }
     while ((this.#latest.at(-1)?.invoke.index ?? Infinity) < invoke.index) this.#latest.pop();
     this.#latest.push({ read: this.#reads, invoke });
   }
@@ -155,11 +164,11 @@ class SetFullChecker {
     const lastAbsent = this.#lastAbsent(element);
     const [present, absent] = [lastPresent?.index ?? -1, lastAbsent?.index ?? -1];
     const result = { element, lastAbsent };
+    const isLost =
+      element.isMissingAtEnd ?? (known !== undefined && present < absent && known.index < absent);
+    if (isLost) return { ...result, outcome: 'lost', latencyMs: msBetween(known, lastPresent) };
     if (lastPresent !== undefined && absent < present) {
       return { ...result, outcome: 'stable', latencyMs: msBetween(known, lastAbsent) };
-    }
-    if (known !== undefined && present < absent && known.index < absent) {
-      return { ...result, outcome: 'lost', latencyMs: msBetween(known, lastPresent) };
     }
     return { ...result, outcome: 'never-read', latencyMs: 0 };
   }

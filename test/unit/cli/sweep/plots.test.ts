@@ -62,6 +62,7 @@ describe('the labels of a plot', () => {
   for (const [label, key] of [
     ['sent in all', 'sent'],
     ['messages of the whole run', 'sent'],
+    ['agreed, ms', 'agreedMs'],
     ['decided, ms', 'decidedMs'],
     ['largest error of a decision', 'decisionError'],
     ['living nodes declared dead', 'falseRemovals'],
@@ -138,6 +139,24 @@ describe('the labels of a plot', () => {
     });
     const label = ['f = 1, rule = mean=Mean', 'f = 2, rule = midpoint=Midpoint, f = 2'];
     expect(names(plot({ label }).series)).to.deep.equal(['Mean', 'Midpoint, f = 2']);
+  });
+
+  it('can name a swept section by a value that only that section has', () => {
+    const { plot } = sweepOf({
+      'nodes.count': [7, 9],
+      agreement: [
+        { model: 'async-crash', epsilon: 0.01, f: 1, rule: 'mean' },
+        {
+          model: 'async-crash',
+          epsilon: 0.01,
+          f: 2,
+          rule: { file: './examples/own-rule/mine.mjs' },
+        },
+      ],
+    });
+    expect(names(plot({ label: ['mean=A', 'mine=B'] }).series)).to.deep.equal(['A', 'B']);
+    expect(() => plot({ label: ['async-crash=A'] })).to.throw('exactly one');
+    expect(names(plot().series)[0]).to.equal('agreement: {f: 1, rule: mean}');
   });
 
   it('stand in several rows where names would overlap', () => {

@@ -98,6 +98,20 @@ describe('set-full', () => {
     });
   }
 
+  it('requires an element in every final read, whichever comes last', () => {
+    const lostBy = (...reads: readonly (readonly number[])[]) => {
+      const steps = sequence([
+        [0, 'broadcast', 7],
+        ...reads.map((read, process) => [process, 'read', null, read] as const),
+      ]);
+      const history = historyOf(steps).map((op) =>
+        op.f === 'read' ? { ...op, final: true as const } : op,
+      );
+      return checkSetFull(history, BROADCAST)['lost'];
+    };
+    expect([lostBy([7], []), lostBy([], [7]), lostBy([7], [7])]).to.deep.equal([[7], [7], []]);
+  });
+
   it('quotes the eight stalest, the worst first', () => {
     const adds = sequence(Array.from({ length: 10 }, (_, i) => [0, 'broadcast', i] as const));
     const reads = sequence([
