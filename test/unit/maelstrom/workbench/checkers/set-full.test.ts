@@ -17,6 +17,18 @@ import { setFullByDefinition } from '../../../../support/maelstrom/set-full-by-d
 
 const BROADCAST = { add: 'broadcast' } as const;
 
+/** Returns the lost elements, given the final reads after 7 was broadcast. */
+const lostBy = (...reads: readonly (readonly number[])[]) => {
+  const steps = sequence([
+    [0, 'broadcast', 7],
+    ...reads.map((read, process) => [process, 'read', null, read] as const),
+  ]);
+  const history = historyOf(steps).map((op) =>
+    op.f === 'read' ? { ...op, final: true as const } : op,
+  );
+  return checkSetFull(history, BROADCAST)['lost'];
+};
+
 describe('set-full', () => {
   const cases: readonly {
     readonly name: string;
@@ -99,16 +111,6 @@ describe('set-full', () => {
   }
 
   it('requires an element in every final read, whichever comes last', () => {
-    const lostBy = (...reads: readonly (readonly number[])[]) => {
-      const steps = sequence([
-        [0, 'broadcast', 7],
-        ...reads.map((read, process) => [process, 'read', null, read] as const),
-      ]);
-      const history = historyOf(steps).map((op) =>
-        op.f === 'read' ? { ...op, final: true as const } : op,
-      );
-      return checkSetFull(history, BROADCAST)['lost'];
-    };
     expect([lostBy([7], []), lostBy([], [7]), lostBy([7], [7])]).to.deep.equal([[7], [7], []]);
   });
 
