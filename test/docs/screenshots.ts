@@ -33,7 +33,7 @@ async function capture(
   await page.screenshot({ path: join(TOP, `docs/images/${name}.png`) });
 }
 
-await capture('report', 'run/report.html', [1100, 1020], (page) => page.locator('svg').first().waitFor());
+await capture('report', 'run/report.html', [1100, 1008], (page) => page.locator('svg').first().waitFor());
 await capture('playground', 'play.html', [1180, 850], async (page) => {
   await page.locator('[data-field="faults.liars.nodes more"]').click();
   await page.locator('.outcome.fail').waitFor();

@@ -21,7 +21,7 @@ const code = (name: string): string => readFileSync(join(FOLDER, `${name}.mjs`),
 describe('the verdict of a run', () => {
   for (const [name, verdict, check, ...facts] of [
     ['second-decision', 'fail', 'integrity', 'n1', 0, 60],
-    ['second-answer', 'pass', 'termination', 2, 0],
+    ['second-answer', 'pass', 'termination', 'Both', 0],
     ['other-node', 'pass', 'termination'],
     ['clients-settle', 'pass', 'converged'],
     ['clients-unsent', 'unknown', 'termination', 'master.runMs'],
