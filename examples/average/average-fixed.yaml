@@ -4,6 +4,7 @@
 #
 #   node cmd/murmuration.js explore --config examples/average/average-fixed.yaml
 experiment: protocol
-protocol: { file: ./average-fixed.mjs, forMs: 100 }
+# Over TCP, the run needs enough time for every reply to arrive, even on a busy machine.
+protocol: { file: ./average-fixed.mjs, forMs: 3000 }
 nodes: { inputs: [0, 4, 8] }
 network: { delayMs: { min: 1, max: 20 } }
