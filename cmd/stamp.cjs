@@ -98,6 +98,12 @@ function isUpToDate() {
   return stamp !== '' && stamp === digestOf(scanSources());
 }
 
+/** A quick test for a deleted `node_modules`. Versions aren't compared, because the stamp covers the lock file. */
+function hasDependencies() {
+  const { dependencies } = JSON.parse(readFileSync(join(TOP, 'package.json'), 'utf8'));
+  return Object.keys(dependencies).every((name) => existsSync(join(TOP, 'node_modules', name)));
+}
+
 /**
  * Marks the build as stale. Call this before a build reads any source.
  * @returns {() => void} a function to call after a successful build. It saves the digest taken when the build started.
@@ -113,7 +119,8 @@ function startStamp() {
 }
 
 /**
- * Rebuilds a clone if its build is missing or stale, and exits if that fails. Writes nothing to stdout.
+ * Installs a clone's dependencies if they're missing, and rebuilds it if its build is missing or stale. Exits if that
+ * leaves nothing to run. Writes nothing to stdout.
  * @param {string} file The built file that the caller needs.
  */
 function ensureBuilt(file) {
@@ -122,10 +129,14 @@ function ensureBuilt(file) {
   const update = join(TOP, 'cmd/update.js');
   const isClone = existsSync(update) && existsSync(join(TOP, 'pkg'));
   if (!isClone) return;
-  if (!existsSync(file) || !isUpToDate()) {
+  const isBuilt = existsSync(file) && isUpToDate();
+  if (!isBuilt || !hasDependencies()) {
     const { spawnSync } = require('node:child_process');
     const { status } = spawnSync(process.execPath, [update, file], { stdio: ['ignore', 2, 2] });
-    if (status !== 0) {
+    if (status !== 0 && isBuilt) {
+      // The bundles contain most dependencies, so a clone that was copied to an offline machine is still useful.
+      console.error('Continuing without the dependencies. Built-in algorithms will still run.');
+    } else if (status !== 0) {
       console.error("The build failed, so the command didn't run. Fix the error and try again.");
       process.exit(BUILD_FAILED);
     }
@@ -133,4 +144,4 @@ function ensureBuilt(file) {
   process.env['MURMURATION_BUILT'] = TOP;
 }
 
-module.exports = { ensureBuilt, isUpToDate, startStamp };
+module.exports = { ensureBuilt, hasDependencies, isUpToDate, startStamp };

@@ -1,7 +1,7 @@
 /** Reads the structured graph formats: JSON, GML, GraphML, and GEXF. */
-import { createRequire } from 'node:module';
 import { errorText } from '../../core/errors.ts';
 import { isRecord, isArray } from '../../core/json.ts';
+import { loadDependency } from '../../experiment/dependency.ts';
 import { GraphBuilder, type GraphOptions, type NamedGraph } from './named-graph.ts';
 import type * as sax from 'sax';
 import { DataFileError } from '../tables/readings.ts';
@@ -117,7 +117,7 @@ export function readGml(text: string, options: GraphOptions): NamedGraph {
 
 /** Reads GraphML or GEXF. Both use the same elements for nodes and edges. */
 export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
-  const { parser }: typeof sax = createRequire(import.meta.url)('sax');
+  const { parser } = loadDependency('sax');
   const xml = parser(true);
   const graph = new GraphBuilder();
   const labels = new Map<string, string>();

@@ -50,7 +50,7 @@ describe('a clone with a build', () => {
   before(async () => {
     bench = new Bench();
     mkdirSync(bench.path('bin'));
-    const npm = `#!/bin/sh\necho ran >> ../../installs\nln -s '${TOP}node_modules' node_modules\n`;
+    const npm = `#!/bin/sh\n[ -e ../../offline ] && exit 1\necho ran >> ../../installs\nln -s '${TOP}node_modules' node_modules\n`;
     writeFileSync(bench.path('bin', 'npm'), npm, { mode: 0o755 });
     top = bench.path('built');
     for (const name of SOURCES) cpSync(join(TOP, name), join(top, name), { recursive: true });
@@ -131,6 +131,30 @@ describe('a clone with a build', () => {
     expectTold((await succeeded(start())).stderr, 'npm ci', BUILDING);
     await succeeded(start());
     expect(readFileSync(join(top, 'installs'), 'utf8')).to.equal('ran\n');
+  });
+
+  describe('but without node_modules', () => {
+    const run = (file: string): Command =>
+      start('run', ['--config', join(TOP, file), '--engine', 'sim', '--seed', '1']);
+    const CUSTOM = 'examples/average/average-fixed.yaml';
+    beforeEach(() => rmSync(join(top, 'node_modules')));
+
+    it('installs the dependencies once, and keeps the build', async () => {
+      const { stderr } = await succeeded(run(CUSTOM));
+      expectTold(stderr, 'npm ci');
+      expect(stderr).to.not.include(BUILDING);
+      await succeeded(run(CUSTOM));
+      expect(readFileSync(join(top, 'installs'), 'utf8')).to.equal('ran\n');
+    });
+
+    it('runs built-in algorithms if npm fails, and says what custom protocols need', async () => {
+      writeFileSync(join(top, 'offline'), '');
+      await succeeded(run('config.yaml'));
+      const custom = run(CUSTOM);
+      expect((await custom.end()).code, custom.transcript()).to.equal(2);
+      expectTold(custom.stderr.trim().split('\n').at(-1) ?? '', 'npm ci');
+      expect(custom.stderr, 'no stack').to.not.match(/^\s+at /m);
+    });
   });
 
   it("doesn't reinstall if the user has already installed a changed lock file", async () => {
