@@ -1,7 +1,16 @@
 /** The JSON schema of an experiment file for editors; what stands in several places is written once. */
 import * as z from 'zod';
 import { experimentSchema } from '../../pkg/config/schema.ts';
+import { isRecord } from '../../pkg/core/json.ts';
 
 export function editorSchema(): z.core.JSONSchema.BaseSchema {
-  return z.toJSONSchema(experimentSchema, { io: 'input', target: 'draft-7', reused: 'ref' });
+  const schema = z.toJSONSchema(experimentSchema, { io: 'input', target: 'draft-7', reused: 'ref' });
+  return JSON.parse(JSON.stringify(schema, (_, value) => withoutSiblingsOfRef(value)));
+}
+
+/** Draft 7 ignores everything beside `$ref`, including descriptions, so this moves such a reference into `allOf`. */
+function withoutSiblingsOfRef(value: unknown): unknown {
+  if (!isRecord(value) || !('$ref' in value) || Object.keys(value).length === 1) return value;
+  const { $ref, ...rest } = value;
+  return { ...rest, allOf: [{ $ref }] };
 }

@@ -62,7 +62,7 @@ const junk = fc.oneof(
   fc.constantFrom(null, '', -1, 0, 1e308, 5e-324, [], {}, [[]], '1/0', '1/3', 'n1', 'master', true),
 );
 
-describe('loadConfig, given garbage,', () => {
+describe('loadConfig, given garbage, @slow', () => {
   it('throws nothing but ConfigError for any data', () => {
     fc.assert(fc.property(fc.jsonValue(), (data) => attempt(stringify(data))));
   });

@@ -100,7 +100,7 @@ describe('loadConfig', () => {
       expect(loadConfig({ file: written('bom.yaml', `\uFEFF${SMALL}`) }).name).to.equal('bom');
     });
 
-    it('and says plainly why one cannot be', () => {
+    it('and says plainly why one cannot be @slow', () => {
       expectUnreadable(join(folder, 'none.yaml'), didYouMean('bom.yaml'));
       expectUnreadable(folder);
       expectUnreadable(written('a.yaml', ''), 'experiment', 'nodes');

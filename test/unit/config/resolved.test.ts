@@ -80,7 +80,7 @@ describe('toYaml', () => {
     expect(yaml).to.contain('plan: []').and.not.contain('probability');
   });
 
-  it('keeps every bit of every double, and every fraction', () => {
+  it('keeps every bit of every double, and every fraction @slow', () => {
     const config = load(DRAWN_INPUTS);
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
     const fraction = fc.tuple(fc.bigInt(), fc.bigInt({ min: 1n })).map(([n, d]) => `${n}/${d}`);

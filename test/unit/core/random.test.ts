@@ -52,7 +52,7 @@ describe('Random', () => {
     for (const count of counts) expect(count).to.be.within(9444, 10556);
   });
 
-  it('draws floats in [0, 1) with the mean of a uniform distribution', () => {
+  it('draws floats in [0, 1) with the mean of a uniform distribution @slow', () => {
     const random = Random.fromSeed(4);
     let sum = 0;
     for (let i = 0; i < 100_000; i++) {

@@ -91,7 +91,7 @@ describe('every valid experiment with a schedule', () => {
     });
   });
 
-  it('resolves to an experiment that plans the same run', () => {
+  it('resolves to an experiment that plans the same run @slow', () => {
     forValid(50, (config, seed) => {
       const plan = planRun(config, seed);
       const drawn = drawsOf(plan);

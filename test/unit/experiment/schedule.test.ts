@@ -102,7 +102,7 @@ describe('resolveSchedule', () => {
     expect(ones.size, 'every node has its turn').to.equal(7);
   });
 
-  it('draws for each entry by itself: others shift nothing', () => {
+  it('draws for each entry by itself: others shift nothing @slow', () => {
     for (const seed of SEEDS) {
       const [, wanted] = chosen({ schedule: [pause('one'), pause('minority')] }, seed);
       expect(chosen({ schedule: [pause(5), pause('minority')] }, seed)[1]).to.deep.equal(wanted);

@@ -4,7 +4,7 @@ import { drawProtocolExperiment } from '../../random/protocols/draw.ts';
 import { tryRun } from '../../random/protocols/try.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('a drawn experiment with a protocol', () => {
+describe('a drawn experiment with a protocol @slow', () => {
   const folder = temporaryFolders();
 
   for (let seed = 1; seed <= 6; seed++) {

@@ -65,7 +65,7 @@ describe('Mesh, when both sides dial', () => {
     }
   });
 
-  it('loses and doubles nothing when what both say lags and is cut anywhere', async () => {
+  it('loses and doubles nothing when what both say lags and is cut anywhere @slow', async () => {
     let cuts = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const random = Random.fromSeed(seed);

@@ -60,7 +60,7 @@ describe('a node behind an unreliable connection', () => {
     return relay;
   }
 
-  it('completes a call although seven connections in a row are reset', async () => {
+  it('completes a call although seven connections in a row are reset @slow', async () => {
     const [far, here] = [await start(), await start()];
     const relay = await relayTo(far.port);
     const work = (done: (error: null, value: string) => void): void => {

@@ -193,7 +193,7 @@ describe('TcpNode', () => {
       });
     }
 
-    it('is one member of each group', async () => {
+    it('is one member of each group @slow', async () => {
       const events = new EventEmitter();
       const to = await listening({ membership: true });
       const from = await listening({ membership: true, onMember: () => events.emit('news') });

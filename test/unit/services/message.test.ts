@@ -64,7 +64,7 @@ describe('a message of the services', () => {
     }
   });
 
-  it('is refused when it is no text of JSON, and however deep that is', () => {
+  it('is refused when it is no text of JSON, and however deep that is @slow', () => {
     const deep = '['.repeat(1_000_000) + ']'.repeat(1_000_000);
     for (const bad of [undefined, 7, '', '{', 'null', '[]', deep, `{"kind":${deep}}`]) {
       expect(() => readServiceMessage(bad)).to.throw();

@@ -23,7 +23,7 @@ function apply(all: any[], { target, key, source, leaf: value, kind }: any): voi
 }
 
 describe('StateRecorder', () => {
-  it('gives the same record as a new recorder after any series of changes', () => {
+  it('gives the same record as a new recorder after any series of changes @slow', () => {
     fc.assert(
       fc.property(fc.array(edit, { maxLength: 30, size: 'max' }), (edits) => {
         const [state, recorder] = [containers(), new StateRecorder()];

@@ -19,7 +19,7 @@ import { judgeAgreement } from '../../../support/judge-agreement.ts';
 const traffic = (plan: AgreementPlan, records: readonly TraceRecord[]) =>
   trafficOf(AgreementHistory.of(plan, records)).totals;
 
-describe('runs with a future round always under way', () => {
+describe('runs with a future round always under way @slow', () => {
   // The program this one descends from hung in 86 % of such runs, and in all with 8 or 16 nodes.
   for (const [n, f] of [
     [4, 1],
@@ -215,7 +215,7 @@ describe('the worst adversary', () => {
   });
 });
 
-describe('local estimates', () => {
+describe('local estimates @slow', () => {
   // One node is far off. Whoever hears it must not carry its value where others do not expect it; in
   // the Byzantine model a liar's random claims help that value through a trim that is too small.
   for (const model of ['async-crash', 'async-byzantine'] as const) {

@@ -29,7 +29,7 @@ describe('propagation', () => {
     expect(propagationRounds(oneWay(9), 0)).to.equal(4);
   });
 
-  it('is what the definition says, tried on every split', () => {
+  it('is what the definition says, tried on every split @slow', () => {
     let compared = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const spec: TopologySpec = { kind: 'erdos-renyi', probability: 0.75, seed };

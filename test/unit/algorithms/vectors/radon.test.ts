@@ -52,7 +52,7 @@ describe('safePoints', () => {
     expect(safePoints([ints(0, 0), ints(1, 1), ints(2, 2)])).to.deep.equal([]);
   });
 
-  it('are the same in any order, each once, and each of them is safe', () => {
+  it('are the same in any order, each once, and each of them is safe @slow', () => {
     fc.assert(
       fc.property(pointsOf(4), (points) => {
         const found = safePoints(points);
@@ -79,7 +79,7 @@ describe('safePoints', () => {
 });
 
 describe('rules that tolerate lies', () => {
-  it('safe-area stays in the hull of the honest points, trimmed-midpoint in their box', () => {
+  it('safe-area stays in the hull of the honest points, trimmed-midpoint in their box @slow', () => {
     fc.assert(
       fc.property(pointsOf(4), fc.integer({ min: -999, max: 999 }), ([own = [], ...rest], lie) => {
         const honest = [own, ...rest];

@@ -53,7 +53,7 @@ describe('a matrix', () => {
     expectRejected(() => numbersIn('0.5,0.1,0.4\n0.2,,0.4\n0.3,0.1,0.6\n', 'weights'), 2);
   });
 
-  it('is rejected in one sentence if it is a long list of pairs', () => {
+  it('is rejected in one sentence if it is a long list of pairs @slow', () => {
     const pairs = Array.from({ length: 400 * 400 }, (_, i) => `h${i % 400},h${i >> 8},25\n`);
     expectRejected(() => numbersIn(`from,to,ms\n${pairs.join('')}`, 'delays'), 160_000, 'square');
   });

@@ -44,7 +44,7 @@ const TRIALS: Readonly<Record<string, (seed: number) => Trial>> = {
   },
 };
 
-describe('a generated data file', () => {
+describe('a generated data file @slow', () => {
   for (const [use, trialOf] of Object.entries(TRIALS)) {
     it(`is never misread as ${use}, and is usually accepted if it's intact`, () => {
       const misread: string[] = [];

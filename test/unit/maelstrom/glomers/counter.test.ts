@@ -10,7 +10,7 @@ function additions({ history }: ReturnType<typeof runGlomer>): number {
   return history.filter(({ type, f }) => type === 'ok' && f === 'add').length;
 }
 
-describe('counters by gossip', () => {
+describe('counters by gossip @slow', () => {
   for (const workload of ['pn-counter', 'g-counter']) {
     for (const fault of FAULTS) {
       it(`${workload} ends with the sum, with ${fault}`, () => {

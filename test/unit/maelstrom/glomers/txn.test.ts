@@ -15,7 +15,7 @@ const tell = (from: string, sent: readonly Sent[], to: LoneNode): void => {
   for (const { body } of sent) to.hear(from, body);
 };
 
-describe('transactions over registers', () => {
+describe('transactions over registers @slow', () => {
   const faults: readonly FaultName[] = ['partition', 'one-way', 'loss', 'duplicate'];
   for (const fault of faults) {
     it(`keep read committed and are totally available, with ${fault}`, () => {

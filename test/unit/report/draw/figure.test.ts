@@ -69,7 +69,7 @@ const axis = fc.constantFrom<Axis>({ name: 'value' }, { name: 'value', logarithm
 describe('curves', () => {
   const figure = exampleFigure('lines');
 
-  it('can be drawn whatever their values are', () => {
+  it('can be drawn whatever their values are @slow', () => {
     fc.assert(
       fc.property(fc.array(points, { maxLength: 4 }), axis, axis, (all, x, y) => {
         const series = all.map((own, variant): Series => {

@@ -11,7 +11,7 @@ function crashCounterOf(text: string): Control | undefined {
   return controlsOf(playgroundConfigOf(text)).find(({ counts }) => counts === 'crash');
 }
 
-describe('the playground', () => {
+describe('the playground @slow', () => {
   for (const { name, text } of STARTERS) {
     it(`begins with experiments that end as they say: ${name}`, async () => {
       const { result } = await simulate(text);

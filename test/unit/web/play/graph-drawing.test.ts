@@ -33,7 +33,7 @@ describe('the picture of a graph', () => {
     expect([...nodesAt(100, 'stopped'), ...nodesAt(100, 'crashed')]).to.deep.equal([]);
   });
 
-  it('shows that nodes of a line decide far below and far above the mean', async () => {
+  it('shows that nodes of a line decide far below and far above the mean @slow', async () => {
     const { graph, stage, nodesAt } = await simulateGraph(LINE);
     expect(graph.inputs).to.deep.equal({ low: 1, mean: 13, high: 25 });
     const decided = nodesAt(stage.endMs, 'decided');

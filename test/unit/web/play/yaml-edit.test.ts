@@ -54,7 +54,7 @@ describe('setYamlValue', () => {
     expect(text).to.include('# built for so many');
   });
 
-  it('says what was asked for, wherever a value stands', () => {
+  it('says what was asked for, wherever a value stands @slow', () => {
     for (const { text } of STARTERS) {
       for (const path of [['seed'], ['nodes', 'count'], ['faults', 'liars'], ['network', 'loss']]) {
         for (const value of [7, { a: [1, 'two'] }, undefined]) {

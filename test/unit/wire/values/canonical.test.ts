@@ -84,7 +84,7 @@ describe('the canonical text', () => {
     expect(canonicalText(deserialize(serialize(tied())))).to.equal(canonicalText(tied()));
   });
 
-  it('refuses what has no text, and what would have a huge one', () => {
+  it('refuses what has no text, and what would have a huge one @slow', () => {
     let deep: unknown = 1;
     for (let level = 0; level < 10_000; level++) deep = [deep];
     let doubling: unknown = 'ha';
@@ -95,7 +95,7 @@ describe('the canonical text', () => {
     expect(codeOf(() => canonicalText({ f: () => 1 }))).to.equal('ERR_CODE_REFUSED');
   });
 
-  it('survives a journey, and tells apart what deepStrictEqual does', () => {
+  it('survives a journey, and tells apart what deepStrictEqual does @slow', () => {
     const anything = fc.anything({
       values: [fc.nat(2), fc.constantFrom('a', '$', null, undefined, -0, 1n)],
       key: fc.constantFrom('a', 'b', '$'),

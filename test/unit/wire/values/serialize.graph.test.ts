@@ -64,7 +64,7 @@ describe('values that are graphs', () => {
     }
   });
 
-  it('may be 10,000 levels deep', () => {
+  it('may be 10,000 levels deep @slow', () => {
     // Node takes its time over the stacks of errors.
     const wrappers: [number, (inner: unknown) => unknown][] = [
       [10_000, (inner) => [inner]],

@@ -239,7 +239,7 @@ describe('values', () => {
     withNullPrototype: true,
   });
 
-  it('survive text and frames, whatever they are', () => {
+  it('survive text and frames, whatever they are @slow', () => {
     fc.assert(fc.property(anything, survives), { numRuns: 1000 });
   });
 });

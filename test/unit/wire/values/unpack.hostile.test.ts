@@ -103,7 +103,7 @@ describe('values from hostile hands', () => {
     }
   });
 
-  it('overflow no stack', () => {
+  it('overflow no stack @slow', () => {
     for (const text of [
       nest('[', ']'),
       nest('{"a":', '}'),
@@ -160,7 +160,7 @@ describe('values from hostile hands', () => {
   }));
   const table = fc.record({ $: fc.constant('graph'), v: fc.array(tree, { minLength: 1 }) });
 
-  it('throw nothing but a LabError, and what they give can be packed again', () => {
+  it('throw nothing but a LabError, and what they give can be packed again @slow', () => {
     let accepted = 0;
     const property = fc.property(fc.oneof(tree, table), (input) => {
       const text = JSON.stringify(input);

@@ -37,7 +37,7 @@ describe('the pace on a graph', () => {
     expect(provenGraphRate({ ...plan, rule: 'iabc' })).to.equal(undefined);
   });
 
-  it('gives the smallest number of blocks that is enough, or none', () => {
+  it('gives the smallest number of blocks that is enough, or none @slow', () => {
     const cases = fc.record({
       rounds: fc.integer({ min: 1, max: 4 }),
       factor: fc.constantFrom(fraction(1n, 2n), fraction(7n, 8n), fraction(99n, 100n)),

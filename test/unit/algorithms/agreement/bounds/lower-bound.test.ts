@@ -39,7 +39,7 @@ describe('lowerBoundRatio', () => {
     expect(lowerBoundRatio(setting('async-crash', 7, 0), 1)).to.equal(ZERO);
   });
 
-  it('is never above what an algorithm of the lab is proven to reach', () => {
+  it('is never above what an algorithm of the lab is proven to reach @slow', () => {
     let compared = 0;
     for (const model of MODELS) {
       for (let n = 2; n <= 16; n++) {

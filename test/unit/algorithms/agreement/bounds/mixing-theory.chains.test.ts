@@ -15,7 +15,7 @@ function chain(n: number, weights: readonly number[]): Float64Array[] {
   });
 }
 
-describe('the convergence rate of a chain', () => {
+describe('the convergence rate of a chain @slow', () => {
   it('is the weight of the diagonal if the chain is one-way', () => {
     const matrix = chain(60, [1, 1, 0]);
     expect(convergenceRate(matrix, influenceOf(matrix))).to.be.closeTo(0.5, 1e-6);

@@ -35,7 +35,7 @@ const KNOWN: readonly (readonly [AveragingProtocol, TopologySpec, number, number
 
 describe('expectedShares', () => {
   for (const [protocol, spec, n, ten, thirty] of KNOWN) {
-    it(`of ${protocol} on ${spec.kind} with ${n} nodes are as known, whatever the order of turns`, () => {
+    it(`of ${protocol} on ${spec.kind} with ${n} nodes are as known, whatever the order of turns @slow`, () => {
       for (const seed of [1, 2, 3]) {
         const found = shares(protocol, spec, n, seed);
         // Turns at random times differ more than those of an order.
@@ -46,7 +46,7 @@ describe('expectedShares', () => {
     });
   }
 
-  it('fall by the known factor where all speak to all', () => {
+  it('fall by the known factor where all speak to all @slow', () => {
     for (const protocol of ['push-sum', 'push-pull'] as const) {
       const found = shares(protocol, { kind: 'complete' }, tries(80, 150));
       const factor = ((found[20] ?? 0) / (found[5] ?? 1)) ** (1 / 15);
@@ -69,7 +69,7 @@ describe('expectedShares', () => {
     expect(slope).to.be.above(20 * waves);
   });
 
-  it('are given up where they would take too long', () => {
+  it('are given up where they would take too long @slow', () => {
     const graph = buildTopology({ kind: 'line' }, 1000);
     const found = expectedShares({
       protocol: 'push-sum',

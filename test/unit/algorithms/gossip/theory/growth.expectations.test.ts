@@ -9,7 +9,7 @@ import {
 import { infectAndDieReach } from '../../../../../pkg/algorithms/gossip/theory/infect-and-die.ts';
 import { roundsToInformAll } from '../../../../../pkg/algorithms/gossip/theory/rounds.ts';
 
-describe('the expectation for a large network', () => {
+describe('the expectation for a large network @slow', () => {
   for (const [fanOut, loss] of [
     [2, 0.3],
     [3, 0.5],

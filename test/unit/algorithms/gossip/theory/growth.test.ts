@@ -28,7 +28,7 @@ describe('the growth of a rumor, step by step', () => {
     }
   });
 
-  it('takes as many rounds as the exact theory says, to less than one', () => {
+  it('takes as many rounds as the exact theory says, to less than one @slow', () => {
     for (const mode of ['push', 'pull', 'push-pull'] as const) {
       for (const loss of [0, 0.2]) {
         const exact = meanOf(roundsToInformAll({ mode, n: 300, loss }));

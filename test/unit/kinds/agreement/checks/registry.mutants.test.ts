@@ -109,7 +109,7 @@ const CASES: readonly MutantCase[] = [
 
 const SEEDS = 12;
 
-describe('a mutant among honest nodes', () => {
+describe('a mutant among honest nodes @slow', () => {
   for (const { name, mutant, plan, strategy, caughtBy } of CASES) {
     it(`that ${name} is caught by ${caughtBy.join(', ')}`, () => {
       const failed = new Set<string>();

@@ -16,7 +16,7 @@ const cost = (variant: string): number =>
     latency: { mean: 0, distribution: 'constant' },
   }).messagesPerOp;
 
-describe('logs', () => {
+describe('logs @slow', () => {
   for (const variant of ['single', 'multi', 'efficient']) {
     it(`${variant}: lose nothing, and offsets rise`, () => {
       for (const seed of [1, 2]) {

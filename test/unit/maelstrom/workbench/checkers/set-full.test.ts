@@ -153,7 +153,7 @@ describe('set-full', () => {
     );
   });
 
-  it('is not slowed down by what reads lack: 10,000 elements, 10,000 reads', () => {
+  it('is not slowed down by what reads lack: 10,000 elements, 10,000 reads @slow', () => {
     const steps: Step[] = [];
     for (let i = 0; i < 10_000; i += 1) {
       const seen = i % 25 === 0 ? Math.min(i + 1, 2000) : 1;

@@ -27,7 +27,7 @@ function refusing(errorFor: (body: Body, request: number) => number | undefined)
     });
 }
 
-describe('a client of logs', () => {
+describe('a client of logs @slow', () => {
   it('counts a definite error as a failure, and goes on', () => {
     const { results, session } = simulate(
       refusing(() => 10),
