@@ -92,8 +92,8 @@ const usualMillion = (): number => lab([MILLION]).seconds;
 export const simulations: readonly Benchmark[] = [
   besideSimPy('a sweep of agreement', 1, 'sweep-agreement.yaml', 'agree 50 200'),
   besideSimPy('agreement, 300 nodes', 1.2, 'agreement.yaml', 'agree 300'),
-  besideSimPy('a sweep of rumors', 2, 'sweep-rumor.yaml', 'rumor 50 1000'),
-  besideSimPy('a sweep of averaging', 3, 'sweep-average.yaml', 'average 50 100'),
+  besideSimPy('a sweep of rumors', 1.4, 'sweep-rumor.yaml', 'rumor 50 1000'),
+  besideSimPy('a sweep of averaging', 1.3, 'sweep-average.yaml', 'average 50 300'),
   pair(
     'settings: a regular graph',
     1.5,

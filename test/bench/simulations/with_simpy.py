@@ -9,7 +9,7 @@ import sys
 import networkx
 import simpy
 
-DEGREE, CYCLES, F, ROUNDS = 20, 20, 3, 3
+DEGREE, TOLERANCE, F, ROUNDS = 20, 1e-6, 3, 3
 
 
 def neighbours(n):
@@ -39,11 +39,13 @@ def average(n):
             send(env, 0, offer, random.choice(near[i]), i, values[i])
             yield env.timeout(1 - wait)
 
-    first = statistics.pvariance(values)
+    first, mean, allowed = statistics.pvariance(values), sum(values) / n, TOLERANCE * (max(values) - min(values))
     for i in range(n):
         env.process(node(i))
-    env.run(CYCLES)
-    return (statistics.pvariance(values) / first) ** (1 / CYCLES)
+    # Murmuration's stopping rule: after a cycle, every estimate is within the tolerance of the mean.
+    while max(abs(value - mean) for value in values) > allowed:
+        env.run(env.now + 1)
+    return (statistics.pvariance(values) / first) ** (1 / env.now)
 
 
 def rumor(n):
