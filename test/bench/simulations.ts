@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { TOP } from '../support/repository.ts';
 import { measureLab } from './baselines.ts';
-import { alternate, comparison, type Benchmark } from './measure.ts';
+import { alternate, comparison, median, type Benchmark } from './measure.ts';
 
 const FOLDER = 'test/bench/simulations';
-const PAIRS = 3;
+const PAIRS = 5;
 
 /** Runs a script, and then prints its processor time. */
 const TIMED = `import runpy, sys, time
@@ -76,6 +76,20 @@ function besideSimPy(what: string, atMost: number, file: string, work: string): 
   };
 }
 
+/** Measures how long a user waits for a sweep, which uses every core by default. */
+function waitFor(what: string, file: string): Benchmark {
+  const name = `elapsed time: ${what}`;
+  const once = (): number => {
+    const start = performance.now();
+    measureLab(['cmd/run.js', '--config', `${FOLDER}/${file}`]);
+    return (performance.now() - start) / 1000;
+  };
+  return {
+    name,
+    run: async () => [{ name, ours: show(median(Array.from({ length: PAIRS }, once))) }],
+  };
+}
+
 const averaging = (
   nodes: number,
   topology = `erdos-renyi, probability: ${20 / nodes}`,
@@ -94,6 +108,9 @@ export const simulations: readonly Benchmark[] = [
   besideSimPy('agreement, 300 nodes', 1.2, 'agreement.yaml', 'agree 300'),
   besideSimPy('a sweep of rumors', 1.4, 'sweep-rumor.yaml', 'rumor 50 1000'),
   besideSimPy('a sweep of averaging', 1.3, 'sweep-average.yaml', 'average 50 300'),
+  waitFor('a sweep of agreement', 'sweep-agreement.yaml'),
+  waitFor('a sweep of rumors', 'sweep-rumor.yaml'),
+  waitFor('a sweep of averaging', 'sweep-average.yaml'),
   pair(
     'settings: a regular graph',
     1.5,

@@ -8,6 +8,11 @@ describe('node ids', () => {
     expect(ids.toSorted(compareNodeIds)).to.deep.equal(['a', 'master', 'n', 'n1', 'n2', 'n10']);
   });
 
+  it('compare by their last 15 digits at most', () => {
+    const ids = [`n2${'0'.repeat(15)}`, `n1${'9'.repeat(15)}`, `n${'9'.repeat(15)}`, 'n1a'];
+    expect(ids.map(nodeId).toSorted(compareNodeIds)).to.deep.equal([2, 1, 3, 0].map((i) => ids[i]));
+  });
+
   it('accept names and refuse everything else', () => {
     for (const good of ['n1', 'A', 'node-7_b']) expect(isNodeId(good), good).to.equal(true);
     for (const bad of ['', '1n', 'a b', 'n/1', 'x'.repeat(33), 7, null]) {

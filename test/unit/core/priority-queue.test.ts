@@ -6,17 +6,20 @@ import { PriorityQueue } from '../../../pkg/core/priority-queue.ts';
 describe('a priority queue', () => {
   it('gives what it was given, by number and then by arrival', () => {
     fc.assert(
-      fc.property(fc.array(fc.integer({ min: 0, max: 9 })), (numbers) => {
-        const queue = new PriorityQueue<readonly [number, number]>();
-        for (const [i, at] of numbers.entries()) queue.push(at, [at, i]);
-        const taken = numbers.map(() => queue.pop());
-        const expected = numbers
-          .map((at, i) => [at, i] as const)
-          .toSorted(([a, i], [b, j]) => a - b || i - j);
-        expect(taken).to.deep.equal(expected);
-        expect(queue.pop()).to.equal(undefined);
-        expect(queue.nextAt).to.equal(Infinity);
-      }),
+      fc.property(
+        fc.array(fc.oneof(fc.nat(9), fc.nat(999)), { maxLength: 200, size: 'max' }),
+        (numbers) => {
+          const queue = new PriorityQueue<readonly [number, number]>();
+          for (const [i, at] of numbers.entries()) queue.push(at, [at, i]);
+          const taken = numbers.map(() => queue.pop());
+          const expected = numbers
+            .map((at, i) => [at, i] as const)
+            .toSorted(([a, i], [b, j]) => a - b || i - j);
+          expect(taken).to.deep.equal(expected);
+          expect(queue.pop()).to.equal(undefined);
+          expect(queue.nextAt).to.equal(Infinity);
+        },
+      ),
     );
   });
 });
