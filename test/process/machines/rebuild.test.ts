@@ -44,6 +44,9 @@ describe('a clone with a build', () => {
     utimesSync(file, 1000, 1000);
   }
 
+  const run = (file: string): Command =>
+    start('run', ['--config', join(TOP, file), '--engine', 'sim', '--seed', '1']);
+
   const isBundling = (): boolean =>
     readdirSync(join(top, 'dist')).some((name) => /^lib\.\d+$/.test(name));
 
@@ -134,8 +137,6 @@ describe('a clone with a build', () => {
   });
 
   describe('but without node_modules', () => {
-    const run = (file: string): Command =>
-      start('run', ['--config', join(TOP, file), '--engine', 'sim', '--seed', '1']);
     const CUSTOM = 'examples/average/average-fixed.yaml';
     beforeEach(() => rmSync(join(top, 'node_modules')));
 
