@@ -101,6 +101,7 @@ describe('loadConfig', () => {
     });
 
     it('and says plainly why one cannot be @slow', () => {
+      written('bom.yaml', SMALL);
       expectUnreadable(join(folder, 'none.yaml'), didYouMean('bom.yaml'));
       expectUnreadable(folder);
       expectUnreadable(written('a.yaml', ''), 'experiment', 'nodes');
