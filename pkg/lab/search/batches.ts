@@ -42,9 +42,12 @@ export class BatchQueue<J> {
   readonly #jobs: Iterator<J>;
   /** The jobs from batches that were cut short. They may all be slow, so they're handed out one at a time. */
   readonly #returned: J[] = [];
+  readonly #endsBatch: (job: J) => boolean;
   #size = 1;
 
-  constructor(jobs: Iterator<J>) {
+  /** @param endsBatch Whether a job's result can make the later jobs unnecessary. */
+  constructor(jobs: Iterator<J>, endsBatch: (job: J) => boolean = () => false) {
+    this.#endsBatch = endsBatch;
     this.#jobs = jobs;
   }
 
@@ -56,6 +59,7 @@ export class BatchQueue<J> {
       const next = this.#jobs.next();
       if (next.done === true) break;
       batch.push(next.value);
+      if (this.#endsBatch(next.value)) break;
     }
     return batch;
   }
