@@ -2,6 +2,8 @@
 
 /** Text that differs between two runs of the same command: folder timestamps, ports, and elapsed seconds. */
 const UNSTABLE = /\d{8}-\d{6}|(?<=127\.0\.0\.1:)\d+|\d[\d.]*(?= s\b)/g;
+/** A progress line, which only a slow machine prints in the middle of a passage. */
+const PROGRESS = /: run \d+ of \d+$/;
 const NUMBER = / *-?\d[\d.,]*(?:e[+-]?\d+)? */g;
 
 /**
@@ -15,7 +17,7 @@ export function missingLine(
 ): string | undefined {
   const normalize = (line: string): string =>
     line.trimEnd().replaceAll(numbersVary ? NUMBER : UNSTABLE, '#');
-  const actual = output.split('\n').map(normalize);
+  const actual = output.split('\n').filter((line) => !PROGRESS.test(line)).map(normalize);
   let next = 0;
   for (const passage of quote.split(/^ *\[\.\.\.\]\n/m).filter((text) => text !== '')) {
     const lines = passage.replace(/\n$/, '').split('\n');
