@@ -11,6 +11,7 @@ import type { NodeServices } from '../services/node-services.ts';
 import {
   PEER_CLOSED,
   PEER_LOST,
+  PEER_REPLACING,
   PEER_RESUMED,
   PEER_STALLED,
   MESSAGE_TOO_BIG,
@@ -30,7 +31,7 @@ interface PeerTableOptions {
   /** Whether any call to the peer is waiting for a response. */
   readonly isAwaited: (peer: NodeId) => boolean;
   /** Sends a command to the services. */
-  readonly command: Host<ServiceMessage>['command'];
+  readonly notify: Host<ServiceMessage>['notify'];
   /** Notifies the services that two IDs refer to the same node. */
   readonly merge: NodeServices['mergePeers'];
 }
@@ -39,8 +40,8 @@ export class PeerTable {
   readonly transport = new ServiceTransport({
     refused: (to, body, error) => this.#messageTooBig(to, body, error),
     stalled: (peer) =>
-      this.#options.command(PEER_STALLED, { peer, roomBytes: this.#options.queueBytesMax }),
-    resumed: (peer) => this.#options.command(PEER_RESUMED, { peer }),
+      this.#options.notify(PEER_STALLED, { peer, roomBytes: this.#options.queueBytesMax }),
+    resumed: (peer) => this.#options.notify(PEER_RESUMED, { peer }),
   });
   readonly #options: PeerTableOptions;
   /** The address that the mesh dials for each known node. */
@@ -78,7 +79,7 @@ export class PeerTable {
     this.#dialled.delete(id);
     this.#outages.end(id);
     this.transport.forget(id);
-    this.#options.command(PEER_LOST, { peer: id, why: reason });
+    this.#options.notify(PEER_LOST, { peer: id, why: reason });
   }
 
   /** Returns the event handlers to pass to the mesh. */
@@ -93,7 +94,7 @@ export class PeerTable {
       peerDown: (id, error) => {
         this.#outages.connectionLost(id);
         this.#queueCalls(id);
-        this.#options.command(PEER_CLOSED, { peer: id });
+        this.#options.notify(PEER_CLOSED, { peer: id });
         for (const { peerDown } of observers) peerDown?.(id, error);
       },
       peerFailed: (id, error) => {
@@ -103,12 +104,17 @@ export class PeerTable {
       ...(this.#options.supervised
         ? {}
         : { otherAnswered: (...args) => this.#otherAnswered(...args) }),
-      peerStalled: (peer, roomBytes) => this.#options.command(PEER_STALLED, { peer, roomBytes }),
-      peerResumed: (peer) => this.#options.command(PEER_RESUMED, { peer }),
-      peerReplacing: (id) => this.#queueCalls(id),
+      peerStalled: (peer, roomBytes) => this.#options.notify(PEER_STALLED, { peer, roomBytes }),
+      peerResumed: (peer) => this.#options.notify(PEER_RESUMED, { peer }),
+      peerReplacing: (id) => {
+        this.#queueCalls(id);
+        this.#options.notify(PEER_REPLACING, { peer: id });
+      },
       peerReplaced: (id) => this.#peerReplaced(id),
       dialFailed: (id, error) => {
-        if (this.#outages.isGoneAfter(id, error)) this.#peerUnreachable(id, errorText(error));
+        // This event is deferred, so the peer may have connected to us since the attempt.
+        const isGone = !this.mesh.isConnected(id) && this.#outages.isGoneAfter(id, error);
+        if (isGone) this.#peerUnreachable(id, errorText(error));
         for (const { dialFailed } of observers) dialFailed?.(id, error);
       },
     };
@@ -127,7 +133,7 @@ export class PeerTable {
     this.#dialled.delete(id);
     const queued = this.transport.queuedFor(id);
     const spared = queued.flatMap((call) => (call.kind === 'call' ? [call.id] : []));
-    this.#options.command(PEER_LOST, { peer: id, why: 'the node was restarted', spared });
+    this.#options.notify(PEER_LOST, { peer: id, why: 'the node was restarted', spared });
   }
 
   /**
@@ -148,7 +154,7 @@ export class PeerTable {
     if (message.kind !== 'call' && message.kind !== 'answer') return;
     const { kind, id } = message;
     // Defer the report, because the step that sent the message is still running.
-    queueMicrotask(() => this.#options.command(MESSAGE_TOO_BIG, { peer, kind, id, code, why }));
+    queueMicrotask(() => this.#options.notify(MESSAGE_TOO_BIG, { peer, kind, id, code, why }));
   }
 
   /** Fails the pending calls to an unreachable peer. The next call tries to reconnect. */
