@@ -4,7 +4,10 @@
  */
 import type { UnknownRecord } from '../core/json.ts';
 import { getOrInsert } from '../core/maps.ts';
-import { valuesByName } from './module-variables.ts';
+import { definitionsWith } from '../syntax/functions.ts';
+import { Syntax } from '../syntax/syntax.ts';
+import { mayCompare } from './identity-comparisons.ts';
+import { NamedValues } from './named-values.ts';
 import { Realm, type ModuleInstance } from './realm.ts';
 import type { RecordedState } from './recorded-state.ts';
 import { isIdentical, takeSnapshot } from './state-recorder.ts';
@@ -20,6 +23,8 @@ export type Reviver = (recorded: RecordedState) => unknown;
 
 /** User code tried to read something that wasn't recorded. The message names the missing part and suggests a fix. */
 export class UnreadableError extends Error {}
+
+type Lookup = Pick<NamedValues, 'get'>;
 
 const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
   frozen: 'copy',
@@ -80,11 +85,10 @@ export class CheckModule {
       onRead,
       onCatch: (error) => this.#noteCaught(error),
     });
-    if (/\binstanceof (?:Set|Map)\b/.test(code)) hideArrayNature(this.realm);
     this.exported = asRecord(this.#instance.exported, 'export default');
-    let declared: ReadonlyMap<string, unknown> | undefined;
-    const findDeclared = (): ReadonlyMap<string, unknown> => {
-      const own = valuesByName(this.#instance);
+    let declared: Lookup | undefined;
+    const findDeclared = (): Lookup => {
+      const own = new NamedValues(this.#instance);
       return protocol === undefined || protocol === code ? own : withSharedValues(protocol, own);
     };
     this.#reviver = new StateReviver({
@@ -152,24 +156,21 @@ export class CheckModule {
     const known = getOrInsert(this.#compared, this.#judge, () => new Map());
     return getOrInsert(known, name, () => {
       const others = CHECK_SECTIONS.flatMap((part) => Object.values(Object(this.exported[part])));
-      const code = others.reduce<string>(
-        (rest, other) => rest.replace(String(other), ''),
-        this.#instance.code,
-      );
-      const word = `[\\w$.]*\\b${name
-        .match(/[\w$]+/g)
-        ?.findLast((part) => !/^\d/.test(part))
-        ?.replaceAll('$', '\\$')}`;
-      const comparison = new RegExp(
-        `[=!]= ${word}|${word}\\S* [=!]=|\\b(?:is|has|includes|indexOf)\\([^()]*${word}`,
-      );
-      return comparison.test(`${code}\n${String(this.#judge)}`);
+      const syntax = Syntax.of(this.#instance.code);
+      const ignored = others
+        .map(String)
+        .filter((source) => source !== String(this.#judge))
+        .flatMap((source) => definitionsWith(syntax, source));
+      return mayCompare(syntax, name, ignored);
     });
   }
 
   #refuseCaptured(judge: UserFunction): void {
     if (!this.#capturedBy.has(judge))
-      this.#capturedBy.set(judge, findCaptured(judge, this.#captured));
+      this.#capturedBy.set(
+        judge,
+        findCaptured(Syntax.of(this.#instance.code), judge, this.#captured),
+      );
     const name = this.#capturedBy.get(judge);
     if (name !== undefined)
       this.refuse(
@@ -195,31 +196,22 @@ export class CheckModule {
   }
 }
 
-/** Makes `Array.isArray` false for restored Sets and Maps, because user code doesn't expect them to be arrays. */
-function hideArrayNature(realm: Realm): void {
-  const classes = ['Set', 'Map'].map((name) => Object(realm.builtIn(name)));
-  Reflect.set(
-    Object(realm.builtIn('Array')),
-    'isArray',
-    (value: unknown) => Array.isArray(value) && !classes.some((Class) => value instanceof Class),
-  );
-}
-
 /** Checks the error's name instead of using `instanceof`, because the error may come from the user code's realm. */
 function isTypeError(error: unknown): boolean {
   return Reflect.get(Object(error), 'name') === 'TypeError';
 }
 
 /** Returns the protocol's declared values. If the checks file has an identical declaration, we use that one. */
-function withSharedValues(
-  protocol: string,
-  own: ReadonlyMap<string, unknown>,
-): ReadonlyMap<string, unknown> {
-  const values = valuesByName(Realm.of(protocol).instantiate());
-  for (const [name, value] of own)
-    if (values.has(name) && isIdentical(fingerprint(value), fingerprint(values.get(name))))
-      values.set(name, value);
-  return values;
+function withSharedValues(protocol: string, own: Lookup): Lookup {
+  const values = new NamedValues(Realm.of(protocol).instantiate());
+  const known = new Map<string, unknown>();
+  const find = (name: string): unknown => {
+    const [ours, theirs] = [own.get(name), values.get(name)];
+    return ours !== undefined && isIdentical(fingerprint(ours), fingerprint(theirs))
+      ? ours
+      : theirs;
+  };
+  return { get: (name) => getOrInsert(known, name, () => find(name)) };
 }
 
 function fingerprint(value: unknown): unknown {

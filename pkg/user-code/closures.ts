@@ -1,6 +1,8 @@
 /** Uses the debugger to read values that JavaScript code can't access: closure variables and private fields. */
 import type { Runtime } from 'node:inspector';
 import { isRecord } from '../core/json.ts';
+import { memoizeWeakly } from '../core/memoize.ts';
+import { parseFunction, sourceOf } from '../syntax/functions.ts';
 
 /** The global key under which we expose an object, because the debugger can only find objects by global name. */
 const HANDLE = Symbol.for('murmuration.inspected');
@@ -14,6 +16,24 @@ const BOUND = new Set(['[[TargetFunction]]', '[[BoundThis]]', '[[BoundArgs]]']);
  */
 export function hiddenValuesOf(object: object): readonly unknown[] {
   return hiddenEntriesOf(object).map(([, value]) => value);
+}
+
+/** Whether any of an object's classes has `#private` members. */
+export function hasPrivateMembers(object: object): boolean {
+  const prototype = Reflect.getPrototypeOf(object);
+  return prototype !== null && inheritsPrivateMembers(prototype);
+}
+
+const inheritsPrivateMembers = memoizeWeakly((prototype: object): boolean => {
+  const owner: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+  return (
+    (typeof owner === 'function' && mentionsPrivateMembers(owner)) || hasPrivateMembers(prototype)
+  );
+});
+
+export function mentionsPrivateMembers(code: object): boolean {
+  const syntax = sourceOf(code).includes('#') ? parseFunction(code)?.syntax : undefined;
+  return syntax !== undefined && syntax.all('PrivateIdentifier').length > 0;
 }
 
 /** Whether the debugger is available. It isn't if Node.js was built without it or the permission model is on. */

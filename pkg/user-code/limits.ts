@@ -63,3 +63,6 @@ function bytesAtMost(value: Json): number {
       bytes += 5 + 3 * key.length + bytesAtMost(value[key] ?? null);
   return bytes;
 }
+
+/** The maximum length of a log line, in characters. */
+export const LOG_CHARS_MAX = 1000;

@@ -3,14 +3,13 @@ import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import { BACK, DOWN, type Effect, type Event, type Process } from '../core/process.ts';
 import { asArray, asNumber, asRecord, asString } from '../wire/schema.ts';
-import { EFFECTS_MAX, TimerRateLimit, toSendable } from './limits.ts';
+import { EFFECTS_MAX, TimerRateLimit, toSendable, LOG_CHARS_MAX } from './limits.ts';
 import { Clients, escapeTimerName, unescapeTimerName } from './clients.ts';
 import { eventText, type UserProcessOptions } from './handler-process.ts';
 import { toPlainData, watchedPart, sharingParts } from './plain-data.ts';
 import { type UserMessage, timeOfDay } from './plan.ts';
 import { ExternalProgram, StarvedError } from './program.ts';
 import type { UserCodeFact } from './facts.ts';
-import { LOG_CHARS_MAX } from './realm.ts';
 import { ProgramError } from './program-output.ts';
 
 export class ProgramProcess implements Process<UserMessage> {

@@ -15,8 +15,8 @@ export type StatePath = readonly (string | number)[];
 export type StateType = {
   /**
    * The kind of value. A primitive is `undefined`, `hole`, `number`, `-0`, `bigint`, `symbol`, or `function`. An object
-   * uses its built-in class name, such as `Set`. `alias` marks a second reference to an object, and `too-deep` marks a
-   * part that wasn't recorded.
+   * uses its built-in class name, such as `Set`. `alias` marks a second reference to an object. `too-deep` and `throws`
+   * mark parts that weren't recorded, because of their depth or because a getter threw an error.
    */
   readonly is?: string;
   /** The types of the items or fields that aren't plain data. */

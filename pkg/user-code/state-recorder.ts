@@ -5,7 +5,7 @@
  */
 import { types as is } from 'node:util';
 import { isArray, isRecord, setField, type Json, type UnknownRecord } from '../core/json.ts';
-import { DEPTH_MAX } from './plain-data.ts';
+import { DEPTH_MAX, readField, THROWS } from './plain-data.ts';
 import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 
 export interface ModuleInfo {
@@ -154,8 +154,13 @@ export class StateRecorder {
     let count = 0;
     for (const key in fields) {
       const inner = slots[count];
-      if (inner === undefined || inner.key !== key || !isSameValue(inner.value, fields[key]))
+      if (inner === undefined || inner.key !== key) return unmark(entry, count);
+      // This is `readField`, inlined because V8 only optimizes a read that's directly inside the loop.
+      try {
+        if (!isSameValue(inner.value, fields[key])) return unmark(entry, count);
+      } catch {
         return unmark(entry, count);
+      }
       if (inner.entry !== undefined && !this.#isUnchanged(inner, inner.value, entry))
         return unmark(entry, count);
       count += 1;
@@ -178,7 +183,7 @@ export class StateRecorder {
     // Use `for...in`, because V8 optimizes it and it doesn't allocate a list of keys.
     for (const key in object) {
       if (!Object.prototype.hasOwnProperty.call(object, key)) continue;
-      const value = object[key];
+      const value = readField(object, key);
       const slot = slots[count];
       const isSame =
         slot !== undefined && slot.key === key && this.#isUnchanged(slot, value, entry);
@@ -203,7 +208,7 @@ export class StateRecorder {
     }
     const collection = entry.fields;
     for (const key of fieldsOf(collection))
-      if (this.#update(slots, count++, entry, key, collection[key])) hasChanged = true;
+      if (this.#update(slots, count++, entry, key, readField(collection, key))) hasChanged = true;
     return truncate(slots, count) || hasChanged;
   }
 
@@ -249,6 +254,7 @@ export class StateRecorder {
     if (typeof value === 'string' || typeof value === 'boolean' || value === null)
       return { state: value, types: undefined };
     if (typeof value === 'bigint') return { state: String(value), types: { is: 'bigint' } };
+    if (value === THROWS) return { state: '[getter threw]', types: { is: 'throws' } };
     if (value === undefined || value === HOLE)
       return { state: null, types: { is: value === HOLE ? 'hole' : 'undefined' } };
     return { state: `[${typeof value}]`, types: this.#opaqueType(value) };
@@ -273,7 +279,8 @@ export class StateRecorder {
   #entryOf(value: unknown): Entry | undefined {
     if (typeof value === 'symbol' || typeof value === 'function') {
       const isShared =
-        typeof value === 'symbol' && (value === HOLE || Symbol.keyFor(value) !== undefined);
+        typeof value === 'symbol' &&
+        (value === HOLE || value === THROWS || Symbol.keyFor(value) !== undefined);
       if (isShared || this.#module.names.has(value)) return undefined;
     } else if (typeof value !== 'object' || value === null) {
       return undefined;

@@ -150,6 +150,8 @@ export class StateReviver {
           key,
           `${place} is nested too deeply to be recorded. Use an array instead.`,
         );
+      } else if (part?.is === 'throws') {
+        this.#hide(container, key, `${place} is a getter that throws an error in this state.`);
       } else if (part?.is === 'alias') {
         revival.aliases.push({ parent: container, key, path: part.path ?? [] });
       } else {

@@ -241,11 +241,6 @@ describe("a protocol of one's own in small scope", () => {
   for (const [named, code, protocol] of [
     [/WeakMap/, `const all = new WeakMap(); ${deciding('all.has(node)')}`],
     [
-      /"this"/,
-      `class Count { n = 0; next() { return this.n < 9 ? () => ++this.n : undefined; } } const next = new Count().next();
-      export default { start: (node) => node.after(1, 't'), timer: (node) => next() < 3 ? node.after(1, 't') : node.decide() };`,
-    ],
-    [
       /0 ms/,
       "export default { start: (node) => node.after(0, 't'), timer: (node) => node.after(0, 't') };",
       { forMs: 10 },

@@ -6,6 +6,7 @@ import { describe, it } from 'mocha';
 import { explore, run, type ExperimentInput } from '../../../pkg/lab/index.ts';
 import { tries } from '../../support/effort.ts';
 import {
+  referenceMoments,
   referenceOutcomes,
   TABLE_FILE,
   type TableSettings,
@@ -45,21 +46,29 @@ const CLASSES: Readonly<Record<string, Omit<TableSettings, 'seed'>>> = {
   },
 };
 
+/** Fails if a run has another outcome, and is unknown unless each of the outcomes is reached. */
+const EXACT_OUTCOMES = `
+  checks: { possible: (run) => ALL.includes(outcomeOf(run)) || outcomeOf(run) },
+  sometimes: Object.fromEntries(ALL.map((one) => [one, (run) => outcomeOf(run) === one])),`;
+
+const ONLY_MOMENTS =
+  'invariants: { possible: (now) => ALL.includes(momentOf(now)) || momentOf(now) }';
+
 describe('the model checker beside its reference', () => {
   const folder = temporaryFolders();
 
-  /** It fails if a run has another outcome, and is unknown unless each of these is reached. */
-  function experimentOf(settings: TableSettings, outcomes: readonly string[]): ExperimentInput {
+  /** @param checks The source of the exports to add to the protocol. They can use `ALL`, which holds `values`. */
+  function experimentOf(
+    settings: TableSettings,
+    values: readonly string[],
+    checks: string,
+  ): ExperimentInput {
     const file = join(folder(), 'judged.mjs');
     writeFileSync(
       file,
-      `import table, { outcomeOf } from ${JSON.stringify(TABLE_FILE)};
-      const ALL = ${JSON.stringify(outcomes)};
-      export default {
-        ...table,
-        checks: { possible: (run) => ALL.includes(outcomeOf(run)) || outcomeOf(run) },
-        sometimes: Object.fromEntries(ALL.map((one) => [one, (run) => outcomeOf(run) === one])),
-      };`,
+      `import table, { momentOf, outcomeOf } from ${JSON.stringify(TABLE_FILE)};
+      const ALL = ${JSON.stringify(values)};
+      export default { ...table, ${checks} };`,
     );
     const { n, f = 0, ordered = false, loss, restart, notices } = settings;
     // These times fall among the timers, which take 1 to 3 ms. Only the simulator should care about them.
@@ -90,7 +99,7 @@ describe('the model checker beside its reference', () => {
       const seeds = options.requests || options.notices ? tries(3, 30) : tries(6, 100);
       for (let seed = 1; seed <= seeds; seed++) {
         const outcomes = referenceOutcomes({ ...options, seed });
-        const experiment = experimentOf({ ...options, seed }, outcomes);
+        const experiment = experimentOf({ ...options, seed }, outcomes, EXACT_OUTCOMES);
         const duplicates = Number(options.duplicate === true);
         const { verdict, violation, leftOut } = explore(experiment, {
           seed,
@@ -108,6 +117,27 @@ describe('the model checker beside its reference', () => {
         total += outcomes.length;
       }
       expect(total).to.be.above(seeds);
+    });
+  }
+
+  for (const name of ['messages', 'a crash', 'a restart', 'a restart and loss']) {
+    it(`shows invariants exactly the possible combinations of states: ${name}`, async () => {
+      for (let seed = 1; seed <= tries(4, 40); seed++) {
+        const settings = { ...CLASSES[name]!, seed };
+        const moments = referenceMoments(settings);
+        const limits = { seed, duplicates: 0, copies: 9 };
+        const experiment = experimentOf(settings, moments, ONLY_MOMENTS);
+        const { verdict, violation } = explore(experiment, limits);
+        expect([verdict, violation?.text], `seed ${seed}`).to.deep.equal(['pass', undefined]);
+        const simulated = await run(experiment, { seed, engine: 'sim' });
+        expect(simulated.verdict, `seed ${seed}: ${simulated.summary}`).not.to.equal('fail');
+        // The reference search is breadth-first, so the last moments are the hardest to reach.
+        for (const moment of moments.slice(-3)) {
+          const others = moments.filter((other) => other !== moment);
+          const found = explore(experimentOf(settings, others, ONLY_MOMENTS), limits);
+          expect(found.violation?.text, `seed ${seed}`).to.include(moment.slice(1));
+        }
+      }
     });
   }
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { TOP } from '../repository.ts';
 
 export const TABLE_FILE = join(TOP, 'test/fixtures/explore/table.mjs');
-const { default: protocol, outcomeOf } = await import(TABLE_FILE);
+const { default: protocol, outcomeOf, momentOf } = await import(TABLE_FILE);
 
 export interface TableSettings {
   readonly seed: number;
@@ -30,6 +30,7 @@ export interface TableSettings {
 interface Node {
   life: 'new' | 'on' | 'off' | 'dead';
   timers: [name: string, ticks: number][];
+  /** A crashed node keeps the state that its last handler left, but only if the search collects moments. */
   state: unknown;
   decision: unknown;
   saved?: unknown;
@@ -57,6 +58,16 @@ const notifyPeers = (world: World, from: number, notice: Notice): void => {
 
 /** All outcomes of runs that have come to rest. */
 export function referenceOutcomes(settings: TableSettings): readonly string[] {
+  return search(settings, false).outcomes;
+}
+
+/** All combinations of node states that an invariant can see. */
+export function referenceMoments(settings: TableSettings): readonly string[] {
+  return search(settings, true).moments;
+}
+
+function search(settings: TableSettings, keepsStates: boolean) {
+  const moments = new Set<string>();
   const ids = Array.from({ length: settings.n }, (_, i) => `n${i + 1}`);
   const [seen, found] = [new Set<string>(), new Set<string>()];
   // Packets in the same queue arrive in order. Notices about a node always do, but independently of its messages.
@@ -71,12 +82,13 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
     change(world);
     add(world);
   };
-  const die = (key: string, i: number): void => {
+  const die = (key: string, i: number, lastState?: unknown): void => {
     const { crashes, restarts }: World = JSON.parse(key);
     for (const life of [...(crashes ? ['dead'] : []), ...(restarts ? ['off'] : [])])
       edit(key, (world) => {
         const saved = world.nodes[i]!.saved ?? null;
-        Object.assign(world.nodes[i]!, { life, timers: [], state: null, saved });
+        const state = keepsStates ? (lastState ?? world.nodes[i]!.state) : null;
+        Object.assign(world.nodes[i]!, { life, timers: [], state, saved });
         world[life === 'dead' ? 'crashes' : 'restarts'] -= 1;
         world.net = world.net.filter(([, to]) => to !== i);
         if (life === 'dead' || settings.notices) notifyPeers(world, i, 'down');
@@ -91,11 +103,12 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
     for (const coin of settings.coins ? [0, 1, 2] : [0]) {
       const world: World = JSON.parse(key);
       const me = world.nodes[i]!;
+      const crashPoints: string[] = [];
       const effect =
         <A extends unknown[]>(change: (...args: A) => unknown) =>
         (...args: A): void => {
           change(...args);
-          die(JSON.stringify(world), i);
+          crashPoints.push(JSON.stringify(world));
         };
       const cancel = (name: string) => (me.timers = me.timers.filter(([other]) => other !== name));
       prepare(world, me);
@@ -118,6 +131,7 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
         ),
         decide: effect((value: unknown) => (me.decision ??= value)),
       });
+      for (const point of crashPoints) die(point, i, me.state);
       add(world);
     }
   };
@@ -147,6 +161,8 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
   });
   for (const key of seen) {
     const world: World = JSON.parse(key);
+    const started = world.nodes.flatMap(({ state }, i) => (state ? [{ id: ids[i], state }] : []));
+    if (started.length > 0) moments.add(momentOf({ nodes: started }));
     for (const [i, { life, timers, saved }] of world.nodes.entries()) {
       if (life === 'new' || life === 'off')
         step(key, i, boot, (node) => protocol.start(node, saved));
@@ -185,5 +201,5 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
     const nodes = world.nodes.map((node) => ({ ...node, dead: node.life === 'dead' }));
     found.add(outcomeOf({ settings, nodes, facts: world.facts, requests: world.requests }));
   }
-  return [...found];
+  return { outcomes: [...found], moments: [...moments] };
 }

@@ -126,6 +126,7 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
       '[...$.entries()].join()',
       '$ instanceof Set',
       '$ instanceof Map',
+      'Array.isArray($)',
       'Math.max(...$)',
       'new Set($).size',
       '$.add(99).size',
@@ -140,7 +141,6 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
       'JSON.stringify($)',
       '[0].flatMap(() => $).length',
       '[].concat($).join()',
-      'Array.isArray($)',
       '$.sort().join()',
       'String($)',
       'Object.keys($).join()',
@@ -340,6 +340,7 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
       '$.has("n2")',
       '[...PEERS].every((id) => $.has(id))',
       '$.add("n3").size',
+      'Array.isArray($)',
     ],
     arrayReads: [
       '$.length',
@@ -347,7 +348,6 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
       '$[0]',
       'JSON.stringify($)',
       '[].concat($).length',
-      'Array.isArray($)',
     ],
   }),
   'Map constant': () => ({

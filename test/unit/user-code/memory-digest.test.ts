@@ -23,7 +23,7 @@ const VALUES = [
 ];
 
 describe('MemoryDigest', () => {
-  const digest = new MemoryDigest();
+  const digest = new MemoryDigest([]);
   const digests = (): readonly string[] => VALUES.map((code) => digest.of([runInNewContext(code)]));
 
   it('distinguishes values that code can tell apart', () => {

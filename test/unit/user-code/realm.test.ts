@@ -2,24 +2,25 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Realm } from '../../../pkg/user-code/realm.ts';
+import { isUserPromise } from '../../../pkg/user-code/rejections.ts';
 
 const CODE = 'exports.default = Promise.resolve();';
 
 describe('a realm', () => {
   it('owns its promises when it is fresh', () => {
-    expect(Realm.owns(Realm.fresh(CODE).load())).to.equal(true);
+    expect(isUserPromise(Realm.fresh(CODE).load())).to.equal(true);
   });
 
   it('owns its promises when it is no longer shared', () => {
     const realm = Realm.of(CODE);
     for (let i = 0; i < 20; i++) Realm.of(`${CODE} // ${i}`);
     expect(Realm.of(CODE)).to.not.equal(realm);
-    expect(Realm.owns(realm.load())).to.equal(true);
+    expect(isUserPromise(realm.load())).to.equal(true);
   });
 
   it('owns the promises of a subclass', () => {
     const code = 'exports.default = (class extends Promise {}).resolve();';
-    expect(Realm.owns(Realm.of(code).load())).to.equal(true);
+    expect(isUserPromise(Realm.of(code).load())).to.equal(true);
   });
 
   it('logs values that JSON cannot represent', () => {
@@ -30,6 +31,6 @@ describe('a realm', () => {
   });
 
   it('owns no promise of the lab', () => {
-    expect(Realm.owns(Promise.resolve())).to.equal(false);
+    expect(isUserPromise(Promise.resolve())).to.equal(false);
   });
 });

@@ -1,6 +1,7 @@
 /** Supplies a node's random numbers during model checking. Each possible outcome becomes a separate step. */
 import { Random } from '../../../core/random.ts';
 import { itemAt } from '../../../core/item-at.ts';
+import { currentCalls } from './random-flow.ts';
 
 /** A random choice. `taken` is the index of the chosen option, and `of` is the number of options. */
 export interface Choice {
@@ -8,6 +9,8 @@ export interface Choice {
   readonly of: number;
   /** The random float that was drawn, if this choice came from `node.random()` or `Math.random()`. */
   readonly float?: number;
+  /** Where the float was drawn, if the step was traced. */
+  readonly calls?: string;
 }
 
 /** We can't try every float, so we use these representative values. */
@@ -27,14 +30,19 @@ export class Choices implements Pick<Random, 'float' | 'integer'> {
   #script: readonly number[] = [];
   #made: Choice[] = [];
   #fallback: Random | undefined;
+  #isTraced = false;
 
   /** The branching choices made since the last call to `follow`. */
   get made(): readonly Choice[] {
     return this.#made;
   }
 
-  /** Starts a step whose choices follow `script`. After the script runs out, each choice takes its first option. */
-  follow(script: readonly number[]): void {
+  /**
+   * Starts a step whose choices follow `script`. After the script runs out, each choice takes its first option.
+   * @param isTraced Whether to capture the stack for each float, which is slow.
+   */
+  follow(script: readonly number[], isTraced: boolean): void {
+    this.#isTraced = isTraced;
     [this.#script, this.#made, this.#fallback] = [script, [], undefined];
   }
 
@@ -60,7 +68,12 @@ export class Choices implements Pick<Random, 'float' | 'integer'> {
     if (this.#made.length >= BRANCHING_MAX) return this.#unbranched.float();
     const taken = this.#script[this.#made.length] ?? 0;
     const float = itemAt(SAMPLES, taken);
-    this.#made.push({ taken, of: FLOATS.length, float });
+    this.#made.push({
+      taken,
+      of: FLOATS.length,
+      float,
+      ...(this.#isTraced && { calls: currentCalls() }),
+    });
     return float;
   }
 

@@ -4,7 +4,7 @@
  * Data that user code hasn't read is omitted from the state. If the code later reads that data, the search restarts.
  */
 import { LabError } from '../../../core/errors.ts';
-import { joinWords, ellipsize } from '../../../core/wording.ts';
+import { joinWords } from '../../../core/wording.ts';
 import { drawnInputs, hasPauses, type Coverage } from '../../../experiment/coverage.ts';
 import type { ExploreTask, KindExploration } from '../../../experiment/explore.ts';
 import { searchStates, type TransitionSystem } from '../../../sim/explore/search.ts';
@@ -14,7 +14,7 @@ import { HangGuard } from './guard.ts';
 import { Histories } from './histories.ts';
 import { NoOpMessageFilter } from './no-op-messages.ts';
 import { StateChecker } from './state-checker.ts';
-import { modelOf, type ExploredModel, type Reading, CHANGED, readingsWith } from './model.ts';
+import { modelOf, type ExploredModel, type Reading, changedVariables } from './model.ts';
 import { LocalStateSpace } from './nodes.ts';
 import { UserCheckRunner } from './user-check-runner.ts';
 import { describeTransition, isAboutMessage, readingsBehind } from './step-text.ts';
@@ -60,7 +60,7 @@ function* exploreModel(
 ): KindExploration {
   const { config, limits } = task;
   const onRead = (what: Reading): void => void reads.add(what);
-  const own = new UserCheckRunner(model.plan, guard, onRead, readingsWith(CHANGED, model.reads));
+  const own = new UserCheckRunner(model.plan, guard, onRead, changedVariables(model.reads));
   const hasInvariants = own.invariants.length > 0;
   const hasChecks = own.checks.length + own.unseen.size > 0;
   const nodes = new LocalStateSpace(model, { guard, onRead, hasInvariants, hasChecks });
@@ -152,10 +152,6 @@ function doubtsAbout(
     ...[...digest.opaque].map(
       (kind) =>
         `A node stores ${kind}, whose contents can't be compared. Use plain data, methods, or ordinary functions.`,
-    ),
-    ...[...digest.hiddenThis].map(
-      (source) =>
-        `A node stores an arrow function whose "this" can't be inspected: ${ellipsize(source.replaceAll(/\s+/g, ' '), 80)}. Add const self = this above the function, and use self instead.`,
     ),
     ...realm
       .addedGlobals()

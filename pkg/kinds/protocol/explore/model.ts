@@ -4,26 +4,21 @@ import { requestedFaults, type FaultBounds } from '../../../experiment/coverage.
 import type { ExploreTask } from '../../../experiment/explore.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
 import { Realm } from '../../../user-code/realm.ts';
-import { withVisibleThis } from '../../../user-code/memory-digest.ts';
+import { withVisibleThis } from '../../../user-code/module-rewriter.ts';
+import { Syntax } from '../../../syntax/syntax.ts';
 
 /** The prefix for a `Reading` that names a top-level variable that handlers modify. */
 export const CHANGED = 'changed:';
-
-/** The prefix for a `Reading` that holds the source code of a stored arrow function that uses `this`. */
-export const ARROW = 'arrow:';
 
 /**
  * Data that the checker starts tracking only after user code reads it. Handlers can read `clock` and `up`. Checks can
  * read emitted events (`facts`), and the timestamps of requests, responses, and emitted events (`times`).
  */
-export type Reading =
-  'clock' | 'up' | 'facts' | 'times' | `${typeof CHANGED | typeof ARROW}${string}`;
+export type Reading = 'clock' | 'up' | 'facts' | 'times' | `${typeof CHANGED}${string}`;
 
-export function readingsWith(
-  prefix: typeof CHANGED | typeof ARROW,
-  reads: ReadonlySet<Reading>,
-): readonly string[] {
-  return [...reads].filter((it) => it.startsWith(prefix)).map((it) => it.slice(prefix.length));
+/** Returns the variables that handlers are known to modify. */
+export function changedVariables(reads: ReadonlySet<Reading>): readonly string[] {
+  return [...reads].filter((it) => it.startsWith(CHANGED)).map((it) => it.slice(CHANGED.length));
 }
 
 export interface ExploredModel extends FaultBounds {
@@ -52,7 +47,8 @@ export function modelOf(
   return {
     plan: {
       ...plan,
-      code: readingsWith(ARROW, reads).reduce(withVisibleThis, plan.code ?? ''),
+      code: withVisibleThis(Syntax.of(plan.code ?? '')),
+      ...(plan.checks !== undefined && { checks: withVisibleThis(Syntax.of(plan.checks)) }),
       liars: [],
       crashes: [],
     },

@@ -1,113 +1,184 @@
 /**
- * Traces random floats through a bundle's source to show that they only affect timer durations. Sampling isn't enough,
- * because it would miss a branch that's taken 1% of the time. The analysis relies on the bundler's formatting, and is
- * conservative: it fails if a random float reaches any unrecognized statement.
+ * Shows that a random float only affects a timer's duration. Sampling isn't enough, because it would miss a branch
+ * that's taken 1% of the time. The stack tells us where the float was drawn and where each function returns to, and
+ * the syntax tree tells us where it goes from there. Any use that we don't recognize counts as more than jitter.
  */
+import { getOrInsert } from '../../../core/maps.ts';
+import {
+  definitionOf,
+  parameterFor,
+  patternFor,
+  propertyReadBy,
+} from '../../../syntax/bindings.ts';
+import {
+  isFunction,
+  keyOf,
+  type FunctionSyntax,
+  type NodeOfType,
+  type Syntax,
+  type SyntaxNode,
+} from '../../../syntax/syntax.ts';
+import { BUNDLE_NAME } from '../../../user-code/source-positions.ts';
 
-/** A variable or function whose value depends on a random float, and the range of lines where it's in scope. */
-interface Source {
-  readonly name: string;
-  readonly from: number;
-  readonly to: number;
-  /** Whether the name can be accessed as `owner.name`, which is true for methods but not for variables. */
-  readonly isMember: boolean;
+type Call = NodeOfType<'CallExpression'>;
+
+/** A running function, and the call that it returns to. */
+interface Frame {
+  readonly owner: FunctionSyntax | undefined;
+  readonly caller?: { readonly call: Call; readonly frame: Frame };
+  readonly depth: number;
 }
 
-const STRINGS = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|^\s*\/\/.*/gm;
-const ASSIGNMENT = /(?<![=!<>])=(?![=>])|`/;
-const BRANCH = /\?(?!\.)|&&|\|\|/;
+/** The operations that can't make a duration jump between samples. `%`, comparisons, and lookups can. */
+const OPERATORS = new Set(['+', '-', '*', '/', '**', '~', '=', '+=', '-=', '*=', '/=', '**=']);
+const MATH = new Set('floor ceil round trunc min max pow sqrt exp log log2'.split(' '));
 
-/** These patterns match `const name = value;`, `name: value,`, and `return value;`. */
-const VARIABLE = /^\s*(?:const|let|var) ([\w$]+) = (.*);$/;
-const ARROW_MEMBER = /^\s*([\w$]+)(?::| =) (\([^()]*\) => .*?)[,;]?$/;
-const RETURN = /^\s*return (.*);$/;
-const FUNCTION_HEAD =
-  /^\s*(?:(function|const|let|var) |static )?([\w$]+)(?::| =)? ?\([^()]*\)(?: =>)? \{$/;
+const FRAMES_MAX = 32;
 
-export function usesRandomOnlyForTimers(code: string): boolean {
-  const lines = code.replaceAll(STRINGS, '""').split('\n');
-  const sources: Source[] = [{ name: 'random', from: 0, to: lines.length, isMember: true }];
-  const definitions = new Set<number>();
-  for (const source of sources) {
-    const name = source.name.replaceAll('$', '\\$');
-    const use = new RegExp(`(?<![\\w$])${source.isMember ? '' : '(?<![^.]\\.)'}${name}(?![\\w$])`);
-    for (let index = source.from; index < source.to; index++) {
-      const line = lines[index] ?? '';
-      if (!use.test(line) || definitions.has(index)) continue;
-      const isPure = (expression: string): boolean => hasNoEffects(expression, sources);
-      const timer = splitTimerCall(line);
-      if (timer !== undefined && !use.test(timer.rest) && isPure(timer.length)) continue;
-      const defined = definitionAt(lines, index);
-      if (defined === undefined || !isPure(defined.value)) return false;
-      definitions.add(index).add(defined.line);
-      sources.push(defined.source);
+/** Returns the user's calls that led here, innermost first, as `line:column`. Stops at a built-in such as `map`. */
+export function currentCalls(): string {
+  // oxlint-disable-next-line typescript/unbound-method -- it's only saved and restored
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Object.assign(Error, {
+    prepareStackTrace: (_: Error, sites: unknown) => sites,
+    stackTraceLimit: FRAMES_MAX,
+  });
+  const sites: readonly NodeJS.CallSite[] = Object(new Error('probe').stack);
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  const end = sites.findIndex((site) => site.getLineNumber() === null);
+  return sites
+    .slice(0, end < 0 ? undefined : end)
+    .filter((site) => site.getFileName() === BUNDLE_NAME)
+    .map((site) => `${site.getLineNumber()}:${site.getColumnNumber()}`)
+    .join();
+}
+
+export class RandomFlow {
+  readonly #syntax: Syntax;
+  readonly #answers = new Map<string, boolean>();
+  /** For each frame, the variables whose reads we've followed. */
+  readonly #followed = new WeakMap<Frame, Set<unknown>>();
+
+  constructor(syntax: Syntax) {
+    this.#syntax = syntax;
+  }
+
+  /** @param stack The result of `currentCalls` when the float was drawn. */
+  isOnlyJitter(stack: string): boolean {
+    return getOrInsert(this.#answers, stack, () => {
+      const [draw, ...callers] = stack.split(',').map((place) => this.#callAt(place));
+      return draw !== undefined && this.#isSafe(draw, this.#frameOf(draw, callers));
+    });
+  }
+
+  /** V8 locates a call at the name of the function, or at the parenthesis if the function has no name. */
+  #callAt(place: string): Call | undefined {
+    const [line = 0, column = 0] = place.split(':').map(Number);
+    const lineStarts = [...this.#syntax.code.matchAll(/\r\n|[\n\r\u2028\u2029]/g)];
+    const before = lineStarts[line - 2];
+    if (before === undefined) return undefined;
+    const offset = before.index + before[0].length + column - 1;
+    return this.#syntax.all('CallExpression').find(({ callee, arguments: [first], end }) => {
+      const name =
+        callee.type === 'MemberExpression' && !callee.computed ? callee.property : callee;
+      const start = name.type.endsWith('Identifier') ? name.start : callee.end;
+      return offset >= start && offset < (first?.start ?? end);
+    });
+  }
+
+  #frameOf(inner: Call, [call, ...callers]: readonly (Call | undefined)[]): Frame {
+    const owner = this.#syntax.functionAround(inner);
+    return {
+      owner,
+      depth: 0,
+      ...(call && { caller: { call, frame: this.#frameOf(call, callers) } }),
+    };
+  }
+
+  /** Whether the random value of an expression can reach nothing but a timer's duration. */
+  #isSafe(value: SyntaxNode, frame: Frame): boolean {
+    const syntax = this.#syntax;
+    const use = syntax.parentOf(value);
+    const variable = patternFor(syntax, value);
+    if (variable !== undefined) return this.#isSafeIn(variable, frame);
+    // oxlint-disable-next-line typescript/switch-exhaustiveness-check
+    switch (use?.type) {
+      case 'ExpressionStatement':
+        return true;
+      case 'BinaryExpression':
+      case 'UnaryExpression':
+        return (OPERATORS.has(use.operator) || isTruncation(use)) && this.#isSafe(use, frame);
+      case 'ConditionalExpression':
+        return use.test !== value && this.#isSafe(use, frame);
+      case 'LogicalExpression':
+        return (use.right === value || use.operator === '??') && this.#isSafe(use, frame);
+      case 'SequenceExpression':
+        return use.expressions.at(-1) !== value || this.#isSafe(use, frame);
+      case 'ChainExpression':
+        return this.#isSafe(use, frame);
+      case 'AssignmentExpression':
+        return (
+          OPERATORS.has(use.operator) && this.#isSafeIn(use.left, frame) && this.#isSafe(use, frame)
+        );
+      case 'ReturnStatement':
+      case 'ArrowFunctionExpression': {
+        const { owner, caller } = frame;
+        if (caller === undefined || syntax.functionAround(value) !== owner) return false;
+        return this.#isSafe(caller.call, caller.frame);
+      }
+      case 'CallExpression':
+        return use.callee !== value && this.#isSafeArgument(use, value, frame);
+      default:
+        return false;
     }
   }
-  return true;
-}
 
-/** Whether the random floats in an expression affect nothing but the expression's value. */
-function hasNoEffects(expression: string, sources: readonly Source[]): boolean {
-  const body = expression.replace(/^(?:\([^()]*\) => )+/, '');
-  const isSource = (word: string): boolean => sources.some(({ name }) => name === word);
-  const calls = [...body.matchAll(/(Math\.)?([\w$]+|[)\]])(?:\?\.)?\((?=([^()]*\))?)/g)].filter(
-    ([, math]) => math === undefined,
-  );
-  const isPassedOn = calls.some(([, , , args]) => args?.split(/[^\w$]+/).some(isSource) ?? true);
-  // These side effects matter only if the expression branches, because a random condition could then skip them.
-  const hasOtherEffects =
-    /\+\+|--|\bdelete\b/.test(body) || calls.some(([, , callee = '']) => !isSource(callee));
-  return !ASSIGNMENT.test(body) && !isPassedOn && !(hasOtherEffects && BRANCH.test(body));
-}
-
-/** Separates the first argument of `after` from the rest of its line. */
-function splitTimerCall(
-  line: string,
-): { readonly length: string; readonly rest: string } | undefined {
-  const call = /\bafter\(/.exec(line);
-  if (call === null) return undefined;
-  const start = call.index + call[0].length;
-  let depth = 0;
-  for (let end = start; end < line.length; end++) {
-    const char = line.charAt(end);
-    if (depth === 0 && ',)'.includes(char))
-      return { length: line.slice(start, end), rest: line.slice(0, start) + line.slice(end) };
-    depth += Number('([{'.includes(char)) - Number(')]}'.includes(char));
+  /** Whether a variable that gets a random value is local to the frame, and all of its reads are safe. */
+  #isSafeIn(name: SyntaxNode, frame: Frame): boolean {
+    const variable = this.#syntax.variableOf(name);
+    if (variable === undefined || variable.owner !== frame.owner) return false;
+    const followed = this.#followed.get(frame) ?? new Set();
+    if (followed.has(variable)) return true;
+    this.#followed.set(frame, followed.add(variable));
+    return variable.reads.every((read) => this.#isSafe(read, frame));
   }
-  return undefined;
-}
 
-/** Finds the variable that a line declares. For a `return` line, finds the enclosing function instead. */
-function definitionAt(
-  lines: readonly string[],
-  index: number,
-): { readonly source: Source; readonly value: string; readonly line: number } | undefined {
-  const line = lines[index] ?? '';
-  const depth = indentOf(line);
-  const blockStart = lines.findLastIndex((other, i) => i < index && indentOf(other) < depth);
-  const blockEnd = lines.findIndex((other, i) => i > index && indentOf(other) < depth);
-  const everywhere = { from: 0, to: lines.length };
-  const [, variable, initial = ''] = VARIABLE.exec(line) ?? [];
-  if (variable !== undefined) {
-    const isLocal = blockEnd >= 0 && !/^\s*var /.test(line);
-    const scope = isLocal ? { from: blockStart + 1, to: blockEnd } : everywhere;
-    return { source: { name: variable, ...scope, isMember: false }, value: initial, line: index };
+  #isSafeArgument(call: Call, value: SyntaxNode, frame: Frame): boolean {
+    const syntax = this.#syntax;
+    const isSafeFor = (owner: FunctionSyntax): boolean => {
+      const parameter = parameterFor(syntax, owner, call, value);
+      const inner = { owner, caller: { call, frame }, depth: frame.depth + 1 };
+      return (
+        parameter !== undefined && inner.depth < FRAMES_MAX && this.#isSafeIn(parameter, inner)
+      );
+    };
+    const callee = definitionOf(syntax, call.callee);
+    if (isFunction(callee)) return isSafeFor(callee);
+    const { key, global } = propertyReadBy(syntax, call.callee) ?? {};
+    if (global === 'Math') return MATH.has(key ?? '') && this.#isSafe(call, frame);
+    if (key !== 'after' || call.arguments[0] !== value) return false;
+    // The call may go to a method of the user's own instead of `node.after`. Assume that it does if it could.
+    return this.#methodsNamed(key).every(
+      (method) => method.params.length === 0 || isSafeFor(method),
+    );
   }
-  const [, member, arrow = ''] = ARROW_MEMBER.exec(line) ?? [];
-  if (member !== undefined)
-    return { source: { name: member, ...everywhere, isMember: true }, value: arrow, line: index };
-  const [, value] = RETURN.exec(line) ?? [];
-  const [, keyword, name] = FUNCTION_HEAD.exec(lines[blockStart] ?? '') ?? [];
-  if (value === undefined || name === undefined || /^(?:if|for|while|switch|catch)$/.test(name))
-    return undefined;
-  return {
-    source: { name, ...everywhere, isMember: keyword === undefined },
-    value,
-    line: blockStart,
-  };
+
+  #methodsNamed(key: string): readonly FunctionSyntax[] {
+    const syntax = this.#syntax;
+    const members = syntax.all('Property', 'MethodDefinition', 'PropertyDefinition');
+    return [
+      ...members.flatMap((it) => (keyOf(it) === key && it.value ? [it.value] : [])),
+      ...syntax
+        .all('AssignmentExpression')
+        .flatMap((it) => (keyOf(it.left) === key ? [it.right] : [])),
+    ]
+      .map((value) => definitionOf(syntax, value))
+      .filter(isFunction);
+  }
 }
 
-function indentOf(line: string): number {
-  const indent = line.search(/[^\s"]/);
-  return indent < 0 ? Infinity : line.search(/\S/);
+/** Recognizes `x | 0`. */
+function isTruncation(node: SyntaxNode): boolean {
+  if (node.type !== 'BinaryExpression' || node.operator !== '|') return false;
+  return node.right.type === 'Literal' && node.right.value === 0;
 }

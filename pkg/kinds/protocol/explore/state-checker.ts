@@ -108,11 +108,8 @@ export class StateChecker {
   /** Checks a set of states that the system can never leave. A fixed-duration run can end in any of these states. */
   judgeTrap(worlds: readonly GlobalState[]): string | undefined {
     // Don't report a loop if nodes hold data that we can't compare, because the states may not really repeat.
-    const { opaque, hiddenThis } = this.#nodes.digest;
-    if (
-      opaque.size + hiddenThis.size > 0 ||
-      Realm.of(this.#model.plan.code ?? '').addedGlobals().length > 0
-    )
+    const { opaque } = this.#nodes.digest;
+    if (opaque.size > 0 || Realm.of(this.#model.plan.code ?? '').addedGlobals().length > 0)
       return undefined;
     const [unfinished] = worlds.slice(0, 1).map((cluster) => this.#unfinishedIn(cluster));
     if (unfinished !== undefined)
@@ -199,14 +196,14 @@ export class StateChecker {
     const dead = locals.map(isKilled);
     const number = this.#judgedEnds.add([
       history.number,
-      ...locals.map(({ finalState }) => finalState),
+      ...locals.map(({ state }) => state),
       ...dead.map(Number),
     ]);
     const known = this.#endVerdicts[number];
     if (known !== undefined) return known;
     const run = this.#histories.asRun(history, dead);
     for (const [place, node] of [...run.nodes.values()].entries()) {
-      const state = locals[place]?.finalState ?? -1;
+      const state = locals[place]?.state ?? -1;
       node.view = state < 0 ? { state: null } : toStoredState(this.#nodes.snapshots.get(state), []);
     }
     return (this.#endVerdicts[number] = this.#own.judgeEnd(run));

@@ -1,0 +1,83 @@
+/** Finds the syntax of a function object, either on its own or within the module that defines it. */
+import { setBounded } from '../core/maps.ts';
+import { isWithin, Syntax, type FunctionSyntax, type SyntaxNode, type Variable } from './syntax.ts';
+
+export const sourceOf = (code: object): string => Function.prototype.toString.call(code);
+
+/** A function or class that was parsed on its own. */
+export interface ParsedFunction {
+  readonly syntax: Syntax;
+  /** Undefined for a class. */
+  readonly node: FunctionSyntax | undefined;
+}
+
+const parsedBySource = new Map<string, ParsedFunction | undefined>();
+const SOURCES_MAX = 1000;
+
+/** Returns undefined for a built-in or bound function, which has no source. */
+export function parseFunction(code: object): ParsedFunction | undefined {
+  const source = sourceOf(code);
+  if (!parsedBySource.has(source))
+    setBounded(parsedBySource, source, parseSource(source), SOURCES_MAX);
+  return parsedBySource.get(source);
+}
+
+function parseSource(source: string): ParsedFunction | undefined {
+  // A method is only valid inside an object, and a private method inside a class.
+  for (const [before, after] of [['(', ')'], ['({', '})'], ['(class {', '})']] as const) {
+    try {
+      const syntax = new Syntax(before + source + after);
+      const end = before.length + source.length;
+      const outermost = syntax.functions.filter((it) => it.end === end);
+      return { syntax, node: outermost.toSorted((a, b) => a.start - b.start)[0] };
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error;
+    }
+  }
+  return undefined;
+} // prettier-ignore
+
+/** Returns the places in a module where a function or class with this source is defined. */
+export function definitionsWith(syntax: Syntax, source: string): readonly SyntaxNode[] {
+  const candidates = [...syntax.functions, ...syntax.all('ClassDeclaration', 'ClassExpression')];
+  return candidates.flatMap((node) => {
+    // The source of a method includes its name, but not `static`.
+    const parent = syntax.parentOf(node);
+    const start = node.end - source.length;
+    const isMethod = syntax.code[node.start] === '(' && node.type === 'FunctionExpression';
+    const isPlaced = isMethod
+      ? start >= (parent?.start ?? 0) && start < node.start
+      : start === node.start;
+    return isPlaced && syntax.code.startsWith(source, start) ? [node] : [];
+  });
+}
+
+/**
+ * Returns the closure variables that the given functions use, either directly or through the definition of another
+ * such variable. Top-level variables don't count.
+ */
+export function capturedBy(
+  syntax: Syntax,
+  definitions: readonly SyntaxNode[],
+): readonly Variable[] {
+  const found = new Set<Variable>();
+  const searched = new Set(definitions);
+  for (const outer of searched) {
+    for (const name of syntax.all('Identifier')) {
+      const variable = isWithin(name, outer) ? syntax.variableOf(name) : undefined;
+      const declaration = variable?.declaration;
+      if (variable === undefined || variable.isTopLevel) continue;
+      if (declaration === undefined || isWithin(declaration, outer)) continue;
+      found.add(variable);
+      if (!variable.isParameter) searched.add(declarationAround(syntax, declaration));
+    }
+  }
+  return [...found];
+}
+
+/** Returns the declarator, function, or class that declares a name. */
+function declarationAround(syntax: Syntax, node: SyntaxNode): SyntaxNode {
+  const parent = syntax.parentOf(node);
+  if (parent === undefined || parent.type === 'CatchClause') return node;
+  return 'id' in parent ? parent : declarationAround(syntax, parent);
+}

@@ -1,0 +1,162 @@
+/**
+ * The syntax tree and variables of a piece of JavaScript. Every question about a user's source is answered from these,
+ * so that names, comments, and formatting can't change the answer.
+ */
+import { parse, type AnyNode, type Function as FunctionNode, type Identifier } from 'acorn';
+import { analyze } from 'eslint-scope';
+import { dropOldest, getOrInsert } from '../core/maps.ts';
+
+export type SyntaxNode = AnyNode;
+export type NodeOfType<Type extends AnyNode['type']> = Extract<AnyNode, { type: Type }>;
+export type FunctionSyntax = Extract<AnyNode, FunctionNode>;
+
+export interface Variable {
+  readonly name: string;
+  /** The function that declares the variable, or the program if the variable isn't inside a function. */
+  readonly owner: SyntaxNode;
+  /** Whether the variable is declared outside every function and block. */
+  readonly isTopLevel: boolean;
+  readonly isParameter: boolean;
+  /** Whether the code assigns to the variable after initializing it. */
+  readonly isReassigned: boolean;
+  /** The name in the variable's declaration. Undefined for `arguments`. */
+  readonly declaration: Identifier | undefined;
+  readonly reads: readonly Identifier[];
+}
+
+/** Replaces the text from `start` to `end`. */
+export type Edit = readonly [start: number, end: number, text: string];
+
+/** A function that's parsed on its own may refer to the class or module that it came from. */
+const PARSER_OPTIONS = {
+  ecmaVersion: 'latest',
+  ranges: true,
+  allowReturnOutsideFunction: true,
+  allowSuperOutsideMethod: true,
+  allowImportExportEverywhere: true,
+  checkPrivateFields: false,
+} as const;
+
+const SCOPE_OPTIONS = {
+  ecmaVersion: 2022,
+  nodejsScope: true,
+  ignoreEval: true,
+  fallback: 'iteration',
+} as const;
+
+const parsed = new Map<string, Syntax>();
+const PARSED_MAX = 16;
+
+export class Syntax {
+  readonly code: string;
+  /** Every variable that the code declares. Top-level variables come first, in the order of their declarations. */
+  readonly variables: readonly Variable[];
+  readonly #parents = new Map<SyntaxNode, SyntaxNode | undefined>();
+  readonly #nodesByType = new Map<string, SyntaxNode[]>();
+  readonly #variablesByName = new Map<SyntaxNode, Variable>();
+
+  /** @throws {SyntaxError} */
+  constructor(code: string) {
+    this.code = code;
+    const program = parse(code, PARSER_OPTIONS);
+    this.#index(program);
+    // The two libraries describe the same ESTree nodes with different types, so we convert with `Object`.
+    const { scopes } = analyze(Object(program), SCOPE_OPTIONS);
+    this.variables = scopes.flatMap((scope) =>
+      scope.variables.map(({ name, defs, identifiers, references }) => {
+        const variable: Variable = {
+          name,
+          owner: Object(scope.variableScope.block),
+          isTopLevel: scope === scopes[1] && defs.length > 0,
+          isParameter: defs[0]?.type === 'Parameter',
+          isReassigned: defs.length > 1 || references.some((it) => it.isWrite() && !it.init),
+          declaration: identifiers.map((it): Identifier => Object(it))[0],
+          reads: references.filter((it) => it.isRead()).map((it) => Object(it.identifier)),
+        };
+        for (const node of [...identifiers, ...references.map((it) => it.identifier)])
+          this.#variablesByName.set(Object(node), variable);
+        return variable;
+      }),
+    );
+  }
+
+  /** Like the constructor, but reuses the result for code that was parsed recently. */
+  static of(code: string): Syntax {
+    const syntax = getOrInsert(parsed, code, () => new Syntax(code));
+    dropOldest(parsed, PARSED_MAX);
+    return syntax;
+  }
+
+  /** Uses a stack, because recursion could overflow on a long chain of operators. */
+  #index(program: SyntaxNode): void {
+    this.#parents.set(program, undefined);
+    const stack = [program];
+    for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+      getOrInsert(this.#nodesByType, node.type, () => []).push(node);
+      for (const child of Object.values(node).flat().toReversed()) {
+        if (typeof child?.type !== 'string') continue;
+        this.#parents.set(child, node);
+        stack.push(child);
+      }
+    }
+  }
+
+  /** Returns the nodes of the given types. Nodes of one type are ordered with parents before their children. */
+  all<Type extends AnyNode['type']>(...types: readonly Type[]): readonly NodeOfType<Type>[] {
+    return types.flatMap((type) =>
+      (this.#nodesByType.get(type) ?? []).filter(
+        (node): node is NodeOfType<Type> => node.type === type,
+      ),
+    );
+  }
+
+  get functions(): readonly FunctionSyntax[] {
+    return this.all('FunctionDeclaration', 'FunctionExpression', 'ArrowFunctionExpression');
+  }
+
+  parentOf(node: SyntaxNode): SyntaxNode | undefined {
+    return this.#parents.get(node);
+  }
+
+  /** Returns the innermost function that contains a node. */
+  functionAround(node: SyntaxNode): FunctionSyntax | undefined {
+    const parent = this.parentOf(node);
+    return parent === undefined || isFunction(parent) ? parent : this.functionAround(parent);
+  }
+
+  /** Returns the variable that a name declares or refers to. Undefined for a global, or for any other node. */
+  variableOf(node: SyntaxNode): Variable | undefined {
+    return this.#variablesByName.get(node);
+  }
+
+  textOf({ start, end }: SyntaxNode): string {
+    return this.code.slice(start, end);
+  }
+
+  /** Returns the code with edits that don't overlap. Insertions at the same position stay in order. */
+  edited(edits: readonly Edit[]): string {
+    let [result, position] = ['', 0];
+    for (const [start, end, text] of edits.toSorted(([a], [b]) => a - b)) {
+      result += this.code.slice(position, start) + text;
+      position = end;
+    }
+    return result + this.code.slice(position);
+  }
+}
+
+export function isFunction(node: SyntaxNode): node is FunctionSyntax {
+  return 'params' in node;
+}
+
+export function isWithin(inner: SyntaxNode, outer: SyntaxNode): boolean {
+  return inner.start >= outer.start && inner.end <= outer.end;
+}
+
+/** Returns the name in `a.name`, `a['name']`, or `{ name: … }`. Undefined if it's computed, or for any other node. */
+export function keyOf(node: SyntaxNode): string | undefined {
+  if (!('computed' in node)) return undefined;
+  const key = node.type === 'MemberExpression' ? node.property : node.key;
+  if (key.type === 'Literal') return String(key.value);
+  if (key.type === 'PrivateIdentifier') return `#${key.name}`;
+  return key.type === 'Identifier' && !node.computed ? key.name : undefined;
+}
