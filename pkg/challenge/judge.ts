@@ -117,9 +117,9 @@ async function checkScenario(
     return { world, verdict: 'unknown', reason };
   }
   // Each `sometimes` condition must hold in at least one run, except `SEEN_ANSWER`, since responses can be optional.
-  const missing = Object.keys(rows[0]?.seen ?? {}).find(
-    (name) => name !== SEEN_ANSWER && !rows.some(({ seen }) => seen?.[name]),
-  );
+  const missing = rows
+    .flatMap(({ seen = {} }) => Object.keys(seen))
+    .find((name) => name !== SEEN_ANSWER && !rows.some(({ seen }) => seen?.[name]));
   return missing === undefined
     ? { world, verdict: 'pass' }
     : { world, verdict: 'unknown', reason: `No run met the condition "${missing}".` };

@@ -48,6 +48,11 @@ export function setField<T>(object: Record<string, T>, key: string | number, val
   else Object.defineProperties(object, Object.getOwnPropertyDescriptors({ [key]: value }));
 }
 
+/** Reads a field whose name comes from the user, and might be that of an inherited member such as `toString`. */
+export function ownField<T>(object: Readonly<Record<string, T>>, key: string): T | undefined {
+  return Object.hasOwn(object, key) ? object[key] : undefined;
+}
+
 /** Parses JSON, and returns undefined if the text is malformed. */
 export function tryParseJson(text: string): Json | undefined {
   try {

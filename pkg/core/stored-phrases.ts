@@ -24,6 +24,9 @@ export function withoutModelLabel(detail: string): string {
 /** The `seen` key for the built-in condition "some request got a response". It appears in `sim` and sweep output. */
 export const SEEN_ANSWER = 'an answer';
 
+/** The `seen` key for the built-in condition that some `cas` succeeded. */
+export const SEEN_CAS = 'a successful cas';
+
 /** Quotes a service name in `ERR_NO_METHOD` errors. Nodes from earlier releases search those errors for this text. */
 export function quotedService(name: string): string {
   return `"${name}"`;

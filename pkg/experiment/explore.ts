@@ -18,6 +18,8 @@ export interface CoveredExploration extends Exploration {
   readonly covered: Coverage;
   /** One sentence for each thing that couldn't be checked. Fault coverage is left for the caller to check. */
   readonly doubts: readonly string[];
+  /** One sentence for each suspicious behavior that doesn't affect the verdict. */
+  readonly notes?: readonly string[];
   /** Why the state space grew so large. Only present if the search hit a limit and the cause is known. */
   readonly growth?: Growth | undefined;
 }

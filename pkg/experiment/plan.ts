@@ -11,7 +11,8 @@ import type { ScheduledFault } from '../faults/schedule.ts';
 import type { TraceLevel } from '../trace/record.ts';
 import type { NodePlace, Inputs } from './schema/nodes.ts';
 import type { ExperimentConfig, ExperimentPlan, InputsById } from './experiment.ts';
-import type { ValueJson } from '../algorithms/agreement/arithmetic.ts';
+import { itemAt } from '../core/item-at.ts';
+import type { Json } from '../core/json.ts';
 import type { NodeId } from '../core/ids.ts';
 import { randomCrashPlan } from '../faults/crash-plan.ts';
 
@@ -64,12 +65,12 @@ export interface RunDraws {
  * Returns each node's input, either from the file or generated from the seed. Each node has its own random stream, so
  * adding a node doesn't change the other inputs.
  */
-export function drawInputs(
-  inputs: Inputs,
+export function drawInputs<Value extends Json>(
+  inputs: Inputs<Value>,
   { nodes, random }: { readonly nodes: readonly NodePlace[]; readonly random: Random },
-): Record<string, ValueJson> {
-  const value = (id: NodeId, index: number): ValueJson => {
-    if (!('uniform' in inputs)) return inputs[index] ?? 0;
+): Record<string, Value | number> {
+  const value = (id: NodeId, index: number): Value | number => {
+    if (!('uniform' in inputs)) return itemAt(inputs, index);
     return random.fork(`input:${id}`).uniform(inputs.uniform.min, inputs.uniform.max);
   };
   return Object.fromEntries(nodes.map(({ id }, index) => [id, value(id, index)]));

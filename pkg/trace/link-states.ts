@@ -64,6 +64,24 @@ export class LinkStates {
     return worseOf(phases.map((phase) => worstLink(phase, [id], ids)));
   }
 
+  /**
+   * Returns the latest time at which each node could have sent a message that reached `target` by `until`, either
+   * directly or through other nodes. Nodes that never could are missing.
+   */
+  lastContacts(target: NodeId, until: number, ids: readonly NodeId[]): ReadonlyMap<NodeId, number> {
+    const contacts = new Map([[target, until]]);
+    // Go back in time, one phase after another. Every link works between the phases.
+    for (let time = until; time > 0 && contacts.size < ids.length;) {
+      const phase = this.#phases.find(({ from, to }) => from < time && time <= to);
+      for (const to of contacts.keys())
+        for (const from of ids)
+          if (!contacts.has(from) && !dropsAll(phase?.faults ?? [], { from, to }))
+            contacts.set(from, time);
+      time = phase?.from ?? 0;
+    }
+    return contacts;
+  }
+
   #spansWhere(holds: (phase: Phase) => boolean): readonly Span[] {
     return mergeSpans(this.#phases.filter(holds).map(({ from, to }) => ({ from, to })));
   }
@@ -85,9 +103,21 @@ function isSeparated(
 function isBlocked(faults: readonly LinkFault[], a: NodeId, b: NodeId): boolean {
   return faults.some(
     (fault) =>
-      (fault.action.kind === 'partition' || fault.action.kind === 'cut') &&
+      isCutting(fault) &&
       (affects(fault, { from: a, to: b }) || affects(fault, { from: b, to: a })),
   );
+}
+
+function isCutting({ action }: LinkFault): boolean {
+  return action.kind === 'partition' || action.kind === 'cut';
+}
+
+function dropsAll(faults: readonly LinkFault[], link: { from: NodeId; to: NodeId }): boolean {
+  return faults.some((fault) => {
+    const { action } = fault;
+    const isTotal = isCutting(fault) || (action.kind === 'loss' && action.share === 1);
+    return isTotal && affects(fault, link);
+  });
 }
 
 function componentsOf(

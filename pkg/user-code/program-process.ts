@@ -1,6 +1,6 @@
 /** Runs an external program in any language as a process. Each event and each response is one line of JSON. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
-import type { Json, JsonObject } from '../core/json.ts';
+import { ownField, type Json, type JsonObject } from '../core/json.ts';
 import { BACK, DOWN, type Effect, type Event, type Process } from '../core/process.ts';
 import { asArray, asNumber, asRecord, asString } from '../wire/schema.ts';
 import { EFFECTS_MAX, TimerRateLimit, toSendable, LOG_CHARS_MAX } from './limits.ts';
@@ -38,7 +38,7 @@ export class ProgramProcess implements Process<UserMessage> {
       self,
       ids,
       peers: this.#peers,
-      input: inputs[self] ?? null,
+      input: ownField(inputs, self) ?? null,
       settings,
       f,
       seed: random.fork('program').uint32(),

@@ -35,6 +35,7 @@ export function exploreSummary(
     ...coverageRows(covered, seed),
     ['Explored', size],
     ...leftOut.map((sentence) => ['Caveat', sentence]),
+    ...(report.notes ?? []).map((sentence) => ['Note', sentence]),
   ];
   return [
     fitText(verdictText(verdict, verdictSentence(report, name)), columns),

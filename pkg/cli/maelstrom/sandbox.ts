@@ -32,6 +32,7 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
   if (dirname(bin) === dirname(realpathSync(packageFile('#cmd/glomers/echo.js'))))
     return builtInSandbox(bin, args);
   const code = bundled(bin);
+  const reportRejections = rejectionReporter(bin);
   let refusal: LabError | undefined;
   const assertFit = (): void => {
     if (refusal !== undefined) throw refusal;
@@ -98,12 +99,16 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
 }
 
 /**
- * Forces Node.js to report unhandled rejections before a later step can handle them, because a real process would exit
- * at this point. Yielding to the event loop after each step would also work, but it's very slow, because the timeout
- * that guards against infinite loops would have to be set up again after every yield.
+ * Returns a function that forces Node.js to report unhandled rejections before a later step can handle them, because a
+ * real process would exit at that point. Yielding to the event loop after each step would also work, but it's very
+ * slow, because the timeout that guards against infinite loops would have to be set up again after every yield.
+ * @throws {LabError} `ERR_BIN` if this version of Node.js has removed the deprecated function that we rely on.
  */
-function reportRejections(): void {
-  Reflect.get(process, '_tickCallback')?.();
+function rejectionReporter(bin: string): () => void {
+  const drain: unknown = Reflect.get(process, '_tickCallback');
+  if (typeof drain === 'function') return () => Reflect.apply(drain, process, []);
+  const reason = `Node.js ${process.version} lacks process._tickCallback, which is needed to detect unhandled rejections`;
+  throw unsupportedProgramError(bin, reason);
 }
 
 function unsupportedProgramError(bin: string, reason: string): LabError {

@@ -1,4 +1,5 @@
 /** Removes and renames an experiment's nodes. This is the core of shrinking. */
+import { itemAt } from '../../core/item-at.ts';
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { asRecord, asNodeId } from '../../wire/schema.ts';
 import { valueAt } from '../schema/problem.ts';
@@ -30,7 +31,7 @@ export function withExplicitNodes(config: CommonExperiment): object {
       id,
       ip,
       port,
-      ...(inputs !== undefined && { input: 'uniform' in inputs ? 0 : (inputs[index] ?? 0) }),
+      ...(inputs !== undefined && { input: 'uniform' in inputs ? 0 : itemAt(inputs, index) }),
     })),
     network: networkOf(config, (id) => id),
     faults: {

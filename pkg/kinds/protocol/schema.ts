@@ -10,7 +10,7 @@ import {
 import { liarNodes } from '../../experiment/schema/sections/adversaries.ts';
 import { drawnCrash, gossipFaultsSchema } from '../../experiment/schema/sections/faults.ts';
 import { networkSchema } from '../../experiment/schema/sections/network.ts';
-import { optionalInputsNodesSchema, NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
+import { protocolNodesSchema, NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
 import { millisSchema, nodeIdSchema } from '../../experiment/schema/sections/values.ts';
 import { traceSchema } from '../../experiment/schema/sections/run.ts';
 import { sweepSchema } from '../../experiment/schema/sections/sweep.ts';
@@ -189,7 +189,7 @@ const faults = gossipFaultsSchema
 
 export const protocolExperimentSchema = z.strictObject({
   ...commonFields('protocol', PROTOCOL_DOC),
-  nodes: optionalInputsNodesSchema,
+  nodes: protocolNodesSchema,
   protocol: protocolSchema,
   network: networkSchema,
   trace: traceSchema,

@@ -1,5 +1,5 @@
 /** Describes what a single run or a set of runs exercised. */
-import { SEEN_ANSWER } from '../../core/stored-phrases.ts';
+import { SEEN_ANSWER, SEEN_CAS } from '../../core/stored-phrases.ts';
 import { count, formatInteger, joinWords, capitalize, wasOrWere } from '../../core/wording.ts';
 import type { Exercised } from '../../experiment/common-result.ts';
 import { FAULT_KIND_INFO, FAULT_KINDS } from './fault-kinds.ts';
@@ -55,6 +55,11 @@ export function testedLine([label, text]: TestedRow): string {
   return label === '' ? text : `${label}: ${text}`;
 }
 
+const BUILT_IN_CONDITIONS = new Map([
+  [SEEN_ANSWER, 'At least one response'],
+  [SEEN_CAS, 'At least one successful cas'],
+]);
+
 /** Returns a row for each fault kind and each `sometimes` condition, plus rows for the checks that ran. */
 export function totalsRows(totals: Totals): readonly TestedRow[] {
   const { exercised, seen, unreported } = totals;
@@ -83,7 +88,7 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
   const rows = [
     ...faults,
     ...Object.entries(seen).map(([name, times]): TestedRow => [
-      name === SEEN_ANSWER ? 'At least one response' : name,
+      BUILT_IN_CONDITIONS.get(name) ?? name,
       share(times, runCount(totals)),
     ]),
     ...checks,
@@ -91,7 +96,7 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
   if (totals.vacuous > 0) {
     rows.push([
       'Vacuous',
-      "runs in which no scheduled fault started, a Byzantine node behaved honestly, no request succeeded, or the check selected with --check didn't apply",
+      "runs in which no scheduled fault started, a Byzantine node behaved honestly, no request or no cas succeeded, or the check selected with --check didn't apply",
     ]);
   }
   if (unreported > 0) {

@@ -21,6 +21,8 @@ export interface ExploreReport extends Exploration {
   readonly covered: Coverage;
   /** One sentence for each feature that the experiment uses but the model checker didn't cover. */
   readonly leftOut: readonly string[];
+  /** One sentence for each suspicious behavior that doesn't affect the verdict. */
+  readonly notes?: readonly string[];
   /** The limit that stopped an incomplete search. */
   readonly stoppedBy?: ExploreLimit;
   readonly growth?: Growth | undefined;

@@ -5,6 +5,7 @@
  * The log's first line is the regular expression that parses the rest. The second line is the delimiter between runs,
  * which we leave empty.
  */
+import { ownField } from '../../core/json.ts';
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import { bodyOf, copiesSent, copyReceived, UnmatchedCopies } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -85,9 +86,9 @@ class ShivizLog {
     const { node, at } = record;
     const clock: Record<string, number> = { ...host.clock };
     for (const [id, events] of Object.entries(cause ?? {})) {
-      clock[id] = Math.max(clock[id] ?? 0, events);
+      clock[id] = Math.max(ownField(clock, id) ?? 0, events);
     }
-    clock[node] = (clock[node] ?? 0) + 1;
+    clock[node] = (ownField(clock, node) ?? 0) + 1;
     host.clock = clock;
     for (const copy of copiesSent(record)) this.#sent.add(copy, bodyOf(record), clock);
     return `${at} ${node} ${JSON.stringify(clock)} ${recordText(record)}\n`;

@@ -22,6 +22,8 @@ export type ProtocolWarning =
   | 'late-reply'
   /** A response sent to a service. Services never send requests. */
   | 'reply-to-service'
+  /** Messages between nodes that keep causing more messages, long after the last request. */
+  | 'bouncing'
   /** A message to a client that isn't a response to any of its requests. */
   | 'unasked';
 

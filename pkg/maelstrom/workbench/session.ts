@@ -19,6 +19,7 @@ import { TaskScheduler } from './scheduler.ts';
 import type { NodePort, SessionOutcome, SessionPhase, SessionObserver } from './session-events.ts';
 import { startServices } from './services.ts';
 import type { TestSettings } from './settings.ts';
+import { BounceDetector } from './bounce-detector.ts';
 import { StormDetector } from './storm-detector.ts';
 import { Workers } from './workers.ts';
 import type { WorkloadPlan, Workload } from './workloads/workload.ts';
@@ -43,6 +44,7 @@ export class Session {
   readonly #options: SessionOptions;
   readonly #network: Network;
   readonly #storms: StormDetector;
+  readonly #bounces = new BounceDetector();
   readonly #nemesis: Nemesis;
   readonly #workers: Workers;
   readonly #plan: WorkloadPlan;
@@ -123,6 +125,7 @@ export class Session {
     if (this.#network.hasEndpoint(dest)) {
       this.#network.send(parsed.message, { line, text: parsed.text });
       this.#storms.record(body.type);
+      if (this.#nodes.has(dest)) this.#bounces.recordSend(node, this.scheduler.now);
       this.#checkBacklog(node);
       this.#checkBacklog(dest);
     } else if (this.#wasClient(dest)) {
@@ -145,6 +148,15 @@ export class Session {
     const backlog = this.#network.backlog(node) + (this.#options.port.backlog?.(node) ?? 0);
     const storm = this.#storms.check(backlog, this.history.invoked, this.scheduler.now);
     if (storm !== undefined) this.nodeFailed(node, storm);
+  }
+
+  #checkBounces(): void {
+    const isInFlight = [...this.#nodes].some((node) => this.#network.backlog(node) > 0);
+    const node = this.#bounces.bouncingNode(this.scheduler.now, isInFlight);
+    if (node === undefined) return;
+    const text =
+      'messages were still flowing after the recovery time, with no timer or request behind them. Check whether nodes forward or respond to messages that they have already seen.';
+    this.oddities.add(node, 'bouncing', undefined, text);
   }
 
   #setUp(): void {
@@ -176,6 +188,7 @@ export class Session {
 
   #runFinalPhase(final: NonNullable<WorkloadPlan['final']>): void {
     if (this.#outcome !== undefined) return;
+    this.#checkBounces();
     this.#enter('finishing');
     this.#workers.runFinalPhase(final, () => this.#end({ kind: 'completed' }));
   }
@@ -194,7 +207,10 @@ export class Session {
   #launch(node: string): void {
     const { port } = this.#options;
     this.#incarnations.set(node, (this.#incarnations.get(node) ?? 0) + 1);
-    this.#network.register(node, (envelope) => port.deliver(node, envelope));
+    this.#network.register(node, (envelope) => {
+      this.#bounces.recordDelivery(node, this.#nodes.has(envelope.message.src), this.scheduler.now);
+      port.deliver(node, envelope);
+    });
     port.start(node);
   }
 

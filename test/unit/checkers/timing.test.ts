@@ -1,4 +1,4 @@
-/** A suspended or slow run is inconclusive, whatever its checks found. */
+/** A suspended or slow run is inconclusive, unless it violated a safety property. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { worstOf, type Finding } from '../../../pkg/checkers/check.ts';
@@ -26,6 +26,18 @@ describe('a run', () => {
     const timeline = timelineOf(...[4000, 2000].map((forMs) => ({ kind: 'suspended', forMs })));
     expect(verdictsIn(timeline)).to.deep.equal(['unknown', 'unknown', 'unknown']);
     expectTold(withTimingProblem([FAILED], timeline)[0]!.detail, 'n3', 6);
+  });
+
+  it('fails for a safety violation, however it stalled', () => {
+    const unsafe: Finding = { ...FAILED, name: 'one leader', safety: true };
+    for (const timeline of [
+      timelineOf({ kind: 'suspended', forMs: 9000 } as never),
+      timelineOf(SLOW, TIMED),
+    ])
+      expect(withTimingProblem([unsafe], timeline)[0]).to.deep.equal({
+        ...FAILED,
+        name: 'one leader',
+      });
   });
 
   it('of fixed length with a slow node only fails for an error in the code', () => {

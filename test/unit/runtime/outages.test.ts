@@ -1,4 +1,5 @@
 /** Nodes over TCP whose connections are reset, left half open, or read slowly. */
+import { nodeId } from '../../../pkg/core/ids.ts';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { expect } from 'chai';
@@ -6,6 +7,7 @@ import { afterEach, describe, it } from 'mocha';
 import { errorCode } from '../../../pkg/core/errors.ts';
 import { createDistribution, type DistributionConfig } from '../../../pkg/index.ts';
 import { hasAbandonedAttempt } from '../../../pkg/net/sockets.ts';
+import { OutageTracker } from '../../../pkg/runtime/outages.ts';
 import { SECRET } from '../../support/services/real.ts';
 
 const STATUS = { service: 'status', method: 'get', timeoutMs: 30_000 };
@@ -124,5 +126,18 @@ describe('a node behind an unreliable connection', () => {
   it("isn't given up because Node abandoned one of its addresses", () => {
     expect(hasAbandonedAttempt(errorOf('ETIMEDOUT', 'ECONNREFUSED'))).to.equal(true);
     expect(hasAbandonedAttempt(errorOf('ECONNREFUSED', 'ECONNREFUSED'))).to.equal(false);
+  });
+});
+
+describe('OutageTracker', () => {
+  it('keeps counting attempts if the connection is reported lost again', () => {
+    const [tracker, peer] = [new OutageTracker(() => false), nodeId('n1')];
+    const reset = Object.assign(new Error('reset'), { code: 'ECONNRESET' });
+    const verdicts = Array.from({ length: 5 }, () => {
+      const isGone = tracker.isGoneAfter(peer, reset);
+      tracker.connectionLost(peer);
+      return isGone;
+    });
+    expect(verdicts).to.deep.equal([false, false, false, false, true]);
   });
 });

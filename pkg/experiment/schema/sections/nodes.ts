@@ -29,18 +29,17 @@ const ip = hostSchema.default('127.0.0.1');
 
 const uniform = z.strictObject({ min: z.number(), max: z.number() });
 
-const inputs = z
-  .union([
-    z.array(valueSchema).min(1).max(NODES_MAX),
-    z.strictObject({ uniform }),
-    ...columnSchemas,
-  ])
-  .meta({
-    title: 'a list with one value per node, {uniform: {min, max}}, or a file such as data.csv',
-    description:
-      'The value that each node starts with. If a file has several numeric columns, choose one with ' +
-      '`{file: data.csv, column: price}`.',
-  });
+const inputsOf = <Value extends z.ZodType>(value: Value) =>
+  z
+    .union([z.array(value).min(1).max(NODES_MAX), z.strictObject({ uniform }), ...columnSchemas])
+    .meta({
+      title: 'a list with one value per node, {uniform: {min, max}}, or a file such as data.csv',
+      description:
+        'The value that each node starts with. A custom protocol can list any values, not just numbers. If a file has several numeric columns, choose one with ' +
+        '`{file: data.csv, column: price}`.',
+    });
+
+const inputs = inputsOf(valueSchema);
 
 /** The schema for `nodes.count`, where `most` is the limit for this experiment kind. */
 const count = (most: number) => z.int().min(1).max(most);
@@ -131,6 +130,24 @@ const listedWithoutInputs = z
   .max(NODES_MAX);
 
 export const optionalInputsNodesSchema = z.union([withoutInputs, listedWithoutInputs]).meta(about);
+
+/** Numbers come first, so that a string such as "1 / 3" is normalized in the same way as in other experiments. */
+const anyInput = z.union([valueSchema, z.json()]).meta({ title: 'any value' });
+
+/** The `nodes` section for custom protocols, whose inputs are optional and can be any plain data. */
+export const protocolNodesSchema = z
+  .union([
+    counted.extend({ inputs: inputsOf(anyInput).optional() }).meta({ required: [] }),
+    z
+      .array(
+        listed.extend({
+          input: anyInput.optional().meta({ description: 'The value that this node starts with.' }),
+        }),
+      )
+      .min(1)
+      .max(NODES_MAX),
+  ])
+  .meta(about);
 
 /** The `nodes` section for gossip, where inputs are optional and there can be up to a million nodes. */
 export const gossipNodesSchema = z

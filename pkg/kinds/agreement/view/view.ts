@@ -11,7 +11,7 @@ import { exactRangeOf } from '../checks/range.ts';
 import type { AgreementResult, NodeResult, RoundResult } from '../result.ts';
 import { resultResolution } from './resolution.ts';
 import { digitsFor } from '../../../core/digits.ts';
-import type { Json } from '../../../core/json.ts';
+import { ownField, type Json } from '../../../core/json.ts';
 import { truncate, hangingIndent, formatSignificant } from '../../../experiment/view/text.ts';
 import type { AgreementConfig } from '../schema.ts';
 import type { RunEvent } from '../../../experiment/run-event.ts';
@@ -83,7 +83,7 @@ function undecidedSentence(
     return `No node decided, and ${namesOrCount(behind)} never got past round ${last}`;
   }
   const row = rounds.find(({ round }) => round === last);
-  const values = survivors.flatMap(({ id }) => read(row?.values[id]) ?? []);
+  const values = survivors.flatMap(({ id }) => read(row && ownField(row.values, id)) ?? []);
   if (row === undefined || values.length < 2) return 'No node decided';
   const fates = new Set(nodes.map(({ fate }) => fate));
   const kind = fates.has('byzantine')

@@ -29,8 +29,10 @@ export class MembershipFaults {
   readonly #timeoutMs: number;
   readonly #isSevere: (quality: LinkQuality) => boolean;
   readonly #splits: readonly Span[];
-  readonly #severeSpans: readonly Span[];
   readonly #severeSpansOf = new Map<NodeId, readonly Span[]>();
+  /** These two are keyed by a pair of nodes. */
+  readonly #separations = new Map<string, readonly Span[]>();
+  readonly #severeLinks = new Map<string, readonly Span[]>();
 
   constructor({ timeline, plan }: GossipHistory) {
     const { ids, membership, loss, delayMs = 0 } = plan;
@@ -42,31 +44,63 @@ export class MembershipFaults {
     this.#isSevere = (added) =>
       1 - (1 - loss) * (1 - added.loss) >= SEVERE_LOSS_SHARE || delayMs + added.delayMs >= lateMs;
     this.#splits = timeline.links.splits(ids);
-    this.#severeSpans = this.#isSevere({ loss: 0, delayMs: 0 })
-      ? [WHOLE_RUN]
-      : timeline.links.badSpans(ids, ids, this.#isSevere);
   }
 
-  /**
-   * Whether a suspicion or removal was justified because the observer or the suspect was down, or the network was
-   * partitioned. Any partition counts, because suspicions are gossiped even to nodes that can reach the suspect.
-   */
+  /** Whether the suspect was unresponsive to the observer, because either one was down or they were partitioned. */
   justifies({ id, observer, at }: ViewChange): boolean {
     const away = this.#timeline.absences.filter((span) => span.id === id || span.id === observer);
     const window = { from: at - FAULT_EFFECT_MS, to: at };
     // Even a brief crash counts, because connections to a crashed process fail without waiting for a timeout.
     return (
       [id, observer].some((node) => this.#timeline.wasDead(node, window)) ||
-      this.#failsProbes([...away, ...this.#splits], window)
+      this.#failsProbes([...away, ...this.#separationsOf(id, observer)], window)
     );
   }
 
-  /** Whether some links were so degraded shortly before this time that a live node could look dead. */
-  hadSevereLinks(at: number): boolean {
-    return (
-      this.#severeSpans.some((span) => overlaps(span, { from: at - UNREFUTED_MS, to: at })) &&
-      this.#failsProbes(this.#severeSpans, { from: at - FAULT_EFFECT_MS, to: at })
+  /** Whether the observer could have heard the accusation from a node that was partitioned from the suspect. */
+  isHearsay(change: ViewChange): boolean {
+    if (this.#splits.length === 0) return false;
+    return this.#witnessesOf(change).some(({ witness, window }) =>
+      this.#failsProbes(this.#separationsOf(change.id, witness), window),
     );
+  }
+
+  /** Whether the suspect could have looked dead to the observer, or to a node it heard from, over degraded links. */
+  hadSevereLinks(change: ViewChange): boolean {
+    const { id, at } = change;
+    return this.#witnessesOf(change).some(({ witness, window }) => {
+      const spans = this.#severeLinksOf(id, witness);
+      return (
+        spans.some((span) => overlaps(span, { from: at - UNREFUTED_MS, to: at })) &&
+        this.#failsProbes(spans, window)
+      );
+    });
+  }
+
+  /** Returns the nodes whose view of the suspect could have reached the observer, and when they formed that view. */
+  #witnessesOf({ id, observer, at }: ViewChange): readonly { witness: NodeId; window: Span }[] {
+    const from = at - FAULT_EFFECT_MS;
+    const { links, deaths } = this.#timeline;
+    return [...links.lastContacts(observer, at, this.#ids)].flatMap(([witness, last]) => {
+      const death = deaths.find((it) => it.id === witness && it.from <= last && last <= it.to);
+      const to = death?.from ?? last;
+      return witness === id || to < from ? [] : [{ witness, window: { from, to } }];
+    });
+  }
+
+  #separationsOf(a: NodeId, b: NodeId): readonly Span[] {
+    return getOrInsert(this.#separations, `${a} ${b}`, () =>
+      this.#timeline.links.separations(a, b, this.#ids),
+    );
+  }
+
+  #severeLinksOf(a: NodeId, b: NodeId): readonly Span[] {
+    if (this.#isSevere({ loss: 0, delayMs: 0 })) return [WHOLE_RUN];
+    const { links } = this.#timeline;
+    return getOrInsert(this.#severeLinks, `${a} ${b}`, () => [
+      ...links.badSpans([a], [b], this.#isSevere),
+      ...links.badSpans([b], [a], this.#isSevere),
+    ]);
   }
 
   /** Whether a node was impaired by a crash, a pause, overload, degraded links, or a partition from `peer`. */
@@ -75,7 +109,7 @@ export class MembershipFaults {
     const severe = getOrInsert(this.#severeSpansOf, id, () =>
       links.badSpans([id], [id], this.#isSevere),
     );
-    const troubles = [...this.#stallsOf(id), ...severe, ...links.separations(id, peer, this.#ids)];
+    const troubles = [...this.#stallsOf(id), ...severe, ...this.#separationsOf(id, peer)];
     return this.#timeline.wasDead(id, span) || this.#failsProbes(troubles, span);
   }
 

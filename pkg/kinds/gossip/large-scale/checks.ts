@@ -61,7 +61,11 @@ export function judgeLargeScale(history: LargeScaleHistory): Judgement {
 }
 
 function checkNoErrors({ failure, crowd, incompleteReason }: LargeScaleHistory): Outcome {
-  const failed = failure && { id: failure.id, threw: { ...failure, isStarved: false }, view: {} };
+  const failed = failure && {
+    id: failure.id,
+    threw: { ...failure, isStarved: false, isException: false },
+    view: {},
+  };
   return checkHandlers(failed === undefined ? [] : [failed], incompleteReason, crowd.nodes);
 }
 

@@ -107,6 +107,7 @@ function* exploreModel(
         checks: judge.checkNames,
         ...(transitions.hasLimitedCopies && { copies: model.copies }),
       },
+      ...(judge.notes.length > 0 && { notes: judge.notes }),
       doubts: [
         ...doubtsAbout(model, nodes),
         model.crashes > model.plan.f &&

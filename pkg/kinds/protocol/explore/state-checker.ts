@@ -7,12 +7,14 @@ import { VectorSet } from '../../../sim/explore/vector-set.ts';
 import { isTimed } from '../../../user-code/plan.ts';
 import type { ProtocolHistory } from '../checks/history.ts';
 import {
+  casUseOf,
   checkRequestsLinearizable,
   contradictingRequests,
   lastAnswered,
   operationText,
   type InvokedRequest,
 } from '../checks/linearizable.ts';
+import { BOUNCE_ADVICE } from '../bounces.ts';
 import { requestText } from '../requests.ts';
 import type { ExploredHistory, Histories } from './histories.ts';
 import type { ExploredModel } from './model.ts';
@@ -39,6 +41,10 @@ export class StateChecker {
   readonly #endVerdicts: (readonly UserCheckVerdict[])[] = [];
   #hasSeenAnswer = false;
   #hasSeenOperation = false;
+  #hasSeenCas = false;
+  /** Describes a `cas` that was rejected although the value matched. */
+  #unjustifiedCas: string | undefined;
+  #hasSeenBounce = false;
 
   constructor(
     model: ExploredModel,
@@ -79,6 +85,9 @@ export class StateChecker {
       ...(asksRegisters && this.#hasSeenAnswer && !this.#hasSeenOperation
         ? ['No request succeeded in any run.']
         : []),
+      ...(this.#unjustifiedCas !== undefined && !this.#hasSeenCas
+        ? [`No cas succeeded in any run. ${this.#unjustifiedCas}`]
+        : []),
       ...[...this.#own.unseen]
         .filter(({ name }) => !this.#own.doubts.has(name))
         .map(({ name }) => `The condition "${name}" wasn't true in any run.`),
@@ -87,6 +96,18 @@ export class StateChecker {
       ...[...this.#own.doubts].map(([name, reason]) => `${name}: ${reason}`),
       ...(this.#own.haveRemembered() ? [STATEFUL_CHECK_WARNING] : []),
       ...(isComplete ? unseen : []),
+    ];
+  }
+
+  /** Describes behavior that violates no check, but probably isn't intended. */
+  get notes(): readonly string[] {
+    return [
+      ...(this.#hasSeenCas && this.#unjustifiedCas !== undefined ? [this.#unjustifiedCas] : []),
+      ...(this.#hasSeenBounce
+        ? [
+            `In some runs, messages flow forever with no timer or request behind them. ${BOUNCE_ADVICE}`,
+          ]
+        : []),
     ];
   }
 
@@ -111,6 +132,9 @@ export class StateChecker {
     const { opaque } = this.#nodes.digest;
     if (opaque.size > 0 || Realm.of(this.#model.plan.code ?? '').addedGlobals().length > 0)
       return undefined;
+    this.#hasSeenBounce ||= worlds.every(({ locals }) =>
+      locals.every(({ enabled }) => enabled.length === 0),
+    );
     const [unfinished] = worlds.slice(0, 1).map((cluster) => this.#unfinishedIn(cluster));
     if (unfinished !== undefined)
       return `termination: Livelock. The nodes loop forever from this point, and ${unfinished}.`;
@@ -147,9 +171,13 @@ export class StateChecker {
     }
     if (!plan.asksRegisters) return undefined;
     const { verdict } = checkRequestsLinearizable(run);
+    if (verdict === 'fail') return `linearizable: ${contradictionText(run)}`;
+    const { hasSucceeded, unjustified } = casUseOf(run);
+    this.#hasSeenCas ||= hasSucceeded;
+    this.#unjustifiedCas ??= unjustified;
     this.#hasSeenOperation ||=
       verdict === 'pass' && ledger.requests.some(({ answer }) => answer !== undefined);
-    return verdict === 'fail' ? `linearizable: ${contradictionText(run)}` : undefined;
+    return undefined;
   }
 
   /** Describes unfinished work. As in the simulator, nodes don't have to finish if more than f have crashed. */

@@ -1,6 +1,6 @@
 /** Figures for a custom protocol: states (if it has invariants), decisions, latencies, measures, and messages. */
 import { count, quote } from '../../../core/wording.ts';
-import { isSameJson, type Json } from '../../../core/json.ts';
+import { ownField, isSameJson, type Json } from '../../../core/json.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { LedgerEntry } from '../ledger.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
@@ -144,7 +144,7 @@ function decisionFigures({ honest, plan, ledger }: ProtocolHistory): readonly Ta
     values === 1 ? `decided ${stepValueText(first.value)}` : `decided ${values} different values`;
   const rowOf = (id: NodeId, decision: LedgerEntry | undefined): TableFigure['rows'][number] => [
     id,
-    cell(plan.inputs[id]),
+    cell(ownField(plan.inputs, id)),
     cell(decision?.value),
     decision === undefined ? null : roundPageMs(decision.at),
   ];

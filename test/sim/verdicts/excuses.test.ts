@@ -1,0 +1,66 @@
+/** A fault excuses only the failures that it could have caused. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { run, type ExperimentInput } from '../../../pkg/lab/index.ts';
+import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
+
+async function membership(settings: object, schedule: readonly object[], seed: number) {
+  const experiment = {
+    experiment: 'gossip',
+    nodes: { count: 10 },
+    membership: settings,
+    faults: { schedule },
+  };
+  const result = await run(experiment as ExperimentInput<'gossip'>, { engine: 'sim', seed });
+  const { verdict, detail } = result.checks.find(({ name }) => name === 'stability')!;
+  return { verdict, detail, ...result.measures.membership! };
+}
+
+describe('a fault on one member', () => {
+  const HASTY = { suspicionMs: 100, probeMs: 100, timeoutMs: 40 };
+  const OVERLOAD = { fault: 'burn', nodes: ['n8'], atMs: 1000, forMs: 12_000 };
+
+  for (const fault of [
+    { fault: 'partition' },
+    { fault: 'partition', direction: 'out' },
+    { fault: 'loss', share: 1 },
+  ]) {
+    it(`doesn't excuse removing another member if it silences that node: ${JSON.stringify(fault)}`, async () => {
+      const unrelated = { ...fault, nodes: ['n2'], atMs: 500, forMs: 14_000 };
+      const { verdict, falseRemovals } = await membership(HASTY, [OVERLOAD, unrelated], 7);
+      expect(verdict).to.equal('fail');
+      expect(falseRemovals).to.be.above(0);
+    });
+  }
+
+  it('excuses the accusations that a deaf node spreads, but they still count', async () => {
+    const deaf = { fault: 'partition', nodes: ['n2'], direction: 'in', atMs: 500, forMs: 20_000 };
+    const { verdict, falseSuspicions } = await membership({}, [deaf], 7);
+    expect(verdict).to.equal('pass');
+    expect(falseSuspicions).to.be.above(0);
+  });
+
+  it('excuses what the two sides of a partition tell each other after it heals', async () => {
+    const split = { fault: 'partition', nodes: ['n1', 'n2', 'n3', 'n4'], atMs: 500, forMs: 9000 };
+    for (let seed = 1; seed <= 5; seed++)
+      expect((await membership({}, [split], seed)).verdict, `seed ${seed}`).to.equal('pass');
+  });
+});
+
+describe('a fault that never heals', () => {
+  const experimentWith = inlineProtocols();
+  const STUCK =
+    "export default { start: (node) => node.broadcast('hi'), message(node, body) { if (body === 'go') node.decide(); } };";
+
+  for (const [fault, expected] of [
+    [{ fault: 'duplicate', share: 1 }, 'fail'],
+    [{ fault: 'delay', ms: 50 }, 'fail'],
+    [{ fault: 'reorder', share: 1 }, 'fail'],
+    [{ fault: 'partition' }, 'unknown'],
+  ] as const) {
+    it(`makes a deadlock ${expected}: ${fault.fault}`, async () => {
+      const faults = { schedule: [{ ...fault, nodes: ['n1'], atMs: 0 }] };
+      expect((await run(experimentWith(STUCK, { faults }))).verdict).to.equal(expected);
+    });
+  }
+});

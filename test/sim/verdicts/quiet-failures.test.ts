@@ -1,0 +1,101 @@
+/** Runs that violate no property, but whose result shouldn't be a silent pass. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { explore, run, search } from '../../../pkg/lab/index.ts';
+import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
+
+const storeWith = (accepts: string): string => `export default {
+  state: () => ({ value: null }),
+  request(node, request) {
+    const { state } = node, { value, from, to } = request.args;
+    if (request.name === 'read') return node.answer(request, state.value);
+    if (request.name === 'cas' && !(${accepts})) return node.answer(request, false);
+    state.value = value ?? to;
+    node.answer(request, true);
+  },
+};`;
+
+/** Writes 1, and then sends each cas. */
+const requestsFor = (...swaps: (readonly [number, number])[]) =>
+  [
+    { name: 'write', args: { key: 'k', value: 1 } },
+    ...swaps.map(([from, to]) => ({ name: 'cas', args: { key: 'k', from, to } })),
+  ].map((request, i) => ({ ...request, node: 'n1', atMs: 20 * i }));
+
+describe('a cas that returns false', () => {
+  const experimentWith = inlineProtocols();
+  const NOTE = 'would have accepted it';
+
+  for (const [what, accepts, swaps, verdict, isNoted] of [
+    ['because the value differs', 'state.value === from', [[5, 2]], 'pass', false],
+    ['from a store that accepts none', 'false', [[1, 2]], 'unknown', true],
+    [
+      'from a store that accepts some',
+      'state.value === from && to === 2',
+      [
+        [1, 2],
+        [2, 3],
+      ],
+      'pass',
+      true,
+    ],
+  ] as const) {
+    it(`${what} gives ${verdict}`, async () => {
+      const protocol = { requests: requestsFor(...swaps) };
+      const experiment = experimentWith(storeWith(accepts), { protocol, nodes: { count: 1 } });
+      const [result, explored] = [await run(experiment), explore(experiment)];
+      const { detail } = result.checks.find(({ name }) => name === 'linearizable')!;
+      const said = [...explored.leftOut, ...(explored.notes ?? [])].join();
+      expect([result.verdict, detail.includes(NOTE)]).to.deep.equal([verdict, isNoted]);
+      expect([explored.verdict, said.includes(NOTE)]).to.deep.equal([verdict, isNoted]);
+    });
+  }
+
+  it('makes a search unknown if no cas ever succeeds', async () => {
+    const protocol = {
+      load: { rate: 50, forMs: 200, keys: 1, operations: { read: 1, write: 1, cas: 2 } },
+    };
+    for (const [accepts, verdict] of [
+      ['false', 'unknown'],
+      ['state.value === from', 'pass'],
+    ] as const) {
+      const experiment = experimentWith(storeWith(accepts), { protocol, nodes: { count: 1 } });
+      expect((await search(experiment, { runs: 200, seed: 1, jobs: 1 })).verdict).to.equal(verdict);
+    }
+  });
+});
+
+describe('messages at the end of a run', () => {
+  const experimentWith = inlineProtocols();
+  const NOTE = 'no timer or request behind them';
+
+  for (const [what, handlers, isNoted] of [
+    [
+      'acknowledge acknowledgments',
+      "start: (node) => node.broadcast('hi'), message: (node, _, from) => node.send(from, 'ack')",
+      true,
+    ],
+    [
+      'acknowledge heartbeats',
+      "start: (node) => node.self === 'n1' && node.after(1, 't'), timer(node) { node.broadcast('hi'); node.after(1, 't'); }, message: (node, body, from) => body === 'hi' && node.send(from, 'ack')",
+      false,
+    ],
+    [
+      'stopped bouncing long ago',
+      'start: (node) => node.broadcast(12), message: (node, n, from) => n > 0 && node.send(from, n - 1)',
+      false,
+    ],
+  ] as const) {
+    it(`${isNoted ? 'get' : "don't get"} a note if they ${what}`, async () => {
+      const experiment = experimentWith(`export default { ${handlers} };`, {
+        protocol: { forMs: 500 },
+      });
+      const { verdict, checks } = await run(experiment);
+      expect([verdict, checks.some(({ detail }) => detail.includes(NOTE))]).to.deep.equal([
+        'pass',
+        isNoted,
+      ]);
+      expect((explore(experiment).notes ?? []).join().includes(NOTE)).to.equal(isNoted);
+    });
+  }
+});
