@@ -1,0 +1,14 @@
+/** A small sample of the metamorphic tests in `test/sim/verdicts/metamorphic.test.ts`. */
+import { describe, it } from 'mocha';
+import { SAMPLE } from '../../support/metamorphic/cases.ts';
+import { expectSameVerdicts } from '../../support/metamorphic/compare.ts';
+import { nameOf } from '../../support/metamorphic/subject.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+describe('a sample of verdicts after irrelevant changes', () => {
+  const newFolder = temporaryFolders();
+
+  for (const known of SAMPLE) {
+    it(`${nameOf(known)} stays ${known.verdict}`, () => expectSameVerdicts(known, 3, newFolder));
+  }
+});
