@@ -19,13 +19,21 @@ const COMBINING_ITEMS = new Set([
 const DATA_LITERALS = new Set(['ArrayExpression', 'ObjectExpression', 'TemplateLiteral']);
 const ARITHMETIC = new Set(['+', '-', '*', '/', '%', '**', '<', '<=', '>', '>=']);
 
+const builtIn = new WeakSet<Callable>();
+
+/** Marks one of our own methods as taking a callback last, so that a node doesn't need the parser to call it. */
+export function takingCallback<Method extends Callable>(method: Method): Method {
+  builtIn.add(method);
+  return method;
+}
+
 /**
  * Returns the position of the callback in a call with `count` arguments. It skips optional parameters that are meant
  * for data, such as `factor = 2`. Returns undefined if a rest parameter would mistake the callback for data.
  */
 export function callbackPosition(fn: Callable, count: number): number | undefined {
   // `fn.length` counts the parameters before the first optional one.
-  if (count < fn.length) return count;
+  if (count < fn.length || builtIn.has(fn)) return count;
   const { syntax, node } = parseFunction(fn) ?? {};
   if (syntax === undefined || node === undefined || readsArguments(syntax, node)) return count;
   const { params } = node;
@@ -38,6 +46,7 @@ export function callbackPosition(fn: Callable, count: number): number | undefine
 
 /** Whether a function reads the parameter at a position, and might therefore call it. */
 export function usesParameter(fn: Callable, position: number): boolean {
+  if (builtIn.has(fn)) return true;
   const { syntax, node } = parseFunction(fn) ?? {};
   if (syntax === undefined || node === undefined) return false;
   if (readsArguments(syntax, node)) return true;
@@ -53,7 +62,7 @@ export function usesParameter(fn: Callable, position: number): boolean {
 }
 
 export function hasNoParameters(fn: Callable): boolean {
-  return fn.length === 0 && (parseFunction(fn)?.node?.params.length ?? 0) === 0;
+  return fn.length === 0 && !builtIn.has(fn) && (parseFunction(fn)?.node?.params.length ?? 0) === 0;
 }
 
 function readsOf(syntax: Syntax, name: SyntaxNode): readonly SyntaxNode[] {

@@ -1,5 +1,6 @@
 /** Finds the syntax of a function object, either on its own or within the module that defines it. */
 import { setBounded } from '../core/maps.ts';
+import { memoizeWeakly } from '../core/memoize.ts';
 import { isWithin, Syntax, type FunctionSyntax, type SyntaxNode, type Variable } from './syntax.ts';
 
 export const sourceOf = (code: object): string => Function.prototype.toString.call(code);
@@ -11,16 +12,17 @@ export interface ParsedFunction {
   readonly node: FunctionSyntax | undefined;
 }
 
+/** Every copy of a module has its own functions, so we also cache by source. */
 const parsedBySource = new Map<string, ParsedFunction | undefined>();
 const SOURCES_MAX = 1000;
 
 /** Returns undefined for a built-in or bound function, which has no source. */
-export function parseFunction(code: object): ParsedFunction | undefined {
+export const parseFunction = memoizeWeakly((code: object): ParsedFunction | undefined => {
   const source = sourceOf(code);
   if (!parsedBySource.has(source))
     setBounded(parsedBySource, source, parseSource(source), SOURCES_MAX);
   return parsedBySource.get(source);
-}
+});
 
 function parseSource(source: string): ParsedFunction | undefined {
   // A method is only valid inside an object, and a private method inside a class.
