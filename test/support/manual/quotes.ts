@@ -17,7 +17,10 @@ export function missingLine(
 ): string | undefined {
   const normalize = (line: string): string =>
     line.trimEnd().replaceAll(numbersVary ? NUMBER : UNSTABLE, '#');
-  const actual = output.split('\n').filter((line) => !PROGRESS.test(line)).map(normalize);
+  const actual = output
+    .split('\n')
+    .filter((line) => !PROGRESS.test(line))
+    .map(normalize);
   let next = 0;
   for (const passage of quote.split(/^ *\[\.\.\.\]\n/m).filter((text) => text !== '')) {
     const lines = passage.replace(/\n$/, '').split('\n');
