@@ -8,5 +8,5 @@ for (const rule of ['mean', 'midpoint', 'select']) {
     agreement: { rule, f: 1, epsilon: 0.001 },
   };
   const result = await run(experiment, { engine: 'sim', seed: 7 });
-  console.log(`${rule}: ${result.verdict} after ${result.rounds.length - 1} rounds`);
+  console.log(`${rule}: ${result.verdict} after ${result.roundsToAgreement} rounds`);
 }

@@ -1,5 +1,11 @@
 /** Validates the paths that a sweep varies. Results are labeled by swept value, so each value must take effect. */
-import { isUnder, pathText, type Path, type Problem } from '../experiment/schema/problem.ts';
+import {
+  isUnder,
+  pathText,
+  valueAt,
+  type Path,
+  type Problem,
+} from '../experiment/schema/problem.ts';
 import { axesOf } from './combinations.ts';
 import { parsePath } from './overrides.ts';
 import type { Experiment } from '../experiment/experiment.ts';
@@ -25,6 +31,7 @@ const WITHOUT_EFFECT_IN_SIMULATOR: readonly Path[] = [
 interface Axis {
   readonly name: string;
   readonly path: Path;
+  readonly values: readonly unknown[];
 }
 
 /** Returns the problems that would cause a sweep's results to be mislabeled. */
@@ -51,10 +58,10 @@ function seedProblems({ seed = 0, sweep }: Experiment): readonly Problem[] {
 
 /** Finds swept paths that have no effect or that overlap another swept path. */
 function pathProblems(experiment: Experiment): readonly Problem[] {
-  const axes = axesOf(experiment).flatMap(({ name }): readonly Axis[] => {
+  const axes = axesOf(experiment).flatMap(({ name, values }): readonly Axis[] => {
     const path = parsePath(name);
     // Skip an invalid path here, because it's reported when each combination is validated.
-    return path === undefined ? [] : [{ name, path }];
+    return path === undefined ? [] : [{ name, path, values }];
   });
   const simulated = experiment.engine === 'sim' && !axes.some(({ name }) => name === 'engine');
   return axes.flatMap((axis, index): readonly Problem[] => {
@@ -63,7 +70,10 @@ function pathProblems(experiment: Experiment): readonly Problem[] {
   });
 }
 
-function withoutEffect({ path }: Axis, simulated: boolean): string | undefined {
+function withoutEffect({ path, values }: Axis, simulated: boolean): string | undefined {
+  // `trace.level: sums` selects another simulator.
+  if (path[0] === 'trace' && values.some((it) => (valueAt(it, ['level']) ?? it) === 'sums'))
+    return undefined;
   const idle = WITHOUT_EFFECT.find(([field]) => isUnder(path, field));
   if (idle !== undefined) return `Sweeping this setting has no effect. ${idle[1]}`;
   const field = WITHOUT_EFFECT_IN_SIMULATOR.find((other) => isUnder(path, other));

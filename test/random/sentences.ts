@@ -132,7 +132,7 @@ function compareGossip(
     says(
       'did not reach all',
       /didn't reach all nodes|^The rumor missed \d+ of/,
-      () => rumors.all < 1,
+      () => rumors.all !== null && rumors.all < 1,
     );
     says(
       'reached the connected',
@@ -142,7 +142,8 @@ function compareGossip(
     says(
       'reached so many',
       /^The rumor reached (\d+) of (\d+)/,
-      (informed, all) => all === living.length && Math.abs(informed / all - rumors.coverage) < 1e-9,
+      (informed, all) =>
+        all === living.length && Math.abs(informed / all - (rumors.coverage ?? NaN)) < 1e-9,
     );
   }
   if (averaging !== undefined) {

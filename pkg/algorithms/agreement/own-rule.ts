@@ -4,6 +4,7 @@
  */
 import { invariant } from '../../core/errors.ts';
 import type { Arithmetic } from './arithmetic.ts';
+import { type Json } from '../../core/json.ts';
 
 /** The information available to a rule, in addition to the values that it averages. */
 export interface RuleContext {
@@ -19,11 +20,15 @@ export interface RuleContext {
   readonly self: string;
   /** The in-neighbors' values by ID, or empty if there's no graph. If a neighbor sent nothing, its entry is `own`. */
   readonly neighbours: Readonly<Record<string, number>>;
+  /** The number of the round that's ending, starting at 0. */
+  readonly round: number;
+  /** The value of `agreement.rule.settings`. */
+  readonly settings: Json;
 }
 
 /**
  * Computes a node's next value. Each node has its own copy of the module, so you can use top-level variables to keep
- * state between rounds. A restart resets them.
+ * state between rounds. A restart resets them. `Math.random()` is seeded for each node and round.
  * @param values The values that remain after the model drops the extremes, in ascending order. Never empty.
  * @returns a number within the range of honest values. Anything in the range spanned by `values` and `own` is safe.
  */
@@ -47,7 +52,14 @@ export function applyCustomRule<V>(
   const values = trimmed.map(numberOf);
   const { own, heard, ...sizes } = context;
   const known = { own: numberOf(own), heard: heard.map(numberOf) };
-  const result = rule(values, { ...sizes, ...known, self: '', neighbours: {} });
+  const result = rule(values, {
+    ...sizes,
+    ...known,
+    self: '',
+    neighbours: {},
+    round: 0,
+    settings: {},
+  });
   // The rule may have averaged `values`, `values` plus `own`, or everything received, so try each of these ranges.
   const [clamped = result] = [values, [...values, known.own], known.heard].flatMap((used) => {
     const [low, high] = [Math.min(...used), Math.max(...used)];

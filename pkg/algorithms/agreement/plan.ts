@@ -9,6 +9,7 @@ import type { ValueJson } from './arithmetic.ts';
 import type { DelphiSpec } from './rounds/delphi-grid.ts';
 import { fromText, type Rational } from '../../core/rational.ts';
 import { memoizeWeakly } from '../../core/memoize.ts';
+import { type Json } from '../../core/json.ts';
 
 /** The algorithm, named after its timing and fault model. It determines what a node waits for and trims. */
 export type Model = (typeof MODELS)[number];
@@ -118,6 +119,10 @@ export interface AgreementPlan {
   readonly code?: string;
   /** For `rule: own`, the per-round contraction factor that the rule claims, such as "1/2". */
   readonly claimed?: string;
+  /** For `rule: own`, the value of `rule.settings`. */
+  readonly ruleSettings?: Json;
+  /** For `rule: own`, the seed of the rule's random numbers. */
+  readonly ruleSeed?: number;
   readonly f: number;
   /** For sync-mixed, the breakdown of f by kind of fault. */
   readonly mixed?: FaultMix;

@@ -32,8 +32,19 @@ export function flawsOf(cells: readonly CellReport[]): readonly string[] {
     .map(([what, runs]) => `${what} in ${runs} of ${sum((cell) => cell.runs)}`);
 }
 
+/** Returns a note such as `no value in 3 of 10`. Empty if every run has a value for the metric. */
+export function missingNoteOf(cells: readonly CellReport[], metric: string): readonly string[] {
+  const missing = cells.reduce((sum, { figures }) => sum + (figures[metric]?.missing ?? 0), 0);
+  const runs = cells.reduce((sum, cell) => sum + cell.runs, 0);
+  return missing === 0 ? [] : [`no value in ${missing} of ${runs}`];
+}
+
 function coverageOf({ figures }: CellReport): number {
-  return figures['coverage']?.mean ?? 1;
+  return figures['coverage']?.meanOfCounted ?? figures['coverage']?.mean ?? 1;
+}
+
+function stillSendingIn({ figures }: CellReport): number {
+  return figures['stillSending']?.mean ?? 0;
 }
 
 /** Returns a note such as `reached 2% to 9% of nodes`. Empty if every rumor reached every node. */
@@ -71,7 +82,12 @@ export function lowestCurve(
       const rivals = bars.filter((bar) => positionOf(bar.cell) === positionOf(cell));
       // Only compare curves with equal coverage, because a rumor that dies out early looks misleadingly fast and cheap.
       const hasSameCoverage = rivals.every((bar) => coverageOf(bar.cell) === coverageOf(cell));
-      if (rivals.length < 2 || !hasSameCoverage || flawsOf([cell]).length > 0) return undefined;
+      // A run that ended while nodes were still sending also looks cheap next to one that counted everything.
+      const hasSameEnding = rivals.every(
+        (bar) => stillSendingIn(bar.cell) === stillSendingIn(cell),
+      );
+      if (rivals.length < 2 || !hasSameCoverage || !hasSameEnding || flawsOf([cell]).length > 0)
+        return undefined;
       return rivals.find((bar) => rivals.every((other) => other === bar || bar.high < other.low))
         ?.name;
     });

@@ -4,7 +4,14 @@ import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
 import type { Axis, LinesFigure, Series } from '../../report/page.ts';
 import { UsageError } from '../command.ts';
-import { flawsOf, lowestCurve, coverageNoteOf, withNotes, type Estimate } from './caveats.ts';
+import {
+  flawsOf,
+  lowestCurve,
+  coverageNoteOf,
+  missingNoteOf,
+  withNotes,
+  type Estimate,
+} from './caveats.ts';
 import { exponentOf } from './exponent.ts';
 import { labelsFromName } from './field-labels.ts';
 import { spreadPlots } from './spread-plot.ts';
@@ -23,6 +30,7 @@ import {
   type PlottedCurve,
   type PlottedField,
 } from './swept-fields.ts';
+import { type MetricColumn } from '../../experiment/search/kind-search.ts';
 
 const TICKS_MAX = 8;
 
@@ -37,7 +45,7 @@ const AXIS_CHARS_MAX = 90;
 const POWER_PREFIX = '∝ ';
 
 /** Metrics that range from 0 to 1. */
-const SHARES: ReadonlySet<string> = new Set(['passed', 'coverage', 'truncated']);
+const SHARES: ReadonlySet<string> = new Set(['passed', 'coverage', 'truncated', 'stillSending']);
 
 type ScaleName = 'linear' | 'log';
 
@@ -64,6 +72,8 @@ interface Measure extends Pick<Axis, 'name' | 'unit'> {
   /** The metric's column heading in the terminal. */
   readonly head: string;
   readonly of: (cell: CellReport) => Estimate;
+  /** Set if the metric's meaning can differ between curves, so the title must not name the lowest. */
+  readonly isIncomparable?: boolean;
 }
 
 interface SweptAxis {
@@ -191,7 +201,8 @@ function meanPlots(
         .map((one) => (isLogarithmic && xAxis.logarithmic ? withExponent(one, base) : one)),
     }));
     const all = panels.flatMap(({ series }) => series);
-    const lowest = lowestCurve(layout, of, axis.positionOf);
+    const lowest =
+      measure.isIncomparable === true ? undefined : lowestCurve(layout, of, axis.positionOf);
     const claim = lowest === undefined ? '' : `: lowest with ${lowest} at every point`;
     const sentences = [
       `Each point is the mean of ${count(repeat, 'run')}, and each bar is a 95% confidence interval.`,
@@ -214,7 +225,7 @@ function meanPlots(
   });
 }
 
-function measuresOf({ config }: SweepReport): readonly Measure[] {
+function measuresOf({ config, metricsRevision }: SweepReport): readonly Measure[] {
   const { columns } = kindOf(config).search.table;
   return [
     {
@@ -228,12 +239,19 @@ function measuresOf({ config }: SweepReport): readonly Measure[] {
     },
     ...[...columns, { head: 'ms', figure: 'runMs', label: 'duration of the run' }]
       .filter((column) => !('quantiles' in column))
-      .map(({ head, figure, label = head }) => meanOf(figure, head, label)),
+      .map(({ head, figure, label = head, oldLabel }: MetricColumn) =>
+        metricsRevision === undefined && oldLabel !== undefined
+          ? { ...meanOf(figure, head, oldLabel), isIncomparable: true }
+          : meanOf(figure, head, label),
+      ),
   ];
 }
 
 /** Labels from earlier releases, which `--y` still accepts. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
+  payloads: 'payloadsPerDelivery',
+  'copies of a rumor per delivery': 'payloadsPerDelivery',
+  'share of runs that ended while a rumor was spreading': 'truncated',
   'sent in all': 'sent',
   'messages of the whole run': 'sent',
   'agreed, ms': 'agreedMs',
@@ -265,8 +283,9 @@ function meanOf(key: string, head = key, name = labelsFromName(key).name): Measu
 function namedMeasure(report: SweepReport, wanted: string): Measure {
   const { cells } = report;
   const keys = new Set(cells.flatMap(({ figures }) => Object.keys(figures)));
-  const known = [...measuresOf(report), ...[...keys].map((key) => meanOf(key))].filter(({ of }) =>
-    cells.some((cell) => of(cell).value !== null),
+  const known = [...measuresOf(report), ...[...keys].map((key) => meanOf(key))].filter(
+    ({ key, of }) =>
+      cells.some((cell) => of(cell).value !== null || (cell.figures[key]?.missing ?? 0) > 0),
   );
   const found = known.find(({ name, key, head }) =>
     [name, key, head].includes(OTHER_NAMES[wanted] ?? wanted),
@@ -313,8 +332,14 @@ function seriesOf(
     .map((cell) => ({ x: axis.positionOf(cell) + offset, cell, ...measure.of(cell) }))
     .toSorted((a, b) => a.x - b.x);
   const isLastDelivery = ['rounds', 'lastDeliveryMs'].includes(measure.key);
-  const notes = [...flawsOf(allCells), ...(isLastDelivery ? coverageNoteOf(allCells) : [])];
-  const flagged = all.filter(({ cell }) => flawsOf([cell]).length > 0).map(({ x }) => x);
+  const flaws = flawsOf(allCells);
+  const notes = [
+    ...(flaws.length > 0 ? flaws : missingNoteOf(allCells, measure.key)),
+    ...(isLastDelivery ? coverageNoteOf(allCells) : []),
+  ];
+  const flagged = all
+    .filter(({ cell }) => flawsOf([cell]).length + missingNoteOf([cell], measure.key).length > 0)
+    .map(({ x }) => x);
   const runs = count(Math.max(...cells.map((cell) => cell.runs)), 'run');
   return {
     name: withNotes(name ?? (notes.length > 0 ? 'mean' : `mean of ${runs}`), notes),

@@ -105,8 +105,13 @@ async function sweepInFolder(
   const { config, json, quiet } = command;
   const out = json ? process.stderr : process.stdout;
   const path = join(folder.path, 'runs.jsonl');
-  const runsFile = RunsFile.open(path, { config, code: code.digests }, drawSeed, { shard, merged });
-  const { seed, damaged } = runsFile;
+  const runsFile = RunsFile.open(
+    path,
+    { config, code: code.digests, cells: expanded.cells },
+    drawSeed,
+    { shard, merged },
+  );
+  const { seed } = runsFile;
   const plan = { cells: expanded.cells, repeat, seed, shard };
   // Ignore any extra repetitions that an earlier session with a higher `repeat` left in the file.
   const earlier = runsFile.earlier.filter((run) => run.repeat < repeat);
@@ -116,7 +121,7 @@ async function sweepInFolder(
   const start = performance.now();
   const total = countRuns(plan);
   if (!quiet) {
-    const text = notesText(config) + printable(heading(config, plan, runs.length, damaged));
+    const text = notesText(config, []) + printable(heading(config, plan, runs.length, runsFile));
     out.write(fitText(text, terminalWidth(out)));
   }
   try {
@@ -188,7 +193,7 @@ function heading(
   { name, engine }: ExperimentConfig,
   plan: SweepPlan & { readonly shard: Shard },
   known: number,
-  damaged: number,
+  { damaged, outdated }: RunsFile,
 ): string {
   const { cells, repeat, seed, shard } = plan;
   const resumed = known === 0 ? '' : `, resuming after ${count(known, 'run')}`;
@@ -196,11 +201,15 @@ function heading(
     damaged === 0
       ? ''
       : `Skipped ${count(damaged, 'unreadable line')} in runs.jsonl, rerunning any missing runs\n`;
+  const revised =
+    outdated === 0
+      ? ''
+      : `Rerunning ${count(outdated, 'run')} that an earlier version measured differently (saved in runs.jsonl.old)\n`;
   const seeds = `seeds ${seed} to ${seed + repeat - 1}`;
   const what = `${count(cells.length, 'combination')}, ${count(repeat, 'run')} each`;
   const part =
     shard.of === 1 ? '' : `, ${count(countRuns(plan), 'run')} in shard ${shardText(shard)}`;
-  return `Running ${name}: ${what} (${engine}, ${seeds})${part}${resumed}\n${again}`;
+  return `Running ${name}: ${what} (${engine}, ${seeds})${part}${resumed}\n${again}${revised}`;
 }
 
 function durationText(seconds: number): string {

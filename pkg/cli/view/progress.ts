@@ -6,6 +6,7 @@ import { canRedraw, fitText, knownWidth } from './terminal.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { printable, printableData } from './printable.ts';
 import { runHeading } from '../../experiment/view/text.ts';
+import { settingNotes } from '../../config/setting-notes.ts';
 
 interface ProgressView {
   observe(event: RunEvent): void;
@@ -35,8 +36,9 @@ export function createProgressView(options: ProgressViewOptions): ProgressView {
 }
 
 /** Formats the notes about data loaded from the experiment's files, one per line. */
-export function notesText({ fromFiles }: Pick<ExperimentConfig, 'fromFiles'>): string {
-  return (fromFiles?.notes ?? []).map((note) => `${printable(note)}\n`).join('');
+export function notesText(config: ExperimentConfig, warnings = settingNotes(config)): string {
+  const notes = [...(config.fromFiles?.notes ?? []), ...warnings.map((text) => `Warning: ${text}`)];
+  return notes.map((note) => `${printable(note)}\n`).join('');
 }
 
 function hasUserText(event: RunEvent): boolean {

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import { topologyProblem } from '../../algorithms/topology/build.ts';
 import type { Edge, TopologySpec } from '../../algorithms/topology/spec.ts';
-import type { Path } from './problem.ts';
+import { type Path, valueAt } from './problem.ts';
 import { nodeCount, nodeIds } from './nodes.ts';
 import { abbreviateIds } from './rules/nodes.ts';
 import type { Reject } from './rules/rule.ts';
@@ -10,6 +10,7 @@ import { isImperfect, type TopologyConfig, directedEdges, edgeOf } from './secti
 import type { Experiment } from '../experiment.ts';
 import { type Graph, inNeighbours } from '../../algorithms/topology/graph.ts';
 import { graphOf } from '../../algorithms/gossip/neighbours.ts';
+import { type Random } from '../../core/random.ts';
 
 type WithNodes = Pick<Experiment, 'nodes'>;
 
@@ -30,6 +31,38 @@ export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 
   const at = (id: NodeId): number => places.get(id) ?? -1;
   const edges = directedEdges(topology).map(([from, to]): Edge => [at(from), at(to)]);
   return { kind: 'edges', edges };
+}
+
+/** The settings that can hold a graph. */
+export const TOPOLOGY_FIELDS = [
+  'agreement.topology',
+  'protocol.topology',
+  'gossip.topology',
+  'averaging.topology',
+] as const;
+
+/** Replaces `seed: run` with the seed that this run's graph gets. */
+export function withGraphSeed<T extends TopologyConfig>(topology: T, random: Random): T {
+  const isDrawn = typeof topology === 'object' && 'seed' in topology && topology.seed === 'run';
+  return isDrawn ? Object.assign({}, topology, { seed: graphSeedOf(random) }) : topology;
+}
+
+/** @param random The run's root stream. */
+export function graphSeedOf(random: Random): number {
+  return random.fork('topology').uint32();
+}
+
+/** If every run gets the same random graph, returns its seed, and the setting that would draw one for each run. */
+export function sharedGraphSeed(
+  experiment: Experiment,
+  field: (typeof TOPOLOGY_FIELDS)[number],
+): { readonly seed: number; readonly fix: string } | undefined {
+  const topology = valueAt(experiment, field.split('.'));
+  const seed = valueAt(topology, ['seed']);
+  if (typeof seed === 'number') return { seed, fix: `${field}.seed=run` };
+  const isFixed =
+    typeof topology === 'string' && isImperfect(topology) && experiment.experiment !== 'gossip';
+  return isFixed ? { seed: 1, fix: `${field} to {kind: ${topology}, seed: run}` } : undefined;
 }
 
 /** Caches the most recently unpacked graph, because validation and planning each request it several times. */

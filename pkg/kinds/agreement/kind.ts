@@ -19,6 +19,8 @@ import { agreementSearch } from './search/search.ts';
 import { agreementView } from './view/view.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import type { AgreementMessage } from '../../algorithms/agreement/protocol.ts';
+import { AGREEMENT_IGNORED } from './ignored-settings.ts';
+import { withDrawnGraph } from './drawn-graph.ts';
 
 /** The file name under which a custom rule is saved in the run folder. */
 const RULE_FILE = 'rule.js';
@@ -54,6 +56,7 @@ export const agreement: Kind<'agreement'> = {
   exactFields,
   rules: AGREEMENT_RULES,
   outsideModel,
+  ignored: AGREEMENT_IGNORED,
   checks: AGREEMENT_CHECKS,
   mapPaths: (config, change) =>
     withRuleIn(config, (file) => change(file, { field: 'agreement.rule.file' })),
@@ -64,7 +67,8 @@ export const agreement: Kind<'agreement'> = {
           files: { [RULE_FILE]: code },
           withLocalPaths: (config) => withRuleIn(config, () => `./${RULE_FILE}`),
         },
-  plan: (config, context) => {
+  plan: (given, context) => {
+    const config = withDrawnGraph(given, context.random);
     const plan = agreementPlan(config, context);
     return { plan, adversary: adversaryPlan(config, plan) };
   },

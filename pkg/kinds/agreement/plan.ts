@@ -17,6 +17,7 @@ import { MODEL_SUPPORT } from './models/registry.ts';
 import { listedOrDrawnCrashes, drawInputs, type PlanContext } from '../../experiment/plan.ts';
 import { rankedByInput } from './adversaries.ts';
 import { UserRule } from './user-rule.ts';
+import { toPlainData } from '../../user-code/plain-data.ts';
 
 /**
  * Builds the plan for a valid configuration.
@@ -30,6 +31,10 @@ export function agreementPlan(config: AgreementConfig, context: PlanContext): Ag
     rule: 'own',
     code: bundle(rule.file, 'agreement.rule.file'),
     ...(claimed === undefined ? {} : { claimed: toText(claimed) }),
+    ...(rule.settings !== undefined && {
+      ruleSettings: toPlainData(rule.settings, 'agreement.rule.settings'),
+    }),
+    ruleSeed: context.random.fork('rule').uint32(),
   } as const;
   // Load the rule now and pass its file name. Later loads reuse the cached copy, so their errors also name the file.
   UserRule.of(own.code, rule.file);
@@ -40,7 +45,7 @@ export function agreementPlan(config: AgreementConfig, context: PlanContext): Ag
 
 function planOf(
   config: AgreementConfig,
-  rule: Pick<AgreementPlan, 'rule' | 'code' | 'claimed'>,
+  rule: Pick<AgreementPlan, 'rule' | 'code' | 'claimed' | 'ruleSettings' | 'ruleSeed'>,
   { nodes, schedule, random, canLose }: PlanContext,
 ): AgreementPlan {
   const { agreement, network } = config;

@@ -50,9 +50,13 @@ const ownRule = z.strictObject({
     .meta({
       description:
         'The path to a custom rule, relative to the experiment file. This is a JavaScript or TypeScript file with ' +
-        '`export default (values, {n, f, own, heard, neighbours}) => number`. See [the guide](custom-rules.md#write-an-averaging-rule).',
+        '`export default (values, {n, f, own, heard, neighbours, settings}) => number`. See [the guide](custom-rules.md#write-an-averaging-rule).',
     }),
   factor: factor.optional(),
+  settings: z.json().optional().meta({
+    title: 'any value',
+    description: 'Settings for your rule, available as `settings` in its second argument.',
+  }),
 });
 
 /** The averaging rule, given as either a built-in name or a file. */

@@ -14,6 +14,8 @@ export class RuleProcess implements Process<AgreementMessage> {
   readonly #rule: UserRule;
   readonly #process: Process<AgreementMessage>;
   #isBroken = false;
+  /** The effects of the current step. */
+  #effects: Effect<AgreementMessage>[] = [];
 
   /** @param isReal Whether the node runs in real time, in which case each call to the rule has a time limit. */
   constructor(
@@ -23,28 +25,32 @@ export class RuleProcess implements Process<AgreementMessage> {
     isReal: boolean,
   ) {
     this.#self = self;
-    this.#rule = UserRule.of(plan.code ?? '').instantiate();
+    const log = (text: string): void => this.#emit({ kind: 'log', text });
+    this.#rule = UserRule.of(plan.code ?? '').instantiate({ ...plan, self, log });
     const { apply, applyWithTimeLimit } = this.#rule;
     this.#process = agreementProcess(self, plan, memory, isReal ? applyWithTimeLimit : apply);
   }
 
   step(event: Event<AgreementMessage>, now: Millis): readonly Effect<AgreementMessage>[] {
     if (this.#isBroken) return [];
-    const effects: Effect<AgreementMessage>[] = [];
-    const emit = (fact: UserCodeFact): void => void effects.push({ kind: 'emit', fact });
+    this.#effects = [];
     runAbortableStep(
       () => ({ node: this.#self, fact: this.#fail(this.#rule.timeoutError()) }),
       () => {
         try {
-          const log = (text: string): void => emit({ kind: 'log', text });
-          effects.push(...this.#rule.withConsole(log, () => this.#process.step(event, now)));
+          const effects = this.#process.step(event, now);
+          this.#effects.push(...effects);
         } catch (error) {
           if (!(error instanceof RuleError)) throw error;
-          emit(this.#fail(error));
+          this.#emit(this.#fail(error));
         }
       },
     );
-    return effects;
+    return this.#effects;
+  }
+
+  #emit(fact: UserCodeFact): void {
+    this.#effects.push({ kind: 'emit', fact });
   }
 
   view(): JsonObject {

@@ -3,8 +3,11 @@ import type { OwnRule, RuleContext } from '../../algorithms/agreement/own-rule.t
 import { LabError, invariant } from '../../core/errors.ts';
 import { findLoopLine, runWithTimeLimit } from '../../user-code/loop-guard.ts';
 import { userCodeTimeouts, TimeLimitError } from '../../user-code/timeouts.ts';
-import { Realm, type ThrownError } from '../../user-code/realm.ts';
+import { Realm, type ThrownError, NO_STEP } from '../../user-code/realm.ts';
 import { dropOldest, getOrInsert } from '../../core/maps.ts';
+import { Random } from '../../core/random.ts';
+import { copyJson, type Json } from '../../core/json.ts';
+import { type AgreementPlan } from '../../algorithms/agreement/plan.ts';
 
 /** The rule failed to return a number. The message includes the location and the arguments. */
 export class RuleError extends LabError {
@@ -19,16 +22,29 @@ const CACHED_MAX = 8;
 /** The maximum number of values to list in an error message. */
 const LISTED_MAX = 12;
 
+/** What one node's copy of a rule gets from the run. */
+export interface RuleUse extends Pick<AgreementPlan, 'ruleSettings' | 'ruleSeed'> {
+  readonly self: string;
+  /** Receives the rule's console output. */
+  readonly log?: (text: string) => void;
+  /** Called before the rule gets a random number. */
+  readonly onRandom?: () => void;
+}
+
 export class UserRule {
   static readonly #cache = new Map<string, UserRule>();
   readonly #code: string;
   readonly #file: string;
   readonly #realm: Realm;
   readonly #rule: OwnRule;
+  readonly #use: RuleUse;
+  readonly #settings: Json;
   /** The arguments of the last call. */
   #lastArguments: readonly [values: readonly number[], context: RuleContext] | undefined;
 
-  private constructor(code: string, file: string, rule?: OwnRule) {
+  private constructor(code: string, file: string, use: RuleUse, rule?: OwnRule) {
+    this.#use = use;
+    this.#settings = copyJson(use.ruleSettings === undefined ? {} : use.ruleSettings);
     this.#code = code;
     this.#file = file;
     this.#realm = Realm.of(code);
@@ -41,7 +57,7 @@ export class UserRule {
    * @throws {RuleError} if the code doesn't export a rule.
    */
   static of(code: string, file = 'the rule'): UserRule {
-    const rule = getOrInsert(UserRule.#cache, code, () => new UserRule(code, file));
+    const rule = getOrInsert(UserRule.#cache, code, () => new UserRule(code, file, { self: '' }));
     dropOldest(UserRule.#cache, CACHED_MAX);
     return rule;
   }
@@ -51,13 +67,11 @@ export class UserRule {
    * @param exported The default export from a fresh evaluation of the module.
    */
   instantiate(
-    exported: unknown = this.withConsole(
-      () => undefined,
-      () => this.#realm.load(),
-    ),
+    use: RuleUse,
+    exported: unknown = this.#realm.run(NO_STEP, () => this.#realm.load()),
   ): UserRule {
     invariant(isRule(exported), 'The module must export a rule every time it is loaded');
-    return new UserRule(this.#code, this.#file, exported);
+    return new UserRule(this.#code, this.#file, use, exported);
   }
 
   /**
@@ -66,11 +80,9 @@ export class UserRule {
    */
   readonly apply: OwnRule = (values, context) => {
     this.#lastArguments = [values, context];
-    const rule = this.#rule;
     let result: unknown;
     try {
-      // Pass a copy, because the rule might modify the array.
-      result = rule([...values], context);
+      result = this.#call(this.#realm, this.#rule, values, context);
     } catch (error) {
       throw this.#failure(this.#realm.describe(error));
     }
@@ -89,9 +101,18 @@ export class UserRule {
     }
   };
 
-  /** Runs a task, sending the rule's console output to `log`. */
-  withConsole<T>(log: (text: string) => void, task: () => T): T {
-    return this.#realm.run({ now: 0, random: noRandom, log }, task);
+  /** Each node and round has its own random stream, so a restart or a replay gets the same numbers. */
+  #call(realm: Realm, rule: OwnRule, values: readonly number[], context: RuleContext): unknown {
+    const { self, ruleSeed = 0, log = ignore, onRandom } = this.#use;
+    let stream: Random | undefined;
+    const random = (): number => {
+      onRandom?.();
+      return (stream ??= Random.fromSeed(ruleSeed).fork(`${self}:${context.round}`)).float();
+    };
+    // Pass a copy of the values, because the rule might modify the array.
+    return realm.run({ now: 0, random, log }, () =>
+      rule([...values], { ...context, settings: this.#settings }),
+    );
   }
 
   /** Builds the error for the last call, which timed out. */
@@ -103,7 +124,9 @@ export class UserRule {
     const where =
       values === undefined || context === undefined
         ? undefined
-        : realm.lineOf((file) => findLoopLine(() => rule([...values], context), file));
+        : realm.lineOf((file) =>
+            findLoopLine(() => this.#call(realm, rule, values, context), file),
+          );
     const text = `The rule didn't return within ${userCodeTimeouts.stepMs} ms and may be in an infinite loop`;
     return this.#failure({ text, where });
   }
@@ -143,11 +166,7 @@ function isRule(found: unknown): found is OwnRule {
   return typeof found === 'function';
 }
 
-function noRandom(): never {
-  throw new Error(
-    "A rule can't use random numbers, because the integrity check must be able to reproduce the rule's results",
-  );
-}
+function ignore(): void {}
 
 function describeResult(result: unknown): string {
   if (typeof result === 'string') return JSON.stringify(result);

@@ -14,18 +14,12 @@ import { millisSchema, nodeIdSchema } from '../../experiment/schema/sections/val
 import { GOSSIP_MODES, ROUNDS_MAX, AVERAGING_PROTOCOLS } from '../../algorithms/gossip/plan.ts';
 import { drawnTopologySchema } from '../../experiment/schema/sections/topology.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../algorithms/membership/settings.ts';
-import type { MongeringMode } from '../../algorithms/gossip/mongering/settings.ts';
 import { randomFaultsSchema } from '../../experiment/schema/sections/random-faults.ts';
 
 const RUMORS_MAX = 100_000;
 const RUMOR_BYTES_MAX = 1_048_576;
 
-/** Whether nodes contact one peer per round in this mode. */
-export function isRoundBased(mode: string | object): mode is MongeringMode {
-  return mode === 'push' || mode === 'pull' || mode === 'push-pull';
-}
-
-export const DEFAULT_FAN_OUT = { ln: 3 } as const;
+const DEFAULT_FAN_OUT = { ln: 3 } as const;
 
 const fanOut = z
   .union([
@@ -199,7 +193,8 @@ const averagingSchema = z
           '`push-pull`, every node starts one such exchange per cycle (Jelasity et al. 2005).',
       }),
     cycleMs: millisSchema.gt(0).default(100).meta({
-      description: 'The length of a cycle. It should be at least four times the longest delay.',
+      description:
+        'The length of a cycle. It must be at least four times the longest delay for convergence to be checked, and about 20 times to converge as fast as theory predicts.',
       unit: 'ms',
     }),
     cycles: z

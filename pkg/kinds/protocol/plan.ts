@@ -11,7 +11,7 @@ import type { ProtocolPlan } from '../../user-code/plan.ts';
 import { buildTopology } from '../../algorithms/topology/build.ts';
 import { bundle } from '../../experiment/user-code/bundle.ts';
 import { inputsIfAny, byzantineIds, nodeAddresses } from '../../experiment/schema/nodes.ts';
-import { topologySpec } from '../../experiment/schema/topology.ts';
+import { topologySpec, withGraphSeed } from '../../experiment/schema/topology.ts';
 import { drawInputs, type PlanContext } from '../../experiment/plan.ts';
 import { unmetPrecondition } from './needs.ts';
 import { exportsOf, type ExportShape } from '../../experiment/user-code/exports.ts';
@@ -20,6 +20,7 @@ import { exists } from '../../trace/folder.ts';
 import { planRequests } from './requests.ts';
 import { startMs } from '../../faults/schedule.ts';
 import { sendCountCrashes } from '../../experiment/crashes.ts';
+import { type Random } from '../../core/random.ts';
 
 /** The file names for the bundled copies of the user's code in a run folder. */
 export const BUNDLE_FILE = 'protocol.js';
@@ -81,7 +82,7 @@ export function protocolPlan(config: ProtocolConfig, context: PlanContext): Prot
     random: context.random.fork('load'),
   });
   const until = protocolExports['until'] ?? (requests.length > 0 ? 'answered' : 'decided');
-  const speaksTo = neighboursIn(config);
+  const speaksTo = neighboursIn(config, context.random);
   const jumps = context.schedule.flatMap((fault) =>
     fault.action.kind === 'clock'
       ? [{ nodes: fault.nodes, atMs: startMs(fault), ms: fault.action.ms }]
@@ -128,13 +129,13 @@ function liarFields({ faults }: ProtocolConfig): Pick<ProtocolPlan, 'liarStrateg
 }
 
 /** Returns the nodes that each node can send to, or undefined for a complete graph. */
-function neighboursIn({
-  protocol: { topology },
-  nodes,
-}: ProtocolConfig): Readonly<Record<string, readonly NodeId[]>> | undefined {
+function neighboursIn(
+  { protocol: { topology }, nodes }: ProtocolConfig,
+  random: Random,
+): Readonly<Record<string, readonly NodeId[]>> | undefined {
   if (topology === 'complete') return undefined;
   const ids = nodeAddresses({ nodes }).map(({ id }) => id);
-  const graph = buildTopology(topologySpec(topology, { nodes }), ids.length);
+  const graph = buildTopology(topologySpec(withGraphSeed(topology, random), { nodes }), ids.length);
   return Object.fromEntries(
     ids.map((id, i) => [
       id,

@@ -25,6 +25,10 @@ const COMMON_FIELDS: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind',
 /** @param result Provides each node's `fate`. */
 export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generator<ExportRow> {
   const rows: ExportRow[] = [];
+  const partialField = (round: Json | undefined): object =>
+    result.experiment === 'agreement' && result.roundsToAgreement !== undefined
+      ? { partial: Number(result.rounds[Number(round)]?.partial === true) }
+      : {};
   const add = (table: string, cells: ExportRow['cells']): void => void rows.push({ table, cells });
   const nodes: readonly { readonly id: NodeId; readonly fate: string }[] =
     'nodes' in result ? result.nodes : [];
@@ -41,7 +45,14 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
     messages.observe(record);
     if (ROUND_KINDS.has(kind)) {
       const round = record['round'] ?? record['cycle'];
-      add('rounds', { round, node, fate: fates.get(node), at_ms: at, ...valuesOf(record) });
+      add('rounds', {
+        round,
+        node,
+        fate: fates.get(node),
+        at_ms: at,
+        ...valuesOf(record),
+        ...partialField(round),
+      });
     } else if (!rumors.observe(record) && !MESSAGE_FACTS.has(kind)) {
       const { node: _node, seq: _seq, at: _at, kind: _kind, ...data } = record;
       if (kind !== 'run') add('events', { node, at_ms: at, kind, data });

@@ -43,17 +43,39 @@ const LAST_COLUMNS: readonly Column[] = [
 ];
 
 /** Lists the columns. New columns go last, because scripts might read the existing ones by position. */
-function columnsOf(figures: readonly Metric[]): readonly Column[] {
+function columnsOf(metrics: readonly Metric[]): readonly Column[] {
+  const figures = metrics.filter(({ appended }) => appended !== 'metric');
   const first = figures.filter(({ addedLater, addedLast }) => (addedLater ?? addedLast) !== true);
   const later = figures.filter(({ addedLater }) => addedLater === true);
   const last = figures.filter(({ addedLast }) => addedLast === true);
   return [
     ...COUNT_COLUMNS,
     ...first.flatMap((figure) => summaryColumns(figure, STATISTICS)),
-    ...first.flatMap((figure) => summaryColumns(figure, figure.mayLack ? LATER_STATISTICS : [])),
+    ...first.flatMap((figure) =>
+      summaryColumns(figure, figure.mayLack && !figure.appended ? LATER_STATISTICS : []),
+    ),
     ...later.flatMap((figure) => summaryColumns(figure, [...STATISTICS, ...LATER_STATISTICS])),
     ...LAST_COLUMNS,
     ...last.flatMap((figure) => summaryColumns(figure, [...STATISTICS, ...LATER_STATISTICS])),
+    ...metrics.flatMap((metric) =>
+      metric.appended === undefined
+        ? []
+        : summaryColumns(metric, [
+            ...(metric.appended === 'metric' ? STATISTICS : []),
+            ...LATER_STATISTICS,
+          ]),
+    ),
+  ];
+}
+
+/** Returns a sweep's metrics, with the appended ones last and only if they apply. */
+function listedMetrics({ cells, config }: SweepReport): readonly Metric[] {
+  const all = metricsOf(config);
+  const isMeasured = ({ name }: Metric): boolean =>
+    cells.some(({ figures }) => figures[name] !== null);
+  return [
+    ...all.filter(({ appended }) => appended !== 'metric'),
+    ...all.filter((metric) => metric.appended === 'metric' && isMeasured(metric)),
   ];
 }
 
@@ -68,8 +90,9 @@ function summaryColumns(
 }
 
 /** Formats `sweep.csv`, including a header row. Numbers keep full precision, and missing values are left empty. */
-export function sweepCsv({ cells, config }: SweepReport): string {
-  const columns = columnsOf(metricsOf(config));
+export function sweepCsv(report: SweepReport): string {
+  const { cells } = report;
+  const columns = columnsOf(listedMetrics(report));
   const swept = Object.keys(cells[0]?.values ?? {});
   const head = ['cell', ...swept, ...columns.map(({ name }) => name)];
   const lines = cells.map((cell) => [
@@ -81,8 +104,9 @@ export function sweepCsv({ cells, config }: SweepReport): string {
 }
 
 /** @param runs The finished runs, in any order. */
-export function runsCsv({ cells, config }: SweepReport, runs: readonly SweepRun[]): string {
-  const metrics = metricsOf(config).map(({ name }) => name);
+export function runsCsv(report: SweepReport, runs: readonly SweepRun[]): string {
+  const { cells } = report;
+  const metrics = listedMetrics(report).map(({ name }) => name);
   const swept = Object.keys(cells[0]?.values ?? {});
   const valuesOf = new Map(cells.map(({ cell, values }) => [cell, values]));
   const head = ['cell', ...swept, 'seed', 'verdict', 'vacuous', 'failedChecks', ...metrics];

@@ -15,7 +15,10 @@ export function mergeSweep(
   plan: Pick<SweepPlan, 'cells' | 'repeat'>,
 ): readonly SweepRun[] {
   const parts = collectParts(folders, (folder) => {
-    const { seed, shard, runs } = readSweepPart(join(folder, 'runs.jsonl'), version);
+    const { seed, shard, runs } = readSweepPart(join(folder, 'runs.jsonl'), {
+      ...version,
+      cells: plan.cells,
+    });
     return { shard, runs, missing: [...missingRuns({ ...plan, seed, shard }, runs)].length };
   });
   return parts.flatMap(({ runs }) => runs);

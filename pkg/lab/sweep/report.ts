@@ -1,22 +1,29 @@
 /** Builds the sweep report, `sweep.json`, which has one entry per combination. */
 import type { Verdict } from '../../checkers/check.ts';
 import type { SweptValue } from '../../config/combinations.ts';
-import { metricsOf, outsideModelOf } from '../../kinds/kind-lookup.ts';
+import { metricsOf, outsideModelOf, kindOf } from '../../kinds/kind-lookup.ts';
 import type { Versions } from '../../experiment/common-result.ts';
-import type { SpreadAxes } from '../../experiment/search/kind-search.ts';
+import {
+  type SpreadAxes,
+  METRICS_REVISION,
+  type MeasuredCell,
+} from '../../experiment/search/kind-search.ts';
 import { UNSHARDED, shardField, type Shard } from '../shard.ts';
 import type { SweepCell, SweepCells } from './expand.ts';
 import { intervalOfShare, type Interval } from './intervals.ts';
 import type { SweepRun } from './runs-file.ts';
 import { countRuns } from './plan.ts';
 import { quantilesByRound, summarize, type RoundQuantiles, type Summary } from './stats.ts';
-import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { type ExperimentConfig, type KindName } from '../../experiment/experiment.ts';
 import { gapsOfSweep, untriedIn, type Gap } from '../exercised/gaps.ts';
 import { addTotals, NO_RUNS, totalsOf, verdictOfRuns, type Totals } from '../exercised/tally.ts';
 import { variantOf } from '../search/job.ts';
+import { sweepSettingNotes } from '../../config/setting-notes.ts';
 
 export interface SweepReport {
   readonly version: 1;
+  /** See `METRICS_REVISION`. Missing before version 0.4. */
+  readonly metricsRevision?: number;
   readonly name: string;
   readonly engine: string;
   /** The base seed. Repetition k of every combination used `seed + k`. */
@@ -33,6 +40,8 @@ export interface SweepReport {
   readonly untried?: readonly string[];
   /** The settings that were chosen at random for each seed because the experiment doesn't specify them. */
   readonly drawn?: readonly string[];
+  /** Warnings about the settings, and about limits that affected the metrics. */
+  readonly notes?: readonly string[];
   readonly cells: readonly CellReport[];
   /** The invalid combinations that were skipped because of `sweep.skipInvalid`. */
   readonly skipped: readonly SkippedReport[];
@@ -70,7 +79,7 @@ export interface CellReport {
   readonly spreadByRound?: readonly RoundQuantiles[];
   /** The axes for `spreadByRound` in a gossip sweep. Gossip sweeps plot coverage or error instead of spread. */
   readonly spreadAxes?: SpreadAxes;
-  /** For gossip, the number of runs that ended while a rumor was still spreading. Absent if none did. */
+  /** For gossip, the number of runs that were cut off while a rumor was still spreading. Absent if none did. */
   readonly truncatedRuns?: number;
   /** The command that reproduces the first failed run. If none failed, it reproduces the first inconclusive run. */
   readonly replay?: string;
@@ -123,7 +132,13 @@ export function reportSweep(
       .filter((run) => run.cell === cell.cell)
       .toSorted((a, b) => a.repeat - b.repeat);
     const totals = totalsOf(own);
-    return { config: cell.config, totals, row: cellReport(cell, own, totals, replay) };
+    const metrics = own.map(({ figures }) => figures);
+    return {
+      config: cell.config,
+      runs: metrics,
+      totals,
+      row: cellReport(cell, own, totals, replay),
+    };
   });
   const totals = parts.map((part) => part.totals).reduce(addTotals, NO_RUNS);
   const failed = totals.tally.fail > 0;
@@ -140,8 +155,10 @@ export function reportSweep(
       .flatMap((cell) => variantOf(cell.config, seed)?.sets ?? [])
       .map((set) => set.replace(/=.*/s, '')),
   );
+  const notes = [...sweepSettingNotes(config, configs), ...measurementNotes(config, parts)];
   return {
     version: 1,
+    metricsRevision: METRICS_REVISION,
     name: config.name,
     engine: config.engine,
     seed,
@@ -152,6 +169,7 @@ export function reportSweep(
     gaps,
     untried: isJudged ? untriedIn(totals, configs) : [],
     ...(drawn.size > 0 && { drawn: [...drawn] }),
+    ...(notes.length > 0 && { notes }),
     cells: parts.map(({ row }) => row),
     skipped: skipped.map(({ cell, values, problem }) => ({
       cell,
@@ -160,6 +178,13 @@ export function reportSweep(
     })),
     config,
   };
+}
+
+function measurementNotes<K extends KindName>(
+  config: ExperimentConfig<K>,
+  cells: readonly MeasuredCell<K>[],
+): readonly string[] {
+  return kindOf<K>(config).search.sweepNotes?.(cells) ?? [];
 }
 
 function cellReport(

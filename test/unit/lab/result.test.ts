@@ -82,7 +82,10 @@ describe('buildResult', () => {
       seed: 7,
       verdict,
       cause: 'all is said',
-      checks,
+      checks: checks.map((check) =>
+        Object.fromEntries(Object.entries(check).filter(([key]) => key !== 'safety')),
+      ),
+      roundsToAgreement: null,
       nodes: [
         { id: 'n1', input: 1, fate: 'correct', decision: 2, round: 1 },
         { id: 'n2', input: 2, fate: 'correct', decision: 2, round: 1 },
@@ -222,6 +225,7 @@ describe('buildResult', () => {
         round: 1,
         spread: 0,
         values: { n1: '5' },
+        partial: true,
         bound: 3 / 28,
         lowerBound: 1 / 42,
         exactSpread: '0',
@@ -235,6 +239,7 @@ describe('buildResult', () => {
       round: 0,
       spread: apart,
       values: { n1: 0.1, n2: 0.3 },
+      partial: true,
       bound: apart,
       lowerBound: apart,
     });

@@ -42,3 +42,8 @@ export interface MongeringOptions extends GossipOptions {
    */
   readonly roundsMax: number;
 }
+
+/** Whether nodes contact one peer per round in this mode. */
+export function isRoundBased(mode: string | object): mode is MongeringMode {
+  return mode === 'push' || mode === 'pull' || mode === 'push-pull';
+}

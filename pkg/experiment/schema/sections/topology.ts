@@ -94,18 +94,17 @@ const size = z.int().min(1).max(NODES_MAX);
 
 const explicitSeed = z.int().min(0).max(Number.MAX_SAFE_INTEGER);
 
-const fixedSeed = explicitSeed.default(1).meta({
-  description: "The seed for generating the graph. It's independent of the run's seed.",
-});
+const graphSeed = z.union([z.literal('run'), explicitSeed]);
 
-const seedOfRun = z
-  .union([z.literal('run'), explicitSeed])
-  .default('run')
-  .meta({
-    title: '"run" or a number',
-    description:
-      'The seed for generating the graph. With `run`, each run in a sweep gets a different graph. With a number, every run gets the same graph.',
-  });
+const aboutSeed = {
+  title: '"run" or a number',
+  description:
+    'The seed for generating the graph. With `run`, each run in a sweep gets a different graph. With a number, every run gets the same graph.',
+};
+
+const fixedSeed = graphSeed.default(1).meta(aboutSeed);
+
+const seedOfRun = graphSeed.default('run').meta(aboutSeed);
 
 const degree = size.meta({ description: 'The number of neighbors per node.' });
 
@@ -187,8 +186,8 @@ export const topologySchema = forms(fixedSeed)
   .meta({
     title,
     description:
-      'The communication graph for `sync-graph`. Nodes are assigned to vertices in the order in which the experiment lists them. Random graphs have ' +
-      'their own `seed`. For a description of each topology, use `run --list topologies`.',
+      'The communication graph for `sync-graph`. Nodes are assigned to vertices in the order in which the experiment lists them. A random graph is the same in ' +
+      'every run unless its `seed` is `run`. For a description of each topology, use `run --list topologies`.',
   });
 
 /** For experiment kinds where each run can generate its own random graph. */

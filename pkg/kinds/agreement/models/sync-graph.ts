@@ -9,7 +9,16 @@ import {
   roundsAtRate,
   type GraphRate,
 } from '../../../algorithms/agreement/bounds/graph-rate.ts';
-import { ONE, ZERO, add, compare, fraction, mul, type Rational } from '../../../core/rational.ts';
+import {
+  ONE,
+  ZERO,
+  add,
+  compare,
+  fraction,
+  mul,
+  sub,
+  type Rational,
+} from '../../../core/rational.ts';
 import { count, formatExact } from '../../../core/wording.ts';
 import { nodeIds } from '../../../experiment/schema/nodes.ts';
 import type { Reject } from '../../../experiment/schema/rules/rule.ts';
@@ -43,7 +52,7 @@ export const syncGraphSupport: ModelSupport = {
       const pace = provenGraphRate(plan);
       const narrows =
         pace &&
-        `, and to shrink to at most ${formatExact(pace.factor)} of its size within ${count(pace.rounds, 'round')}`;
+        `, and to lose at least ${formatExact(sub(ONE, pace.factor))} of its size within ${count(pace.rounds, 'round')}`;
       return `On this graph, the spread is proven never to grow${narrows ?? ''}.`;
     },
   },

@@ -7,7 +7,6 @@ import type { RumorsPlan } from '../../../algorithms/gossip/plan.ts';
 import { meanOf, quantileOf } from '../../../algorithms/gossip/theory/distribution.ts';
 import { pushMongeringReach } from '../../../algorithms/gossip/theory/residue.ts';
 import { EXACT_NODES_MAX, roundsToInformAll } from '../../../algorithms/gossip/theory/rounds.ts';
-import { trafficOf } from '../../../checkers/traffic.ts';
 import { averagingReport, type AveragingReport } from './averaging.ts';
 import {
   lastDeliveryAt,
@@ -16,14 +15,17 @@ import {
   spreadsOf,
   type RumorSpread,
 } from './rumor-spread.ts';
-import { expectedReach, wasStillSpreading } from './coverage.ts';
+import { expectedReach, wasStillSpreading, spreadLimitOf } from './coverage.ts';
 import type { GossipHistory } from './history.ts';
 import { detectionsOf, falseAlarms, type DetectionCounts, noticeCounts } from './membership.ts';
 import { measureViews, type ViewsReport } from './membership-views.ts';
 import { totalReach, type GraphReach } from './graph-coverage.ts';
 import { graphSpreadOf } from './graph-rounds.ts';
-import { isRoundBased } from '../schema.ts';
 import { groupBy } from '../../../core/maps.ts';
+import { isRoundBased } from '../../../algorithms/gossip/mongering/settings.ts';
+import { roundAt } from '../../../algorithms/gossip/node/copy-log.ts';
+import { measureCost, type RumorCost } from './rumor-cost.ts';
+import { type SpreadLimit } from './truncation.ts';
 
 export interface DurationQuantiles {
   readonly p50: number;
@@ -31,20 +33,20 @@ export interface DurationQuantiles {
   readonly max: number;
 }
 
-export interface RumorMeasures {
+export interface RumorMeasures extends RumorCost {
   readonly rumors: number;
   /** How many peers a node sends to at a time. A custom mode can ignore this setting. */
   readonly fanOut: number;
-  /** The mean fraction of nodes that a rumor reached. */
-  readonly coverage: number;
-  /** The fraction of rumors that reached all nodes. */
-  readonly all: number;
-  /** Set if the run ended while a rumor was still spreading. The coverage and times are then lower bounds. */
+  /** The mean fraction of live nodes that a rumor reached. Null if no rumor started or no node survived. */
+  readonly coverage: number | null;
+  /** The fraction of rumors that reached all live nodes. Null if `coverage` is. */
+  readonly all: number | null;
+  /** Set if a limit cut off a rumor that was still spreading. The coverage and times are then lower bounds. */
   readonly truncated?: true;
-  /** Payload messages per delivery (at least 1). Subtract 1 for the relative message redundancy (Plumtree, 4.1). */
-  readonly payloadsPerDelivery: number | null;
-  /** Control messages per delivery. */
-  readonly controlPerDelivery: number | null;
+  /** The setting with that limit. */
+  readonly truncatedBy?: SpreadLimit;
+  /** The mean number of rounds from the start of a rumor to its last delivery. Only present in modes with rounds. */
+  readonly rounds?: number | null;
   /** The number of hops in a rumor's longest delivery path, as a mean and maximum over all rumors. */
   readonly lastHop: { readonly mean: number; readonly max: number } | null;
   /** The time from the start of a rumor to its last delivery. */
@@ -89,6 +91,8 @@ export interface GossipMeasures {
   readonly averaging?: AveragingReport;
 }
 
+export const NO_COVERAGE = { coverage: null, all: null } as const;
+
 export function gossipMeasures(history: GossipHistory): GossipMeasures {
   const { rumors, membership } = history.plan;
   const averaging = averagingReport(history);
@@ -101,17 +105,7 @@ export function gossipMeasures(history: GossipHistory): GossipMeasures {
 
 function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures {
   const spreads = spreadsOf(history);
-  const { totals, uncounted } = trafficOf(history);
-  const { byKind } = totals;
-  const deliveries = spreads.reduce((sum, { delivered }) => sum + delivered.size, 0);
-  // Return null if a killed node's message counts are missing, because the totals would be too low.
-  const perDelivery = (sent: number): number | null =>
-    deliveries === 0 || uncounted.length > 0 ? null : sent / deliveries;
-  const rumorKinds = Object.entries(byKind).filter(([kind]) => !kind.includes('.'));
-  const control = rumorKinds.reduce(
-    (sum, [kind, count]) => sum + (kind === 'rumor' ? 0 : count),
-    0,
-  );
+  const limit = spreadLimitOf(history);
   const heard = spreads.filter(({ delivered }) => delivered.size > 0);
   // Clamp to 0, because clock error can make a message appear to arrive before it was sent.
   const delays = heard.map((spread) => Math.max(0, lastDeliveryAt(spread) - spread.at));
@@ -119,10 +113,14 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
   return {
     rumors: spreads.length,
     fanOut: isRoundBased(plan.mode) ? 1 : fanOutOf(plan.fanOut, history.plan.ids.length),
-    ...measureCoverage(spreads),
-    ...(wasStillSpreading(history) && { truncated: true }),
-    payloadsPerDelivery: perDelivery(byKind['rumor'] ?? 0),
-    controlPerDelivery: perDelivery(control),
+    ...(spreads.length === 0 || history.survivors.length === 0
+      ? NO_COVERAGE
+      : measureCoverage(spreads)),
+    ...(limit && { truncated: true, truncatedBy: limit }),
+    ...(isRoundBased(plan.mode) && {
+      rounds: meanAndMax(spreads.map((spread) => roundsTaken(spread, plan.roundMs)))?.mean ?? null,
+    }),
+    ...measureCost(history, plan, wasStillSpreading(history)),
     lastHop: meanAndMax(heard.map(lastDeliveryHop)),
     lastDeliveryMs: durationQuantiles(delays),
     completeMs: durationQuantiles(
@@ -134,11 +132,11 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
 }
 
 /**
- * The number of rounds a rumor took to reach all nodes, computed from round numbers. A rumor that starts mid-round is
+ * The number of rounds until a rumor's last delivery, computed from round numbers. A rumor that starts mid-round is
  * first sent in the next round, and messages arrive in the same round they're sent.
  */
 function roundsTaken(spread: RumorSpread, roundMs: number): number {
-  return Math.floor(lastDeliveryAt(spread) / roundMs) - Math.floor(spread.at / roundMs);
+  return Math.max(0, roundAt(lastDeliveryAt(spread), roundMs) - Math.floor(spread.at / roundMs));
 }
 
 function rumorTheory(

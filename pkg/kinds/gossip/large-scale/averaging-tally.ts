@@ -18,6 +18,7 @@ export class AveragingTally {
   #squares = 0;
   #least = Infinity;
   #most = -Infinity;
+  readonly #weighted: ImbalanceSum | undefined;
   /** These fields cover the final reports. */
   readonly #mass = new CompensatedSum();
   readonly #weight = new CompensatedSum();
@@ -30,8 +31,12 @@ export class AveragingTally {
   /** The largest difference between a node's reported mass and its expected mass. */
   #balanceError = 0;
 
-  /** @param cycles The last cycle, after which nodes report their results. */
-  constructor(nodes: number, cycles: number) {
+  /**
+   * @param cycles The last cycle, after which nodes report their results.
+   * @param hasWeights Whether the nodes' weights can differ, so that the imbalance differs from the variance.
+   */
+  constructor(nodes: number, cycles: number, hasWeights: boolean) {
+    this.#weighted = hasWeights ? new ImbalanceSum() : undefined;
     this.#cycles = cycles;
     this.#inputs = new Float64Array(nodes);
     this.#results = new Float64Array(nodes).fill(Number.NaN);
@@ -56,6 +61,7 @@ export class AveragingTally {
     const distance = value - this.#mean;
     this.#mean += distance / this.#count;
     this.#squares += distance * (value - this.#mean);
+    this.#weighted?.add(mass, Number(fact['weight']));
     if (value < this.#least) this.#least = value;
     if (value > this.#most) this.#most = value;
     this.#largest = Math.max(this.#largest, Math.abs(mass));
@@ -74,6 +80,7 @@ export class AveragingTally {
       variance: this.#squares / this.#count,
       least: this.#least,
       most: this.#most,
+      ...(this.#weighted && { imbalance: this.#weighted.take() / this.#count }),
     };
     this.#count = 0;
     this.#mean = 0;
@@ -118,6 +125,34 @@ export class AveragingTally {
     this.#balanceError = Math.max(this.#balanceError, Math.abs(mass - due));
     this.#results[node] = value;
     this.#ended += 1;
+  }
+}
+
+/**
+ * Sums the squares of (mass - weight * mean) in one pass, where the mean is the total mass divided by the total weight.
+ */
+class ImbalanceSum {
+  /** The previous cycle's mean, or the first node's estimate. Measuring from it avoids subtracting large numbers. */
+  #center: number | undefined;
+  #sums = { offset: 0, weight: 0, offsets: 0, products: 0, weights: 0 };
+
+  add(mass: number, weight: number): void {
+    const offset = mass - weight * (this.#center ??= mass / weight);
+    const sums = this.#sums;
+    sums.offset += offset;
+    sums.weight += weight;
+    sums.offsets += offset * offset;
+    sums.products += offset * weight;
+    sums.weights += weight * weight;
+  }
+
+  /** Returns the sum for one cycle, and starts the next. */
+  take(): number {
+    const { offset, weight, offsets, products, weights } = this.#sums;
+    const shift = offset / weight;
+    this.#center = (this.#center ?? 0) + shift;
+    this.#sums = { offset: 0, weight: 0, offsets: 0, products: 0, weights: 0 };
+    return Math.max(0, offsets - 2 * shift * products + shift * shift * weights);
   }
 }
 

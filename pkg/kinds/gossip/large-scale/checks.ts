@@ -39,11 +39,11 @@ import {
   largeScaleTheory,
   graphRumors,
   spreadingModelOf,
-  wasLargeScaleSpreading,
+  largeScaleLimit,
 } from './measures.ts';
 import type { RumorTheory } from '../checks/measures.ts';
 import { coverageText, expectedReachText } from '../checks/coverage.ts';
-import { asTruncated } from '../checks/truncation.ts';
+import { withLimit } from '../checks/truncation.ts';
 
 export function judgeLargeScale(history: LargeScaleHistory): Judgement {
   const { rumors, averaging } = history.plan;
@@ -70,8 +70,7 @@ function checkNoErrors({ failure, crowd, incompleteReason }: LargeScaleHistory):
 }
 
 function checkCoverage(history: LargeScaleHistory): Outcome {
-  const outcome = coverageOutcome(history);
-  return wasLargeScaleSpreading(history) ? asTruncated(outcome, history) : outcome;
+  return withLimit(coverageOutcome(history), history, largeScaleLimit(history));
 }
 
 function coverageOutcome(history: LargeScaleHistory): Outcome {

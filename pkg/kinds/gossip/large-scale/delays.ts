@@ -2,7 +2,7 @@
 import type { GossipPlan } from '../../../algorithms/gossip/plan.ts';
 import { hashedFloat, type Random } from '../../../core/random.ts';
 import { sampleDelay, type LinkDelays } from '../../../faults/link-rules.ts';
-import { isRoundBased } from '../schema.ts';
+import { isRoundBased } from '../../../algorithms/gossip/mongering/settings.ts';
 
 /** Whether a rumor's steps are measured in milliseconds. Otherwise they're rounds, or hops in `spec` mode. */
 export function hasMillisecondSteps({ crowd, rumors }: GossipPlan): boolean {

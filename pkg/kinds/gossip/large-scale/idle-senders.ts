@@ -50,6 +50,7 @@ export class IdleSenders {
     if (neighbours.length === 0 || neighbours.some(isDead) || !active.every(hasNoEffect))
       return false;
     this.messages += active.length;
+    for (const rumor of active) rumor.idleSenders += 1;
     return true;
   }
 }

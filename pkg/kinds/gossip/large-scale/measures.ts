@@ -7,11 +7,11 @@ import {
 } from '../../../algorithms/gossip/theory/growth.ts';
 import { type AveragingReport, roundingAllowance } from '../checks/averaging.ts';
 import { meanAndMax, hasRoundsFor, type RumorTheory } from '../checks/measures.ts';
-import { isRoundBased } from '../schema.ts';
 import { fitsSteps } from './delays.ts';
 import type { LargeScaleHistory } from './history.ts';
 import type { GraphRumor } from '../checks/graph-coverage.ts';
-import { isTruncated } from '../checks/truncation.ts';
+import { limitOf, ranOutOfTime, type FinalRumor, type SpreadLimit } from '../checks/truncation.ts';
+import { isRoundBased } from '../../../algorithms/gossip/mongering/settings.ts';
 
 /** The mean fraction of live nodes that a rumor reached, and the fraction of rumors that reached all live nodes. */
 export function largeScaleReach({ rumors, living }: LargeScaleHistory): {
@@ -28,8 +28,16 @@ export function largeScaleReach({ rumors, living }: LargeScaleHistory): {
 }
 
 export function wasLargeScaleSpreading(history: LargeScaleHistory): boolean {
-  const rumors = [...history.rumors.values()].map(
-    ({ steps, missed, cutOff = 0, telling = 0, lastMs }) => {
+  return ranOutOfTime(history, finalRumorsOf(history));
+}
+
+export function largeScaleLimit(history: LargeScaleHistory): SpreadLimit | undefined {
+  return limitOf(history, finalRumorsOf(history));
+}
+
+function finalRumorsOf({ rumors }: LargeScaleHistory): readonly FinalRumor[] {
+  return [...rumors.values()].map(
+    ({ steps, missed, cutOff = 0, telling = 0, lastMs, lastStopAt = 0, atLimit = false }) => {
       const startedAt = steps[0]?.at ?? 0;
       const lastStepAt = steps.findLast(({ heard }) => heard > 0)?.at ?? startedAt;
       return {
@@ -37,10 +45,11 @@ export function wasLargeScaleSpreading(history: LargeScaleHistory): boolean {
         lastHeardAt: lastMs === undefined ? lastStepAt : startedAt + lastMs,
         reachable: missed - cutOff,
         telling,
+        lastStopAt,
+        atLimit,
       };
     },
   );
-  return isTruncated(history, rumors);
 }
 
 /** The prediction for the live nodes. Undefined if no model applies, such as when nodes crash mid-run. */
@@ -106,20 +115,28 @@ export function largeScaleAverages(history: LargeScaleHistory): AveragingReport 
   const [first] = cycles;
   if (held === undefined || held.nodes === 0 || first === undefined) return undefined;
   const settled = held.mass / held.weight;
+  const farthestFrom = (center: number): number =>
+    Math.max(...held.quantiles.map(([, value]) => Math.abs(value - center)));
+  const near = (plan.averaging?.tolerance ?? 0) * (first.most - first.least);
+  const nearCycle = cycles.find(
+    ({ least, most }) => Math.max(most - settled, settled - least) <= near,
+  );
   return {
     mean: first.mean,
     settled,
     bias: settled - first.mean,
-    distance: Math.max(...held.quantiles.map(([, value]) => Math.abs(value - settled))),
+    distance: farthestFrom(settled),
+    error: farthestFrom(first.mean),
+    nearAfter: convergence === undefined ? (nearCycle?.cycle ?? null) : convergence.nearAfter,
     range: first.most - first.least,
-    allowed:
-      (plan.averaging?.tolerance ?? 0) * (first.most - first.least) +
-      roundingAllowance(history, held.largest),
+    allowed: near + roundingAllowance(history, held.largest),
     variance: cycles.map(({ variance }) => variance),
+    ...(first.imbalance !== undefined && {
+      imbalance: cycles.map(({ imbalance = 0 }) => imbalance),
+    }),
     ...(convergence === undefined
       ? {}
       : {
-          imbalance: cycles.map(({ imbalance = 0 }) => imbalance),
           graph: {
             ...convergence,
             cycles: cycles.map(({ cycle }) => cycle),

@@ -5,10 +5,10 @@ import {
   durationQuantiles,
   type GossipMeasures,
   type RumorMeasures,
+  NO_COVERAGE,
 } from '../checks/measures.ts';
 import type { GossipResult } from '../result.ts';
 import type { KindReport } from '../../../experiment/common-result.ts';
-import { isRoundBased } from '../schema.ts';
 import { judgeLargeScale } from './checks.ts';
 import {
   largeScaleAverages,
@@ -16,11 +16,14 @@ import {
   largeScaleTheory,
   graphRumors,
   wasLargeScaleSpreading,
+  largeScaleLimit,
 } from './measures.ts';
 import type { LargeScaleHistory, LargeScaleRumor } from './history.ts';
 import { totalReach } from '../checks/graph-coverage.ts';
 import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
 import type { RumorsPlan } from '../../../algorithms/gossip/plan.ts';
+import { isRoundBased } from '../../../algorithms/gossip/mongering/settings.ts';
+import { costOf, reportsStops } from '../checks/rumor-cost.ts';
 
 /** Aggregate results, which a large-scale simulation reports instead of listing every node and delivery. */
 export interface LargeScaleResult {
@@ -69,7 +72,7 @@ export function reportLargeScale(history: LargeScaleHistory): KindReport<GossipR
     traffic: {
       sent: traffic?.sent ?? 0,
       received: traffic?.received ?? 0,
-      bytes: 0,
+      bytes: null,
       lostToCrash: traffic?.lostToCrash ?? 0,
       droppedByFault: traffic?.droppedByFault ?? 0,
       lostToSevered: 0,
@@ -98,8 +101,10 @@ function rumorMeasures(history: LargeScaleHistory, plan: RumorsPlan): RumorMeasu
   const rumors = tallies.map(rumorResult);
   const deliveries = rumors.reduce((sum, { delivered }) => sum + delivered, 0);
   const payloads = traffic?.byKind['rumor'] ?? 0;
-  const perDelivery = (sent: number): number | null =>
-    deliveries === 0 ? null : sent / deliveries;
+  const limit = largeScaleLimit(history);
+  const isEverywhere = tallies.every(
+    ({ missed, copiesUntilLast }) => missed === 0 && copiesUntilLast !== undefined,
+  );
   const isTimed = crowd.latencyMs !== undefined;
   const last = isTimed
     ? tallies.map(({ hopsMax = 0 }) => hopsMax)
@@ -107,10 +112,22 @@ function rumorMeasures(history: LargeScaleHistory, plan: RumorsPlan): RumorMeasu
   return {
     rumors: rumors.length,
     fanOut: isRoundBased(plan.mode) ? 1 : fanOutOf(plan.fanOut, crowd.nodes),
-    ...largeScaleReach(history),
-    ...(wasLargeScaleSpreading(history) && { truncated: true }),
-    payloadsPerDelivery: perDelivery(payloads),
-    controlPerDelivery: perDelivery((traffic?.sent ?? 0) - payloads),
+    ...(rumors.length === 0 || history.living === 0 ? NO_COVERAGE : largeScaleReach(history)),
+    ...(limit && { truncated: true, truncatedBy: limit }),
+    ...(isRoundBased(plan.mode) && {
+      rounds: meanAndMax(rumors.map(({ steps }) => steps.max))?.mean ?? null,
+    }),
+    ...costOf(plan, {
+      deliveries,
+      payloads,
+      control: (traffic?.sent ?? 0) - payloads,
+      untilAllKnew: isEverywhere
+        ? tallies.reduce((sum, it) => sum + (it.copiesUntilLast ?? 0), 0)
+        : undefined,
+      isStillSending:
+        wasLargeScaleSpreading(history) ||
+        (reportsStops(plan) && tallies.some(({ telling = 0 }) => telling > 0)),
+    }),
     lastHop: plan.mode === 'spec' || isTimed ? meanAndMax(last) : null,
     // Report no delivery time for `spec` without delays, because its hops then take no time.
     lastDeliveryMs:

@@ -18,10 +18,18 @@ interface Options {
   readonly beganAt: number | undefined;
   /** Whether to record only a sample of the steps, because there may be too many to record them all. */
   readonly isSampled: boolean;
+  /** False for a custom mode, in which a node can still respond to requests after it has stopped. */
+  readonly isStopFinal: boolean;
 }
 
 export class RumorTally {
   readonly id: string;
+  /** The number of live nodes that haven't stopped spreading the rumor. */
+  spreading = 1;
+  /** The number of nodes whose copies `IdleSenders` counts. */
+  idleSenders = 0;
+  #copies = 0;
+  readonly #cost = { copiesUntilLast: 0, atLimit: false, lastStopAt: 0 };
   readonly #graph: RumorGraph | undefined;
   /** Indexed by node. */
   readonly #states: Uint8Array;
@@ -49,7 +57,12 @@ export class RumorTally {
   readonly #last = { lastMs: 0, hopsMax: 0 };
 
   /** @param origin The index of the node that publishes the rumor. */
-  constructor(id: string, origin: number, nodes: number, { graph, beganAt, isSampled }: Options) {
+  constructor(
+    id: string,
+    origin: number,
+    nodes: number,
+    { graph, beganAt, isSampled, isStopFinal }: Options,
+  ) {
     this.#beganAt = beganAt;
     this.#isSampled = isSampled;
     this.id = id;
@@ -62,7 +75,7 @@ export class RumorTally {
     const { audienceOf, isDead } = graph;
     this.#front = new RumorFrontier({
       audienceOf,
-      isSpreading: (node) => this.#states[node] !== STOPPED && !isDead(node),
+      isSpreading: (node) => (!isStopFinal || this.#states[node] !== STOPPED) && !isDead(node),
       isUninformed: (node) => this.#lacks(node) && !isDead(node),
       hasUninformed: () => this.knowing < this.#living,
     });
@@ -87,6 +100,7 @@ export class RumorTally {
   }
 
   sentBy(node: number): void {
+    this.#copies += 1;
     if (this.#graph?.pulls === false && this.#senders.at(-1) !== node) this.#senders.push(node);
   }
 
@@ -96,12 +110,20 @@ export class RumorTally {
       return;
     }
     this.#states[node] = FRESH;
+    this.spreading += 1;
     this.#heard.push(node);
     this.#last.lastMs = now - (this.#beganAt ?? 0);
     this.#last.hopsMax = Math.max(this.#last.hopsMax, hops);
   }
 
-  stopped(node: number): void {
+  stopped(node: number, now: number, atLimit: boolean): void {
+    this.#stop(node);
+    this.#cost.atLimit ||= atLimit;
+    this.#cost.lastStopAt = now;
+  }
+
+  #stop(node: number): void {
+    if (this.#states[node] !== STOPPED) this.spreading -= 1;
     this.#states[node] = STOPPED;
   }
 
@@ -109,7 +131,7 @@ export class RumorTally {
   died(node: number): void {
     if (this.#lacks(node)) return;
     this.#knowing -= 1;
-    this.#states[node] = STOPPED;
+    this.#stop(node);
   }
 
   /**
@@ -134,7 +156,8 @@ export class RumorTally {
     else this.#senders = [];
     this.#front?.add(this.#heard);
     this.#living = living;
-    if (heard > 0) this.#lastStep = this.#step;
+    this.#copies += this.idleSenders;
+    if (heard > 0) [this.#lastStep, this.#cost.copiesUntilLast] = [this.#step, this.#copies];
     this.#knowing += heard;
     this.#heardBefore = heard;
     this.#heard = [];
@@ -149,8 +172,14 @@ export class RumorTally {
     const { id, knowing } = this;
     const counts = { missed: living - knowing, twice: this.#duplicates };
     const last = this.#beganAt !== undefined && this.#last;
-    const telling = this.#states.filter((state) => state === FRESH || state === SPREADS).length;
-    const known = { kind: 'known', id, ...counts, telling, ...last } as const;
+    const known = {
+      kind: 'known',
+      id,
+      ...counts,
+      telling: this.spreading,
+      ...last,
+      ...this.#cost,
+    } as const;
     if (!this.#isSampled) return [known];
     const rest = isSampledStep(this.#step - 1, STEPS_PER_DOUBLING)
       ? []

@@ -35,7 +35,8 @@ import type { RunEnding } from '../../../experiment/common-result.ts';
 import { EmitTally } from './emit-tally.ts';
 import { LargeScaleLinks } from './links.ts';
 import { averagersOf, spreadersOf } from './processes.ts';
-import { isRoundBased } from '../schema.ts';
+import { isRoundBased } from '../../../algorithms/gossip/mongering/settings.ts';
+import { quietMs } from '../duration.ts';
 
 /** One node in this many can act concurrently, up to `CONCURRENT_TURNS_MAX`. More would make exchanges overlap. */
 const NODES_PER_CONCURRENT_TURN = 10_000;
@@ -82,6 +83,8 @@ class LargeScaleSimulation {
   #underWayUntil = 0;
   /** When a rumor last started or reached a new node. */
   #newsAt = 0;
+  /** When a node last stopped spreading a rumor. */
+  #stopAt = 0;
   readonly #master: Recorder<MasterFact | LargeScaleFact>;
   /** Chooses which nodes crash and which messages are lost. */
   readonly #faultRandom: Random;
@@ -134,7 +137,12 @@ class LargeScaleSimulation {
       const [cuts, isLate] = [this.#cuts, !fitsSteps(plan)];
       this.#graph = new RumorGraph({ plan: rumors, nodes, loss, isDead, cuts, isLate });
     }
-    if (averaging !== undefined) this.#averaging = new AveragingTally(nodes, averaging.cycles);
+    if (averaging !== undefined)
+      this.#averaging = new AveragingTally(
+        nodes,
+        averaging.cycles,
+        averaging.protocol === 'push-sum',
+      );
     const flat = flatten(graphOf((rumors ?? averaging)?.topology, nodes));
     const cursor = new Neighbourhood(flat, this.#ids, userMode === undefined);
     const averagers = averaging && averagersOf(averaging, crowd, cursor, random);
@@ -152,6 +160,7 @@ class LargeScaleSimulation {
       });
     }
     const isOnGraph = this.#graph !== undefined || this.#watch !== undefined;
+    const tracksCopies = this.#graph !== undefined || isRoundBased(rumors?.mode ?? 'spec');
     const options: CyclesOptions<SubProtocolMessage> = {
       ids: this.#ids,
       processes,
@@ -176,9 +185,8 @@ class LargeScaleSimulation {
         rumors.stop.kind !== 'never',
       record: (fact, node) => this.#observe(fact, node),
       isLost: (from, to, body) => {
-        if (this.#graph !== undefined && 'id' in body && body.kind === 'rumor') {
+        if (tracksCopies && body.kind === 'rumor' && 'id' in body)
           this.#rumorOf(quote(body.id))?.sentBy(from);
-        }
         return this.#links.drops(from, to, body.kind);
       },
     };
@@ -341,7 +349,7 @@ class LargeScaleSimulation {
   get #endsAt(): number {
     const { forMs, spreading } = this.#plan;
     return spreading?.limit === 'none'
-      ? Math.max(forMs, Math.ceil(this.#newsAt + spreading.pauseMs))
+      ? Math.max(forMs, Math.ceil(this.#newsAt + quietMs(spreading)))
       : forMs;
   }
 
@@ -362,8 +370,17 @@ class LargeScaleSimulation {
           this.#isQuiescent ||
           (this.#spreadsAtOnce && this.#plan.spreading?.limit === 'none'),
       ) &&
+      !this.#isWaitingForStops &&
       (this.#averaging === undefined || this.#averaging.ended >= this.#living)
     );
+  }
+
+  get #isWaitingForStops(): boolean {
+    const { stopWaitMs, keepsPulling = false } = this.#plan.spreading ?? {};
+    if (stopWaitMs === undefined || this.#isQuiescent) return false;
+    const isSending =
+      keepsPulling || [...this.#rumors.values()].some(({ spreading }) => spreading > 0);
+    return isSending && this.#driver.now <= Math.max(this.#newsAt, this.#stopAt) + stopWaitMs;
   }
 
   get #haveAllHeard(): boolean {
@@ -411,6 +428,7 @@ class LargeScaleSimulation {
           graph: this.#graph,
           beganAt: this.#events?.now,
           isSampled: this.#graph !== undefined || hasMillisecondSteps(this.#plan),
+          isStopFinal: this.#userMode === undefined,
         });
         this.#rumors.set(rumor.id, rumor);
         this.#newsAt = this.#driver.now;
@@ -422,8 +440,13 @@ class LargeScaleSimulation {
         if (rumor?.knows(node) === false) this.#newsAt = this.#driver.now;
         if (rumor === undefined) this.#unknownRumors += 1;
         else rumor.delivered(node, this.#driver.now, Number(fact['hops']));
-        // Stop as soon as the last node has received the last rumor, as a regular run does.
-        if (rumor?.knowing === this.#living && this.#plan.endsEarly && this.#haveAllHeard)
+        // In `spec` mode, stop as soon as the last node has received the last rumor, as a regular run does.
+        if (
+          rumor?.knowing === this.#living &&
+          this.#plan.rumors?.mode === 'spec' &&
+          this.#plan.endsEarly &&
+          this.#haveAllHeard
+        )
           this.#events?.halt();
         break;
       }
@@ -431,7 +454,8 @@ class LargeScaleSimulation {
         this.#fail(numberedId(node), fact);
         break;
       case 'stopped':
-        this.#rumors.get(quote(fact['id']))?.stopped(node);
+        this.#stopAt = this.#driver.now;
+        this.#rumorOf(quote(fact['id']))?.stopped(node, this.#stopAt, fact['atLimit'] === true);
         break;
       case 'decided':
         this.#watch?.recordDecision(node, Number(fact['cycle']));

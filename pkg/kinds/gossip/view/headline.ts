@@ -1,7 +1,7 @@
 /** Builds a one-line description of a gossip experiment. */
 import { count, joinWords } from '../../../core/wording.ts';
 import { nodeCount } from '../../../experiment/schema/nodes.ts';
-import { DEFAULT_FAN_OUT, isRoundBased, type GossipConfig } from '../schema.ts';
+import { type GossipConfig } from '../schema.ts';
 import { type TopologyConfig, edgeOf } from '../../../experiment/schema/sections/topology.ts';
 
 export function gossipHeadline(config: GossipConfig, seed: number): string {
@@ -12,7 +12,7 @@ export function gossipHeadline(config: GossipConfig, seed: number): string {
     ...(averaging === undefined ? [] : ['compute the mean of their inputs']),
   ];
   const how = [
-    ...(gossip === undefined ? [] : [modeText(gossip.mode), ...unusedFanOut(gossip)]),
+    ...(gossip === undefined ? [] : [modeText(gossip.mode)]),
     ...(averaging === undefined ? [] : [averaging.protocol]),
     ...graphText(gossip?.topology ?? averaging?.topology),
     `seed ${seed}`,
@@ -24,14 +24,6 @@ function graphText(topology: TopologyConfig | undefined): readonly string[] {
   if (topology === undefined) return [];
   if (typeof topology === 'string') return [topology];
   return ['kind' in topology ? topology.kind : count(distinctEdges(topology), 'edge')];
-}
-
-function unusedFanOut({ mode, fanOut }: NonNullable<GossipConfig['gossip']>): readonly string[] {
-  const isDefault =
-    typeof fanOut === 'object' && 'ln' in fanOut && fanOut.ln === DEFAULT_FAN_OUT.ln;
-  return isRoundBased(mode) && fanOut !== 1 && !isDefault
-    ? ['which contacts one peer per round and ignores gossip.fanOut']
-    : [];
 }
 
 function modeText(mode: NonNullable<GossipConfig['gossip']>['mode']): string {

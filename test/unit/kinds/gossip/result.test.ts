@@ -125,8 +125,8 @@ describe('buildResult, of gossip', () => {
     expect(measures.rumors).to.deep.equal({
       rumors: 0,
       fanOut: 3,
-      coverage: 0,
-      all: 0,
+      coverage: null,
+      all: null,
       payloadsPerDelivery: null,
       controlPerDelivery: null,
       lastHop: null,
@@ -191,6 +191,8 @@ describe('buildResult, of gossip', () => {
       settled: 3,
       bias: 0,
       distance: 0.5,
+      error: 0.5,
+      nearAfter: null,
       range: 4,
       variance: [4, 0.25],
     });

@@ -34,7 +34,20 @@ function report(
 
 const waitedFor = ({ unfinished }: GossipMonitor): string[] => [...unfinished].toSorted();
 
+/** Nodes might never stop sending in this mode, so the run doesn't wait for that. */
+const ENDLESS_PUSH = 'push, roundsMax: 1000';
+
 describe('GossipMonitor', () => {
+  it('waits for nodes to stop sending if they soon will', () => {
+    const master = twoRumors('push');
+    for (const node of [N1, N2]) report(master, node, 'publish');
+    for (const node of [N1, N2, N3, N3]) report(master, node, 'deliver');
+    for (const node of [N1, N1, N2, N2, N3]) report(master, node, 'stopped');
+    expect(waitedFor(master)).to.deep.equal(['n3']);
+    report(master, N3, 'stopped');
+    expect(waitedFor(master)).to.deep.equal([]);
+  });
+
   it('waits for every rumor to begin, to be heard by all others, and to be known as complete', () => {
     const master = twoRumors('reliable');
     const untilThen = master.conclusion;
@@ -67,7 +80,7 @@ describe('GossipMonitor', () => {
   });
 
   it('does not wait for completion in modes that never report it', () => {
-    const master = twoRumors('push');
+    const master = twoRumors(ENDLESS_PUSH);
     report(master, N1, 'publish');
     report(master, N2, 'publish');
     for (const node of [N1, N2, N3, N3]) report(master, node, 'deliver');
@@ -75,7 +88,7 @@ describe('GossipMonitor', () => {
   });
 
   it('accepts the records of two nodes in any order', () => {
-    const master = twoRumors('push');
+    const master = twoRumors(ENDLESS_PUSH);
     report(master, N3, 'deliver', { id: 'n1:1' });
     report(master, N1, 'publish');
     report(master, N2, 'deliver', { id: 'n1:1' });
@@ -87,7 +100,7 @@ describe('GossipMonitor', () => {
   });
 
   it('waits for nodes that will restart, but not for dead ones', () => {
-    const master = twoRumors('push');
+    const master = twoRumors(ENDLESS_PUSH);
     report(master, N1, 'publish');
     expect(master.nodeDied(N3, true)).to.equal(undefined);
     expect(waitedFor(master)).to.deep.equal(['n2', 'n3']);
@@ -103,7 +116,7 @@ describe('GossipMonitor', () => {
   });
 
   it('does not count rumors that a restarted node hears again', () => {
-    const master = twoRumors('push');
+    const master = twoRumors(ENDLESS_PUSH);
     report(master, N1, 'publish', { id: 'n1:1' });
     report(master, N2, 'deliver', { id: 'n1:1' });
     report(master, N3, 'deliver', { id: 'n1:1' });

@@ -75,7 +75,7 @@ describe('contraction', () => {
     {
       name: 'blocks of rounds on a graph shrink the spread',
       from: graphRounds,
-      tells: [0.875, 2],
+      tells: [0.125, 2],
     },
     {
       name: 'nothing is proven on a graph that does not tolerate the liars but that the spread does not grow',

@@ -164,7 +164,7 @@ describe('stability', () => {
     {
       name: 'nodes were cut off from others: what one side says reaches the other',
       from: membership,
-      doctor: (trace) => trouble(accused(trace, 'dead'), 'partition', 'n5'),
+      doctor: (trace) => trouble(accused(trace, 'dead', 13_500), 'partition', 'n5'),
     },
     {
       name: 'the host of the accused had lost its network',
@@ -189,6 +189,12 @@ describe('stability', () => {
       name: 'a node that could answer was taken for dead',
       from: membership,
       doctor: (trace) => accused(trace, 'dead'),
+      tells: ['n1', 'n4', 12_000],
+    },
+    {
+      name: 'the only node that was cut off from the accused could not have told the accuser yet',
+      from: membership,
+      doctor: (trace) => trouble(accused(trace, 'dead'), 'partition', 'n5'),
       tells: ['n1', 'n4', 12_000],
     },
     {

@@ -38,7 +38,6 @@ describe('the headline of gossip', () => {
   const HEADS: readonly (readonly [sections: string, ...told: readonly Fact[]])[] = [
     ['gossip: {messages: {count: 1}}', 1, 'reliable'],
     ['membership: {}'],
-    ['gossip: {mode: push, fanOut: 3}', 'ignores gossip.fanOut'],
     [
       'gossip: {mode: push}\nmembership: {}\naveraging: {protocol: pairwise}',
       10,

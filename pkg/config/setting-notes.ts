@@ -1,0 +1,108 @@
+/** Warns about settings that are valid but probably don't do what the user expects. */
+import { isRecord, isSameJson } from '../core/json.ts';
+import { groupBy } from '../core/maps.ts';
+import { joinWords } from '../core/wording.ts';
+import type { ExperimentConfig, KindName } from '../experiment/experiment.ts';
+import { COMMON_IGNORED } from '../experiment/ignored-settings.ts';
+import { valueAt } from '../experiment/schema/problem.ts';
+import { sharedGraphSeed, TOPOLOGY_FIELDS } from '../experiment/schema/topology.ts';
+import { kindOf } from '../kinds/kind-lookup.ts';
+import { axesOf } from './combinations.ts';
+import { experimentSchema } from './schema.ts';
+
+interface IgnoredSetting {
+  readonly path: string;
+  readonly reason: string;
+}
+
+/** Returns the warnings for a single run, or for a search that runs one experiment with many seeds. */
+export function settingNotes(config: ExperimentConfig): readonly string[] {
+  const ignored = ignoredIn(config).filter(({ path }) => !isDefault(config, path));
+  return [...ignoredSentences(ignored), ...kindNotes(config)];
+}
+
+/**
+ * Returns the warnings for a sweep. A setting that's the same in every combination is only reported if they all ignore
+ * it, because it's normal to compare a protocol that needs the setting with one that doesn't.
+ * @param cells The experiment for each combination.
+ */
+export function sweepSettingNotes(
+  sweep: ExperimentConfig,
+  cells: readonly ExperimentConfig[],
+): readonly string[] {
+  const axes = axesOf(sweep).map(({ name }) => name);
+  const isSwept = (path: string): boolean => axes.some((axis) => `${axis}.`.startsWith(`${path}.`));
+  const found = cells.flatMap((config) =>
+    ignoredIn(config).map((setting) => ({ ...setting, config })),
+  );
+  const ignored = [...groupBy(found, ({ path }) => path)].flatMap(([path, uses]) => {
+    if (isSwept(path)) return uses;
+    const [first] = uses;
+    return first === undefined || uses.length < cells.length || isDefault(first.config, path)
+      ? []
+      : uses;
+  });
+  return [
+    ...new Set([
+      ...ignoredSentences(ignored),
+      ...cells.flatMap(kindNotes),
+      ...sharedGraphNotes(sweep, cells),
+    ]),
+  ];
+}
+
+function ignoredIn<K extends KindName>(config: ExperimentConfig<K>): readonly IgnoredSetting[] {
+  const found = [
+    ...COMMON_IGNORED.map(({ paths, when }) => ({ paths, reason: when(config) })),
+    ...(kindOf<K>(config).ignored ?? []).map(({ paths, when }) => ({
+      paths,
+      reason: when(config),
+    })),
+  ].flatMap(({ paths, reason }) =>
+    reason === false ? [] : paths.map((path) => ({ path, reason })),
+  );
+  // Give only the first reason for each setting.
+  return found.filter(({ path }, i) => found.findIndex((it) => it.path === path) === i);
+}
+
+function kindNotes<K extends KindName>(config: ExperimentConfig<K>): readonly string[] {
+  return kindOf<K>(config).notes?.(config) ?? [];
+}
+
+function ignoredSentences(ignored: readonly IgnoredSetting[]): readonly string[] {
+  return [...groupBy(ignored, ({ reason }) => reason)].map(([reason, settings]) => {
+    const paths = [...new Set(settings.map(({ path }) => path))];
+    return `${joinWords(paths)} ${paths.length === 1 ? 'has' : 'have'} no effect ${reason}.`;
+  });
+}
+
+/** Whether the experiment would be the same without this setting. Some defaults depend on other settings. */
+function isDefault(config: ExperimentConfig, name: string): boolean {
+  const path = name.split('.');
+  const value = valueAt(config, path);
+  if (value === undefined) return true;
+  const { data } = experimentSchema.safeParse(withoutField(config, path));
+  return isSameJson(value, valueAt(data, path));
+}
+
+function withoutField(data: unknown, [key = '', ...rest]: readonly string[]): unknown {
+  if (!isRecord(data)) return data;
+  const { [key]: value, ...others } = data;
+  return rest.length === 0 ? others : { ...others, [key]: withoutField(value, rest) };
+}
+
+/** Points out that repeating a run doesn't average over a family of graphs if the graph's seed is fixed. */
+function sharedGraphNotes(
+  { sweep }: ExperimentConfig,
+  cells: readonly ExperimentConfig[],
+): readonly string[] {
+  if ((sweep?.repeat ?? 1) < 2) return [];
+  return TOPOLOGY_FIELDS.flatMap((field) => {
+    const graphs = cells.flatMap((config) => sharedGraphSeed(config, field) ?? []);
+    const [first] = graphs;
+    if (first === undefined || graphs.some(({ seed }) => seed !== first.seed)) return [];
+    return [
+      `All runs of a combination use the same random graph (seed ${first.seed}), so the intervals describe only that graph. To draw a new graph for each run, set ${first.fix}.`,
+    ];
+  });
+}

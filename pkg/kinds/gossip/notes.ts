@@ -1,0 +1,66 @@
+/** Notes about settings that make a gossip experiment's numbers mean less than they seem to. */
+import { isRoundBased } from '../../algorithms/gossip/mongering/settings.ts';
+import { ROUNDS_MAX } from '../../algorithms/gossip/plan.ts';
+import { duration } from '../../core/rounding.ts';
+import { joinWords } from '../../core/wording.ts';
+import { longestDelayField } from '../../experiment/delays.ts';
+import type { MeasuredCell } from '../../experiment/search/kind-search.ts';
+import { AWAITED_ROUNDS_MAX } from './duration.ts';
+import type { GossipExperiment } from './schema.ts';
+
+/** Nodes start exchanges at independent times, so some overlap at any delay. Below this ratio, the effect is clear. */
+const DELAYS_PER_CYCLE = 20;
+
+export function gossipNotes({ averaging, network }: GossipExperiment): readonly string[] {
+  const { delayMs = 0 } = longestDelayField(network.delayMs);
+  if (averaging === undefined || averaging.protocol === 'push-sum') return [];
+  if (averaging.cycleMs >= DELAYS_PER_CYCLE * delayMs) return [];
+  return [
+    `Delays of up to ${duration(delayMs)} make exchanges overlap, so each cycle does less than theory predicts. To compare with theory, set averaging.cycleMs=${Math.ceil(DELAYS_PER_CYCLE * delayMs)}.`,
+  ];
+}
+
+/** Says why a run ended while nodes were still sending, and what to change. */
+export function stillSendingReason({ gossip, forMs }: GossipExperiment): string {
+  if (forMs !== undefined) return 'To count every copy, raise forMs.';
+  if (gossip?.settleMs !== undefined) return 'To count every copy, raise gossip.settleMs.';
+  if (gossip === undefined || !isRoundBased(gossip.mode) || gossip.roundsMax <= AWAITED_ROUNDS_MAX)
+    return 'If they eventually stop, set forMs to wait for that.';
+  const limit = gossip.roundsMax === ROUNDS_MAX ? 'unlimited' : `over ${AWAITED_ROUNDS_MAX}`;
+  return `gossip.roundsMax is ${limit}, so to count every copy, set it to at most ${AWAITED_ROUNDS_MAX}.`;
+}
+
+/** Names the limits that cut off a sweep's metrics. */
+export function gossipSweepNotes(cells: readonly MeasuredCell<'gossip'>[]): readonly string[] {
+  const configsWith = (metric: string): readonly GossipExperiment[] =>
+    cells.filter(({ runs }) => runs.some((run) => run[metric] === 1)).map(({ config }) => config);
+  const limits = new Set(configsWith('truncated').flatMap(limitsOf));
+  const reasons = new Set(configsWith('stillSending').map(stillSendingReason));
+  return [
+    ...(limits.size === 0
+      ? []
+      : [
+          `Truncated runs were cut off by ${joinWords([...limits], 'or')} while a rumor was still spreading, so they have no rounds or delivery time.`,
+        ]),
+    ...(reasons.size === 0
+      ? []
+      : [
+          `Some runs ended while nodes were still sending, so they have no total for copies, and Sent counts only the messages until then. ${[...reasons].join(' ')}`,
+        ]),
+  ];
+}
+
+/** Lists the settings that can cut off a rumor in an experiment. */
+function limitsOf({ gossip, forMs, engine }: GossipExperiment): readonly string[] {
+  if (gossip === undefined) return [];
+  const hasRounds = isRoundBased(gossip.mode);
+  const isOpenEnded = hasRounds && gossip.topology !== undefined && gossip.settleMs === undefined;
+  const hasTimeLimit = engine === 'tcp' || gossip.settleMs !== undefined;
+  const timeLimit = isOpenEnded ? 'master.runMs' : 'gossip.settleMs';
+  return [
+    ...(hasRounds && gossip.roundsMax < ROUNDS_MAX
+      ? [`gossip.roundsMax (${gossip.roundsMax})`]
+      : []),
+    ...(forMs === undefined ? (hasTimeLimit ? [timeLimit] : []) : ['forMs']),
+  ];
+}
