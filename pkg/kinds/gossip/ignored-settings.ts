@@ -1,11 +1,12 @@
 /** The settings that a gossip experiment ignores under some conditions. */
 import { isRoundBased } from '../../algorithms/gossip/mongering/settings.ts';
-import type { IgnoredSettings } from '../../experiment/ignored-settings.ts';
+import { hasRandomInputs, type IgnoredSettings } from '../../experiment/ignored-settings.ts';
 import { isLargeScale } from '../../experiment/schema/nodes.ts';
 import { NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
 import type { GossipExperiment } from './schema.ts';
 
 const LARGE_SCALE = `with more than ${NODES_MAX} nodes or trace.level: sums`;
+const ONLY_ROUND_BASED = 'unless gossip.mode is push, pull, or push-pull';
 
 export const GOSSIP_IGNORED: readonly IgnoredSettings<GossipExperiment>[] = [
   {
@@ -15,20 +16,26 @@ export const GOSSIP_IGNORED: readonly IgnoredSettings<GossipExperiment>[] = [
       'in the push, pull, and push-pull modes, which contact one peer per round',
   },
   {
-    paths: ['gossip.stop', 'gossip.roundsMax', 'gossip.roundMs'],
-    when: ({ gossip }) =>
-      gossip !== undefined &&
-      !isRoundBased(gossip.mode) &&
-      'unless gossip.mode is push, pull, or push-pull',
+    paths: ['gossip.stop', 'gossip.roundsMax'],
+    when: ({ gossip }) => gossip !== undefined && !isRoundBased(gossip.mode) && ONLY_ROUND_BASED,
   },
   {
-    paths: ['gossip.stop'],
+    paths: ['gossip.roundMs'],
+    when: (experiment) =>
+      experiment.gossip !== undefined &&
+      !isRoundBased(experiment.gossip.mode) &&
+      !usesRoundLength(experiment) &&
+      ONLY_ROUND_BASED,
+  },
+  {
+    // The stop rule itself still has an effect, because it adds feedback messages and changes when the run ends.
+    paths: ['gossip.stop.counter'],
     when: ({ gossip }) =>
       gossip?.mode === 'push' &&
       typeof gossip.stop === 'object' &&
       'counter' in gossip.stop &&
       gossip.stop.counter > gossip.roundsMax &&
-      'if its counter exceeds gossip.roundsMax, which stops nodes first',
+      'above gossip.roundsMax, which stops nodes first',
   },
   {
     paths: ['gossip.settleMs'],
@@ -46,4 +53,27 @@ export const GOSSIP_IGNORED: readonly IgnoredSettings<GossipExperiment>[] = [
       typeof experiment.gossip?.mode !== 'object' &&
       `${LARGE_SCALE}, unless network.delayMs is set`,
   },
+  {
+    paths: ['network.ordered'],
+    when: (experiment) =>
+      isLargeScale(experiment) &&
+      `${LARGE_SCALE}, where a constant delay already keeps messages in order`,
+  },
+  {
+    paths: ['nodes.inputs'],
+    when: (experiment) =>
+      experiment.averaging === undefined &&
+      hasRandomInputs(experiment) &&
+      'without an averaging section',
+  },
 ];
+
+/**
+ * Whether a mode without rounds still uses `gossip.roundMs`. On a graph, it sets how long the run waits for a stalled
+ * rumor. In a large-scale simulation of `spec` mode without delays, it's the duration of a hop.
+ */
+function usesRoundLength(experiment: GossipExperiment): boolean {
+  const { gossip, network } = experiment;
+  if (gossip?.topology !== undefined) return true;
+  return isLargeScale(experiment) && gossip?.mode === 'spec' && network.delayMs === 0;
+}

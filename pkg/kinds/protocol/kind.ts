@@ -15,6 +15,7 @@ import {
 import { protocolSearch } from './search.ts';
 import { protocolView } from './view/view.ts';
 import type { ProtocolPlan, UserMessage } from '../../user-code/plan.ts';
+import { PROTOCOL_IGNORED } from './ignored-settings.ts';
 
 declare module '../../experiment/experiment.ts' {
   interface KindTypes {
@@ -37,6 +38,7 @@ export const protocol: Kind<'protocol'> = {
   inputsField: ['nodes', 'inputs'],
   addDefaults: addDefaultRunMs,
   rules: PROTOCOL_RULES,
+  ignored: PROTOCOL_IGNORED,
   checks: PROTOCOL_CHECKS,
   mapPaths,
   plan: (config, context) => ({ plan: protocolPlan(config, context) }),

@@ -1,0 +1,11 @@
+/** The settings that a custom protocol experiment ignores under some conditions. */
+import type { IgnoredSettings } from '../../experiment/ignored-settings.ts';
+import type { ProtocolExperiment } from './schema.ts';
+
+export const PROTOCOL_IGNORED: readonly IgnoredSettings<ProtocolExperiment>[] = [
+  {
+    paths: ['protocol.load.timeoutMs'],
+    when: ({ protocol }) =>
+      protocol.load?.clients === undefined && 'unless protocol.load.clients is set',
+  },
+];
