@@ -44,7 +44,7 @@ const ARCHIVE_BYTES_MAX = 256 * 2 ** 20;
 export function languageOf(file: string): Language | undefined {
   const named = EXTENSIONS.find(([pattern]) => pattern.test(file))?.[1];
   if (named !== undefined) return named;
-  const text = sourceOf(file);
+  const text = submittedText(file);
   const found = SIGNATURES.find(([pattern]) => pattern.test(text))?.[1];
   // The executable bit isn't enough, because it's set on every file that's copied from Windows or a USB drive.
   const isProgram =
@@ -78,10 +78,10 @@ export function programIn(path: string, challenge: Challenge, scratch: string): 
   throw refusal("isn't a JavaScript, TypeScript, or Python program, and it isn't executable");
 }
 
-const isZip = (path: string): boolean => sourceOf(path).startsWith('PK\u0003\u0004');
+const isZip = (path: string): boolean => submittedText(path).startsWith('PK\u0003\u0004');
 
 const isMain = ({ path }: FoundProgram): boolean =>
-  SIGNATURES.some(([pattern]) => pattern.test(sourceOf(path)));
+  SIGNATURES.some(([pattern]) => pattern.test(submittedText(path)));
 
 function entriesOf(folder: string, prefix = ''): readonly FoundProgram[] {
   return filesIn(folder)
@@ -222,7 +222,7 @@ function unpack(archive: string, folder: string): string {
 }
 
 /** Reads a file. For a large file, reads only the first few bytes, which are enough to identify the file type. */
-export function sourceOf(file: string): string {
+export function submittedText(file: string): string {
   if (statSync(file).size <= BYTES_MAX) return readFileSync(file, 'latin1');
   const [descriptor, head] = [openSync(file, 'r'), Buffer.alloc(4)];
   try {
@@ -247,7 +247,7 @@ function refusal(text: string): LabError {
 }
 
 function bareCodeOf(file: string): string {
-  return sourceOf(file).replaceAll(
+  return submittedText(file).replaceAll(
     /^[ \t]*(?:(?:\/\/|#|import type ).*$|\/\*[^]*?\*\/|"""[^]*?""")| satisfies Protocol<any, any>|\s|\u00EF\u00BB\u00BF/gm,
     '',
   );

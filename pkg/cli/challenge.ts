@@ -37,7 +37,7 @@ import { labelledLine, VERDICT_MARKS, verdictText } from './view/verdict-lines.t
 import { printable } from './view/printable.ts';
 import { createStatusLine } from './view/status-line.ts';
 import { errorCode, errorText } from '../core/errors.ts';
-import { languageOf, programIn, sourceOf } from '../challenge/submission.ts';
+import { languageOf, programIn, submittedText } from '../challenge/submission.ts';
 import { withTemporaryFolder } from '../lab/temporary-folder.ts';
 import { flagOption, numberOption, stringOption } from './option-types.ts';
 
@@ -259,7 +259,7 @@ async function explainResult(
   const run = story && {
     world: result.world,
     reason: story.finding.detail,
-    source: sourceOf(program),
+    source: submittedText(program),
     nodes: story.nodes,
   };
   const all = verdict === 'fail' ? hintsFor(challenge, name, run) : [];

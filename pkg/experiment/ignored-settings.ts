@@ -13,7 +13,7 @@ export interface IgnoredSettings<E = Experiment> {
 /** The settings that every kind of experiment can ignore. */
 export const COMMON_IGNORED: readonly IgnoredSettings[] = [
   {
-    paths: ['network.latencyMs', 'network.clockDrift'],
+    paths: ['network.latencyMs'],
     when: ({ engine }) => engine === 'tcp' && 'over TCP, because it only applies to the simulator',
   },
   {

@@ -52,6 +52,15 @@ describe('averaging rules of the user over TCP', () => {
     expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
   });
 
+  it('give the same values as in the simulator if they use settings and random numbers', async () => {
+    const file = join(TOP, 'examples/own-rule/failing-links.yaml');
+    const options = { set: { sweep: null, 'agreement.rule.settings.failure': 0.5 } };
+    const simulated = await runExperiment<'agreement'>(file, { engine: 'sim', ...options });
+    const result = await tcpRun(file, join(folder(), 'run'), options);
+    expect([result.verdict, result.engine]).to.deep.equal(['pass', 'tcp']);
+    expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
+  });
+
   it('name node and line when they fail', async () => {
     const result = await run(
       'export default (values: readonly number[]): number => {\n' +

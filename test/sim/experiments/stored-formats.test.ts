@@ -7,7 +7,8 @@
  * Commit eb9459ec wrote `weights`, `timed-out`, and `rule-sweep`. In sweeps and searches, `/project` replaces the
  * original directory. `stored-counterexamples.test.ts` covers the counterexamples.
  *
- * `gossip-sweep` is the first sweep with `spreadAxes`, `truncatedRuns`, and a page with flagged points.
+ * `gossip-sweep` is the first sweep with `spreadAxes`, `truncatedRuns`, and a page with flagged points. Commit
+ * 8cbef5be wrote `cost-sweep` and `averaging-sweep`, which are the last sweeps without `metricsRevision`.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -168,6 +169,42 @@ describe('data stored by later releases', () => {
     expect(readLines(file).slice(1).map(outcomeOf)).to.have.deep.members(
       [kept, ...rest].map(outcomeOf),
     );
+  });
+
+  it('repeats only the runs whose cost was measured differently when it resumes a sweep', async () => {
+    const cwd = copied();
+    const file = join(cwd, 'cost-sweep/runs.jsonl');
+    const before = readLines(file);
+    const args = ['--config', 'cost-sweep.yaml', '--out', 'cost-sweep', '--set', 'sweep.repeat=3'];
+    const { code, stdout, stderr } = await call('run', args, { cwd });
+    expect(code, stderr).to.equal(0);
+    expectTold(stdout, 'runs.jsonl.old');
+    expect(readLines(`${file}.old`)).to.deep.equal(before);
+    const runs = readLines(file)
+      .slice(1)
+      .map((line) => JSON.parse(line));
+    const pushed = runs.filter(({ cell }) => cell === 0).map((it) => it.payloadsPerDelivery);
+    expect(pushed).to.deep.equal(Array(3).fill((12 * 30) / 11));
+    expect(readLines(file)).to.include.members(
+      before.slice(1).filter((line) => JSON.parse(line).cell === 1),
+    );
+  });
+
+  it("doesn't name the cheapest protocol in an older sweep, or call its cost a total", async () => {
+    const cwd = copied();
+    const args = ['cost-sweep', '--to', 'svg', '--y', 'payloadsPerDelivery', '--out', 'plot.svg'];
+    expect((await call('report', args, { cwd })).code).to.equal(0);
+    expect(readFileSync(join(cwd, 'plot.svg'), 'utf8'))
+      .to.include('until the run ended')
+      .and.not.include('lowest');
+  });
+
+  it("doesn't average a new metric over only the new runs of a resumed sweep", async () => {
+    const args = ['--config', 'averaging-sweep.yaml', '--out', 'averaging-sweep', '--json'];
+    const { stdout } = await call('run', [...args, '--set', 'sweep.repeat=3'], { cwd: copied() });
+    const [cell] = JSON.parse(stdout).cells;
+    expect(cell.averagingDistance.count).to.equal(3);
+    expect(cell.averagingError).to.equal(null);
   });
 
   it('merges the parts of a search', async () => {

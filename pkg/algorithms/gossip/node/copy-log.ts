@@ -16,6 +16,11 @@ export function roundAt(at: number, roundMs: number): number {
   return Math.floor(at / roundMs + EARLY_SHARE);
 }
 
+/** Returns the end of the round that includes a time. */
+export function roundEndAt(at: number, roundMs: number): number {
+  return (roundAt(at, roundMs) + 1 - EARLY_SHARE) * roundMs;
+}
+
 /** Consecutive rounds in which a node sent one copy each. A round with several copies appears in several streaks. */
 type Streak = [first: number, last: number];
 
