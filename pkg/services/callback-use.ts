@@ -1,7 +1,7 @@
 /** Reads a function's source to find out whether it expects a callback after its arguments. */
 import { readsArguments } from '../syntax/bindings.ts';
 import { parseFunction } from '../syntax/functions.ts';
-import { keyOf, type Syntax, type SyntaxNode } from '../syntax/syntax.ts';
+import { keyOf, type Syntax, type SyntaxNode, isFunction } from '../syntax/syntax.ts';
 import type { Callable } from '../wire/values/callable.ts';
 
 /** Array methods that treat all items alike. The first group returns another array of them. */
@@ -16,8 +16,14 @@ const COMBINING_ITEMS = new Set([
   'forEach',
 ]);
 
-const DATA_LITERALS = new Set(['ArrayExpression', 'ObjectExpression', 'TemplateLiteral']);
-const ARITHMETIC = new Set(['+', '-', '*', '/', '%', '**', '<', '<=', '>', '>=']);
+const DATA_LITERALS = new Set([
+  'ArrayExpression',
+  'ObjectExpression',
+  'TemplateLiteral',
+  'NewExpression',
+]);
+/** Globals that only provide data as default values, as in `Infinity` or `Date.now()`. */
+const DATA_GLOBALS = new Set(['Infinity', 'NaN', 'Number', 'Math', 'Date']);
 
 const builtIn = new WeakSet<Callable>();
 
@@ -72,31 +78,55 @@ function readsOf(syntax: Syntax, name: SyntaxNode): readonly SyntaxNode[] {
 function isOptionalData(syntax: Syntax, parameter: SyntaxNode): boolean {
   if (parameter.type !== 'AssignmentPattern') return false;
   const { left, right } = parameter;
-  const uses = readsOf(syntax, left).map((read) => [read, syntax.parentOf(read)] as const);
+  if (left.type !== 'Identifier') return true;
+  const reads = readsOf(syntax, left).map((read) => outermostChoice(syntax, read));
   // Node.js code often tests whether an optional parameter holds the callback.
-  if (
-    uses.some(
-      ([read, use]) => isTypeTest(use) || (use?.type === 'CallExpression' && use.callee === read),
-    )
-  )
+  if (reads.some((read) => isCalled(syntax, read) || isFunctionTest(syntax, syntax.parentOf(read))))
     return false;
-  const value = right.type === 'UnaryExpression' ? right.argument : right;
-  // A default of `null` or `false` can stand for a missing callback that's passed on to a helper.
-  if (value.type === 'Literal' && value.value !== null && value.value !== false) return true;
-  if (DATA_LITERALS.has(value.type) || left.type !== 'Identifier') return true;
-  const isOnlyTested =
-    uses.length > 0 &&
-    uses.every(([read, use]) => use !== undefined && 'test' in use && use.test === read);
-  return (
-    isOnlyTested ||
-    uses.some(([, use]) => use?.type === 'BinaryExpression' && ARITHMETIC.has(use.operator))
+  if (isData(syntax, right)) return true;
+  // Any other default can stand for a missing callback that's passed on to a helper or stored.
+  return !isFunction(right) && reads.length > 0 && !reads.some((read) => isPassedOn(syntax, read));
+}
+
+/** Returns the largest expression that can evaluate to this value, such as `value ?? other`. */
+function outermostChoice(syntax: Syntax, value: SyntaxNode): SyntaxNode {
+  const use = syntax.parentOf(value);
+  const isChoice =
+    use?.type === 'LogicalExpression' ||
+    (use?.type === 'ConditionalExpression' && use.test !== value);
+  return isChoice ? outermostChoice(syntax, use) : value;
+}
+
+function isCalled(syntax: Syntax, value: SyntaxNode): boolean {
+  const use = syntax.parentOf(value);
+  if (use?.type === 'MemberExpression') return ['call', 'apply', 'bind'].includes(keyOf(use) ?? '');
+  return use?.type === 'CallExpression' && use.callee === value;
+}
+
+function isPassedOn(syntax: Syntax, value: SyntaxNode): boolean {
+  return /^(?:Call|New|Assignment|Array)Expression$|^Property$|^VariableDeclarator$/.test(
+    syntax.parentOf(value)?.type ?? '',
   );
 }
 
-/** Whether the function treats all of its rest arguments alike, so the last one can't be special. */
+function isData(syntax: Syntax, value: SyntaxNode): boolean {
+  if (value.type === 'Literal') return value.value !== null && value.value !== false;
+  if (value.type === 'Identifier')
+    return DATA_GLOBALS.has(value.name) && syntax.variableOf(value) === undefined;
+  if (value.type === 'UnaryExpression')
+    return value.operator !== 'void' && isData(syntax, value.argument);
+  if (value.type === 'MemberExpression') return isData(syntax, value.object);
+  if (value.type === 'CallExpression') return isData(syntax, value.callee);
+  return value.type === 'BinaryExpression' || DATA_LITERALS.has(value.type);
+}
+
+/** Whether the function treats all of its rest arguments alike and calls none of them, so none is the callback. */
 function isRestData(syntax: Syntax, name: SyntaxNode): boolean {
   if (name.type !== 'Identifier') return false;
-  if (syntax.all('UnaryExpression', 'BinaryExpression').some(isTypeTest)) return false;
+  if (syntax.all('UnaryExpression', 'BinaryExpression').some((it) => isFunctionTest(syntax, it)))
+    return false;
+  if (syntax.variables.some(({ reads }) => reads.some((read) => isCalled(syntax, read))))
+    return false;
   return readsOf(syntax, name).every((read) => usesItemsAlike(syntax, read));
 }
 
@@ -108,16 +138,33 @@ function usesItemsAlike(syntax: Syntax, array: SyntaxNode): boolean {
     const key = keyOf(use) ?? '';
     return COMBINING_ITEMS.has(key) || (KEEPING_ITEMS.has(key) && usesItemsAlike(syntax, outer));
   }
-  if (use.type === 'SpreadElement') {
-    if (outer.type === 'ArrayExpression') return usesItemsAlike(syntax, outer);
-    const callee = outer.type === 'CallExpression' ? outer.callee : undefined;
-    return callee?.type === 'MemberExpression' && syntax.textOf(callee.object) === 'Math';
-  }
-  return ['ForOfStatement', 'ReturnStatement', 'ArrowFunctionExpression'].includes(use.type);
+  if (use.type === 'SpreadElement')
+    return outer.type === 'ArrayExpression'
+      ? usesItemsAlike(syntax, outer)
+      : isCollecting(syntax, outer);
+  return (
+    isCollecting(syntax, use) ||
+    ['ForOfStatement', 'ReturnStatement', 'ArrowFunctionExpression'].includes(use.type)
+  );
 }
 
-function isTypeTest(node: SyntaxNode | undefined): boolean {
+/** Recognizes calls that take any number of items, such as `list.push(…)`, `Math.max(…)`, or `new Set(…)`. */
+function isCollecting(syntax: Syntax, call: SyntaxNode): boolean {
+  if (call.type === 'NewExpression') return syntax.textOf(call.callee) === 'Set';
+  if (call.type !== 'CallExpression' || call.callee.type !== 'MemberExpression') return false;
+  const { callee } = call;
   return (
-    node !== undefined && 'operator' in node && ['typeof', 'instanceof'].includes(node.operator)
+    syntax.textOf(callee.object) === 'Math' ||
+    ['push', 'unshift', 'concat'].includes(keyOf(callee) ?? '')
   );
+}
+
+/** Whether this is a `typeof` or `instanceof` test, other than one for a type of data such as `'number'`. */
+function isFunctionTest(syntax: Syntax, node: SyntaxNode | undefined): boolean {
+  if (node?.type === 'BinaryExpression')
+    return node.operator === 'instanceof' && syntax.textOf(node.right) === 'Function';
+  if (node?.type !== 'UnaryExpression' || node.operator !== 'typeof') return false;
+  const use = syntax.parentOf(node);
+  const sides = use?.type === 'BinaryExpression' ? [use.left, use.right] : [];
+  return !sides.some((side) => side.type === 'Literal' && side.value !== 'function');
 }

@@ -25,8 +25,8 @@ export const parseFunction = memoizeWeakly((code: object): ParsedFunction | unde
 });
 
 function parseSource(source: string): ParsedFunction | undefined {
-  // A method is only valid inside an object, and a private method inside a class.
-  for (const [before, after] of [['(', ')'], ['({', '})'], ['(class {', '})']] as const) {
+  // A method is only valid inside an object, a private method inside a class, and `new.target` inside a function.
+  for (const [before, after] of [['(', ')'], ['({', '})'], ['(class {', '})'], ['(function () { return ', '})']] as const) {
     try {
       const syntax = new Syntax(before + source + after);
       const end = before.length + source.length;
@@ -65,16 +65,24 @@ export function capturedBy(
   const found = new Set<Variable>();
   const searched = new Set(definitions);
   for (const outer of searched) {
-    for (const name of syntax.all('Identifier')) {
-      const variable = isWithin(name, outer) ? syntax.variableOf(name) : undefined;
-      const declaration = variable?.declaration;
-      if (variable === undefined || variable.isTopLevel) continue;
-      if (declaration === undefined || isWithin(declaration, outer)) continue;
+    for (const variable of directlyCapturedBy(syntax, outer)) {
       found.add(variable);
-      if (!variable.isParameter) searched.add(declarationAround(syntax, declaration));
+      if (!variable.isParameter && variable.declaration !== undefined)
+        searched.add(declarationAround(syntax, variable.declaration));
     }
   }
   return [...found];
+}
+
+/** Returns the closure variables that a piece of code mentions, once for each mention. */
+export function directlyCapturedBy(syntax: Syntax, outer: SyntaxNode): readonly Variable[] {
+  return syntax
+    .namesIn(outer)
+    .flatMap((name) => syntax.variableOf(name) ?? [])
+    .filter(
+      ({ isTopLevel, declaration }) =>
+        !isTopLevel && declaration !== undefined && !isWithin(declaration, outer),
+    );
 }
 
 /** Returns the declarator, function, or class that declares a name. */

@@ -5,6 +5,7 @@
 import { parse, type AnyNode, type Function as FunctionNode, type Identifier } from 'acorn';
 import { analyze } from 'eslint-scope';
 import { dropOldest, getOrInsert } from '../core/maps.ts';
+import { itemAt } from '../core/item-at.ts';
 
 export type SyntaxNode = AnyNode;
 export type NodeOfType<Type extends AnyNode['type']> = Extract<AnyNode, { type: Type }>;
@@ -54,6 +55,7 @@ export class Syntax {
   readonly #parents = new Map<SyntaxNode, SyntaxNode | undefined>();
   readonly #nodesByType = new Map<string, SyntaxNode[]>();
   readonly #variablesByName = new Map<SyntaxNode, Variable>();
+  #sortedNames: readonly SyntaxNode[] | undefined;
 
   /** @throws {SyntaxError} */
   constructor(code: string) {
@@ -108,6 +110,23 @@ export class Syntax {
         (node): node is NodeOfType<Type> => node.type === type,
       ),
     );
+  }
+
+  /** Returns the identifiers inside a node, in time proportional to the node's size. */
+  namesIn(outer: SyntaxNode): readonly SyntaxNode[] {
+    const names = (this.#sortedNames ??= this.all('Identifier').toSorted(
+      (a, b) => a.start - b.start,
+    ));
+    const firstFrom = (offset: number): number => {
+      let [low, high] = [0, names.length];
+      while (low < high) {
+        const middle = (low + high) >>> 1;
+        if (itemAt(names, middle).start < offset) low = middle + 1;
+        else high = middle;
+      }
+      return low;
+    };
+    return names.slice(firstFrom(outer.start), firstFrom(outer.end));
   }
 
   get functions(): readonly FunctionSyntax[] {

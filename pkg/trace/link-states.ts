@@ -58,6 +58,16 @@ export class LinkStates {
     return this.#spansWhere((phase) => isBad(worstLink(phase, ends, ids)));
   }
 
+  /** Returns the periods in which `isBad` holds for the link between two nodes, in either direction. */
+  badSpansBetween(a: NodeId, b: NodeId, isBad: (quality: LinkQuality) => boolean): readonly Span[] {
+    return this.#spansWhere((phase) => {
+      const faults = phase.faults.filter(
+        (fault) => fault.action.kind !== 'cut' || isBlocked([fault], a, b),
+      );
+      return isBad(worstLink({ ...phase, faults }, [a], [b]));
+    });
+  }
+
   /** Returns the worst loss and delay on any link to or from a node during a span. */
   worstQuality(id: NodeId, ids: readonly NodeId[], span: Span): LinkQuality {
     const phases = this.#phases.filter((phase) => overlaps(phase, span));

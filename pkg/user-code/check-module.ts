@@ -81,7 +81,7 @@ export class CheckModule {
     this.#captured = stale.flatMap((name) => /<([^<>]+)>$/.exec(name)?.[1] ?? []);
     const names = new Set(stale.map((name) => (name.endsWith('>') ? rootOf(name) : name)));
     this.#instance = this.realm.instantiate({
-      names: [...names],
+      names: [...new Set([...names, ...this.#variablesThatCapture()])],
       onRead,
       onCatch: (error) => this.#noteCaught(error),
     });
@@ -101,6 +101,18 @@ export class CheckModule {
       isCompared: (name) => this.#isCompared(name),
       builtIn: (name) => this.realm.builtIn(name),
       refuse: (message) => this.refuse(message),
+    });
+  }
+
+  /** Returns the top-level variables whose functions share a modified variable, as in `const { add, size } = makeSet()`. */
+  #variablesThatCapture(): readonly string[] {
+    if (this.#captured.length === 0) return [];
+    const { code, names, generated, loaders, variables } = this.realm.instantiate();
+    const values = variables();
+    return names.filter((name, i) => {
+      const value = values[i];
+      if (typeof value !== 'function' || generated.has(name) || loaders.has(name)) return false;
+      return findCaptured(Syntax.of(code), value, this.#captured) !== undefined;
     });
   }
 

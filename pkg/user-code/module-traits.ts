@@ -12,6 +12,8 @@ export interface ModuleTraits {
   readonly loaders: ReadonlySet<string>;
   /** The variables that the code only reads items from, as in `TABLE[i]`. It can't change an array in that way. */
   readonly onlyIndexed: ReadonlySet<string>;
+  /** The fields of each variable that the code assigns to, which might not exist yet when the module loads. */
+  readonly writtenFields: ReadonlyMap<string, readonly string[]>;
   /** The names of the ordinary functions that the code uses as constructors. */
   readonly constructors: ReadonlySet<string>;
   /** Whether the code can add symbol keys or non-enumerable keys to an object. */
@@ -52,6 +54,9 @@ export function traitsOf(syntax: Syntax, positions: SourcePositions): ModuleTrai
     loaders: namesOf(topLevel.filter(isLoader)),
     onlyIndexed: namesOf(
       topLevel.filter(({ reads }) => reads.every((read) => isIndexing(syntax, read))),
+    ),
+    writtenFields: new Map(
+      topLevel.map((variable) => [variable.name, fieldsWritten(syntax, variable)]),
     ),
     constructors: constructorsIn(syntax),
     mayHideKeys: ['Symbol', 'defineProperty', 'defineProperties', 'Object.create'].some((word) =>
@@ -106,6 +111,16 @@ function isIndexing(syntax: Syntax, read: SyntaxNode): boolean {
   const use = syntax.parentOf(member);
   const isCalled = use?.type === 'CallExpression' && use.callee === member;
   return isCalled ? READING_METHODS.has(keyOf(member) ?? '') : !isWritten(syntax, member);
+}
+
+function fieldsWritten(syntax: Syntax, { reads }: Variable): readonly string[] {
+  return reads.flatMap((read) => {
+    const member = syntax.parentOf(read);
+    const isField =
+      member?.type === 'MemberExpression' && member.object === read && isWritten(syntax, member);
+    const key = isField ? keyOf(member) : undefined;
+    return key === undefined || key === 'prototype' ? [] : [key];
+  });
 }
 
 function constructorsIn(syntax: Syntax): ReadonlySet<string> {

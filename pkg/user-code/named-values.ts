@@ -21,7 +21,8 @@ const EXPORT = 'default';
 /** Caches each module's hidden variables. The key is the `names` array, which all copies of a module share. */
 const holdersByModule = new WeakMap<object, ReadonlyMap<string, Holder>>();
 
-function holdersIn(instance: ModuleInstance): ReadonlyMap<string, Holder> {
+/** Finds a module's hidden variables. The search is slow, so it only runs for the first copy of the module. */
+export function holdersIn(instance: ModuleInstance): ReadonlyMap<string, Holder> {
   const holders =
     holdersByModule.get(instance.names) ??
     new NamedValues(instance, new HolderSearch(instance)).holders;
@@ -32,6 +33,8 @@ function holdersIn(instance: ModuleInstance): ReadonlyMap<string, Holder> {
 export class NamedValues {
   /** The shortest name of each value. */
   readonly names = new Map<unknown, string>();
+  /** The values that have more than one name. */
+  readonly aliased = new Set<unknown>();
   /** The functions and objects that have hidden variables, keyed by name. */
   readonly holders: ReadonlyMap<string, Holder>;
   /** Has every name of a value, but only the shortest name of its parent. */
@@ -71,7 +74,8 @@ export class NamedValues {
   #add(name: string, value: unknown): void {
     if (Object(value) !== value && typeof value !== 'symbol') return;
     this.#values.set(name, value);
-    if (!this.names.has(value)) this.names.set(value, name);
+    if (this.names.has(value)) this.aliased.add(value);
+    else this.names.set(value, name);
   }
 
   #addParts(name: string, owner: object, { constructors }: ModuleInstance): void {

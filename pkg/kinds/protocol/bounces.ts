@@ -20,6 +20,7 @@ export class EchoWatcher implements Process<UserMessage> {
   readonly #senders: NodeId[] = [];
   readonly #times: number[] = [];
   #count = 0;
+  #handled = 0;
 
   constructor(process: Process<UserMessage>) {
     this.#process = process;
@@ -27,6 +28,7 @@ export class EchoWatcher implements Process<UserMessage> {
 
   step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
     const effects = this.#process.step(event, now);
+    if (event.kind === 'message') this.#handled += 1;
     if (!effects.some(isSend)) return effects;
     if (event.kind === 'message') {
       this.#senders[this.#count % ECHOES_MIN] = event.from;
@@ -41,16 +43,23 @@ export class EchoWatcher implements Process<UserMessage> {
     const view = this.#process.view();
     if (this.#count < ECHOES_MIN) return view;
     const [since, last] = [Math.min(...this.#times), Math.max(...this.#times)];
-    return { ...view, echoes: { from: [...new Set(this.#senders)], since, last } };
+    return {
+      ...view,
+      echoes: { from: [...new Set(this.#senders)], since, last, handled: this.#handled },
+    };
   }
 }
 
 const isSend = ({ kind }: Effect<UserMessage>): boolean => kind === 'send';
 
-/** Returns a note if some nodes were still echoing each other's messages at `endMs`. */
+/**
+ * Returns a note if some nodes were still echoing each other's messages at `endMs`.
+ * @param receivedBy Counts the messages that reached a node, including those that were in flight when the run ended.
+ */
 export function bounceNote(
   nodes: readonly { readonly id: NodeId; readonly view: JsonObject }[],
   endMs: number,
+  receivedBy: (id: NodeId) => number,
 ): string | undefined {
   const echoing = new Map(
     nodes.flatMap(({ id, view: { echoes } }) => {
@@ -67,6 +76,10 @@ export function bounceNote(
     for (const [id, senders] of echoing)
       if (!senders.every((it) => ids.has(it))) echoing.delete(id);
   }
-  if (echoing.size === 0) return undefined;
+  const isInFlight = nodes.some(
+    ({ id, view: { echoes } }) =>
+      echoing.has(id) && isRecord(echoes) && receivedBy(id) > Number(echoes['handled']),
+  );
+  if (!isInFlight) return undefined;
   return `At the end, ${names([...echoing.keys()])} still had messages flowing, with no timer or request behind them. ${BOUNCE_ADVICE}`;
 }

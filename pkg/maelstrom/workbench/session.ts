@@ -125,7 +125,7 @@ export class Session {
     if (this.#network.hasEndpoint(dest)) {
       this.#network.send(parsed.message, { line, text: parsed.text });
       this.#storms.record(body.type);
-      if (this.#nodes.has(dest)) this.#bounces.recordSend(node, this.scheduler.now);
+      if (this.#nodes.has(dest)) this.#bounces.recordSend(node, body.type, this.scheduler.now);
       this.#checkBacklog(node);
       this.#checkBacklog(dest);
     } else if (this.#wasClient(dest)) {

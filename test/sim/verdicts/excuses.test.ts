@@ -33,6 +33,26 @@ describe('a fault on one member', () => {
     });
   }
 
+  const CUT_OFF = [1, 3, 4, 5, 6, 7, 8, 9, 10].map((i) => `n2 <> n${i}`);
+  for (const [name, ...unrelated] of [
+    ['cutting all of its links', { fault: 'cut', edges: CUT_OFF }],
+    [
+      'a cut link to a crashed node',
+      { fault: 'crash', nodes: ['n2'] },
+      { fault: 'cut', edges: ['n2 <> n8'] },
+    ],
+    [
+      'partitioning a paused node',
+      { fault: 'pause', nodes: ['n2'] },
+      { fault: 'partition', nodes: ['n2'], direction: 'in' },
+    ],
+  ] as const) {
+    it(`doesn't excuse removing another member: ${name}`, async () => {
+      const schedule = [OVERLOAD, ...unrelated.map((fault) => ({ ...fault, atMs: 0 }))];
+      expect((await membership(HASTY, schedule, 8)).verdict).to.equal('fail');
+    });
+  }
+
   it('excuses the accusations that a deaf node spreads, but they still count', async () => {
     const deaf = { fault: 'partition', nodes: ['n2'], direction: 'in', atMs: 500, forMs: 20_000 };
     const { verdict, falseSuspicions } = await membership({}, [deaf], 7);

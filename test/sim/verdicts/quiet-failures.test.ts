@@ -98,4 +98,14 @@ describe('messages at the end of a run', () => {
       expect((explore(experiment).notes ?? []).join().includes(NOTE)).to.equal(isNoted);
     });
   }
+
+  it("don't get a note if they stopped bouncing just before the end", async () => {
+    const code = `export default {
+      start: (node) => node.self === 'n1' && node.broadcast(13),
+      message: (node, n, from) => n > 0 && node.send(from, n - 1),
+    };`;
+    const fields = { protocol: { forMs: 100 }, nodes: { count: 2 }, network: { delayMs: 5 } };
+    const { checks } = await run(experimentWith(code, fields));
+    expect(JSON.stringify(checks)).not.to.include(NOTE);
+  });
 });

@@ -7,6 +7,13 @@ import { callUserFunction } from '../../../pkg/services/user-functions.ts';
 const METHODS = [
   '(x, factor = 2) => x * factor',
   'async (x, factor = 2) => x * factor',
+  'async (x, force = false) => (!force ? 2 * x : 0)',
+  '(x, fallback = null) => 2 * (fallback ?? x)',
+  'async (x, limit = Infinity) => Math.min(2 * x, limit)',
+  'async (x, at = Date.now()) => Math.min(2 * x, at)',
+  "async (x, factor = 2) => (typeof factor === 'number' ? factor * x : 0)",
+  'async (...all) => 2 * [].concat(all).at(-1)',
+  '(x, ...callbacks) => callbacks.forEach((done) => setImmediate(() => done(null, 2 * x)))',
   'async (x, factor = Math.sqrt(4)) => x * factor',
   'async (x, { factor = 2 } = {}) => x * factor',
   'async (x, isNegative = false) => (isNegative ? -2 : 2) * x',

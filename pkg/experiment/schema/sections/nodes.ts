@@ -131,8 +131,8 @@ const listedWithoutInputs = z
 
 export const optionalInputsNodesSchema = z.union([withoutInputs, listedWithoutInputs]).meta(about);
 
-/** Numbers come first, so that a string such as "1 / 3" is normalized in the same way as in other experiments. */
-const anyInput = z.union([valueSchema, z.json()]).meta({ title: 'any value' });
+/** Strings come first, so that one such as "+15551234567" isn't normalized as a number. */
+const anyInput = z.union([z.string(), valueSchema, z.json()]).meta({ title: 'any value' });
 
 /** The `nodes` section for custom protocols, whose inputs are optional and can be any plain data. */
 export const protocolNodesSchema = z

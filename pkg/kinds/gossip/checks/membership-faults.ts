@@ -80,10 +80,13 @@ export class MembershipFaults {
   /** Returns the nodes whose view of the suspect could have reached the observer, and when they formed that view. */
   #witnessesOf({ id, observer, at }: ViewChange): readonly { witness: NodeId; window: Span }[] {
     const from = at - FAULT_EFFECT_MS;
-    const { links, deaths } = this.#timeline;
+    const { links, deaths, pauses } = this.#timeline;
     return [...links.lastContacts(observer, at, this.#ids)].flatMap(([witness, last]) => {
-      const death = deaths.find((it) => it.id === witness && it.from <= last && last <= it.to);
-      const to = death?.from ?? last;
+      // A node sends nothing while it's dead or paused.
+      const silences = [...deaths, ...pauses].filter(
+        (it) => it.id === witness && it.from <= last && last <= it.to,
+      );
+      const to = Math.min(last, ...silences.map((it) => it.from));
       return witness === id || to < from ? [] : [{ witness, window: { from, to } }];
     });
   }
@@ -97,10 +100,9 @@ export class MembershipFaults {
   #severeLinksOf(a: NodeId, b: NodeId): readonly Span[] {
     if (this.#isSevere({ loss: 0, delayMs: 0 })) return [WHOLE_RUN];
     const { links } = this.#timeline;
-    return getOrInsert(this.#severeLinks, `${a} ${b}`, () => [
-      ...links.badSpans([a], [b], this.#isSevere),
-      ...links.badSpans([b], [a], this.#isSevere),
-    ]);
+    return getOrInsert(this.#severeLinks, `${a} ${b}`, () =>
+      links.badSpansBetween(a, b, this.#isSevere),
+    );
   }
 
   /** Whether a node was impaired by a crash, a pause, overload, degraded links, or a partition from `peer`. */

@@ -31,7 +31,7 @@ interface Frame {
 
 /** The operations that can't make a duration jump between samples. `%`, comparisons, and lookups can. */
 const OPERATORS = new Set(['+', '-', '*', '/', '**', '~', '=', '+=', '-=', '*=', '/=', '**=']);
-const MATH = new Set('floor ceil round trunc min max pow sqrt exp log log2'.split(' '));
+const MATH = new Set('abs floor ceil round trunc min max pow sqrt exp log log2'.split(' '));
 
 const FRAMES_MAX = 32;
 
@@ -158,12 +158,14 @@ export class RandomFlow {
     if (global === 'Math') return MATH.has(key ?? '') && this.#isSafe(call, frame);
     if (key !== 'after' || call.arguments[0] !== value) return false;
     // The call may go to a method of the user's own instead of `node.after`. Assume that it does if it could.
-    return this.#methodsNamed(key).every(
-      (method) => method.params.length === 0 || isSafeFor(method),
+    return this.#valuesNamed(key).every((method) =>
+      isFunction(method)
+        ? method.params.length === 0 || isSafeFor(method)
+        : method.type !== 'CallExpression' || !isFunction(definitionOf(syntax, method.callee)),
     );
   }
 
-  #methodsNamed(key: string): readonly FunctionSyntax[] {
+  #valuesNamed(key: string): readonly SyntaxNode[] {
     const syntax = this.#syntax;
     const members = syntax.all('Property', 'MethodDefinition', 'PropertyDefinition');
     return [
@@ -171,14 +173,12 @@ export class RandomFlow {
       ...syntax
         .all('AssignmentExpression')
         .flatMap((it) => (keyOf(it.left) === key ? [it.right] : [])),
-    ]
-      .map((value) => definitionOf(syntax, value))
-      .filter(isFunction);
+    ].map((value) => definitionOf(syntax, value));
   }
 }
 
-/** Recognizes `x | 0`. */
+/** Recognizes `x | 0`, `x >> 0`, and `x >>> 0`. */
 function isTruncation(node: SyntaxNode): boolean {
-  if (node.type !== 'BinaryExpression' || node.operator !== '|') return false;
+  if (node.type !== 'BinaryExpression' || !['|', '>>', '>>>'].includes(node.operator)) return false;
   return node.right.type === 'Literal' && node.right.value === 0;
 }

@@ -1,0 +1,27 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { BounceDetector } from '../../../../pkg/maelstrom/workbench/bounce-detector.ts';
+
+/** After its first message, the node sends a message 1 ms after each of 50 deliveries. */
+function bouncingNodeAfter(first: (detector: BounceDetector) => void) {
+  const detector = new BounceDetector();
+  first(detector);
+  detector.recordSend('n1', 'gossip', 100);
+  for (let at = 200; at <= 5100; at += 100) {
+    detector.recordDelivery('n1', true, at - 1);
+    detector.recordSend('n1', 'gossip', at);
+  }
+  return detector.bouncingNode(5150, true);
+}
+
+describe('BounceDetector', () => {
+  it('reports messages that a request set off and that never stop', () => {
+    expect(bouncingNodeAfter((detector) => detector.recordDelivery('n1', false, 100))).to.equal(
+      'n1',
+    );
+  });
+
+  it("doesn't report a timer whose period equals the latency", () => {
+    expect(bouncingNodeAfter(() => undefined)).to.equal(undefined);
+  });
+});
