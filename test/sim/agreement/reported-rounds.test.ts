@@ -57,15 +57,21 @@ describe('the rounds until agreement', () => {
   });
 });
 
-describe('an averaging rule with settings and random numbers', () => {
-  const onRing = (settings: object) => ({
-    model: 'sync-graph',
-    f: 0,
-    topology: 'ring',
-    epsilon: 1,
-    rule: { file: FAILING_LINKS, settings },
-  });
+const onRing = (settings: object) => ({
+  model: 'sync-graph',
+  f: 0,
+  topology: 'ring',
+  epsilon: 1,
+  rule: { file: FAILING_LINKS, settings },
+});
 
+const valuesWith = async (seed: number) => {
+  const { verdict, rounds } = await simulate(onRing({ step: 0.25, failure: 0.5 }), seed);
+  expect(verdict).to.equal('pass');
+  return rounds[5]!.values;
+};
+
+describe('an averaging rule with settings and random numbers', () => {
   it('follows its recurrence if no link fails', async () => {
     const { rounds } = await simulate(onRing({ step: 0.25, failure: 0 }), 1);
     const expected = INPUTS.map((x, i) => x / 2 + (INPUTS.at(i - 1)! + INPUTS[(i + 1) % 6]!) / 4);
@@ -73,11 +79,6 @@ describe('an averaging rule with settings and random numbers', () => {
   });
 
   it('draws the same numbers for the same seed, and others for another', async () => {
-    const valuesWith = async (seed: number) => {
-      const { verdict, rounds } = await simulate(onRing({ step: 0.25, failure: 0.5 }), seed);
-      expect(verdict).to.equal('pass');
-      return rounds[5]!.values;
-    };
     expect(await valuesWith(1))
       .to.deep.equal(await valuesWith(1))
       .and.not.deep.equal(await valuesWith(2));
@@ -95,21 +96,21 @@ describe('an averaging rule with settings and random numbers', () => {
   });
 });
 
-describe('a random graph in an agreement experiment', () => {
-  const onGraph = (probability: number, more: object = {}) => ({
-    model: 'sync-graph',
-    f: 0,
-    topology: { kind: 'erdos-renyi', probability, ...more },
-  });
-  const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+const onGraph = (probability: number, more: object = {}) => ({
+  model: 'sync-graph',
+  f: 0,
+  topology: { kind: 'erdos-renyi', probability, ...more },
+});
 
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+
+const sizesOf = async (agreement: object) =>
+  new Set(
+    await Promise.all(SEEDS.map(async (seed) => (await simulate(agreement, seed)).graph?.edges)),
+  );
+
+describe('a random graph in an agreement experiment', () => {
   it('differs between runs only with seed: run', async () => {
-    const sizesOf = async (agreement: object) =>
-      new Set(
-        await Promise.all(
-          SEEDS.map(async (seed) => (await simulate(agreement, seed)).graph?.edges),
-        ),
-      );
     expect((await sizesOf(onGraph(0.8))).size).to.equal(1);
     expect((await sizesOf(onGraph(0.8, { seed: 'run' }))).size).to.be.above(1);
   });

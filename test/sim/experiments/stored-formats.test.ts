@@ -183,7 +183,7 @@ describe('data stored by later releases', () => {
     const runs = readLines(file)
       .slice(1)
       .map((line) => JSON.parse(line));
-    const pushed = runs.filter(({ cell }) => cell === 0).map((it) => it.payloadsPerDelivery);
+    const pushed = runs.filter(({ cell }) => cell === 0).map((run) => run.payloadsPerDelivery);
     expect(pushed).to.deep.equal(Array(3).fill((12 * 30) / 11));
     expect(readLines(file)).to.include.members(
       before.slice(1).filter((line) => JSON.parse(line).cell === 1),

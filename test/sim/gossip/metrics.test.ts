@@ -161,11 +161,11 @@ describe('a rumor that roundsMax cuts off', () => {
   });
 });
 
-describe('a rumor whose origin has crashed', () => {
-  const crash = (nodes: unknown) => ({
-    faults: { schedule: [{ fault: 'crash', nodes, atMs: 0 }] },
-  });
+const crash = (nodes: unknown) => ({
+  faults: { schedule: [{ fault: 'crash', nodes, atMs: 0 }] },
+});
 
+describe('a rumor whose origin has crashed', () => {
   for (const more of [{}, SUMS]) {
     it(`starts at another node${more === SUMS ? ', with totals' : ''}`, async () => {
       for (const seed of SEEDS.slice(0, 10)) {
