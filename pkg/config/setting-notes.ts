@@ -100,7 +100,10 @@ function sharedGraphNotes(
   return TOPOLOGY_FIELDS.flatMap((field) => {
     const graphs = cells.flatMap((config) => sharedGraphSeed(config, field) ?? []);
     const [first] = graphs;
-    if (first === undefined || graphs.some(({ seed }) => seed !== first.seed)) return [];
+    const isDrawn = cells.some(
+      (config) => valueAt(config, [...field.split('.'), 'seed']) === 'run',
+    );
+    if (first === undefined || isDrawn || graphs.some(({ seed }) => seed !== first.seed)) return [];
     return [
       `All runs of a combination use the same random graph (seed ${first.seed}), so the intervals describe only that graph. To draw a new graph for each run, set ${first.fix}.`,
     ];

@@ -16,6 +16,9 @@ import { drawnTopologySchema } from '../../experiment/schema/sections/topology.t
 import { MEMBERSHIP_DEFAULTS } from '../../algorithms/membership/settings.ts';
 import { randomFaultsSchema } from '../../experiment/schema/sections/random-faults.ts';
 
+const FEEDBACK =
+  'If `true`, a send counts toward `counter`, or flips the `coin`, only if the recipient already knew the rumor. If `false`, every send does, which Demers et al. call blind.';
+
 const RUMORS_MAX = 100_000;
 const RUMOR_BYTES_MAX = 1_048_576;
 
@@ -95,8 +98,7 @@ const stop = z
           'A node stops spreading a rumor after sending it this many times (see `feedback`).',
       }),
       feedback: z.boolean().default(true).meta({
-        description:
-          'If `true`, a send counts toward `counter` only if the recipient already knew the rumor.',
+        description: FEEDBACK,
       }),
     }),
     z.strictObject({
@@ -105,8 +107,7 @@ const stop = z
           'Each time a node sends a rumor, it stops spreading that rumor with probability 1/k, where k is this value (see `feedback`).',
       }),
       feedback: z.boolean().default(true).meta({
-        description:
-          'If `true`, a node flips the coin only after sending to a peer that already knew the rumor.',
+        description: FEEDBACK,
       }),
     }),
   ])

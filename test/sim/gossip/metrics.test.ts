@@ -183,6 +183,38 @@ describe('a rumor whose origin has crashed', () => {
   });
 });
 
+describe('a run with crashes', () => {
+  for (const more of [{}, SUMS]) {
+    const level = more === SUMS ? 'totals' : 'facts';
+
+    it(`counts the copies that crashed nodes sent, with ${level}`, async () => {
+      const faults = { schedule: [{ fault: 'crash', nodes: 5, atMs: 2500 }] };
+      const { payloadsUntilAllKnew } = await rumorsOf({ mode: 'push' }, more);
+      const crashed = await rumorsOf({ mode: 'push' }, { faults, ...more });
+      expect(crashed.payloadsUntilAllKnew).to.be.above(1).and.equal(payloadsUntilAllKnew);
+    });
+
+    it(`has no rounds if the rumor never left its origin, with ${level}`, async () => {
+      const faults = { schedule: [{ fault: 'crash', nodes: N / 2, atMs: 50 }] };
+      const runs = [];
+      for (const seed of SEEDS)
+        runs.push(await rumorsOf({ mode: 'push' }, { faults, ...more }, seed));
+      expect(runs.map(({ rounds }) => rounds))
+        .to.include(null)
+        .and.not.include(0);
+    });
+  }
+
+  it('waits for a restarted node to get a rumor that is still spreading', async () => {
+    const faults = { schedule: [{ fault: 'restart', nodes: ['n2'], atMs: 0, forMs: 2500 }] };
+    const [waiting, endless] = [
+      await rumorsOf({ mode: 'push', roundsMax: 100 }, { faults }),
+      await rumorsOf({ mode: 'push', roundsMax: 101 }, { faults }),
+    ];
+    expect(endless).to.include({ coverage: 1, rounds: waiting.rounds });
+  });
+});
+
 describe('averaging metrics', () => {
   const nodes = { count: N, inputs: { uniform: { min: 0, max: 100 } } };
 

@@ -118,7 +118,7 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
       : measureCoverage(spreads)),
     ...(limit && { truncated: true, truncatedBy: limit }),
     ...(isRoundBased(plan.mode) && {
-      rounds: meanAndMax(spreads.map((spread) => roundsTaken(spread, plan.roundMs)))?.mean ?? null,
+      rounds: meanAndMax(heard.map((spread) => roundsTaken(spread, plan.roundMs)))?.mean ?? null,
     }),
     ...measureCost(history, plan, wasStillSpreading(history)),
     lastHop: meanAndMax(heard.map(lastDeliveryHop)),

@@ -115,7 +115,9 @@ function rumorMeasures(history: LargeScaleHistory, plan: RumorsPlan): RumorMeasu
     ...(rumors.length === 0 || history.living === 0 ? NO_COVERAGE : largeScaleReach(history)),
     ...(limit && { truncated: true, truncatedBy: limit }),
     ...(isRoundBased(plan.mode) && {
-      rounds: meanAndMax(rumors.map(({ steps }) => steps.max))?.mean ?? null,
+      rounds:
+        meanAndMax(rumors.flatMap(({ delivered, steps }) => (delivered > 0 ? steps.max : [])))
+          ?.mean ?? null,
     }),
     ...costOf(plan, {
       deliveries,
