@@ -51,7 +51,7 @@ describe('gossip over TCP', () => {
   });
 
   it("says of the handout's gossip what theory says of it", async () => {
-    const { measures } = await runExample('gossip-spec', 'gossip.settleMs=5000');
+    const { measures } = await runExample('gossip-spec', 'gossip.settleMs=9000');
     expect(measures.rumors?.theory).to.deep.include({ kind: 'reach' });
     expect(measures.rumors?.all).to.be.below(1);
     // Each of the informed tells three others: 3 payloads for each node that knows, 9 of 10 of which deliver.

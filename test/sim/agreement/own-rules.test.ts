@@ -59,7 +59,10 @@ const REFUSED: Readonly<Record<string, readonly [code: string, ...facts: readonl
     '[1, 2, 3]',
   ],
   'a promise': ['export default async (values) => values[0];', 'mine.mjs:1', 'Promise'],
-  'a random number': ['export default () => Math.random();', 'mine.mjs:1:27', '[1, 2, 3]'],
+  'a random number outside the rule': [
+    'const x = Math.random(); export default () => x;',
+    'mine.mjs:1:16',
+  ],
 };
 
 /** Wrong for values that only come up in the run. */

@@ -130,7 +130,8 @@ describe('verdicts', () => {
         schedule: [{ fault: 'partition', atMs: 1, nodes: ['n3'], forMs: 2 }],
       },
     });
-    expect(verdictsOf(result)).to.include({ integrity: 'pass', synchrony: 'unknown' });
+    expect(verdictsOf(result)).to.include({ integrity: 'pass' });
+    expect(result.checks.find(({ name }) => name === 'synchrony')).to.include({ skipped: true });
   });
 
   it('are sure where nothing can happen any more', async () => {
