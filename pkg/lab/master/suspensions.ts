@@ -21,14 +21,25 @@ export interface ProcessMonitor {
   readonly onContinue: (listener: () => void) => () => void;
 }
 
+/** Concurrent runs share one signal handler, because Node.js warns about a leak if there are more than ten. */
+const continueListeners = new Set<() => void>();
+
+function onContinueSignal(): void {
+  for (const listener of continueListeners) listener();
+}
+
 export const OWN_PROCESS: ProcessMonitor = {
   cpuMs: () => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1000;
   },
   onContinue: (listener) => {
-    process.on('SIGCONT', listener);
-    return () => void process.off('SIGCONT', listener);
+    if (continueListeners.size === 0) process.on('SIGCONT', onContinueSignal);
+    continueListeners.add(listener);
+    return () => {
+      continueListeners.delete(listener);
+      if (continueListeners.size === 0) process.off('SIGCONT', onContinueSignal);
+    };
   },
 };
 
