@@ -71,12 +71,15 @@ export const main = defineCommand('grade', async (argv, script) => {
   if (!(args.limit > 0 && args.limit <= 86_400))
     throw new UsageError('--limit must be greater than 0 and at most 86400 seconds.');
   if (args.out !== undefined && existsSync(join(args.out, 'grades.csv'))) {
-    throw new UsageError(`${args.out} already contains grades. Choose another folder for --out.`);
+    throw new UsageError(
+      `${args.out} already contains grades.csv. Choose another folder for --out.`,
+    );
   }
   const seed = requireNonNegativeInteger('--seed', args.seed ?? drawSeed());
   const challenge = await loadChallengeByName(name);
   validateChallenge(challenge);
-  const folder = RunFolder.create(args.out, `${challenge.name}-grades`).path;
+  const files = { 'grades.json': 'grades' } as const;
+  const folder = RunFolder.create(args.out, `${challenge.name}-grades`, { files }).path;
   process.stdout.write(
     `${challenge.title}: grading ${count(programs.length, 'submission')} (seed ${seed})\n\n`,
   );

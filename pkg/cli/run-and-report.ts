@@ -1,6 +1,7 @@
 /** Runs an experiment, shows its progress, and reports the result. Shared by `run` and `master`. */
+import type { ClaimedFolder } from '../lab/claim-folder.ts';
 import type { Engine } from '../lab/engine.ts';
-import { openMasterLog, type RunFolder } from '../lab/run-folder.ts';
+import { openMasterLog } from '../lab/run-folder.ts';
 import { drawSeed, runExperiment } from '../lab/run.ts';
 import { listenForInterrupt } from './command.ts';
 import type { OutputArguments } from './experiment-options.ts';
@@ -8,6 +9,7 @@ import { EXIT } from './exit-codes.ts';
 import type { Page } from '../report/page.ts';
 import { displayPath } from './invocation.ts';
 import { openReport, tryWriteReport } from './publish-report.ts';
+import { printNotice } from './view/notice.ts';
 import { hasColour, terminalWidth } from './view/terminal.ts';
 import { canExplain } from '../lab/page.ts';
 import { causeOf } from './view/cause-lines.ts';
@@ -16,9 +18,8 @@ import { createProgressView } from './view/progress.ts';
 import { repeatCommandText, runFindings, runFooter, verdictLine } from './view/summary.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
-interface RunAndReportOptions extends OutputArguments {
+interface RunAndReportOptions extends OutputArguments, ClaimedFolder {
   readonly config: ExperimentConfig;
-  readonly folder: RunFolder;
   readonly engine: Engine;
   /** Whether to show the run live in a browser, where the user can inject faults. */
   readonly ui?: boolean;
@@ -28,7 +29,9 @@ interface RunAndReportOptions extends OutputArguments {
 
 /** Returns the exit code. Throws `ERR_RUN_FOLDER` if the result was printed but couldn't be saved. */
 export async function runAndReport(options: RunAndReportOptions): Promise<number> {
-  const lock = options.folder.startRun();
+  const { lock, earlierRun } = options;
+  if (earlierRun !== undefined)
+    printNotice(`Moved the interrupted run to ${displayPath(earlierRun)}.`);
   try {
     return await runInLockedFolder(options);
   } finally {

@@ -4,11 +4,9 @@
  * over TCP.
  */
 
-import { appendFileSync, mkdirSync, realpathSync, rmSync, createWriteStream } from 'node:fs';
+import { appendFileSync, createWriteStream } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { LabError, errorText } from '../core/errors.ts';
 import {
-  exists,
   linkFolder,
   localStamp,
   makeFolder,
@@ -16,23 +14,19 @@ import {
   replaceFile,
 } from '../trace/folder.ts';
 import { folderName } from '../config/folder-name.ts';
-import { outputKindIn, type OutputKind } from './stored/stored-folder.ts';
+import { type OutputFiles, assertReplaceable, filesInFormat } from './own-files.ts';
+import { outputKindIn, type OutputKind, markerFileOf } from './stored/stored-folder.ts';
 import type { Result } from '../experiment/experiment.ts';
 import { streamLog, type Log } from '../runtime/log.ts';
-import { cannotWriteInFolder } from './folder-error.ts';
-import { FolderLock } from './folder-lock.ts';
-import {
-  isUnfinished,
-  listRunFiles,
-  markFinished,
-  markUnfinished,
-  removeRunFiles,
-} from './unfinished-run.ts';
+import { cannotWriteInFolder, cannotUseFolder } from './folder-error.ts';
+import { isUnfinished, listRunFiles, markFinished } from './unfinished-run.ts';
 
-interface RunFolderOptions {
+export interface RunFolderOptions {
+  /** The files that the command may write. */
+  readonly files?: OutputFiles;
   /** The experiment file, which must not be overwritten. */
   readonly source?: string;
-  /** What the folder will hold. Default: a run. */
+  /** What the folder will hold, if it's something that can be resumed or repeated. */
   readonly holds?: 'run' | 'sweep' | 'search';
   /** Whether to point `runs/latest` at this folder right away. If false, that waits until `markLatest` is called. */
   readonly isLatest?: boolean;
@@ -49,60 +43,36 @@ export class RunFolder {
   }
 
   /**
-   * Creates the folder. If it holds an interrupted run and another run needs it, removes the old run's files.
+   * Creates the folder. For a single run, use `claimRunFolder`.
    * @param out The folder's path. Default: `runs/<time>-<name>`, with `runs/latest` linking to it.
-   * @throws {LabError} `ERR_RUN_FOLDER` if it can't be created, or already contains results or a user's experiment.
+   * @throws {LabError} `ERR_RUN_FOLDER` if it can't be created, or if results or a user's files are in the way.
    */
   static create(
     out: string | undefined,
     name: string,
-    { source, holds = 'run', isLatest = true, now = new Date() }: RunFolderOptions = {},
+    { files = {}, source, holds, isLatest = true, now = new Date() }: RunFolderOptions = {},
   ): RunFolder {
     const { day, time } = localStamp(now);
     const wanted = resolve(out ?? join('runs', `${day}-${time}-${folderName(name)}`));
     let path = wanted;
     try {
       if (out === undefined) path = makeFreshFolder(wanted);
-      if (holds === 'run' && isUnfinished(path)) removeInterruptedRun(path, source);
       assertNoResults(path, holds);
-      assertOwnFolder(path, { mark: 'logs', source });
+      assertReplaceable(path, files, source);
       makeFolder(join(path, 'logs'));
       const folder = new RunFolder(path);
       if (out === undefined && isLatest) folder.markLatest();
       return folder;
     } catch (error) {
-      const message = `Can't use the run folder ${wanted}: ${errorText(error)}`;
-      throw new LabError('ERR_RUN_FOLDER', message, { cause: error });
+      throw cannotUseFolder(wanted, error);
     }
   }
 
-  /**
-   * Locks the folder for one run, and marks the run as unfinished. Call this before writing any files.
-   * @throws {LabError} `ERR_RUN_FOLDER`.
-   */
-  startRun(): FolderLock {
-    const lock = FolderLock.take(join(this.path, LOCK));
-    try {
-      markUnfinished(this.path);
-      this.#listNewFiles(RUN_FILES);
-      return lock;
-    } catch (error) {
-      lock.release();
-      throw cannotWriteInFolder(this.path, error);
-    }
-  }
-
-  /** Call this before starting the nodes' processes, which write their own logs and stable storage. */
-  expectNodeFiles(ids: readonly string[]): void {
-    this.#listNewFiles(ids.flatMap((id) => [`logs/${id}.log`, `logs/${id}.memory.jsonl`]));
-  }
-
-  /** Lists files that the run is about to write. Files that already exist may be the user's, so they're left out. */
-  #listNewFiles(names: readonly string[]): void {
-    const paths = names.map((name) => join(this.path, name));
+  /** Notes that these files will belong to the run, in case it's interrupted. */
+  expectFiles(names: readonly string[]): void {
     listRunFiles(
       this.path,
-      paths.filter((path) => !exists(path)),
+      names.map((name) => join(this.path, name)),
     );
   }
 
@@ -123,12 +93,10 @@ export class RunFolder {
   freshLogs(name: string): string {
     const path = join(this.logs, name);
     try {
-      rmSync(path, { recursive: true, force: true });
-      mkdirSync(path);
+      return makeFreshFolder(path);
     } catch (error) {
       throw cannotWriteInFolder(path, error);
     }
-    return path;
   }
 
   get trace(): string {
@@ -137,14 +105,14 @@ export class RunFolder {
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeConfig(yaml: string): void {
-    this.writeFile(CONFIG, yaml);
+    this.writeFile('config.yaml', yaml);
   }
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeFile(name: string, text: string): void {
     const file = join(this.path, name);
     try {
-      this.#listNewFiles([name]);
+      this.expectFiles([name]);
       replaceFile(file, text);
     } catch (error) {
       throw cannotWriteInFolder(file, error);
@@ -156,7 +124,7 @@ export class RunFolder {
    */
   log(node: string, entry: object): void {
     try {
-      if (!this.#logged.has(node)) this.#listNewFiles([`logs/${node}.log`]);
+      if (!this.#logged.has(node)) this.expectFiles([`logs/${node}.log`]);
       this.#logged.add(node);
       appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
     } catch {
@@ -175,67 +143,30 @@ export class RunFolder {
   }
 }
 
-/** The name of the experiment file that Murmuration writes. A user's own file can have the same name. */
-const CONFIG = 'config.yaml';
-
-const LOCK = 'run.lock';
-
-/** The files that a run writes without `writeFile`, or that it can leave half-written if it's killed. */
-const RUN_FILES = [
-  'trace.jsonl',
-  'logs/master.log',
-  'report.html',
-  'report.html.part',
-  'result.json.part',
-  'config.yaml.part',
-];
-
-/** @throws {Error} if the run is still going, or if its `config.yaml` is the experiment to run. */
-function removeInterruptedRun(path: string, source: string | undefined): void {
-  assertOwnFolder(path, { mark: 'logs', source });
-  const lock = FolderLock.take(join(path, LOCK));
-  try {
-    // Check again, because the run may have finished before we got the lock.
-    if (isUnfinished(path)) removeRunFiles(path);
-  } finally {
-    lock.release();
-  }
-}
-
-interface Ownership {
-  /** A file or folder whose presence shows that Murmuration wrote the folder's `config.yaml`. */
-  readonly mark: string;
-  /** The source file of the experiment that's about to be written to the folder. */
-  readonly source: string | undefined;
+/** The files that the nodes' processes write: their logs and their stable storage. */
+export function nodeFilesOf(ids: readonly string[]): OutputFiles {
+  return {
+    ...filesInFormat(
+      ids.map((id) => `logs/${id}.log`),
+      'log',
+    ),
+    ...filesInFormat(
+      ids.map((id) => `logs/${id}.memory.jsonl`),
+      'storage',
+    ),
+  };
 }
 
 /**
- * Guards against overwriting a user's experiment.
- * @throws {Error} if the folder has a `config.yaml` that must not be replaced.
- */
-export function assertOwnFolder(path: string, { mark, source }: Ownership): void {
-  const config = join(path, CONFIG);
-  if (!exists(config)) return;
-  if (source !== undefined && exists(source) && realpathSync(source) === realpathSync(config)) {
-    throw new Error(`The folder's ${CONFIG} is your experiment file, and it would be overwritten.`);
-  }
-  if (!exists(join(path, mark))) {
-    throw new Error(
-      `The folder's ${CONFIG} wasn't created by Murmuration, and it would be overwritten.`,
-    );
-  }
-}
-
-/**
- * Throws if the folder holds a run's result or a different kind of output. A sweep or search may reuse a folder of its
+ * Throws if the folder holds a finished run or a different kind of output. A sweep or search may reuse a folder of its
  * own kind, so that it can resume or start over after an interruption.
  */
-function assertNoResults(path: string, holds: OutputKind): void {
+export function assertNoResults(path: string, holds: OutputKind | undefined): void {
   const found = outputKindIn(path);
-  if (found === undefined || (found === holds && holds !== 'run')) return;
+  if (found === undefined || (found === holds && (holds !== 'run' || isUnfinished(path)))) return;
   const what = found === holds ? `another ${found}` : `a ${found}`;
   throw new Error(
-    `It already contains the results of ${what}. Choose a different folder or remove this one.`,
+    `It already contains ${markerFileOf(found)}, so it may hold the results of ${what}. Choose a different folder.`,
   );
 }
 

@@ -38,14 +38,18 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
     stored.code === undefined
       ? [withFullWindow(before), withFullWindow(now.config)]
       : [withoutPaths(before), withoutPaths(now.config)];
-  const fields = differingFields(comparableForm(a), comparableForm(b));
   const code = stored.code === undefined ? undefined : differingCode(stored.code, now.code);
-  const clauses = [
-    fields.length > 0 &&
-      `the experiment has different settings for ${shortList(fields, LISTED_MAX, LISTED_MAX)}`,
-    code !== undefined && `the code in ${code} is different`,
-  ].filter((clause) => clause !== false);
+  const clauses = [differingSettings(a, b), code && `the code in ${code} is different`].filter(
+    (clause) => clause !== undefined,
+  );
   return clauses.length === 0 ? undefined : clauses.join(', and ');
+}
+
+/** Returns a clause that names the settings that differ, or undefined if there are none. */
+export function differingSettings(a: ExperimentConfig, b: ExperimentConfig): string | undefined {
+  const fields = differingFields(comparableForm(a), comparableForm(b));
+  if (fields.length === 0) return undefined;
+  return `the experiment has different settings for ${shortList(fields, LISTED_MAX, LISTED_MAX)}`;
 }
 
 function withoutPaths(config: ExperimentConfig): ExperimentConfig {

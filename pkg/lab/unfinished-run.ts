@@ -1,20 +1,30 @@
 /**
- * Tracks the files of a run that hasn't finished. The list marks the folder as reusable, and lets the next attempt
- * remove those files without touching anyone else's.
+ * Tracks the files of a run that hasn't finished. The list lets the next attempt move those files out of its way
+ * without touching anyone else's.
  */
-import { appendFileSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { exists } from '../trace/folder.ts';
+import { exists, makeFolder, makeFreshFolder } from '../trace/folder.ts';
+import { type OutputFiles, isOwnFile } from './own-files.ts';
 
 /** Has one path per line, relative to the run folder. */
 const LIST = 'unfinished.txt';
 
-/** The list's first line, which tells it apart from a user's file with the same name. */
-const HEADER = "# This run hasn't finished. Another run in this folder will remove these files:\n";
+/** The start of the list's first line, which tells it apart from a user's file with the same name. */
+const MARK = "# This run hasn't finished.";
+
+const HEADER = `${MARK} Repeating it in this folder will move these files to a subfolder:\n`;
 
 export function isUnfinished(folder: string): boolean {
   const list = join(folder, LIST);
-  return exists(list) && readFileSync(list, 'utf8').startsWith(HEADER);
+  return exists(list) && readFileSync(list, 'utf8').startsWith(MARK);
 }
 
 export function markUnfinished(folder: string): void {
@@ -31,18 +41,37 @@ export function listRunFiles(folder: string, paths: readonly string[]): void {
   appendFileSync(join(folder, LIST), paths.map((path) => `${relative(folder, path)}\n`).join(''));
 }
 
-/** Removes the files of an unfinished run. The list goes last, so that this can be interrupted too. */
-export function removeRunFiles(folder: string): void {
-  const names = readFileSync(join(folder, LIST), 'utf8').slice(HEADER.length).split('\n');
-  for (const path of names.filter((name) => name !== '').map((name) => join(folder, name))) {
-    if (isInside(folder, path)) rmSync(path, { force: true });
+/** Leaves out the files that belong to the folder's unfinished run, if it has one. */
+export function withoutListedFiles(folder: string, files: OutputFiles): OutputFiles {
+  const listed = listedFiles(folder);
+  return Object.fromEntries(Object.entries(files).filter(([name]) => !listed.has(name)));
+}
+
+/**
+ * Moves an unfinished run to a new subfolder. We never delete it, because a killed run's trace can hold a failure that
+ * nobody has checked for. The list is removed last, so that this can be interrupted too.
+ * @returns the subfolder.
+ */
+export function setRunAside(folder: string): string {
+  const subfolder = makeFreshFolder(join(folder, 'interrupted'));
+  for (const name of listedFiles(folder)) {
+    const [from, to] = [join(folder, name), join(subfolder, name)];
+    if (!exists(from) || !isInside(folder, from)) continue;
+    makeFolder(dirname(to));
+    // A bundle also stays where it is, because the experiment may be a copy of `config.yaml` that refers to it.
+    if (isOwnFile(from, 'bundle')) copyFileSync(from, to);
+    else renameSync(from, to);
   }
   markFinished(folder);
+  return subfolder;
+}
+
+function listedFiles(folder: string): ReadonlySet<string> {
+  if (!isUnfinished(folder)) return new Set();
+  const [, ...names] = readFileSync(join(folder, LIST), 'utf8').split('\n');
+  return new Set(names.filter((name) => name !== ''));
 }
 
 function isInside(folder: string, file: string): boolean {
-  const parent = dirname(file);
-  return (
-    exists(parent) && relative(realpathSync(folder), realpathSync(parent)).split(sep)[0] !== '..'
-  );
+  return relative(realpathSync(folder), realpathSync(dirname(file))).split(sep)[0] !== '..';
 }

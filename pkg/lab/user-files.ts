@@ -14,3 +14,10 @@ export function copyUserFiles<K extends KindName>(
   for (const [name, text] of Object.entries(needed.files)) write(name, text);
   return needed.withLocalPaths(config);
 }
+
+/** Lists the files that `copyUserFiles` writes. They're the same for every seed. */
+export function userFileNames(plan: RunPlan): readonly string[] {
+  const names: string[] = [];
+  copyUserFiles(plan.config, plan, (name) => names.push(name));
+  return names;
+}

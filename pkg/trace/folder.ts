@@ -7,6 +7,7 @@ import {
   statSync,
   symlinkSync,
   writeFileSync,
+  readFileSync,
 } from 'node:fs';
 import { basename, dirname, relative } from 'node:path';
 import { errorCode } from '../core/errors.ts';
@@ -34,10 +35,15 @@ export function makeFolder(path: string): void {
  */
 export function makeFreshFolder(path: string): string {
   makeFolder(dirname(path));
+  return createUnique(path, (candidate) => mkdirSync(candidate));
+}
+
+/** @param create Must fail with EEXIST if the path is taken. */
+function createUnique(path: string, create: (path: string) => void): string {
   for (let i = 1; ; i++) {
     const candidate = i === 1 ? path : `${path}-${i}`;
     try {
-      mkdirSync(candidate);
+      create(candidate);
       return candidate;
     } catch (error) {
       if (errorCode(error) !== 'EEXIST') throw error;
@@ -71,9 +77,24 @@ function removeLink(path: string): void {
   }
 }
 
+/** Names a temporary file next to `path`. The name is random, so that it can't be one of the user's files. */
+export function draftPathOf(path: string): string {
+  return `${path}.${crypto.randomUUID().slice(0, 8)}.part`;
+}
+
+/**
+ * Copies a file to `<path>.old`, with a numeric suffix if that name is taken.
+ * @returns the copy's path.
+ */
+export function backUpFile(path: string): string {
+  return createUnique(`${path}.old`, (copy) =>
+    writeFileSync(copy, readFileSync(path), { flag: 'wx' }),
+  );
+}
+
 /** Writes a file atomically, so that readers never see partial contents. A failed write leaves nothing behind. */
 export function replaceFile(path: string, text: string): void {
-  const part = `${path}.part`;
+  const part = draftPathOf(path);
   try {
     writeFileSync(part, text);
     renameSync(part, path);

@@ -1,5 +1,6 @@
 /** Writes a file line by line, then renames it into place so that readers never see a partial file. */
 import { appendFileSync, closeSync, openSync, renameSync, rmSync } from 'node:fs';
+import { draftPathOf } from './folder.ts';
 
 /** Lines are flushed in chunks of this many characters, because a whole file can exceed the maximum string length. */
 const CHUNK_CHARS = 1_048_576;
@@ -14,7 +15,7 @@ export class LineFile {
   /** The constructor and all methods throw on file system errors. */
   constructor(path: string) {
     this.path = path;
-    this.#partPath = `${path}.part`;
+    this.#partPath = draftPathOf(path);
     this.#file = openSync(this.#partPath, 'w');
   }
 

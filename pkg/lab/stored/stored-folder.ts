@@ -13,6 +13,10 @@ const MARKER_FILES = [
 
 export type OutputKind = (typeof MARKER_FILES)[number][1];
 
+export function markerFileOf(kind: OutputKind): string | undefined {
+  return MARKER_FILES.find(([, other]) => other === kind)?.[0];
+}
+
 export interface StoredFolder {
   readonly path: string;
   readonly holds: OutputKind;

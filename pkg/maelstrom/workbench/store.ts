@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { errorText, LabError } from '../../core/errors.ts';
+import { shortList } from '../../core/wording.ts';
 import { linkFolder, localStamp, makeFolder, makeFreshFolder } from '../../trace/folder.ts';
 
 interface StoreFolder {
@@ -49,7 +50,9 @@ function folderNameOf(now: Date): string {
 }
 
 function makeEmptyFolder(path: string): string {
-  if (existsSync(path) && readdirSync(path).length > 0) throw new Error("The folder isn't empty.");
+  const names = existsSync(path) ? readdirSync(path) : [];
+  if (names.length > 0)
+    throw new Error(`The folder must be empty, but it contains ${shortList(names, 4)}.`);
   makeFolder(path);
   return path;
 }

@@ -75,7 +75,7 @@ describe('parts of sweeps and searches', () => {
       JSON.stringify({ ...checkpoint, runs: 60, seconds: 500 }),
     );
     rmSync(join(folder, 'killed/search.json'));
-    writeFileSync(join(folder, 'killed/search.lock'), `${process.ppid} busy\n`);
+    writeFileSync(join(folder, 'killed/search.lock'), `${process.ppid} ${crypto.randomUUID()}\n`);
     expectTold((await part(120, 'killed')).stderr, process.ppid);
     rmSync(join(folder, 'killed/search.lock'));
     expectTold((await part(120, 'killed')).stdout.split('\n')[0]!, 60, 20);

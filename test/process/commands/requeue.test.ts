@@ -1,16 +1,10 @@
 /** Repeating a command with the same `--out` folder, as Slurm does when it requeues a job. */
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { expectTold } from '../../support/facts.ts';
-import {
-  Bench,
-  readResult,
-  running,
-  until,
-  type Command,
-} from '../../support/processes/lab-process.ts';
+import { Bench, running, until, type Command } from '../../support/processes/lab-process.ts';
 
 describe('the folder of an interrupted run', () => {
   let bench: Bench;
@@ -34,7 +28,7 @@ describe('the folder of an interrupted run', () => {
   }
 
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
-    it(`can be reused after ${signal}, but not while a run is going or after one has finished`, async () => {
+    it(`can be reused after ${signal}, but only by the same experiment and not while it's running`, async () => {
       const out = bench.path('out');
       const first = run('tcp', 20_000);
       await first.said(/nodes joined/);
@@ -45,20 +39,25 @@ describe('the folder of an interrupted run', () => {
       await bench.lab('murmuration', ['report', out, '--to', 'csv']).end();
       writeFileSync(join(out, 'slurm.out'), '');
 
-      const second = run('sim', 0);
-      expect((await second.end()).code, second.transcript()).to.equal(0);
-      const files = [
+      await expectRefusal('engine');
+      const trace = readFileSync(join(out, 'trace.jsonl'), 'utf8');
+
+      const second = run('tcp', 20_000);
+      await second.said(/nodes joined/);
+      process.kill(second.pid, 'SIGTERM');
+      await second.end();
+      expectTold(second.stderr, 'out/interrupted');
+      expect(readFileSync(join(out, 'interrupted/trace.jsonl'), 'utf8')).to.equal(trace);
+      expect(readdirSync(out)).to.have.members([
         'config.yaml',
+        'interrupted',
         'logs',
-        'logs/master.log',
         'report.html',
         'result.json',
         'slurm.out',
         'trace.jsonl',
-      ];
-      expect(readdirSync(out, { recursive: true })).to.have.members(files);
-      await expectRefusal('another run');
-      expect(readResult(out).verdict).to.equal('pass');
+        'unfinished.txt',
+      ]);
     });
   }
 });

@@ -110,7 +110,7 @@ describe('node cmd/run.js, given a sweep', () => {
     const lock = bench.path('a', 'sweep.lock');
     expect(existsSync(lock)).to.equal(false);
     // Some other process that lives.
-    writeFileSync(lock, `${process.ppid} other\n`);
+    writeFileSync(lock, `${process.ppid} ${crypto.randomUUID()}\n`);
     const more = ['--out', 'a', '--set', 'sweep.repeat=4'];
     const refused = await sweep(...more);
     expect([refused.code, refused.stdout]).to.deep.equal([2, '']);

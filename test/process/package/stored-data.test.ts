@@ -59,7 +59,7 @@ describe('data stored by the first release', () => {
     });
   });
 
-  it('continues a stored sweep with its missing runs', async () => {
+  it('completes a stored sweep, and keeps its old journal', async () => {
     const folder = copied('sweep');
     const runs = join(folder, 'runs.jsonl');
     const lines = readFileSync(runs, 'utf8').trimEnd().split('\n');
@@ -67,7 +67,7 @@ describe('data stored by the first release', () => {
     const { config } = JSON.parse(lines[0] ?? '') as { config: object };
     expect(await run(bench.experiment('sweep.yaml', config), folder)).to.equal(0);
     const after = readFileSync(runs, 'utf8').trimEnd().split('\n');
-    expect(after.slice(0, 3)).to.deep.equal(lines.slice(0, 3));
+    expect(readFileSync(`${runs}.old`, 'utf8')).to.equal(`${lines.slice(0, 3).join('\n')}\n`);
     expect(after).to.have.length(lines.length);
   });
 

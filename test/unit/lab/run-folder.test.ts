@@ -13,7 +13,6 @@ import { RunFolder } from '../../../pkg/lab/run-folder.ts';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
 import { expectRefused } from '../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
-import { listRunFiles } from '../../../pkg/lab/unfinished-run.ts';
 
 const NOON = new Date(2026, 10, 20, 14, 25, 1);
 const RESULT = { version: 1, verdict: 'pass' } as unknown as Result;
@@ -55,18 +54,6 @@ describe('RunFolder', () => {
     expect(RunFolder.create('old', 'mine').path).to.equal(join(process.cwd(), 'old'));
   });
 
-  it('is refused when it holds an experiment that no run has written', () => {
-    mkdirSync('mine');
-    writeFileSync('mine/config.yaml', 'mine');
-    const foreign = refused('mine', 'mine', 'config.yaml');
-    expect(readdirSync('mine')).to.deep.equal(['config.yaml']);
-    mkdirSync('mine/logs');
-    const source = join('mine', '..', 'mine', 'config.yaml');
-    const own = () => RunFolder.create('mine', 'x', { source });
-    expect(expectRefused(own, 'ERR_RUN_FOLDER', 'config.yaml').message).to.not.equal(foreign);
-    expect(readFileSync('mine/config.yaml', 'utf8')).to.equal('mine');
-  });
-
   if (existsSync('/proc/self')) {
     it('is refused where the system makes no folders', () => {
       refused('/proc/x', '/proc/x', 'ENOENT');
@@ -93,36 +80,6 @@ describe('RunFolder', () => {
       }
     });
   }
-
-  it("replaces an interrupted run's files, and no others", () => {
-    mkdirSync('out/logs', { recursive: true });
-    const mine = ['out/checks.js', 'out/logs/mine.log', 'out/slurm.out', 'outside'];
-    for (const file of mine) writeFileSync(file, '');
-    const run = RunFolder.create('out', 'x');
-    const lock = run.startRun();
-    run.writeResult(RESULT);
-    for (const name of ['protocol.js', 'checks.js']) run.writeFile(name, '');
-    run.log('n1', {});
-    run.expectNodeFiles(['n2']);
-    for (const file of [run.trace, 'out/logs/n2.memory.jsonl']) writeFileSync(file, '');
-    listRunFiles('out', ['outside']);
-    refused('out', `${process.pid}`);
-    expect(existsSync(run.trace)).to.equal(true);
-    lock.release();
-    expectRefused(() => RunFolder.create('out', 'x', { holds: 'sweep' }), 'ERR_RUN_FOLDER');
-    RunFolder.create('out', 'x');
-    const left = readdirSync('.', { recursive: true, encoding: 'utf8' });
-    expect(left).to.have.members(['out', 'out/logs', ...mine]);
-  });
-
-  it("keeps an interrupted run's config.yaml if that's the experiment to run", () => {
-    const run = RunFolder.create('out', 'x');
-    run.startRun().release();
-    run.writeConfig('seed: 7\n');
-    const source = 'out/config.yaml';
-    expectRefused(() => RunFolder.create('out', 'x', { source }), 'ERR_RUN_FOLDER', 'config.yaml');
-    expect(existsSync(source)).to.equal(true);
-  });
 
   it('does not replace something else that is called latest', () => {
     mkdirSync('runs/latest', { recursive: true });

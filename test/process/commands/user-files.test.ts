@@ -1,0 +1,129 @@
+/** Runs every command that writes a folder against a user's files that have the same names as its output. */
+import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect } from 'chai';
+import { PROGRAM } from '../../../pkg/cli/invocation.ts';
+import { expectTold } from '../../support/facts.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const USER_TEXT = '# My own notes\n';
+
+const PROTOCOL = `export default {
+  start(node) { node.log('hello'); node.save(1); node.broadcast(1); node.decide(node.input); },
+  message() {},
+};`;
+
+const EXPERIMENT = `experiment: protocol
+seed: 1
+trace: { level: full }
+protocol: { file: ./mine.mjs, checks: ./rules.mjs, forMs: 50 }
+nodes: { inputs: [1, 2] }
+`;
+
+const SWEEP = 'run mine.yaml --engine sim --set sweep.repeat=2 --jobs 1';
+
+/** Each command, and whether it can be repeated over its own output. The folder is the last argument. */
+const COMMANDS = [
+  ['run mine.yaml --out', false],
+  ['run mine.yaml --engine sim --out', false],
+  ['run mine.yaml --print-scripts', true],
+  [`${SWEEP} --out`, true],
+  [`${SWEEP} --shard 1/2 --out`, true],
+  ['sim mine.yaml --runs 2 --jobs 1 --out', true],
+  ['sim mine.yaml --runs 2 --jobs 1 --shard 1/2 --out', true],
+  ['explore mine.yaml --out', true],
+  ['grade hello mine.mjs --seed 1 --out', false],
+  ...['csv', 'svg', 'shiviz', 'trace'].map((to) => [`report run --to ${to} --out`, true] as const),
+  ['report sweep --to csv --out', true],
+] as const;
+
+function contentsOf(folder: string): Record<string, string> {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  const files = names.filter((name) => statSync(join(folder, name)).isFile());
+  return Object.fromEntries(files.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+}
+
+describe("a folder with the user's files", () => {
+  const newFolder = temporaryFolders();
+  let cwd = '';
+  const type = (command: string, ...more: string[]) =>
+    call(PROGRAM, [...command.split(' '), ...more], { cwd });
+
+  function folderWith(names: readonly string[]): string {
+    const folder = newFolder();
+    for (const name of names) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), USER_TEXT);
+    }
+    return folder;
+  }
+
+  before(async () => {
+    cwd = newFolder();
+    writeFileSync(join(cwd, 'mine.mjs'), PROTOCOL);
+    writeFileSync(join(cwd, 'rules.mjs'), 'export default { checks: { never: () => false } };');
+    writeFileSync(join(cwd, 'mine.yaml'), EXPERIMENT);
+    await type('run mine.yaml --engine sim --out run');
+    await type(`${SWEEP} --out sweep`);
+  });
+
+  for (const [command, canRepeat] of COMMANDS) {
+    it(`survives ${command}`, async () => {
+      const own = newFolder();
+      const first = await type(command, own);
+      // An existing `secret` is used as it is.
+      const names = Object.keys(contentsOf(own)).filter((name) => name !== 'secret');
+      expect(names, first.stderr).to.not.have.length(0);
+      if (canRepeat)
+        expect(await type(command, own)).to.include({ code: first.code, stderr: first.stderr });
+
+      for (const name of names) {
+        const folder = folderWith([name]);
+        const { code, stderr } = await type(command, folder);
+        expect(code, name).to.not.equal(0);
+        expectTold(stderr, name);
+        expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
+      }
+
+      const shared = folderWith([
+        'notes.md',
+        'logs/app.log',
+        'unfinished.txt',
+        'n9.sh',
+        ...names.map((name) => `${name}.part`),
+      ]);
+      const unrelated = contentsOf(shared);
+      expect((await type(command, shared)).code).to.equal(first.code);
+      expect(contentsOf(shared)).to.include(unrelated).and.include.keys(names);
+    });
+  }
+
+  for (const [command, name] of [
+    ['run mine.yaml --out', 'run.lock'],
+    ['run mine.yaml --out', 'logs/n1.memory.jsonl'],
+    ['master mine.yaml --set master.port=1 --out', 'protocol.js'],
+    [`${SWEEP} --out`, 'sweep.lock'],
+    ['sim mine.yaml --shard 1/2 --out', 'search.lock'],
+    [`maelstrom test -w echo --bin ${join(TOP, 'cmd/glomers/echo.js')} --out`, 'results.edn'],
+  ] as const) {
+    it(`keeps its ${name} when ${command.split(' ', 1).join('')} needs that name`, async () => {
+      const folder = folderWith([name]);
+      expectTold((await type(command, folder)).stderr, name);
+      expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
+    });
+  }
+
+  it('keeps a report.html that the user put in a run folder', async () => {
+    writeFileSync(join(cwd, 'run/report.html'), USER_TEXT);
+    expectTold((await type('report run')).stderr, 'report.html');
+    expect(contentsOf(join(cwd, 'run'))).to.include({ 'report.html': USER_TEXT });
+  });
+
+  it('lets an export replace a file that the user named', async () => {
+    const folder = folderWith(['mine.json']);
+    expect((await type('report run --to trace --out', join(folder, 'mine.json'))).code).to.equal(0);
+    expect(contentsOf(folder)['mine.json']).to.include('traceEvents');
+  });
+});

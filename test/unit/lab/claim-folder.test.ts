@@ -1,0 +1,117 @@
+import { copyFileSync, cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { configOf, loadConfig } from '../../../pkg/config/load.ts';
+import { errorText } from '../../../pkg/core/errors.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
+import { claimRunFolder } from '../../../pkg/lab/claim-folder.ts';
+import { RunFolder, openMasterLog } from '../../../pkg/lab/run-folder.ts';
+import { runExperiment } from '../../../pkg/lab/run.ts';
+import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
+import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
+import { markUnfinished } from '../../../pkg/lab/unfinished-run.ts';
+import { expectTold } from '../../support/facts.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const protocolWith = (invariant: string): string => `export default {
+  state: () => ({ ticks: 0 }),
+  start: (node) => node.after(1, 'tick'),
+  timer: (node) => node.after(1, 'tick' + node.state.ticks++),
+  invariants: { holds: () => ${invariant} },
+};`;
+
+describe('claimRunFolder', () => {
+  const newFolder = temporaryFolders();
+
+  /** Starts a long run, and interrupts it. */
+  async function interruptedRun(invariant = 'true') {
+    const project = newFolder();
+    const [out, file] = [join(project, 'out'), join(project, 'mine.mjs')];
+    writeFileSync(file, protocolWith(invariant));
+    const experiment = (fields = {}) =>
+      configOf(
+        {
+          experiment: 'protocol',
+          engine: 'sim',
+          protocol: { file, forMs: 100_000 },
+          nodes: { count: 2 },
+          ...fields,
+        },
+        { folder: project },
+      );
+    const { folder, lock } = await claimRunFolder(out, experiment());
+    await openMasterLog(folder).end();
+    const interrupt = new AbortController();
+    await runExperiment({
+      config: experiment(),
+      seed: 7,
+      folder,
+      engine: simEngine({ fast: true }),
+      signal: interrupt.signal,
+      log: () => {},
+      observe: (event) => {
+        if (event.kind === 'record' && event.record.at > 3) interrupt.abort('it was interrupted');
+      },
+    });
+    lock.release();
+    return { out, file, experiment };
+  }
+
+  it('moves an interrupted run aside when the same experiment is repeated', async () => {
+    const { out, experiment } = await interruptedRun();
+    writeFileSync(join(out, 'slurm.out'), 'mine');
+    (await claimRunFolder(out, experiment())).lock.release();
+    expect(StoredRun.open(join(out, 'interrupted')).result.seed).to.equal(7);
+    expect(readdirSync(out)).to.include('slurm.out').and.not.include('result.json');
+  });
+
+  it('refuses different settings, a different seed, or edited code', async () => {
+    const { out, file, experiment } = await interruptedRun();
+    expectTold(await refusalOf(out, experiment({ nodes: { count: 3 } })), 'nodes.count');
+    expectTold(await refusalOf(out, experiment({ seed: 8 })), 'seed');
+    writeFileSync(file, protocolWith('Math.PI > 3'));
+    expectTold(await refusalOf(out, experiment()), 'protocol.js');
+  });
+
+  it('refuses to replace an interrupted run that found a failure', async () => {
+    const { out, experiment } = await interruptedRun('false');
+    expectTold(await refusalOf(out, experiment()), 'result.json');
+    // Version 0.4 left such a run marked as unfinished.
+    markUnfinished(out);
+    expectTold(await refusalOf(out, experiment()), 'failure');
+  });
+
+  it("accepts a copy of the run's config.yaml, but not the original", async () => {
+    const { out } = await interruptedRun();
+    const [source, file] = [join(out, 'config.yaml'), join(out, 'again.yaml')];
+    expectTold(await refusalOf(out, loadConfig({ file: source }), { source }), 'config.yaml');
+    copyFileSync(source, file);
+    (await claimRunFolder(out, loadConfig({ file }), { source: file })).lock.release();
+    expect(readdirSync(out)).to.include.members(['again.yaml', 'protocol.js']);
+  });
+
+  it("doesn't let other commands use an interrupted run's folder", async () => {
+    const { out } = await interruptedRun();
+    expect(() => RunFolder.create(out, 'grades')).to.throw('result.json');
+  });
+
+  it('accepts the same experiment in a folder that version 0.4 left unfinished', async () => {
+    const [stored, out] = [join(TOP, 'test/fixtures/stored/0.4'), newFolder()];
+    cpSync(join(stored, 'interrupted'), out, { recursive: true });
+    const { lock, earlierRun } = await claimRunFolder(
+      out,
+      loadConfig({ file: join(stored, 'slow.yaml') }),
+    );
+    lock.release();
+    expect(earlierRun).to.equal(join(out, 'interrupted'));
+  });
+});
+
+/** Returns the error's message, after checking that no file was added or removed. */
+async function refusalOf(out: string, config: ExperimentConfig, options = {}): Promise<string> {
+  const files = readdirSync(out, { recursive: true });
+  const message = await claimRunFolder(out, config, options).then(() => '', errorText);
+  expect(readdirSync(out, { recursive: true })).to.deep.equal(files);
+  return message;
+}

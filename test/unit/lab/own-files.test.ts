@@ -1,0 +1,50 @@
+import { copyFileSync, readdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { assertReplaceable, isOwnFile } from '../../../pkg/lab/own-files.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const FIXTURES = join(TOP, 'test/fixtures');
+
+describe('own files', () => {
+  const newFolder = temporaryFolders();
+  const stored = readdirSync(FIXTURES, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    /^(?:stored|released)\//.test(path),
+  );
+
+  for (const [format, name] of [
+    ['bundle', /\/(?:protocol|liar)\.js$/],
+    ['counterexample', /counterexample\.txt$/],
+    ['report', /report\.html$/],
+    ['script', /\.sh$/],
+    ['scriptConfig', /scripts\/config\.yaml$/],
+    ['search', /(?:search|checkpoint)\.json$/],
+    ['shrunk', /shrunk\.yaml$/],
+    ['storage', /memory\.jsonl$/],
+    ['sweep', /sweep\.json$/],
+    ['sweepTable', /\/(?:sweep|runs)\.csv$/],
+    ['trace', /trace\.jsonl$/],
+  ] as const) {
+    it(`recognizes the ${format} files that earlier releases wrote, and no others`, () => {
+      const expected = stored.filter((path) => name.test(path));
+      expect(expected).to.not.have.length(0);
+      expect(stored.filter((path) => isOwnFile(join(FIXTURES, path), format))).to.deep.equal(
+        expected,
+      );
+    });
+  }
+
+  it("protects a run's config.yaml once it's copied out of its folder", () => {
+    const [run, project] = [join(FIXTURES, 'stored/0.4/twins'), newFolder()];
+    copyFileSync(join(run, 'config.yaml'), join(project, 'config.yaml'));
+    expect(isOwnFile(join(run, 'config.yaml'), 'runConfig')).to.equal(true);
+    expect(isOwnFile(join(project, 'config.yaml'), 'runConfig')).to.equal(false);
+  });
+
+  it('protects a symbolic link whose target is missing', () => {
+    const folder = newFolder();
+    symlinkSync('elsewhere', join(folder, 'report.html'));
+    expect(() => assertReplaceable(folder, { 'report.html': 'report' })).to.throw('report.html');
+  });
+});
