@@ -1,5 +1,6 @@
 /** Loads an experiment from a file or a JavaScript object, and applies any overrides. */
 import { dirname, join, parse, resolve } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
 import { ConfigError } from '../core/errors.ts';
 import { getOrInsert } from '../core/maps.ts';
 import { parseExperiment } from './parse.ts';
@@ -32,7 +33,12 @@ export interface LoadOptions {
  *   the option's name.
  */
 export function loadConfig({ file, text, overrides = {} }: LoadOptions): ExperimentConfig {
-  return parseAt(parseYaml(text ?? readTextFile(file)), { file, label: file, overrides });
+  return parseAt(parseWithinHeap(text ?? readTextFile(file)), { file, label: file, overrides });
+}
+
+/** Parses YAML, unless that would take so much memory that the process could crash. */
+export function parseWithinHeap(text: string): ReturnType<typeof parseYaml> {
+  return parseYaml(text, 0.7 * getHeapStatistics().heap_size_limit);
 }
 
 export interface ObjectOptions {

@@ -1,17 +1,49 @@
 /** Catches commas inside numbers, as in `0,01` or `60,000`. Between brackets or braces, YAML splits such a number in two. */
-import { type Document, isMap, isPair, isScalar, visit, type YAMLMap, type YAMLSeq } from 'yaml';
-import { groupBy } from '../core/maps.ts';
+import {
+  type Document,
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml';
+import type { Path } from '../experiment/schema/problem.ts';
+import type { DecimalMark } from '../experiment/schema/sections/table-reference.ts';
 import { standardNumber } from './tables/numbers.ts';
 
 export interface SplitNumber {
   readonly offset: number;
   readonly message: string;
-  /** False if a missing space is just as likely, as in `[1,2, 3]`. */
-  readonly isCertain: boolean;
+  readonly path: Path;
+  /** Set if a missing space is just as likely, as in `[1,2, 3]`. Lists the entries that could be single numbers. */
+  readonly joined?: readonly JoinedEntries[];
+}
+
+export interface JoinedEntries {
+  /** The position of the first entry in its list. */
+  readonly index: number;
+  readonly typed: string;
+}
+
+/** Changes a list in place to what it would be if these entries were single numbers. `mark` settles `1,500`. */
+export function joinNumbers(
+  list: unknown[],
+  joined: readonly JoinedEntries[],
+  mark: DecimalMark,
+): void {
+  for (const { index, typed } of joined.toReversed())
+    list.splice(
+      index,
+      typed.split(',').length,
+      Number(standardNumber(typed, mark) ?? commaReadings(typed)[0]),
+    );
 }
 
 /** Adjacent items that only a comma separates, such as `1,500`. */
 interface Run {
+  readonly index: number;
   readonly start: number;
   end: number;
 }
@@ -32,16 +64,24 @@ export function asListText(text: string): string {
 export function findSplitNumbers(document: Document, text: string): readonly SplitNumber[] {
   const found: SplitNumber[] = [];
   visit(document, {
-    Collection: (_, node) => {
-      if (node.flow === true)
-        found.push(...(isMap(node) ? inBraces(node, text) : inBrackets(node, text)));
+    Collection: (_, node, ancestors) => {
+      if (node.flow !== true) return;
+      for (const split of isMap(node) ? inBraces(node, text) : inBrackets(node, text))
+        found.push({ ...split, path: pathOf([...ancestors, node]) });
     },
   });
   return found;
 }
 
+function pathOf(nodes: readonly unknown[]): Path {
+  return nodes.slice(0, -1).flatMap((node, i): Path => {
+    if (isPair(node)) return [String(node.key)];
+    return isSeq(node) ? [node.items.indexOf(nodes[i + 1])] : [];
+  });
+}
+
 /** In `{max: 1,500}`, the digits after the comma become a key without a value. */
-function inBraces({ items }: YAMLMap, text: string): readonly SplitNumber[] {
+function inBraces({ items }: YAMLMap, text: string): readonly Omit<SplitNumber, 'path'>[] {
   const values = new Set(
     items.map(({ value }) => (isScalar(value) ? value.range?.[0] : undefined)),
   );
@@ -55,18 +95,17 @@ function inBraces({ items }: YAMLMap, text: string): readonly SplitNumber[] {
     const fix = readings.length > 0 ? readings.join(' or ') : asListText(typed);
     return {
       offset: start,
-      isCertain: true,
       message: `Inside braces, a comma ends a value, so ${typed} is cut short. Write ${fix}.`,
     };
   });
 }
 
 /** A list is suspect if it has a space after some of its commas but not others, or a number such as the `000` in `1,000`. */
-function inBrackets({ items, range }: YAMLSeq, text: string): readonly SplitNumber[] {
+function inBrackets({ items, range }: YAMLSeq, text: string): readonly Omit<SplitNumber, 'path'>[] {
   const runs = runsOf(
     items.map((item) => (isPair(item) ? item.value : item)),
     text,
-  ).map(({ start, end }) => ({ start, typed: text.slice(start, end) }));
+  ).map(({ index, start, end }) => ({ index, start, typed: text.slice(start, end) }));
   const joined = runs.filter(({ typed }) => typed.includes(','));
   const padded = joined.find(({ typed }) => /^[-+]?(?:0|[1-9]\d*),(?:[\d.]+,)*0\d/.test(typed));
   const first = padded ?? joined[0];
@@ -79,12 +118,10 @@ function inBrackets({ items, range }: YAMLSeq, text: string): readonly SplitNumb
     readings.length > 0
       ? `For one number, write ${readings.join(' or ')}.`
       : 'Write each number without commas.';
-  // A list that has one pair on each line may just be laid out in columns.
-  const lines = groupBy(joined, ({ start }) => text.lastIndexOf('\n', start));
   return [
     {
       offset: first.start,
-      isCertain: padded !== undefined || lines.size < joined.length,
+      ...(padded === undefined && { joined }),
       message: `Inside brackets, ${first.typed} is read as separate values. ${asNumber} For separate values, put a space after each comma.`,
     },
   ];
@@ -93,7 +130,7 @@ function inBrackets({ items, range }: YAMLSeq, text: string): readonly SplitNumb
 /** Groups the unquoted numbers into runs. */
 function runsOf(nodes: readonly unknown[], text: string): readonly Run[] {
   const runs: Run[] = [];
-  for (const node of nodes) {
+  for (const [index, node] of nodes.entries()) {
     if (
       !isScalar(node) ||
       !/^[-+]?\.?\d[\d.e+-]*$/i.test(node.source ?? '') ||
@@ -103,7 +140,7 @@ function runsOf(nodes: readonly unknown[], text: string): readonly Run[] {
     const [start = 0, end = 0] = node.range ?? [];
     const last = runs.at(-1);
     if (last?.end === start - 1 && /^,\d/.test(text.slice(start - 1, start + 1))) last.end = end;
-    else runs.push({ start, end });
+    else runs.push({ index, start, end });
   }
   return runs;
 }

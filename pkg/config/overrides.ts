@@ -1,7 +1,7 @@
 /** Applies command-line overrides to an experiment: `--set`, `--seed`, and `--engine`. */
 import type { ConfigIssue } from '../core/errors.ts';
 import { type Path, pathText, valueText, withPeriod } from '../experiment/schema/problem.ts';
-import { parseYaml } from './yaml-source.ts';
+import { parseYaml, type YamlSource } from './yaml-source.ts';
 
 /** Command-line options that add or replace settings in the experiment file. */
 export interface Overrides {
@@ -19,7 +19,7 @@ export interface Override {
   readonly source: string;
   readonly path: Path;
   readonly value: unknown;
-  readonly doubts?: readonly ConfigIssue[] | undefined;
+  readonly yaml?: YamlSource;
 }
 
 /** The updated data, the overrides that were applied, and any problems with the options themselves. */
@@ -76,7 +76,7 @@ function parseSet(text: string, prefix: string): Override | ConfigIssue {
     source,
     path,
     value: yaml.value,
-    doubts: yaml.doubts?.map(({ message }) => wrong(message)),
+    yaml,
   };
 }
 

@@ -21,6 +21,7 @@ import { addDependentDefaults } from './dependent-defaults.ts';
 import { validate } from './validate.ts';
 import type { YamlSource } from './yaml-source.ts';
 import { inlineWithSweep } from './tables/swept-files.ts';
+import { yamlWarnings } from './yaml-warnings.ts';
 
 // Re-export the types for every experiment kind, because the web pages compile against our declaration files.
 export type * from '../kinds/registry.ts';
@@ -46,15 +47,21 @@ export function parseExperiment(
 ): ExperimentConfig {
   if (!('value' in source)) throw new ConfigError(label, source);
   const { value, applied, issues } = applyOverrides(source.value, overrides);
-  // `normalize` returns a copy, so `inlineTables` and `addDependentDefaults` can safely modify it in place.
-  const { data, problems: unread } = inlineWithSweep(normalize(value, [], value), (each) => {
-    const found = inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each));
-    addDependentDefaults(each);
-    return found;
-  });
-  const doubts = [source, ...applied].flatMap((each) => each.doubts ?? []);
+  const complete = (written: unknown): ReturnType<typeof inlineWithSweep> =>
+    // `normalize` returns a copy, so `inlineTables` and `addDependentDefaults` can safely modify it in place.
+    inlineWithSweep(normalize(written, [], written), (each) => {
+      const found = inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each));
+      addDependentDefaults(each);
+      return found;
+    });
+  const { data, problems: unread } = complete(value);
+  const doubts = yamlWarnings(
+    normalize(value, [], value),
+    [{ path: [], yaml: source }, ...applied],
+    (rival) => validate(complete(rival).data).problems,
+  );
   for (const { source: option, line, message } of doubts)
-    addNote(data, `${option ?? `Line ${line}`}: ${message}`);
+    addNote(data, `${option ?? `Line ${line}`}: ${message}`, 'warnings');
   const { experiment, problems } = validate(data);
   if (experiment !== undefined && issues.length === 0 && unread.length === 0) {
     return { ...experiment, name: experiment.name ?? name };

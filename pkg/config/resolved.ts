@@ -2,7 +2,6 @@
  * Builds the resolved experiment, which spells out every choice that was generated from the seed. Running it
  * reproduces a simulated run byte for byte. Over TCP, messages can still arrive in a different order.
  */
-import { stringify } from 'yaml';
 import { invariant } from '../core/errors.ts';
 import { asRecord } from '../wire/schema.ts';
 import { kindOf } from '../kinds/kind-lookup.ts';
@@ -12,6 +11,7 @@ import { withChosenNodes } from '../experiment/schedule.ts';
 import { valueAt } from '../experiment/schema/problem.ts';
 import { faultsOf, nodeCount } from '../experiment/schema/nodes.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
+import { experimentDocument } from './yaml-text.ts';
 
 /**
  * Replaces random settings with the values that were chosen: the seed, the list of inputs, the crashes (as
@@ -74,6 +74,6 @@ function withInputs(config: ExperimentConfig, inputs: RunDraws['inputs']): objec
 export function toYaml(config: ExperimentConfig, drawn: RunDraws): string {
   const { faults, ...rest } = resolveDraws(config, drawn);
   const { crash: _replaced, ...explicit } = { crash: undefined, ...faults };
-  const text = stringify({ ...rest, faults: explicit }, { aliasDuplicateObjects: false });
+  const text = experimentDocument({ ...rest, faults: explicit }).toString();
   return `# The exact settings for this run. Running this file uses the same inputs, crashes, and delays.\n${text}`;
 }

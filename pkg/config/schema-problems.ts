@@ -1,5 +1,6 @@
 /** Translates zod issues into plain-language messages that say what was expected. */
 import type { z } from 'zod';
+import { isArray, isRecord } from '../core/json.ts';
 import {
   acceptedByAny,
   branches,
@@ -42,8 +43,22 @@ function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
   if (issue.code === 'invalid_union') {
     const meant = intendedBranch(issue.errors, value);
     if (meant !== undefined) return meant.flatMap((inner) => explain(inner, path, root));
+    const infinite = infiniteNumbersIn(value, path);
+    if (infinite.length > 0) return infinite;
   }
   return [{ path, value, message: expectation(issue, path, root) }];
+}
+
+/** Finds `.inf` and `.nan`, which are invalid even in settings that accept any data. */
+function infiniteNumbersIn(value: unknown, path: Path): readonly Problem[] {
+  if (typeof value === 'number')
+    return Number.isFinite(value) ? [] : [{ path, value, message: 'must be a finite number.' }];
+  const entries = isArray(value)
+    ? [...value.entries()]
+    : isRecord(value)
+      ? Object.entries(value)
+      : [];
+  return entries.flatMap(([key, entry]) => infiniteNumbersIn(entry, [...path, key]));
 }
 
 /**

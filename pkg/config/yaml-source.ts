@@ -10,25 +10,19 @@ import {
   isNode,
   isScalar,
   isSeq,
-  Lexer,
   LineCounter,
   type Node,
   parseDocument,
-  Parser,
   visit,
 } from 'yaml';
 import { errorText, type ConfigIssue } from '../core/errors.ts';
 import { markLongNumbers } from './exact-numbers.ts';
-import { findSplitNumbers } from './number-commas.ts';
+import { findSplitNumbers, type SplitNumber } from './number-commas.ts';
 import type { Path } from '../experiment/schema/problem.ts';
+import { yamlSizeIssue } from './yaml-size.ts';
 
 /** Limits alias expansion to stop "billion laughs" attacks. It's high enough for several aliases per node. */
 const ALIASES_MAX = 10_000;
-/**
- * The maximum nesting depth, measured in open tokens. An experiment needs about 15. The parser is recursive, so a depth
- * in the thousands would overflow the stack and crash the process.
- */
-const DEPTH_MAX = 100;
 /** The maximum number of syntax errors to report. One mistake causes many errors, and only the first few help. */
 const SYNTAX_ISSUES_MAX = 5;
 
@@ -40,46 +34,77 @@ export interface YamlSource {
    * the text. Returns undefined for the root.
    */
   lineOf(path: Path): number | undefined;
-  /** Valid YAML that may not mean what the user intended. */
-  readonly doubts?: readonly ConfigIssue[];
+  /** Whether the value at a path was written without quotes. */
+  readonly isUnquoted?: (path: Path) => boolean;
+  readonly splitLists?: readonly SplitList[];
+}
+
+/** A list in which some commas may be part of the numbers, such as `[20,5, 21,5]`. */
+export interface SplitList extends Required<Omit<SplitNumber, 'offset'>> {
+  readonly line: number;
 }
 
 /** Nonbreaking spaces, which word processors and web pages substitute for ordinary ones. */
 const OTHER_SPACES = /[\u00a0\u2007\u202f]/g;
 
-/** Parses a single YAML document, and returns either its data or its syntax errors. */
-export function parseYaml(original: string): YamlSource | readonly ConfigIssue[] {
+/**
+ * Parses a single YAML document, and returns either its data or its syntax errors.
+ * @param bytesMax The memory that parsing may use.
+ */
+export function parseYaml(text: string, bytesMax = Infinity): YamlSource | readonly ConfigIssue[] {
+  // Measure the text before normalizing it, because replacing millions of line endings can exhaust the memory too.
+  const oversized = yamlSizeIssue(text, bytesMax);
+  if (oversized !== undefined) return [oversized];
   // Normalize spaces and line endings, including the bare \r that older Mac programs write.
-  const text = original.replaceAll(OTHER_SPACES, ' ').replaceAll(/\r\n?/g, '\n');
-  if (isTooDeep(text)) return [{ path: '', message: 'The YAML is nested too deeply.' }];
+  const normalized = text.replaceAll(OTHER_SPACES, ' ').replaceAll(/\r\n?/g, '\n');
+  if (normalized !== text) return parseYaml(normalized, bytesMax);
   const lines = new LineCounter();
   const document = parseDocument(text, {
     version: '1.2',
+    merge: true,
+    // The parser's own test for duplicate keys takes quadratic time.
+    uniqueKeys: false,
     lineCounter: lines,
     prettyErrors: false,
     logLevel: 'error',
   });
   const issues = [...document.errors, ...document.warnings].map(({ code, message, pos }) => {
-    const reworded = reword(code, message, text.slice(pos[0]));
+    const reworded = reword(code, message);
     return { path: '', ...placeOf(pos[0], lines), message: reworded };
   });
-  const splits = findSplitNumbers(document, text).map(({ offset, message, isCertain }) => ({
-    issue: { path: '', ...placeOf(offset, lines), message },
-    isCertain,
-  }));
+  const issueAt = ({ offset, message }: PlacedMessage) => ({
+    path: '',
+    ...placeOf(offset, lines),
+    message,
+  });
+  const splits = findSplitNumbers(document, text);
   // Report split numbers first, because two of them on one line can also cause a duplicate key.
-  const certain = splits.filter(({ isCertain }) => isCertain).map(({ issue }) => issue);
+  const certain = splits.filter(({ joined }) => joined === undefined).map(issueAt);
   if (certain.length > 0) return certain.slice(0, SYNTAX_ISSUES_MAX);
-  if (issues.length > 0) {
-    const mistake = findMistake(text);
-    return mistake === undefined ? firstPerLine(issues).slice(0, SYNTAX_ISSUES_MAX) : [mistake];
-  }
+  const mistake = issues.length > 0 ? findMistake(text) : undefined;
+  if (mistake !== undefined) return [mistake];
+  const errors = [...issues, ...duplicateKeys(document).map(issueAt)];
+  if (errors.length > 0) return firstPerLine(errors).slice(0, SYNTAX_ISSUES_MAX);
   markLongNumbers(document);
   try {
     const value: unknown = document.toJS({ maxAliasCount: ALIASES_MAX });
     JSON.stringify(value); // Throws if an alias is circular.
-    const doubts = splits.map(({ issue }) => issue);
-    return { value, lineOf: (path) => lineOf(document, lines, path), doubts };
+    return {
+      value,
+      lineOf: (path) => {
+        const { offset } = nodeAt(document, path);
+        return offset === undefined ? undefined : lines.linePos(offset).line;
+      },
+      isUnquoted: (path) => {
+        const { node } = nodeAt(document, path);
+        return isScalar(node) && node.type === 'PLAIN' && node.tag === undefined;
+      },
+      splitLists: splits.map(({ offset, joined = [], ...split }) => ({
+        ...split,
+        joined,
+        line: lines.linePos(offset).line,
+      })),
+    };
   } catch (error) {
     const message = `Invalid YAML alias: ${errorText(error).split('\n')[0]}`;
     const offset = badAlias(document);
@@ -118,22 +143,31 @@ function isData(node: Node, document: Document): boolean {
   }
 }
 
-/** Measures depth with the parser's first stage, which isn't recursive and so can't overflow the call stack. */
-function isTooDeep(text: string): boolean {
-  const parser = new Parser();
-  for (const lexeme of new Lexer().lex(text)) {
-    for (const _ of parser.next(lexeme));
-    if (parser.stack.length > DEPTH_MAX) return true;
-  }
-  return false;
+interface PlacedMessage {
+  readonly offset: number;
+  readonly message: string;
+}
+
+/** Finds the keys that appear twice in one mapping. */
+function duplicateKeys(document: Document): readonly PlacedMessage[] {
+  const found: PlacedMessage[] = [];
+  visit(document, {
+    Map: (_, { items }) => {
+      const seen = new Set<unknown>();
+      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+        const message = `Duplicate key ${String(key.value)}. Remove one of the two lines.`;
+        if (seen.has(key.value)) found.push({ offset: startOf(key) ?? 0, message });
+        seen.add(key.value);
+      }
+    },
+  });
+  return found;
 }
 
 const TAB_TEXT = 'This line is indented with a tab. YAML allows only spaces for indentation.';
 
-function reword(code: string, message: string, rest: string): string {
+function reword(code: string, message: string): string {
   switch (code) {
-    case 'DUPLICATE_KEY':
-      return `Duplicate key ${/^[^\s:]+/.exec(rest)?.[0] ?? ''}. Remove one of the two lines.`;
     case 'MULTIPLE_DOCS':
       return 'A second YAML document starts here, but only one is allowed. Remove the "---".';
     case 'TAB_AS_INDENT':
@@ -149,7 +183,11 @@ function firstPerLine<T extends { readonly line: number }>(issues: readonly T[])
   );
 }
 
-function lineOf(document: Document, lines: LineCounter, path: Path): number | undefined {
+/** Finds the node at a path, or its nearest ancestor in the text, along with the offset of its key or list entry. */
+function nodeAt(
+  document: Document,
+  path: Path,
+): { readonly node: unknown; readonly offset: number | undefined } {
   let node: unknown = document.contents;
   let offset: number | undefined;
   for (const step of path) {
@@ -164,7 +202,7 @@ function lineOf(document: Document, lines: LineCounter, path: Path): number | un
       offset = startOf(node) ?? offset;
     } else break;
   }
-  return offset === undefined ? undefined : lines.linePos(offset).line;
+  return { node, offset };
 }
 
 function startOf(node: unknown): number | undefined {
@@ -172,16 +210,22 @@ function startOf(node: unknown): number | undefined {
 }
 
 /** Matches a key whose value is on the same line. Nothing can be nested under such a key. */
-const WITH_VALUE = /^\s*(?:- +)?[\w-]+: +(?![|>])[^#\s]/;
+const WITH_VALUE = /^\s*(?:- +)?[\w-]+: +(?:[&!]\S* +)*[^#\s&!]/;
+
+/** Matches a line that starts a block of text, in which the indentation is free. */
+const BLOCK_TEXT = /[:-] +(?:[&!]\S* +)*[|>][-+\d]* *(?:#.*)?$/;
 const WITHOUT_SPACE = /^\s*(?:- +)?([\w-]+):([^\s:/][^#]*?)\s*(?:#.*)?$/;
 
 /** Looks for the most common typos in handwritten YAML: a missing space after a colon, a tab, and bad indentation. */
 function findMistake(text: string): ConfigIssue | undefined {
   let above: { readonly indent: number; readonly hasValue: boolean } | undefined;
   let open = 0;
+  let textIndent = Infinity;
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (/^\s*(?:#|$)/.test(line)) continue;
     const indent = line.search(/\S/);
+    if (indent > textIndent) continue;
+    textIndent = BLOCK_TEXT.test(line) ? indent : Infinity;
     if (open === 0 && line.slice(0, indent).includes('\t'))
       return { path: '', line: index + 1, column: line.indexOf('\t') + 1, message: TAB_TEXT };
     // Indentation doesn't matter inside brackets.

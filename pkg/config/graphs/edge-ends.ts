@@ -1,27 +1,13 @@
 /** Takes the two endpoints from each row of an edge list, and rejects rows whose endpoints are missing or in doubt. */
-import { shortList } from '../../core/wording.ts';
 import { isMissingValue, isNumber } from '../tables/numbers.ts';
 import { AmbiguousFileError, DataFileError, cellText } from '../tables/readings.ts';
 import { cellsIn, isSpaced, type Row, type Table } from '../tables/rows.ts';
-import { rivalEnds, type EdgeList } from './edge-header.ts';
+import { type EdgeList } from './edge-header.ts';
 import { rejectRows } from './named-graph.ts';
 
 /** Whether the first column holds row labels, which R and pandas write under an empty name. */
 export function hasLabels({ rowLabels, rows: [first] }: Table): boolean {
   return rowLabels ?? (first?.cells[0] === '' && first.cells.length > 2);
-}
-
-/** Throws if the endpoints could be in other columns than the ones we would read. */
-export function requireClearEnds(list: EdgeList, table: Table): void {
-  const place = table.rowLabels === false ? undefined : rivalEnds(list);
-  if (place === undefined) return;
-  const { cells = [] } = list.header ?? list.rows[0] ?? {};
-  // Positions count the column of row labels, which may have been removed from the list.
-  const first = 1 + Number(list.ends === undefined && hasLabels(table));
-  const [from, to] = list.ends ?? [0, 1];
-  throw new AmbiguousFileError(
-    `Can't tell which columns (${shortList(cells, 6)}) hold the edge endpoints. Choose two by name or position, such as {file: ..., endpoints: [${first + from}, ${first + to}]} or endpoints: [${first + place}, ${first + place + 1}].`,
-  );
 }
 
 /** Throws if splitting on spaces may have split a node's name. */
@@ -93,7 +79,7 @@ export function requireTwoEnds(rows: readonly Row[], mayListNeighbors: boolean):
   rejectRows(
     rows.filter((row) => row.cells.some((cell) => isMissing(cell, row))),
     (row) => `has only ${cellText(row.cells.find((cell) => !isMissing(cell, row)))}`,
-    `An edge needs two nodes.${mayListNeighbors ? " If each line lists a node's neighbors, set {file: ..., format: adjacency}." : ''}`,
+    `An edge needs two nodes. Write one edge per line, as in "1 2" or "Lisbon,Madrid", and start any other line with "#".${mayListNeighbors ? " If each line lists a node's neighbors, set {file: ..., format: adjacency}." : ''}`,
   );
   rejectRows(
     rows.filter(({ cells }) => cells.some((cell) => /^[[{]|[\]}]$|^\d+(?:, ?\d+)+$/.test(cell))),

@@ -107,7 +107,7 @@ export function withNamedEnds({ rows, comments }: Table): EdgeList | undefined {
  * Whether the first row is a header, even though it doesn't name the endpoints.
  * @throws {AmbiguousFileError} if the row doesn't look like the others, but could still be an edge.
  */
-export function isHeader({ line, cells }: Row, rest: readonly Row[]): boolean {
+export function isHeader({ line, cells, text }: Row, rest: readonly Row[]): boolean {
   if (rest.length === 0) return false;
   const [a = '', b = ''] = cells;
   const nodes = new Set(rest.flatMap((row) => row.cells.slice(0, 2)));
@@ -121,8 +121,8 @@ export function isHeader({ line, cells }: Row, rest: readonly Row[]): boolean {
   // A word above an endpoint column of numbers could also be a hub, as in `hub 1`.
   if (cells.some((cell, i) => (i > 1 || !isConnected) && isNameAboveNumbers(cell, i))) return true;
   if (b === '') return false;
-  // By default, pandas numbers the columns from 0.
-  const isCounted = a === '0' && cells.length > 1 && countsUp(cells);
+  // By default, pandas numbers the columns from 0. It never writes those numbers as decimals.
+  const isCounted = a === '0' && !/\d\.\d/.test(text) && cells.length > 1 && countsUp(cells);
   if (isCounted && cells.some((_, i) => columnHas(i, (cell) => !isNumber(cell)))) return true;
   const shapes = new Set([...nodes].map(shapeOf));
   const isAlike = shapes.has(shapeOf(a)) || shapes.has(shapeOf(b));
@@ -133,7 +133,9 @@ export function isHeader({ line, cells }: Row, rest: readonly Row[]): boolean {
   const fitsColumns =
     (cells.length < 4 || areDistinct([a, ...valuesIn(0, rest)])) &&
     !cells.some((_, i) => i > 1 && isUnlikeInteger(i, rest));
-  const isEdge = isCounted ? (isConnected || nodes.has('2')) && fitsColumns : isAlike;
+  const isEdge = isCounted
+    ? (isConnected || nodes.has('2')) && fitsColumns
+    : isAlike || cells.slice(2).some(isNumber);
   if (isEdge) return false;
   throw new AmbiguousFileError(
     `Line ${line} could be a header or an edge from ${cellText(a)} to ${cellText(b)}. Set {file: ..., header: true} for a header, or header: false for an edge.`,

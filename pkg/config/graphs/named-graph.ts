@@ -28,12 +28,15 @@ export interface NamedGraph {
   readonly edges: readonly { readonly from: number; readonly to: number; readonly both: boolean }[];
   /** Notes about how the file was read that might surprise the user. */
   readonly remarks: readonly string[];
+  /** Sentences about other ways that the file could be read. */
+  readonly warnings: readonly string[];
 }
 
 export class GraphBuilder {
   readonly #places = new Map<string, number>();
   readonly #edges: { from: number; to: number; both: boolean }[] = [];
   readonly #remarks: string[] = [];
+  readonly #warnings: string[] = [];
 
   node(name: string): number {
     let place = this.#places.get(name);
@@ -63,6 +66,10 @@ export class GraphBuilder {
     this.#remarks.push(text);
   }
 
+  warn(text: string | undefined): void {
+    if (text !== undefined) this.#warnings.push(text);
+  }
+
   /** @param labels Maps node names to display labels, which are used only if every node has a unique label. */
   finish(labels: ReadonlyMap<string, string> = new Map()): NamedGraph {
     const keys = [...this.#places.keys()];
@@ -84,7 +91,7 @@ export class GraphBuilder {
     if (edges.length > FILE_EDGES_MAX) throw tooManyEdges();
     const loops = this.#edges.filter(({ from, to }) => from === to).length;
     if (loops > 0) this.remark(`${count(loops, 'self-loop')} ignored`);
-    return { names, hasNumbers, edges, remarks: this.#remarks };
+    return { names, hasNumbers, edges, remarks: this.#remarks, warnings: this.#warnings };
   }
 }
 
@@ -122,9 +129,12 @@ function distinct(
   return [...known.values()];
 }
 
-/** Returns a summary such as `34 nodes, 78 edges, 1 component`. Edge direction is ignored when counting components. */
-export function describeGraph({ names, edges }: NamedGraph): string {
-  const roots = Int32Array.from(names, (_, node) => node);
+/** Counts a graph's connected components, ignoring edge direction. */
+export function componentCount(
+  nodes: number,
+  edges: readonly { readonly from: number; readonly to: number }[],
+): number {
+  const roots = Int32Array.from({ length: nodes }, (_, node) => node);
   const rootOf = (start: number): number => {
     let node = start;
     while (roots[node] !== node) {
@@ -134,7 +144,12 @@ export function describeGraph({ names, edges }: NamedGraph): string {
     return node;
   };
   for (const { from, to } of edges) roots[rootOf(from)] = rootOf(to);
-  const parts = roots.filter((root, node) => root === node).length;
+  return roots.filter((root, node) => root === node).length;
+}
+
+/** Returns a summary such as `34 nodes, 78 edges, 1 component`. */
+export function describeGraph({ names, edges }: NamedGraph): string {
+  const parts = componentCount(names.length, edges);
   const oneWay = edges.filter(({ both }) => !both).length;
   const ways = oneWay === 0 ? '' : ` (${oneWay === edges.length ? 'all' : oneWay} one-way)`;
   const components = parts === 1 ? '1 component' : `${parts} components`;

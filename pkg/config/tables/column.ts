@@ -30,8 +30,10 @@ export interface Column {
   readonly values: readonly unknown[];
   /** Lists that might hold the node names: the other columns, or the header if the values came from a row. */
   readonly labels: readonly (readonly string[])[];
-  /** Where the values were found, and what was skipped. */
+  /** Where the values were found. */
   readonly place: string;
+  /** The skipped lines that the user may have meant as data. */
+  readonly skipped?: readonly number[];
 }
 
 /** Selects a column or row by name, or by position starting at 1. */
@@ -168,12 +170,12 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   const labels = data.cells.flatMap((_, other) =>
     other === place ? [] : [body.map(({ cells }) => cells[other] ?? '')],
   );
-  const lines = skippedLines(table, body, place, titles?.line ?? data.line);
-  const omitted =
-    lines.length === 0
-      ? ''
-      : ` and skipping ${lines.length === 1 ? 'line' : 'lines'} ${shortList(lines.map(String), 6)}`;
-  return { values, labels, place: `column ${place + 1}, starting at line ${data.line}${omitted}` };
+  return {
+    values,
+    labels,
+    place: `column ${place + 1}, starting at line ${data.line}`,
+    skipped: skippedLines(table, body, place, titles?.line ?? data.line),
+  };
 }
 
 /**

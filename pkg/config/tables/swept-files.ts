@@ -59,9 +59,9 @@ export function inlineWithSweep(
   const problems = [
     ...new Map(found.map((problem) => [JSON.stringify(problem), problem])).values(),
   ];
-  const notes = new Set(
-    variants.flatMap((variant) => valueAt(variant.data, ['fromFiles', 'notes']) ?? []),
-  );
+  const [notes, warnings = []] = ['notes', 'warnings'].map((list) => [
+    ...new Set(variants.flatMap((variant) => valueAt(variant.data, ['fromFiles', list]) ?? [])),
+  ]);
   const combinations = variants.map((variant) => ({
     values: variant.values,
     fields: Object.fromEntries(
@@ -73,7 +73,12 @@ export function inlineWithSweep(
   return {
     data: {
       ...Object(first.data),
-      fromFiles: { ...Object(valueAt(first.data, ['fromFiles'])), notes: [...notes], combinations },
+      fromFiles: {
+        ...Object(valueAt(first.data, ['fromFiles'])),
+        notes,
+        ...(warnings.length > 0 && { warnings }),
+        combinations,
+      },
     },
     problems,
   };

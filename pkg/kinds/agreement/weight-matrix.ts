@@ -58,7 +58,7 @@ export function rescalingWarning(matrix: unknown, name: string): string | undefi
   const advice = isColumnStochastic
     ? ' The columns do sum to 1, so you may need to transpose the matrix: row i must hold the weights that node i uses.'
     : '';
-  return `Warning: the rows of ${name} sum to ${sums}, so each row was divided by its sum.${advice}`;
+  return `the rows of ${name} sum to ${sums}, so each row was divided by its sum.${advice}`;
 }
 
 function approximate(entry: unknown): number {

@@ -1,6 +1,7 @@
 /** Formats an experiment as minimal YAML by omitting settings that have their default values. */
-import { Document, isScalar, visit } from 'yaml';
+import { isScalar, visit } from 'yaml';
 import { validate } from '../../config/validate.ts';
+import { experimentDocument } from '../../config/yaml-text.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { type UnknownRecord, isRecord } from '../../core/json.ts';
@@ -36,7 +37,7 @@ export function minimalYaml(config: ExperimentConfig): string {
       if (isRecord(now)) attempt({ ...data, [name]: without(now, key) });
     }
   }
-  const document = new Document(data);
+  const document = experimentDocument(data);
   visit(document, {
     Seq: (_, list) => {
       list.flow = list.items.every(isScalar);

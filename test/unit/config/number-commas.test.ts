@@ -9,8 +9,6 @@ const withInputs = (inputs: string): string =>
 
 describe('a comma inside a number', () => {
   const REFUSED: readonly (readonly [text: string, ...issues: Issue[]])[] = [
-    [withInputs('[0,1, 0,5, 0,9, 0,3]'), ['3:12', '0,1', 'write 0.1.']],
-    [withInputs('[1,500, 2,500, 900]'), ['3:12', '1,500', '1500 or 1.5']],
     [withInputs('[7,\n    1,000]'), ['4:5', '1,000', '1000 or 1.']],
     [withInputs('[0,05]'), ['3:12', 'write 0.05.']],
     [withInputs('0.1, 0.5,0.9'), ['3: nodes.inputs = "0.1, 0.5,0.9"', '[0.1, 0.5, 0.9]']],
@@ -49,15 +47,15 @@ describe('a comma inside a number', () => {
   it('draws a warning if a missing space is just as likely', () => {
     const config = loadConfig({ file: 'x.yaml', text: withInputs('[1,5, 3]') });
     expect(config.nodes).to.deep.include({ inputs: [1, 5, 3] });
-    expect(config.fromFiles?.notes.join()).to.match(/^Line 3: .*1,5.*write 1\.5\./);
+    expect(config.fromFiles?.warnings?.join()).to.match(/^Line 3: .*1,5.*write 1\.5\./);
   });
 
   it('draws the same warning in an option', () => {
     const { fromFiles } = loadConfig({
       file: 'x.yaml',
-      text: SMALL,
+      text: withInputs('[1]'),
       overrides: { sets: ['nodes.inputs=[1,5, 3]'] },
     });
-    expect(fromFiles?.notes.join()).to.match(/^--set nodes.inputs=.*write 1\.5\./);
+    expect(fromFiles?.warnings?.join()).to.match(/^--set nodes.inputs=.*write 1\.5\./);
   });
 });

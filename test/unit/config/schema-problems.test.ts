@@ -87,7 +87,7 @@ const FIELDS: readonly { name: string; text: string; want: readonly Issue[] }[] 
     text: SMALL.replace('[1, 2, 3]', '[1, two, .inf]'),
     want: [
       ['4: nodes.inputs[1] = "two"', 'rational'],
-      ['4: nodes.inputs[2] = Infinity', 'rational'],
+      ['4: nodes.inputs[2] = Infinity', 'finite'],
     ],
   },
   {

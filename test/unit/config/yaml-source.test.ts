@@ -1,4 +1,6 @@
+import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import { parseYaml } from '../../../pkg/config/yaml-source.ts';
 import { expectRefused, SMALL, type Issue } from '../../support/experiments/config.ts';
 
 const TEXTS: readonly { name: string; text: string; want: readonly Issue[] }[] = [
@@ -70,5 +72,20 @@ const TEXTS: readonly { name: string; text: string; want: readonly Issue[] }[] =
 describe('loadConfig refuses texts that are not one YAML mapping:', () => {
   for (const { name, text, want } of TEXTS) {
     it(name, () => expectRefused(text, want));
+  }
+});
+
+describe('anchors and block text', () => {
+  it('merges a mapping into another, whose own keys win', () => {
+    expect(parseYaml('a: &a {x: 1, y: 2}\nb: {y: 3, <<: *a}')).to.deep.include({
+      value: { a: { x: 1, y: 2 }, b: { x: 1, y: 3 } },
+    });
+  });
+
+  for (const start of ['a: &slow\n  b: 5\n  c: 6', 'a: |\n  b:5\n    c']) {
+    it(`reports the real mistake after ${JSON.stringify(start)}`, () => {
+      for (const end of ['d: 1\nd: 2', 'd: 1\ne: @'])
+        expect(parseYaml(`${start}\n${end}`)).to.have.nested.property('0.line', 5);
+    });
   }
 });

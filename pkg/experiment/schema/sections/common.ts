@@ -62,6 +62,10 @@ export const commonSections = {
   fromFiles: z
     .strictObject({
       notes: z.array(z.string()).meta({ description: 'A one-line summary of each file.' }),
+      warnings: z
+        .array(z.string())
+        .optional()
+        .meta({ description: 'Warnings about input that could be read in another way.' }),
       names: z.record(z.string(), z.string()).optional().meta({
         title: 'a mapping from node IDs to names',
         description: "The original name of each node whose name isn't a valid ID.",

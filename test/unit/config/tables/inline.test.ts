@@ -73,8 +73,7 @@ describe('weights in a file', () => {
   const text =
     'experiment: agreement\nnodes: {inputs: {uniform: {min: 0, max: 1}}}\nagreement: {model: sync-graph, f: 0, weights: {file: w.csv}}';
   const warnings = (matrix: string): readonly string[] =>
-    load(text, { 'w.csv': matrix }).fromFiles?.notes.filter((note) => note.startsWith('Warning')) ??
-    [];
+    load(text, { 'w.csv': matrix }).fromFiles?.warnings ?? [];
 
   it('may be negative only by a rounding error', () => {
     expect(warnings('0.5,0.5,0\n0.5,-2.2e-16,0.5\n0,0.5,0.5\n')).to.deep.equal([]);

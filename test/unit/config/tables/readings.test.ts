@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { graphIn } from '../../../../pkg/config/graphs/read-graph.ts';
 import { columnIn } from '../../../../pkg/config/tables/column.ts';
 import { matrixIn } from '../../../../pkg/config/tables/matrix.ts';
-import { DataFileError } from '../../../../pkg/config/tables/readings.ts';
+import { DataFileError, AmbiguousFileError } from '../../../../pkg/config/tables/readings.ts';
 import { tries } from '../../../support/effort.ts';
 import { exportGraph, exportTable, type Export } from '../../../support/tables/exports.ts';
 import { generateMatrix, generateTable } from '../../../support/tables/generate.ts';
@@ -129,7 +129,7 @@ describe('a file from R, pandas, or NumPy @slow', () => {
     expect(asked / EXPORTS).to.be.below(0.1);
   });
 
-  it('gives the right edges, if necessary with the setting that the error suggests', () => {
+  it('gives the right edges, if necessary with the setting that an error or a warning suggests', () => {
     let asked = 0;
     for (let seed = 1; seed <= EXPORTS; seed++) {
       const file = exportGraph(seed);
@@ -137,7 +137,8 @@ describe('a file from R, pandas, or NumPy @slow', () => {
         file,
         { endpoints: file.endpoints, format: 'edges' },
         (settings) => {
-          const { names, edges } = graphIn(file.text, 'edges.txt', settings);
+          const { names, edges, warnings } = graphIn(file.text, 'edges.txt', settings);
+          if (warnings.length > 0) throw new AmbiguousFileError(warnings.join(' '));
           return pairs(edges.map(({ from, to }) => [names[from], names[to]]));
         },
       );
