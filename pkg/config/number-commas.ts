@@ -102,6 +102,8 @@ function inBraces({ items }: YAMLMap, text: string): readonly Omit<SplitNumber, 
 
 /** A list is suspect if it has a space after some of its commas but not others, or a number such as the `000` in `1,000`. */
 function inBrackets({ items, range }: YAMLSeq, text: string): readonly Omit<SplitNumber, 'path'>[] {
+  // Nobody types a list this long, and trying its other reading would be slow.
+  if (items.length > 10_000) return [];
   const runs = runsOf(
     items.map((item) => (isPair(item) ? item.value : item)),
     text,

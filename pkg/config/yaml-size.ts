@@ -15,7 +15,14 @@ const DEPTH_MAX = 100;
 export const YAML_ENTRIES_MAX = 250_000;
 
 /** The parser's approximate memory use. It builds a double-quoted string one character at a time. */
-const BYTES_PER = { value: 900, token: 100, character: 3, quotedCharacter: 32 };
+const BYTES_PER = {
+  value: 900,
+  token: 100,
+  comment: 400,
+  error: 5000,
+  character: 3,
+  quotedCharacter: 32,
+};
 
 /** @param bytesMax The memory that parsing may use. */
 export function yamlSizeIssue(text: string, bytesMax: number): ConfigIssue | undefined {
@@ -26,7 +33,7 @@ export function yamlSizeIssue(text: string, bytesMax: number): ConfigIssue | und
     bytes += bytesFor(lexeme);
     // Read on for a while past the memory limit, because an overlong list is the more useful thing to report.
     if (bytes > 2 * bytesMax) break;
-    for (const _ of parser.next(lexeme));
+    for (const { type } of parser.next(lexeme)) if (type === 'error') bytes += BYTES_PER.error;
     if (parser.stack.length > DEPTH_MAX)
       return { path: '', message: 'The YAML is nested too deeply.' };
     const open = parser.stack.at(-1);
@@ -41,6 +48,7 @@ export function yamlSizeIssue(text: string, bytesMax: number): ConfigIssue | und
 
 function bytesFor(lexeme: string): number {
   const [first = ''] = lexeme;
+  if (first === '#') return BYTES_PER.comment;
   if (first === '"') return BYTES_PER.value + lexeme.length * BYTES_PER.quotedCharacter;
   return [CST.SCALAR, "'", '[', '{', '*'].includes(first) ? BYTES_PER.value : BYTES_PER.token;
 }

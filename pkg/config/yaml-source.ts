@@ -12,6 +12,7 @@ import {
   isSeq,
   LineCounter,
   type Node,
+  type Pair,
   parseDocument,
   visit,
 } from 'yaml';
@@ -193,7 +194,9 @@ function nodeAt(
   for (const step of path) {
     if (isAlias(node)) node = node.resolve(document);
     if (isMap(node)) {
-      const pair = node.items.find(({ key }) => isScalar(key) && String(key.value) === step);
+      const pair = pairsOf(node, document).find(
+        ({ key }) => isScalar(key) && String(key.value) === step,
+      );
       if (pair === undefined) break;
       offset = isScalar(pair.key) ? pair.key.range?.[0] : offset;
       node = pair.value;
@@ -203,6 +206,15 @@ function nodeAt(
     } else break;
   }
   return { node, offset };
+}
+
+/** Lists a mapping's own entries, followed by the entries that it merges in. */
+function pairsOf(node: unknown, document: Document): readonly Pair[] {
+  if (isAlias(node)) return pairsOf(node.resolve(document), document);
+  if (isSeq(node)) return node.items.flatMap((item) => pairsOf(item, document));
+  if (!isMap(node)) return [];
+  const merges = node.items.filter(({ key }) => isScalar(key) && typeof key.value === 'symbol');
+  return [...node.items, ...merges.flatMap(({ value }) => pairsOf(value, document))];
 }
 
 function startOf(node: unknown): number | undefined {

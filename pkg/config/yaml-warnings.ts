@@ -109,7 +109,7 @@ function stringsAmongNumbers(data: unknown): readonly Problem[] {
 
 function looksNumeric(value: unknown): boolean {
   return typeof value === 'string'
-    ? /^[-\d.]+(?:[ _][-\d.]+)+$/.test(value)
+    ? /^[-\d.]+(?:[ _,][-\d.]+)+$/.test(value)
     : typeof value === 'number';
 }
 

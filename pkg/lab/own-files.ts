@@ -24,10 +24,10 @@ const SIGNATURES = {
   lock: /^\d+ [\da-f]{8}-[\da-f-]{27}\s/,
   log: /^\{"(?:time":"[^"]+","level":"\w+","source|at":[^,]+,"text)":/,
   report: /<script type="application\/gzip\+base64" id="data">/,
-  // Users copy this file to start their own experiments, so it's only ours while it's next to a run's log.
+  // Users copy this file to start their own experiments, so it's only ours while it's next to a run's other files.
   runConfig: (head, path) =>
     /^# (?:The exact settings for this run|What ran, with everything)/.test(head) &&
-    exists(join(dirname(path), 'logs/master.log')),
+    ['logs/master.log', 'unfinished.txt'].some((name) => exists(join(dirname(path), name))),
   script:
     /^#!\/bin\/sh\n(?:program=.*\n)?here=.*\nexec node "\$\{MURMURATION:-.* "\$here\/secret" "\$@"\n$/,
   // This file has no header, but it spells out the master's settings and has no comments.

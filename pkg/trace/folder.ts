@@ -92,6 +92,12 @@ export function backUpFile(path: string): string {
   );
 }
 
+/** Like `replaceFile`, but backs up a file that has different contents. Use it for a failure that took work to find. */
+export function replaceWithBackup(path: string, text: string): void {
+  if (exists(path) && readFileSync(path, 'utf8') !== text) backUpFile(path);
+  replaceFile(path, text);
+}
+
 /** Writes a file atomically, so that readers never see partial contents. A failed write leaves nothing behind. */
 export function replaceFile(path: string, text: string): void {
   const part = draftPathOf(path);

@@ -1,9 +1,9 @@
 /** Reads and writes counterexample files, which have one event per line. Lines that start with `#` are comments. */
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTextFile } from '../../config/text-file.ts';
 import type { RunFolder } from '../../lab/run-folder.ts';
 import type { ExploredViolation } from '../../sim/explore/search.ts';
+import { replaceWithBackup } from '../../trace/folder.ts';
 import { UsageError } from '../command.ts';
 
 const comment = (note: string): readonly string[] => note.split('\n').map((line) => `#   ${line}`);
@@ -18,7 +18,7 @@ export function writeCounterexample(folder: RunFolder, { text, steps }: Explored
     ]),
   ];
   const path = join(folder.path, 'counterexample.txt');
-  writeFileSync(path, `${lines.join('\n')}\n`);
+  replaceWithBackup(path, `${lines.join('\n')}\n`);
   return path;
 }
 

@@ -49,7 +49,7 @@ function looksBroken(usual: readonly Pair[], rival: readonly Pair[]): boolean {
   if (hasLoops && new Set(usual.map(([from]) => from)).size === usual.length) return true;
   const components = componentsOf(usual);
   if (components <= componentsOf(rival)) return false;
-  if (components === usual.length) return true;
+  if (components === usual.length && components > 2) return true;
   // A graph can really be disconnected, and its weights can join the parts by chance, so we need more evidence.
   return hasPaths(rival) && (!hasPaths(usual) || new Set(rival.flat()).size < rival.length);
 }
@@ -76,7 +76,11 @@ export function readAtCommasOrSpaces(
   atSpaces: () => NamedGraph,
 ): NamedGraph {
   const usual = attempt(atCommas);
-  if (usual !== undefined && holdsTogether(usual)) return usual;
+  if (
+    usual !== undefined &&
+    (holdsTogether(usual) || componentCount(usual.names.length, usual.edges) === 1)
+  )
+    return usual;
   const rival = attempt(atSpaces);
   if (rival === undefined || !holdsTogether(rival)) return usual ?? atCommas();
   const warning =
@@ -95,6 +99,20 @@ function attempt(read: () => NamedGraph): NamedGraph | undefined {
     if (error instanceof DataFileError) return undefined;
     throw error;
   }
+}
+
+/** Returns a warning if the first row, which we read as an edge, could be a header. */
+export function rivalHeaderWarning(
+  { line, cells, text }: Row,
+  rest: readonly Row[],
+): string | undefined {
+  if (cells.length < 3 || rest.length === 0) return undefined;
+  const isFromPandas = cells.every((cell, i) => cell === `${i}`) && !text.includes('.');
+  const isForeign = (name: string): boolean =>
+    !/\d/.test(name) && !rest.some((row) => row.cells.includes(name));
+  return isFromPandas || cells.slice(0, 2).every(isForeign)
+    ? `Line ${line} was read as an edge. If it's a header, set {file: ..., header: true}. If not, set header: false.`
+    : undefined;
 }
 
 /** Whether each node has at most one row, and the cells after the second column could be more nodes. */

@@ -121,6 +121,14 @@ describe("a folder with the user's files", () => {
     expect(contentsOf(join(cwd, 'run'))).to.include({ 'report.html': USER_TEXT });
   });
 
+  it("keeps an earlier search's failure when another search reuses the folder", async () => {
+    const folder = newFolder();
+    await type('sim mine.yaml --runs 1 --jobs 1 --out', folder);
+    const first = contentsOf(folder)['shrunk.yaml'];
+    await type('sim mine.yaml --runs 1 --jobs 1 --seed 2 --out', folder);
+    expect(contentsOf(folder)).to.include({ 'shrunk.yaml.old': first });
+  });
+
   it('lets an export replace a file that the user named', async () => {
     const folder = folderWith(['mine.json']);
     expect((await type('report run --to trace --out', join(folder, 'mine.json'))).code).to.equal(0);

@@ -17,6 +17,7 @@ describe('warnings about valid YAML', () => {
     [PROTOCOL, 'nodes: {inputs: [3, 9, 4 7]}', '4 7'],
     [PROTOCOL, 'nodes: {inputs: [1_000, 2_000]}', '2_000'],
     [PROTOCOL, 'nodes: [{input: 1}, {input: l0}]', 'l0'],
+    [PROTOCOL, 'nodes: {<<: {inputs: [1, 4 7]}}', '4 7'],
     [GOSSIP, 'sweep: {network.delayMs: [0,1, 0,2]}', '0.1'],
   ] as const) {
     it(`name ${named} in ${line}`, () => expectTold(warningsOf(start + line), named));

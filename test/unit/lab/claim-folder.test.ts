@@ -5,7 +5,7 @@ import { configOf, loadConfig } from '../../../pkg/config/load.ts';
 import { errorText } from '../../../pkg/core/errors.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { claimRunFolder } from '../../../pkg/lab/claim-folder.ts';
-import { RunFolder, openMasterLog } from '../../../pkg/lab/run-folder.ts';
+import { RunFolder } from '../../../pkg/lab/run-folder.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
@@ -41,7 +41,6 @@ describe('claimRunFolder', () => {
         { folder: project },
       );
     const { folder, lock } = await claimRunFolder(out, experiment());
-    await openMasterLog(folder).end();
     const interrupt = new AbortController();
     await runExperiment({
       config: experiment(),

@@ -29,6 +29,14 @@ describe('an edge list that has more than one reading', () => {
     ],
     ['a leading edge count', '6|0 1 5|0 2 3|0 3 8|1 2 4|1 3 7|2 3 9', [6, 6], 'header'],
     ['a weighted LGL file', '# 0|1 5|2 7|# 1|2 8', [5, 3], 'LGL'],
+    ['a weighted first edge that touches no other', 'A B 2.5|C D 4.6|D E 2.3', [5, 3], 'header'],
+    ["pandas' numbered header", '0,1,2|2,1,5|3,1,3|4,1,9|5,1,5', [6, 5], 'header'],
+    [
+      "pandas' export of a star",
+      ',sensor,gateway,ms|0,1,0,7|1,2,0,8|2,3,0,5|3,4,0,5|4,5,0,8',
+      [6, 5],
+      'endpoints',
+    ],
   ] as const) {
     it(`gets a warning, and isn't rejected, for ${what}`, () => {
       const graph = read(lines);
@@ -39,7 +47,11 @@ describe('an edge list that has more than one reading', () => {
 
   for (const [what, lines, size] of [
     ['a first edge that resembles a header', '0 1 2.0|0 2 1.4|1 2 3.5|1 3 4.7', [4, 4]],
-    ['a weighted first edge that touches no other', 'A B 2.5|C D 4.6|D E 2.3', [5, 3]],
+    [
+      'a star whose names have spaces',
+      'Main Office East,HQ|Office West Wing,HQ|Data Center One,HQ',
+      [4, 3],
+    ],
     ['separate edges whose names have spaces', 'Room 1,Room 2|Room 3,Room 4', [4, 2]],
     ['a ring with a leading node count', '4|0 1|1 2|2 3|3 0', [4, 4]],
   ] as const) {
