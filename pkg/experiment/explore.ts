@@ -20,6 +20,8 @@ export interface CoveredExploration extends Exploration {
   readonly doubts: readonly string[];
   /** One sentence for each suspicious behavior that doesn't affect the verdict. */
   readonly notes?: readonly string[];
+  /** Likely mistakes in the user's code. */
+  readonly warnings?: readonly string[];
   /** Why the state space grew so large. Only present if the search hit a limit and the cause is known. */
   readonly growth?: Growth | undefined;
 }

@@ -1,7 +1,7 @@
 /** Detects nondeterminism by sending the same events to two copies of a process and comparing their effects. */
 import type { Millis } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Effect, Event, Process } from '../core/process.ts';
+import type { Effect, Event, Process, Fact } from '../core/process.ts';
 import { eventText } from './handler-process.ts';
 import type { UserMessage } from './plan.ts';
 import type { UserCodeFact } from './facts.ts';
@@ -45,6 +45,10 @@ export class DeterminismCheck implements Process<UserMessage> {
       again: other,
     } satisfies UserCodeFact;
     return [...effects, { kind: 'emit', fact }];
+  }
+
+  interrupt(last: Effect<UserMessage>): Fact | undefined {
+    return this.#first.interrupt?.(last);
   }
 
   view(): JsonObject {

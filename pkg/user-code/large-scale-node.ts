@@ -43,6 +43,7 @@ export class LargeScaleNodes {
   createNode(createApi: () => object, settings: Json): Record<string, unknown> {
     const { cursor } = this;
     this.#shared ??= Object.defineProperties(createApi(), {
+      id: { get: () => cursor.self },
       self: { get: () => cursor.self },
       ids: { value: this.#view('ids') },
       up: { get: () => this.peers },

@@ -62,10 +62,10 @@ const BATCH_MS = 20;
  * @throws {TimeLimitError} if a visit doesn't return.
  */
 export function findWithTimeLimit<T, R>(
-  items: readonly T[],
+  items: Iterable<T>,
   visit: (item: T) => R | undefined,
 ): R | undefined {
-  const rest = items.values();
+  const rest = items[Symbol.iterator]();
   let next = rest.next();
   let found: R | undefined;
   const isOver = (): boolean => next.done === true || found !== undefined;

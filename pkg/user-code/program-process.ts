@@ -1,16 +1,18 @@
 /** Runs an external program in any language as a process. Each event and each response is one line of JSON. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
-import { ownField, type Json, type JsonObject } from '../core/json.ts';
-import { BACK, DOWN, type Effect, type Event, type Process } from '../core/process.ts';
+import { ownField, type Json, type JsonObject, isArray } from '../core/json.ts';
+import { BACK, DOWN, type Effect, type Event, type Process, type Fact } from '../core/process.ts';
 import { asArray, asNumber, asRecord, asString } from '../wire/schema.ts';
+import { type CrashState, CrashStates, interruptedFact } from './crash-states.ts';
 import { EFFECTS_MAX, TimerRateLimit, toSendable, LOG_CHARS_MAX } from './limits.ts';
 import { Clients, escapeTimerName, unescapeTimerName } from './clients.ts';
 import { eventText, type UserProcessOptions } from './handler-process.ts';
 import { toPlainData, watchedPart, sharingParts } from './plain-data.ts';
 import { type UserMessage, timeOfDay } from './plan.ts';
-import { ExternalProgram, StarvedError } from './program.ts';
+import { ExternalProgram, StarvedError, HangError } from './program.ts';
 import type { UserCodeFact } from './facts.ts';
 import { ProgramError } from './program-output.ts';
+import { storeNodeState, toStoredState } from './recorded-state.ts';
 
 export class ProgramProcess implements Process<UserMessage> {
   readonly #options: UserProcessOptions;
@@ -24,6 +26,11 @@ export class ProgramProcess implements Process<UserMessage> {
   #decided = false;
   #state: Json | undefined;
   #recordedState: Json | undefined;
+  /** The variables outside the state that the program says it has changed. */
+  #variables: readonly string[] = [];
+  #sends = 0;
+  readonly #crashStates = new CrashStates();
+  #crashState: CrashState | undefined;
 
   /** @param copy Identifies this copy of the node. Each copy runs its own instance of the program. */
   constructor(options: UserProcessOptions, copy: string) {
@@ -55,6 +62,7 @@ export class ProgramProcess implements Process<UserMessage> {
       this.#early.push(event);
       return [];
     }
+    this.#crashStates.beginStep();
     const effects: Effect<UserMessage>[] = [];
     const events = event.kind === 'start' ? [event, ...this.#early.splice(0)] : [event];
     for (const each of events) {
@@ -68,8 +76,10 @@ export class ProgramProcess implements Process<UserMessage> {
         const text = error instanceof Error ? error.message : String(error);
         const starved = error instanceof StarvedError ? { starved: true } : {};
         const on = eventText(each);
-        const where = error instanceof ProgramError ? error.where : null;
-        effects.push(emit({ kind: 'threw', text, where, stack: [], on, ...starved }));
+        const hung = error instanceof HangError ? { hung: true } : {};
+        const where =
+          error instanceof ProgramError || error instanceof HangError ? error.where : null;
+        effects.push(emit({ kind: 'threw', text, where, stack: [], on, ...starved, ...hung }));
       }
       for (const text of this.#program.takeLog()) effects.push(emit({ kind: 'log', text }));
     }
@@ -78,7 +88,17 @@ export class ProgramProcess implements Process<UserMessage> {
 
   /** Returns the state, if the program reports one in `{"effects": [...], "state": ...}`. */
   view(): JsonObject {
-    return this.#state === undefined ? {} : { state: this.#state };
+    if (!this.#started) return { state: null, unstarted: true };
+    if (this.#state === undefined) return {};
+    return storeNodeState(
+      this.#crashState ?? { recorded: { state: this.#state } },
+      this.#variables,
+    );
+  }
+
+  interrupt(last: Effect<UserMessage>): Fact | undefined {
+    this.#crashState = this.#crashStates.after(last);
+    return this.#crashState && interruptedFact(this.#crashState, this.#variables);
   }
 
   #start(now: Millis): readonly Effect<UserMessage>[] {
@@ -126,38 +146,55 @@ export class ProgramProcess implements Process<UserMessage> {
 
   #callProgram(event: JsonObject, now: Millis): readonly Effect<UserMessage>[] {
     const date = timeOfDay(this.#options.plan, this.#options.self, now);
-    const { effects, state } = this.#program.request({ event, now, date });
-    const changed =
-      state === undefined ? [] : this.#updateState(toPlainData(state, 'state'), event);
-    const asked = asArray(effects, 'effects', EFFECTS_MAX).flatMap((given, i) => {
+    const mayCrash = this.#options.mayCrash?.(this.#sends + 1, Infinity) === true;
+    const answer = this.#program.request({ event, now, date, ...(mayCrash && { mayCrash }) });
+    const { effects, state, states, variables } = answer;
+    const before = this.#state;
+    if (state !== undefined) this.#state = toPlainData(state, 'state');
+    if (isArray(variables)) this.#variables = variables.map(String);
+    const asked = asArray(effects, 'effects', EFFECTS_MAX).map((given, i) => {
       const path = `effects[${i}]`;
-      const effect = this.#parseEffect(asRecord(toPlainData(given, path), path), path);
+      return this.#parseEffect(asRecord(toPlainData(given, path), path), path);
+    });
+    this.#sends += asked.filter(({ kind }) => kind === 'send').length;
+    const on = programEventText(event);
+    if (mayCrash) this.#noteCrashStates(asked, isArray(states) ? states : [], before, on);
+    const withTimers = asked.flatMap((effect) => {
       const { kind, id } = effect.kind === 'emit' ? effect.fact : { kind: '' };
       return [effect, ...(kind === 'answer' ? this.#clients.onAnswer(id, now) : [])];
     });
-    return [...asked, ...changed];
+    return [...withTimers, ...this.#recordState(on)];
   }
 
-  /** Stores the new state, and records it in the trace if invariants need it. */
-  #updateState(whole: Json, { kind, from, timer }: JsonObject): readonly Effect<UserMessage>[] {
-    const { watched, watch } = this.#options.plan;
+  /** @param states The program's state at each effect, if it reports them. */
+  #noteCrashStates(
+    effects: readonly Effect<UserMessage>[],
+    states: readonly unknown[],
+    before: Json | undefined,
+    on: string,
+  ): void {
+    if (this.#state === undefined) return;
+    const recorded = { state: this.#state };
+    const inexact = { recorded, on, ...(before !== undefined && { before: { state: before } }) };
+    for (const [i, effect] of effects.entries()) {
+      if (i < states.length)
+        this.#crashStates.add(effect, { state: toPlainData(states[i], `states[${i}]`) });
+      else this.#crashStates.addInexact(effect, inexact);
+    }
+    this.#crashStates.endHandler(recorded, on);
+  }
 
-    this.#state = whole;
-    if (!watched) return [];
+  /** Records the state in the trace if it has changed and invariants need it. */
+  #recordState(on: string): readonly Effect<UserMessage>[] {
+    const { watched, watch } = this.#options.plan;
+    if (!watched || this.#state === undefined) return [];
     const state = sharingParts(
-      toPlainData(watchedPart(whole, watch), 'state'),
+      toPlainData(watchedPart(this.#state, watch), 'state'),
       this.#recordedState,
     );
     if (state === this.#recordedState) return [];
     this.#recordedState = state;
-    const what = typeof kind === 'string' ? kind : 'event';
-    const on =
-      typeof from === 'string'
-        ? `${what} from ${from}`
-        : typeof timer === 'string'
-          ? `${what} ${timer}`
-          : what;
-    return [emit({ kind: 'state', state, on })];
+    return [emit({ kind: 'state', ...toStoredState({ state }, this.#variables), on })];
   }
 
   /**
@@ -191,6 +228,8 @@ export class ProgramProcess implements Process<UserMessage> {
     if (has('decide')) {
       if (this.#decided) throw new Error(`${this.#options.self} has already decided`);
       this.#decided = true;
+      // Record the state even if it doesn't change, because invariants see the decision together with that record.
+      this.#recordedState = undefined;
       return emit({ kind: 'decide', value: data('decide') });
     }
     if (has('answer')) return emit({ kind: 'answer', id: data('answer'), value: data('value') });
@@ -208,6 +247,12 @@ export class ProgramProcess implements Process<UserMessage> {
       `${path} must have one of the keys send, after, cancel, decide, answer, save, emit, or log, but got ${JSON.stringify(effect)}`,
     );
   }
+}
+
+function programEventText({ kind, from, timer }: JsonObject): string {
+  const what = typeof kind === 'string' ? kind : 'event';
+  if (typeof from === 'string') return `${what} from ${from}`;
+  return typeof timer === 'string' ? `${what} ${timer}` : what;
 }
 
 /** The field that holds each effect's payload. It's optional, but an unknown field in its place is an error. */

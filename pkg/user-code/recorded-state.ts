@@ -43,6 +43,9 @@ export type StoredState = {
   readonly state: Json;
   readonly types?: Json;
   readonly variables?: readonly string[];
+  /** See `LatestState`. */
+  readonly finished?: Json;
+  readonly before?: Json;
 };
 
 /** @param variables The top-level variables that the node's handlers have changed. */
@@ -62,4 +65,38 @@ export function fromStoredState({
   readonly types?: Json | undefined;
 }): RecordedState {
   return { state, types: isRecord(types) ? types : undefined };
+}
+
+/** A node's latest state, which for a crashed node is its state at the crash point. */
+export interface LatestState {
+  readonly recorded: RecordedState;
+  /** If a crash interrupted a handler that had more assignments to make, the state that it would have left. */
+  readonly finished?: RecordedState | undefined;
+  /**
+   * Set if an external program didn't report its state at the crash point. This is its state before the interrupted
+   * handler, and `recorded` is its state afterward.
+   */
+  readonly before?: RecordedState | undefined;
+}
+
+export function storeNodeState(
+  { recorded, finished, before }: LatestState,
+  variables: readonly string[],
+): StoredState {
+  return {
+    ...toStoredState(recorded, variables),
+    ...(finished && { finished: toStoredState(finished, []) }),
+    ...(before && { before: toStoredState(before, []) }),
+  };
+}
+
+export function readNodeState(stored: {
+  readonly [Key in keyof StoredState]?: Json | undefined;
+}): LatestState {
+  const { finished, before } = stored;
+  return {
+    recorded: fromStoredState(stored),
+    finished: isRecord(finished) ? fromStoredState(finished) : undefined,
+    before: isRecord(before) ? fromStoredState(before) : undefined,
+  };
 }

@@ -1,13 +1,20 @@
 /** Maps positions in a bundle, such as those in a stack trace, to positions in the user's files. */
 import { SourceMap } from 'node:module';
+import { itemAt } from '../core/item-at.ts';
 
 /** The file name that a bundle has in stack traces. */
 export const BUNDLE_NAME = 'protocol.bundle.js';
 
 const COLUMNS_MAX = 1_000_000;
 
+/** Whether a position is in an installed package, rather than in the user's own files. */
+export function isInPackage(position = ''): boolean {
+  return /(?:^|\/)node_modules\//.test(position);
+}
+
 export class SourcePositions {
   readonly #code: string;
+  #lineStarts: readonly number[] | undefined;
   readonly #map: SourceMap | undefined;
 
   constructor(code: string) {
@@ -42,8 +49,9 @@ export class SourcePositions {
 
   /** Returns `file:line:column`, or undefined for the helpers that the bundler puts before the user's code. */
   ofOffset(offset: number): string | undefined {
-    const before = this.#code.slice(0, offset).split('\n');
-    return this.#at(before.length, (before.at(-1)?.length ?? 0) + 1);
+    this.#lineStarts ??= [0, ...Array.from(this.#code.matchAll(/\n/g), ({ index }) => index + 1)];
+    const line = this.#lineStarts.findLastIndex((start) => start <= offset);
+    return this.#at(line + 1, offset - itemAt(this.#lineStarts, line) + 1);
   }
 
   /** Lines and columns are 1-based. */

@@ -8,7 +8,7 @@ import { statesLines, stepLines } from '../view/cause-lines.ts';
 import { printable, printableData } from '../view/printable.ts';
 import { counterexampleFigures } from './page.ts';
 import { fitText } from '../view/terminal.ts';
-import { labelledLine, verdictText } from '../view/verdict-lines.ts';
+import { labelledLine, verdictText, codeWarningLines } from '../view/verdict-lines.ts';
 
 interface ExploreSummaryOptions {
   readonly name: string;
@@ -49,7 +49,10 @@ export function exploreSummary(
 
 /** Returns the summary's first line, which is all that `--quiet` prints. */
 export function exploreVerdict(report: ExploreReport, name: string): string {
-  return verdictText(report.verdict, verdictSentence(report, name));
+  return [
+    verdictText(report.verdict, verdictSentence(report, name)),
+    ...codeWarningLines(report),
+  ].join('\n');
 }
 
 function verdictSentence(

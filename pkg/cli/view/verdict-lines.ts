@@ -24,3 +24,12 @@ export function labelledLine(label: string, value: string, dim = (text: string) 
 export function verdictColour(paint: TerminalColours, verdict: Verdict): (text: string) => string {
   return { pass: paint.green, fail: paint.red, unknown: paint.yellow }[verdict];
 }
+
+/** Formats the warnings about a user's code that go below the verdict, even with `--quiet`. */
+export function codeWarningLines({
+  warnings = [],
+}: {
+  readonly warnings?: readonly string[] | undefined;
+}): readonly string[] {
+  return warnings.map((text) => `  Warning: ${printable(text)}`);
+}

@@ -1,6 +1,6 @@
 /** Totals what the runs in a search or sweep exercised, and derives the overall verdict. */
 import * as z from 'zod';
-import type { Verdict } from '../../checkers/check.ts';
+import { type Verdict, warningsField } from '../../checkers/check.ts';
 import type { Exercised, FaultCounts, FaultKind } from '../../experiment/common-result.ts';
 import type { ConditionsMet } from '../../experiment/search/kind-search.ts';
 import { FAULT_KINDS } from './fault-kinds.ts';
@@ -13,6 +13,7 @@ export interface RunSummary {
   /** The faults and checks that the run tested. Missing from runs stored by older versions of Murmuration. */
   readonly exercised?: Exercised | undefined;
   readonly seen?: ConditionsMet | undefined;
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** Run counts. Adding up the totals of all shards gives the same result as an unsharded run. */
@@ -25,6 +26,8 @@ export interface Totals {
   readonly unreported: number;
   /** The number of runs that met each `sometimes` condition. */
   readonly seen: Counts;
+  /** The warnings about user code from any of the runs. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 export type Tally = Readonly<Record<Verdict, number>>;
@@ -47,7 +50,7 @@ export function totalsOf(runs: Iterable<RunSummary>): Totals {
   return totals;
 }
 
-function totalsOfRun({ verdict, vacuous, exercised, seen = {} }: RunSummary): Totals {
+function totalsOfRun({ verdict, vacuous, exercised, seen = {}, warnings }: RunSummary): Totals {
   const { faults, ...others } = exercised ?? NOTHING;
   const once = mapFaults((kind) => {
     const counts = faults[kind];
@@ -57,6 +60,7 @@ function totalsOfRun({ verdict, vacuous, exercised, seen = {} }: RunSummary): To
     tally: { ...NO_RUNS.tally, [verdict]: 1 },
     vacuous: Number(vacuous === true),
     exercised: { faults: once, ...others },
+    warnings,
     unreported: Number(exercised === undefined),
     seen: Object.fromEntries(Object.entries(seen).map(([name, was]) => [name, Number(was)])),
   };
@@ -82,6 +86,7 @@ export function addTotals(a: Totals, b: Totals): Totals {
     },
     unreported: a.unreported + b.unreported,
     seen: addCounts(a.seen, b.seen),
+    ...warningsField(a.warnings, b.warnings),
   };
 }
 

@@ -23,6 +23,8 @@ export interface ExploreReport extends Exploration {
   readonly leftOut: readonly string[];
   /** One sentence for each suspicious behavior that doesn't affect the verdict. */
   readonly notes?: readonly string[];
+  /** Likely mistakes in the user's code. */
+  readonly warnings?: readonly string[];
   /** The limit that stopped an incomplete search. */
   readonly stoppedBy?: ExploreLimit;
   readonly growth?: Growth | undefined;

@@ -32,6 +32,7 @@ export function interceptSteps(
         step: (event, now) =>
           watch({ node: self, atMs: time(), event, take: () => process.step(event, now), view }),
         view,
+        interrupt: (last) => process.interrupt?.(last),
       };
     },
   };

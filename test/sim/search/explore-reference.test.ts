@@ -11,6 +11,7 @@ import {
   TABLE_FILE,
   type TableSettings,
 } from '../../support/experiments/reference-checker.ts';
+import { expectTold } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const CLASSES: Readonly<Record<string, Omit<TableSettings, 'seed'>>> = {
@@ -135,7 +136,9 @@ describe('the model checker beside its reference', () => {
         for (const moment of moments.slice(-3)) {
           const others = moments.filter((other) => other !== moment);
           const found = explore(experimentOf(settings, others, ONLY_MOMENTS), limits);
-          expect(found.violation?.text, `seed ${seed}`).to.include(moment.slice(1));
+          // A state that only occurs in an interrupted handler is seen, but not counted as a violation.
+          if (found.violation === undefined) expectTold(found.notes?.join() ?? '', 'interrupted');
+          else expect(found.violation?.text, `seed ${seed}`).to.include(moment.slice(1));
         }
       }
     });

@@ -1,48 +1,84 @@
-/** Invariants see the state of a handler that a crash interrupted, because its messages were sent from that state. */
+/** Checks see a node's state at the point where it crashed, whichever way a handler orders its sends and assignments. */
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { verdictOfCheck } from '../../../pkg/checkers/check.ts';
 import { explore, run } from '../../../pkg/lab/index.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 
-/** n1 commits, and then tells the others to commit. */
-const commit = (invariant: string): string => `export default {
-  state: () => ({ hasCommitted: false }),
-  start: (node) => node.self === 'n1' && node.after(10, 'commit'),
-  timer(node) { node.state.hasCommitted = true; node.broadcast('commit'); },
-  message(node) { node.state.hasCommitted = true; },
-  invariants: {
-    order({ nodes }) {
-      const [n1, n2] = ['n1', 'n2'].map((id) => nodes.find((node) => node.id === id)?.state.hasCommitted);
-      return ${invariant};
+const SEND = "node.send('n2', 1); node.send('n3', 1);";
+const ASSIGN = 'node.state.isDone = true;';
+
+/** n1 marks itself as done and tells the others, who are then done too. */
+const protocolWith = (handler: string, group: string, property: string): string => `export default {
+  state: () => ({ isDone: false }),
+  start: (node) => node.id === 'n1' && node.after(10, 'go'),
+  timer(node) { ${handler} },
+  message(node) { node.state.isDone = true; },
+  ${group}: {
+    mine({ nodes, living }) {
+      const [n1, n2] = ['n1', 'n2'].map((id) => nodes.find((node) => node.id === id)?.state?.isDone);
+      return Boolean(${property});
     },
   },
 };`;
 
-const INVARIANTS = { pass: '!n2 || n1 === true', fail: '!(n1 && n2)' };
-const CRASH = { plan: [{ node: 'n1', afterSends: 1 }] };
-const RESTART = {
-  schedule: [{ fault: 'restart', nodes: ['n1'], atMs: 5, after: 'send', forMs: 500 }],
-};
+const UNIFORM = '!n1 || living.every(({ state }) => state.isDone)';
+
+const CASES = [
+  [
+    'passes a node that tells everyone before it delivers',
+    SEND + ASSIGN,
+    'checks',
+    UNIFORM,
+    'pass',
+  ],
+  ['fails a node that delivers before it tells everyone', ASSIGN + SEND, 'checks', UNIFORM, 'fail'],
+  [
+    'passes a node that releases a lock before sending it',
+    ASSIGN + SEND,
+    'invariants',
+    '!n2 || n1',
+    'pass',
+  ],
+  [
+    'passes a node that releases a lock just after sending it',
+    SEND + ASSIGN,
+    'invariants',
+    '!n2 || n1',
+    'pass',
+  ],
+  ['passes the same node in a final check', SEND + ASSIGN, 'checks', '!n2 || n1', 'pass'],
+  [
+    'fails a node that sends a lock and keeps it',
+    `${SEND} node.state.other = 1;`,
+    'invariants',
+    '!n2 || n1',
+    'fail',
+  ],
+] as const;
+
+const PLANNED = { plan: [{ node: 'n1', afterSends: 1 }] };
+const SCHEDULED = { schedule: [{ fault: 'crash', nodes: ['n1'], atMs: 5, after: 'send' }] };
 
 describe('a crash between two sends', () => {
   const protocolOf = inlineProtocols();
-  const experimentOf = (invariant: string, faults: object) =>
-    protocolOf(commit(invariant), { nodes: { count: 3 }, protocol: { f: 1, forMs: 300 }, faults });
 
-  for (const [expected, invariant] of Object.entries(INVARIANTS)) {
-    for (const [name, engine, faults] of [
-      ['a simulated crash', 'sim', CRASH],
-      ['a simulated restart', 'sim', RESTART],
-      ['a crash over TCP', 'tcp', CRASH],
-    ] as const) {
-      it(`lets "${invariant}" ${expected} after ${name}`, async () => {
-        const { checks } = await run(experimentOf(invariant, faults), { engine });
-        expect(checks.find((check) => check.name === 'order')?.verdict).to.equal(expected);
+  for (const [title, handler, group, property, expected] of CASES) {
+    const experimentWith = (faults: object) =>
+      protocolOf(protocolWith(handler, group, property), {
+        nodes: { count: 3 },
+        protocol: { f: 1, forMs: 500 },
+        faults,
       });
-    }
-
-    it(`lets "${invariant}" ${expected} in the model checker`, () => {
-      expect(explore(experimentOf(invariant, {})).verdict).to.equal(expected);
+    it(`${title}, in every engine`, async () => {
+      for (const [engine, faults] of [
+        ['sim', PLANNED],
+        ['sim', SCHEDULED],
+        ['tcp', PLANNED],
+      ] as const) {
+        const { checks } = await run(experimentWith(faults), { engine });
+        expect(verdictOfCheck(checks, 'mine'), engine).to.equal(expected);
+      }
+      expect(explore(experimentWith({})).verdict).to.equal(expected);
     });
   }
 });

@@ -30,7 +30,7 @@ export interface TableSettings {
 interface Node {
   life: 'new' | 'on' | 'off' | 'dead';
   timers: [name: string, ticks: number][];
-  /** A crashed node keeps the state that its last handler left, but only if the search collects moments. */
+  /** A crashed node keeps its state at the crash point, but only if the search collects moments. */
   state: unknown;
   decision: unknown;
   saved?: unknown;
@@ -82,12 +82,12 @@ function search(settings: TableSettings, keepsStates: boolean) {
     change(world);
     add(world);
   };
-  const die = (key: string, i: number, lastState?: unknown): void => {
+  const die = (key: string, i: number): void => {
     const { crashes, restarts }: World = JSON.parse(key);
     for (const life of [...(crashes ? ['dead'] : []), ...(restarts ? ['off'] : [])])
       edit(key, (world) => {
         const saved = world.nodes[i]!.saved ?? null;
-        const state = keepsStates ? (lastState ?? world.nodes[i]!.state) : null;
+        const state = keepsStates ? world.nodes[i]!.state : null;
         Object.assign(world.nodes[i]!, { life, timers: [], state, saved });
         world[life === 'dead' ? 'crashes' : 'restarts'] -= 1;
         world.net = world.net.filter(([, to]) => to !== i);
@@ -131,7 +131,7 @@ function search(settings: TableSettings, keepsStates: boolean) {
         ),
         decide: effect((value: unknown) => (me.decision ??= value)),
       });
-      for (const point of crashPoints) die(point, i, me.state);
+      for (const point of crashPoints) die(point, i);
       add(world);
     }
   };

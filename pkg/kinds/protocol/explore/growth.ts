@@ -52,7 +52,7 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
     );
   const states = snapshots
     .slice(0, COMPARED_MAX)
-    .map((number) => nodes.snapshots.get(number).state);
+    .map((number) => nodes.snapshots.get(number).recorded.state);
   const { path, values } = mostVaried('state', states);
   return growth(
     path,

@@ -1,0 +1,97 @@
+/** Finds exports that look like handlers or checks, but that neither Murmuration nor the user's own code reads. */
+import { isWritten } from '../../syntax/bindings.ts';
+import { Syntax, type Variable, keyOf } from '../../syntax/syntax.ts';
+import { Realm } from '../../user-code/realm.ts';
+import { isBuiltInPrototype } from '../../user-code/state-recorder.ts';
+import { asRecord } from '../../wire/schema.ts';
+import type { ExportShape } from './exports.ts';
+
+/** For each export, the names that people tend to guess instead. */
+const GUESSES: Readonly<Record<string, string>> = {
+  invariants: 'always never safety assertions asserts',
+  checks: 'eventually properties liveness finally tests verify',
+  measures: 'metrics stats',
+  start: 'init initialize setup begin boot recover restart',
+  state: 'initial initialstate',
+  message: 'receive recv deliver msg',
+  timer: 'timeout tick',
+  down: 'crash peerdown',
+};
+
+const cache = new WeakMap<Realm, readonly string[]>();
+
+/** Returns a warning for each such export. Call `exportsOf` first, which makes sure that the code loads. */
+export function unreadExportWarnings(
+  code: string,
+  { handlers, others }: ExportShape,
+): readonly string[] {
+  const realm = Realm.of(code);
+  const warnings = cache.get(realm) ?? findUnread(realm, Syntax.of(code), [...handlers, ...others]);
+  cache.set(realm, warnings);
+  return warnings;
+}
+
+function findUnread(realm: Realm, syntax: Syntax, known: readonly string[]): readonly string[] {
+  const all = asRecord(realm.loadExports(), 'exports');
+  const main = asRecord(all['default'] ?? all, 'export default');
+  const inside = fieldNamesOf(main).filter((name) => !known.includes(name));
+  const beside = Object.keys(all).filter((name) => known.includes(name) && !(name in main));
+  return [
+    ...inside.flatMap((name) => {
+      const value = main[name];
+      const bare = name.replace(/^(?:on|handle)_?/, '').toLowerCase();
+      const meant = known.find((it) => GUESSES[it]?.split(' ').includes(bare));
+      const isGroup = isFunctionGroup(value);
+      const isSuspect = isGroup || (meant !== undefined && typeof value === 'function');
+      const mayBeDispatched = !(isGroup && meant !== undefined) && hasDynamicDispatch(syntax);
+      if (!isSuspect || mayBeDispatched || isRead(syntax, name)) return [];
+      return `Nothing reads "${name}", so it has no effect. Did you mean ${meant === undefined ? '"invariants" or "checks"' : `"${meant}"`}?`;
+    }),
+    ...beside
+      .filter((name) => !isUsedElsewhere(syntax.variables.find((it) => it.name === name)))
+      .map((name) => `Nothing reads the export "${name}". Move it into the default export.`),
+  ];
+}
+
+/** Includes the methods of a class instance. */
+function fieldNamesOf(object: object | null): readonly string[] {
+  if (object === null || isBuiltInPrototype(object)) return [];
+  const own = Object.getOwnPropertyNames(object).filter((name) => {
+    const { enumerable, value } = Object.getOwnPropertyDescriptor(object, name) ?? {};
+    return enumerable === true || value !== undefined;
+  });
+  return [...own, ...fieldNamesOf(Reflect.getPrototypeOf(object))];
+}
+
+function isFunctionGroup(value: unknown): boolean {
+  const entries = typeof value === 'object' && value !== null ? Object.values(value) : [];
+  return entries.length > 0 && entries.every((entry) => typeof entry === 'function');
+}
+
+/** Whether the code reads a field with this name, or uses the variable that the field was set from. */
+function isRead(syntax: Syntax, name: string): boolean {
+  return syntax.all('MemberExpression', 'Property').some((it) => {
+    if (keyOf(it) !== name) return false;
+    if (it.type === 'MemberExpression') return !isWritten(syntax, it);
+    // The bundler turns a named export into `name: () => name`.
+    const value = it.value.type === 'ArrowFunctionExpression' ? it.value.body : it.value;
+    return (
+      syntax.parentOf(it)?.type === 'ObjectPattern' || isUsedElsewhere(syntax.variableOf(value))
+    );
+  });
+}
+
+/** One of an exported variable's reads is the export itself. */
+function isUsedElsewhere(variable: Variable | undefined): boolean {
+  return variable !== undefined && variable.reads.length > 1;
+}
+
+/** Whether the code looks up its own helpers by name, as in `this[message.kind](node)`. */
+function hasDynamicDispatch(syntax: Syntax): boolean {
+  return syntax.all('MemberExpression').some((it) => {
+    const isCalled =
+      syntax.parentOf(it)?.type === 'CallExpression' &&
+      syntax.variableOf(it.object)?.isTopLevel === true;
+    return keyOf(it) === undefined && (it.object.type === 'ThisExpression' || isCalled);
+  });
+}

@@ -1,0 +1,181 @@
+/** Evaluates a user's invariants whenever something that they read may have changed: a node, or the time. */
+import { type Outcome, conclude, inconclusive, toSentence } from '../../../checkers/check.ts';
+import { MASTER } from '../../../core/ids.ts';
+import { itemAt } from '../../../core/item-at.ts';
+import { duration } from '../../../core/rounding.ts';
+import { names } from '../../../core/wording.ts';
+import { recordedMs } from '../../../trace/recorder.ts';
+import type { CheckModule } from '../../../user-code/check-module.ts';
+import { type UserFunction } from '../../../user-code/check-module.ts';
+import { findWithTimeLimit } from '../../../user-code/loop-guard.ts';
+import { Moments } from './arguments.ts';
+import type { ProtocolHistory } from './history.ts';
+import { type NodeChange, inTraceOrder } from './history.ts';
+import { type CrashExcuse, crashExcuseFor } from './interrupted.ts';
+import type { NodeSnapshot } from './node-record.ts';
+import { checkErrorOutcome, firstViolationIn, violationsIn } from './user-results.ts';
+
+/** The honest nodes just after a change to one of them. */
+interface Step {
+  readonly at: number;
+  readonly nodes: readonly NodeSnapshot[];
+  /** Undefined if only the time has changed. */
+  readonly change: NodeChange | undefined;
+}
+
+interface Violation extends Step {
+  readonly text: string;
+  readonly found: unknown;
+}
+
+/** An invariant that reads the time runs at about this many evenly spaced times, besides running around each change. */
+const TIME_SAMPLES = 500;
+
+/** The precision of a trace's timestamps. */
+const TICK_MS = 0.001;
+
+export class InvariantChecker {
+  readonly #history: ProtocolHistory;
+  readonly #module: CheckModule;
+  readonly #moments: Moments;
+  readonly #steps: readonly Step[];
+  #hasReadTime = false;
+
+  constructor(history: ProtocolHistory, module: CheckModule) {
+    this.#history = history;
+    this.#module = module;
+    this.#moments = new Moments(history.plan, () => void (this.#hasReadTime = true));
+    this.#steps = stepsOf(history);
+  }
+
+  check(name: string, invariant: UserFunction): Outcome {
+    if (this.#steps.length === 0) return inconclusive('No node had a state to check.');
+    let violation: Violation | undefined;
+    let brief: Violation | undefined;
+    let excuse: CrashExcuse | undefined;
+    const judge = (step: Step): Violation | undefined => {
+      this.#hasReadTime = false;
+      const found = this.#call(invariant, step.nodes, step.at);
+      const [text] = violationsIn(found, name);
+      const excused =
+        text === undefined
+          ? undefined
+          : crashExcuseFor(
+              step.nodes,
+              (nodes) => violationsIn(this.#call(invariant, nodes, step.at), name).length === 0,
+            );
+      excuse ??= excused;
+      const isViolated = text !== undefined && excused === undefined;
+      if (isViolated) violation ??= { ...step, text, found };
+      if (violation === undefined || !this.#isBrief(violation, step)) return violation;
+      if (!isViolated) [brief, violation] = [brief ?? violation, undefined];
+      return undefined;
+    };
+    try {
+      findWithTimeLimit(this.#stepsAndTimes(), judge);
+    } catch (error) {
+      if (violation === undefined) return checkErrorOutcome(error, this.#module.realm);
+    }
+    if (violation !== undefined) return this.#failure(violation);
+    const confirmed = `The invariant held after every change (${this.#steps.length} checked).`;
+    return conclude({
+      doubts: [
+        brief &&
+          `${toSentence(violationText(brief))} The violation was so brief that clock error could explain it.`,
+        excuse?.verdict === 'unknown' && excuse.text,
+        this.#history.unfinishedReason,
+      ],
+      confirmed: excuse === undefined ? confirmed : `${confirmed} ${excuse.text}`,
+    });
+  }
+
+  #call(invariant: UserFunction, nodes: readonly NodeSnapshot[], at: number): unknown {
+    return this.#module.call(invariant, (reader) => this.#moments.of(nodes, at, reader), 'frozen');
+  }
+
+  /** Lists the changes, along with the times between them for as long as the invariant reads `at`. */
+  *#stepsAndTimes(): Generator<Step> {
+    const { runMs } = this.#history;
+    const gapMs = Math.max(1, Math.ceil(runMs / TIME_SAMPLES));
+    for (const [i, step] of this.#steps.entries()) {
+      yield step;
+      const lastMs = (this.#steps[i + 1]?.at ?? runMs + TICK_MS) - TICK_MS;
+      for (let { at } = step; this.#hasReadTime && at < lastMs;) {
+        at = Math.min(lastMs, (Math.floor(at / gapMs) + 1) * gapMs);
+        yield { at: recordedMs(at), nodes: step.nodes, change: undefined };
+      }
+    }
+  }
+
+  /** Whether a violation has been so short that it may only reflect the small differences between the nodes' clocks. */
+  #isBrief({ at, change }: Violation, end: Step): boolean {
+    if (this.#history.clockErrors.size === 0) return false;
+    return (
+      end.at - at <=
+      this.#history.clockErrorMs(change?.node ?? MASTER, end.change?.node ?? MASTER, end.at)
+    );
+  }
+
+  #failure(violation: Violation): Outcome {
+    const { at, nodes, change, found } = violation;
+    const own = this.#steps.flatMap((step) =>
+      step.at === at && step.change?.node === change?.node && step.change?.state !== undefined
+        ? [step.change]
+        : [],
+    );
+    const index = own.findIndex((other) => other === change);
+    return {
+      verdict: 'fail',
+      detail: `${violationText(violation)}${unstartedNote(nodes)}`,
+      violation: firstViolationIn(found),
+      moment: {
+        at,
+        ...(change && { node: change.node }),
+        ...(own.length > 1 && index >= 0 && { change: index }),
+      },
+    };
+  }
+}
+
+function stepsOf({ honest, plan }: ProtocolHistory): readonly Step[] {
+  const fields = plan.watch;
+  const places = new Map(honest.map(({ id }, place) => [id, place]));
+  let nodes = honest.map(({ id }): NodeSnapshot => ({
+    id,
+    dead: false,
+    decision: undefined,
+    state: 'unstarted',
+    fields,
+  }));
+  const steps: Step[] = [];
+  for (const change of honest.flatMap((node) => node.changes).toSorted(inTraceOrder)) {
+    const place = places.get(change.node) ?? -1;
+    const before = itemAt(nodes, place);
+    const { dead = before.dead, state = before.state } = change;
+    const decision = before.decision === undefined ? change.decision : before.decision;
+    if (dead === before.dead && state === before.state && decision === before.decision) continue;
+    // An external program can decide without ever reporting a state.
+    const isLost = state === 'unstarted' && decision !== undefined;
+    nodes = nodes.with(place, {
+      id: before.id,
+      dead,
+      decision,
+      state: isLost ? 'lost' : state,
+      fields,
+    });
+    if (isLost || state !== 'unstarted') steps.push({ at: change.at, nodes, change });
+  }
+  return steps;
+}
+
+function violationText({ at, change, text }: Violation): string {
+  return `At ${duration(at)}${change === undefined ? '' : ` on ${change.node} (${change.on})`}: ${text}`;
+}
+
+/** Returns a note about nodes that haven't started, which can break an invariant that expects to see every node. */
+export function unstartedNote(nodes: readonly NodeSnapshot[]): string {
+  const unstarted = nodes.filter(({ state }) => state === 'unstarted').map(({ id }) => id);
+  return unstarted.length === 0
+    ? ''
+    : ` (${names(unstarted)} hadn't started yet, and invariants only see nodes that have started.)`;
+}

@@ -1,0 +1,71 @@
+/** Interprets what a user's check returned or threw. */
+import { type Outcome, toSentence } from '../../../checkers/check.ts';
+import { LabError } from '../../../core/errors.ts';
+import { duration } from '../../../core/rounding.ts';
+import { UnreadableError, needsInternals } from '../../../user-code/check-module.ts';
+import type { Realm } from '../../../user-code/realm.ts';
+
+/** Converts the return value of a user's check into violation messages. */
+export function violationsIn(found: unknown, name: string): readonly string[] {
+  if (found === undefined || found === null || found === true) return [];
+  if (found === false)
+    return [`Check "${name}" returned false. Return a string to show a custom message.`];
+  return (Array.isArray(found) ? found : [found]).map((each: unknown) => {
+    const { text, at, node } = parseViolation(each);
+    if (at === undefined) return text;
+    return `At ${duration(at)}${node === undefined ? '' : ` on ${node}`}: ${text}`;
+  });
+}
+
+/** Returns the message for a check's first violation, without the time or node. */
+export function firstViolationIn(found: unknown): string {
+  if (found === false) return 'The check returned false.';
+  return toSentence(parseViolation(Array.isArray(found) ? found[0] : found).text);
+}
+
+/** Parses a check's return value as a violation. The value is either a string or `{ text, at, node }`. */
+export function parseViolation(found: unknown): {
+  readonly text: string;
+  readonly at?: number;
+  readonly node?: string;
+} {
+  if (typeof found !== 'object' || found === null) return { text: String(found) };
+  const part = (name: string): unknown => Reflect.get(found, name);
+  const [text, at, node] = [part('text'), part('at'), part('node')];
+  return {
+    text: String(text),
+    ...(typeof at === 'number' ? { at } : {}),
+    ...(typeof node === 'string' ? { node } : {}),
+  };
+}
+
+/** Returns the time and node of the first violation, if the check reported them. */
+export function momentOf(found: unknown): Pick<Outcome, 'moment'> {
+  const [first]: readonly unknown[] = Array.isArray(found) ? found : [found];
+  const { at, node } = parseViolation(first);
+  return at === undefined ? {} : { moment: { at, ...(node === undefined ? {} : { node }) } };
+}
+
+export function checkErrorOutcome(error: unknown, realm: Realm): Outcome {
+  const { text, where } = realm.describe(error);
+  const place = where === undefined ? '' : ` at ${where}`;
+  if (error instanceof UnreadableError)
+    return { verdict: 'unknown', detail: `Your check couldn't finish${place}: ${error.message}` };
+  return {
+    verdict: 'unknown',
+    detail: `Your check threw an error${place} before it reached a verdict: ${text}${copyAdvice(text)}`,
+  };
+}
+
+export function conditionError(name: string, error: unknown, realm: Realm): LabError {
+  const { text, where } = realm.describe(error);
+  const place = where === undefined ? '' : `${where}: `;
+  const message = `${place}The "sometimes" condition "${name}" threw an error: ${text}${copyAdvice(text)}`;
+  return new LabError('ERR_PROTOCOL', message, { cause: error });
+}
+
+function copyAdvice(errorText: string): string {
+  return needsInternals(errorText)
+    ? ". Checks get a copy of the state, in which #private members and super calls to Set or Map don't work. Use ordinary fields instead."
+    : '';
+}

@@ -1,0 +1,184 @@
+/**
+ * A reference interpreter for custom protocols that shares no code with the product. It calls handlers directly on live
+ * objects, and crashes a node by throwing out of its handler.
+ */
+import { runInThisContext } from 'node:vm';
+
+export interface Scenario {
+  /** The source of the object that holds the handlers. */
+  readonly source: string;
+  readonly inputs: Readonly<Record<string, number>>;
+}
+
+export interface Action {
+  readonly node: string;
+  /** A handler's name and arguments. If omitted, the node crashes between two steps. */
+  readonly call?: readonly [handler: string, ...args: unknown[]];
+  /** The node crashes just after this many sends, saves, and decisions. */
+  readonly crashAfter?: number;
+}
+
+interface LiveNode {
+  id: string;
+  input: number;
+  dead: boolean;
+  state: unknown;
+  decided: boolean;
+  decision: unknown;
+}
+
+export interface World {
+  readonly nodes: Record<string, LiveNode>;
+  readonly saved: Record<string, unknown>;
+  /** The messages and timers that are on their way. */
+  pending: Action[];
+}
+
+const CRASH = new Error('crash');
+
+export const textOf = (value: unknown): string =>
+  JSON.stringify(value, (_, part) => (typeof part?.has === 'function' ? { set: [...part] } : part));
+
+export class Interpreter {
+  readonly #handlers;
+  readonly #inputs;
+
+  constructor({ source, inputs }: Scenario) {
+    this.#handlers = runInThisContext(`(${source})`);
+    this.#inputs = inputs;
+  }
+
+  newWorld(): World {
+    const nodes = Object.entries(this.#inputs).map(([id, input]) => [
+      id,
+      { id, input, dead: false, state: null, decided: false, decision: null },
+    ]);
+    return { nodes: Object.fromEntries(nodes), saved: {}, pending: [] };
+  }
+
+  /** Performs an action, and returns the number of points at which it could have crashed. */
+  perform(world: World, { node: id, call, crashAfter }: Action): number {
+    const own = world.nodes[id]!;
+    const crash = () => {
+      own.dead = true;
+      world.saved[id] ??= null;
+      world.pending = world.pending.filter(({ node }) => node !== id);
+    };
+    let points = 0;
+    const effect =
+      <Args extends unknown[]>(act: (...args: Args) => unknown) =>
+      (...args: Args) => {
+        act(...structuredClone(args));
+        if (++points === crashAfter) throw CRASH;
+      };
+    const peers = Object.keys(this.#inputs).filter((other) => other !== id);
+    const send = effect(
+      (to: string, message: unknown) =>
+        world.nodes[to]!.dead || world.pending.push({ node: to, call: ['message', message, id] }),
+    );
+    const node = {
+      id,
+      peers,
+      input: own.input,
+      state: own.state,
+      send,
+      broadcast: (message: unknown) => peers.map((to) => send(to, message)),
+      after: (_: number, name: string) => world.pending.push({ node: id, call: ['timer', name] }),
+      save: effect((value: unknown) => (world.saved[id] = value)),
+      decide: effect(
+        (decision: unknown) => own.decided || Object.assign(own, { decided: true, decision }),
+      ),
+      log: () => {},
+    };
+    try {
+      if (call === undefined) throw CRASH;
+      const [handler, ...args] = call;
+      if (handler === 'start') [own.dead, node.state] = [false, this.#handlers.state(node)];
+      this.#handlers[handler](node, ...(handler === 'start' ? [world.saved[id]] : args));
+    } catch (error) {
+      if (error !== CRASH) throw error;
+      crash();
+    }
+    own.state = node.state;
+    return points;
+  }
+
+  /** Returns what an invariant or a check should receive, as text. */
+  argumentIn(world: World, kind: 'invariant' | 'check'): string {
+    const all = Object.values(world.nodes);
+    const started = all.filter(({ state }) => state !== null);
+    const inputs = this.#inputs;
+    return textOf({
+      ids: Object.keys(inputs),
+      inputs,
+      settings: {},
+      f: 1,
+      nodes: kind === 'check' ? all : started,
+      living: started.filter(({ dead }) => !dead),
+    });
+  }
+
+  /** Returns the arguments that a schedule produces, without consecutive repeats. */
+  follow(schedule: readonly Action[]): SeenArguments {
+    const world = this.newWorld();
+    const moments: string[] = [];
+    for (const action of schedule) {
+      this.perform(world, action);
+      const moment = this.argumentIn(world, 'invariant');
+      if (hasStarted(world) && moment !== moments.at(-1)) moments.push(moment);
+    }
+    return { moments, ends: [this.argumentIn(world, 'check')] };
+  }
+
+  /** Returns the arguments from every schedule with at most one crash and one restart. */
+  exploreAll(): SeenArguments {
+    const [visited, moments, ends] = [new Set<string>(), new Set<string>(), new Set<string>()];
+    const visit = (world: World, gone: string | undefined, hasRestarted: boolean): void => {
+      const key = textOf([
+        world.nodes,
+        world.saved,
+        world.pending.map(textOf).toSorted(),
+        gone,
+        hasRestarted,
+      ]);
+      if (visited.has(key)) return;
+      visited.add(key);
+      if (hasStarted(world)) moments.add(this.argumentIn(world, 'invariant'));
+      const nodes = Object.values(world.nodes).filter(({ id }) => id !== gone);
+      const idle = nodes.filter(({ dead, state }) => dead || state === null).map(({ id }) => id);
+      const steps = [
+        ...idle.map((node): Action => ({ node, call: ['start'] })),
+        ...world.pending.filter(({ node }) => !idle.includes(node)),
+      ];
+      if (steps.length === 0) ends.add(this.argumentIn(world, 'check'));
+      const attempt = (step: Action, crash = {}) => {
+        const next = structuredClone({
+          ...world,
+          pending: world.pending.filter((it) => it !== step),
+        });
+        return { next, points: this.perform(next, { ...step, ...crash }) };
+      };
+      const visitCrash = (step: Action, crashAfter: number) => {
+        if (gone === undefined) visit(attempt(step, { crashAfter }).next, step.node, hasRestarted);
+        if (!hasRestarted) visit(attempt(step, { crashAfter }).next, gone, true);
+      };
+      for (const { id, dead } of nodes) if (!dead) visitCrash({ node: id }, 0);
+      for (const step of steps) {
+        const { next, points } = attempt(step);
+        visit(next, gone, hasRestarted);
+        for (let point = 1; point <= points; point++) visitCrash(step, point);
+      }
+    };
+    visit(this.newWorld(), undefined, false);
+    return { moments: [...moments], ends: [...ends] };
+  }
+}
+
+export interface SeenArguments {
+  readonly moments: string[];
+  readonly ends: string[];
+}
+
+function hasStarted({ nodes }: World): boolean {
+  return Object.values(nodes).some(({ state }) => state !== null);
+}
