@@ -6,7 +6,8 @@ import { isRecord } from '../core/json.ts';
 import { getOrInsert } from '../core/maps.ts';
 import { memoizeWeakly } from '../core/memoize.ts';
 import { joinWords } from '../core/wording.ts';
-import { isWritten } from '../syntax/bindings.ts';
+import { isWritten, patternFor } from '../syntax/bindings.ts';
+import { parseFunction } from '../syntax/functions.ts';
 import { Syntax, type SyntaxNode, isFunction, keyOf } from '../syntax/syntax.ts';
 
 /** For each field, the names that people tend to guess instead. */
@@ -70,8 +71,11 @@ export class MissingFieldWatcher {
     current = watcher;
   }
 
-  watchRequest(request: object): object {
-    return Object.setPrototypeOf(request, requestPrototype(Syntax.of(this.#code)));
+  /** A request must stay plain data, because it often ends up in a state. So we look at its handler's source instead. */
+  inspectRequest(handler: unknown, owner: object): void {
+    for (const key of typeof handler === 'function' ? keysReadBy(handler) : [])
+      if (!(key in owner) && intendedField(owner, key) !== undefined)
+        this.note({ label: 'request', owner, key });
   }
 
   note(read: MissingRead): void {
@@ -86,12 +90,18 @@ export class MissingFieldWatcher {
     const reads = this.#reads;
     if (reads === undefined) return NONE;
     this.#reads = undefined;
-    return reads
-      .filter(
-        ({ owner, key }) =>
-          !Object.hasOwn(owner, key) && !assignedKeys(Syntax.of(this.#code)).has(key),
-      )
-      .map(warningFor);
+    return reads.filter((read) => !this.#isUsersOwn(read)).map(warningFor);
+  }
+
+  #isUsersOwn({ label, owner, key }: MissingRead): boolean {
+    if (Object.hasOwn(owner, key)) return true;
+    // A handler's objects last, so a later handler may assign the field.
+    const isLasting = label === 'node' || label === 'request';
+    return (
+      isLasting &&
+      containerOf(owner, key) === undefined &&
+      assignedKeys(Syntax.of(this.#code)).has(key)
+    );
   }
 }
 
@@ -122,41 +132,21 @@ export function reportingMissingFields<T extends object>(label: string, object: 
   return Object.setPrototypeOf(object, prototype);
 }
 
-/**
- * A request often ends up in a state or a message, where a Proxy would slow down every loop that copies data. So its
- * prototype has a getter for each field that the code mentions instead, unless the code tests for it with `in`.
- */
-const requestPrototype = memoizeWeakly((syntax: Syntax): object => {
-  const prototype: object = Object.create(null, Object.getOwnPropertyDescriptors(Object.prototype));
-  const tested = syntax
-    .all('BinaryExpression')
-    .flatMap(({ operator, left }) =>
-      operator === 'in' && left.type === 'Literal' ? left.value : [],
-    );
-  for (const key of syntax.all('MemberExpression', 'Property').map(keyOf)) {
-    if (
-      key === undefined ||
-      key in prototype ||
-      tested.includes(key) ||
-      !/^\D/.test(key) ||
-      PROBED.test(key)
+/** Lists the fields that a handler reads from its second parameter. */
+const keysReadBy = memoizeWeakly((handler: object): readonly string[] => {
+  const { syntax, node } = parseFunction(handler) ?? {};
+  const parameter = node?.params[1];
+  if (syntax === undefined || parameter === undefined) return [];
+  const uses = syntax
+    .variableOf(parameter)
+    ?.reads.flatMap((read) => patternFor(syntax, read) ?? syntax.parentOf(read) ?? []) ?? [
+    parameter,
+  ];
+  return uses
+    .flatMap((use): readonly SyntaxNode[] =>
+      use.type === 'ObjectPattern' ? use.properties : use.type === 'MemberExpression' ? [use] : [],
     )
-      continue;
-    Object.defineProperty(prototype, key, {
-      get(this: object) {
-        return readOrReport('request', {}, key, this);
-      },
-      set(this: object, value: unknown) {
-        Object.defineProperty(this, key, {
-          value,
-          writable: true,
-          enumerable: true,
-          configurable: true,
-        });
-      },
-    });
-  }
-  return prototype;
+    .flatMap((field) => keyOf(field) ?? []);
 });
 
 /** Lists the fields that the code assigns on its functions' parameters, which is how it receives our objects. */
@@ -172,21 +162,29 @@ const assignedKeys = memoizeWeakly((syntax: Syntax): ReadonlySet<string | undefi
   );
 });
 
-function warningFor({ label, owner, key }: MissingRead): string {
-  const fields = Object.keys(owner);
-  const container = CONTAINERS.find((name) => {
+function containerOf(owner: object, key: string): string | undefined {
+  return CONTAINERS.find((name) => {
     const value: unknown = Object.getOwnPropertyDescriptor(owner, name)?.value;
     return isRecord(value) && key in value;
   });
+}
+
+function intendedField(owner: object, key: string): string | undefined {
+  const fields = Object.keys(owner);
+  const container = containerOf(owner, key);
   const [guessed] =
     Object.entries(GUESSES).find(
       ([field, guesses]) =>
         fields.includes(field.replace(/\..*/, '')) && guesses.split(' ').includes(key),
     ) ?? [];
-  const meant = container === undefined ? guessed : `${container}.${key}`;
+  return container === undefined ? guessed : `${container}.${key}`;
+}
+
+function warningFor({ label, owner, key }: MissingRead): string {
+  const meant = intendedField(owner, key);
   const advice =
     meant === undefined
-      ? `The fields are ${joinWords(fields)}.`
+      ? `The fields are ${joinWords(Object.keys(owner))}.`
       : `Did you mean ${label}.${meant}?`;
   return `Your code reads ${label}.${key}, which doesn't exist. ${advice}`;
 }

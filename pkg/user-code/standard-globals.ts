@@ -34,10 +34,12 @@ export const STANDARD_GLOBALS_SOURCE = `(host, source) => {
   });
 
   const text = (part) => {
+    if (part instanceof Error) return String(part);
+    if (part instanceof Map || part instanceof Set) return source.inspect(part);
     try { return typeof part === 'string' ? part : JSON.stringify(part) ?? String(part); }
     catch { return source.inspect(part); }
   };
-  const log = (...parts) => source.log(parts.map(text).join(' '));
+  const log = (...parts) => source.log(typeof parts[0] === 'string' && /%[sdifjoO]/.test(parts[0]) ? source.format(...parts) : parts.map(text).join(' '));
   // All nodes share the console, so it can't keep counters or timers. Those methods log only their labels.
   const methods = { assert(holds, ...parts) { if (!holds) log('Assertion failed' + (parts.length > 0 ? ':' : ''), ...parts); } };
   for (const name of ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'dirxml', 'table', 'group', 'groupCollapsed', 'count', 'timeLog', 'timeEnd'])

@@ -1,5 +1,6 @@
 /** Finds exports that look like handlers or checks, but that neither Murmuration nor the user's own code reads. */
-import { isWritten } from '../../syntax/bindings.ts';
+import { isRecord } from '../../core/json.ts';
+import { isWritten, definitionOf } from '../../syntax/bindings.ts';
 import { Syntax, type Variable, keyOf } from '../../syntax/syntax.ts';
 import { Realm } from '../../user-code/realm.ts';
 import { isBuiltInPrototype } from '../../user-code/state-recorder.ts';
@@ -47,6 +48,14 @@ function findUnread(realm: Realm, syntax: Syntax, known: readonly string[]): rea
       if (!isSuspect || mayBeDispatched || isRead(syntax, name)) return [];
       return `Nothing reads "${name}", so it has no effect. Did you mean ${meant === undefined ? '"invariants" or "checks"' : `"${meant}"`}?`;
     }),
+    ...known.flatMap((group) =>
+      Object.entries(isRecord(main[group]) ? main[group] : {})
+        .filter(([name, value]) => isFunctionGroup(value) && !isRead(syntax, name))
+        .map(
+          ([name]) =>
+            `Nothing reads "${group}.${name}", because groups can't be nested. Move its functions into "${group}".`,
+        ),
+    ),
     ...beside
       .filter((name) => !isUsedElsewhere(syntax.variables.find((it) => it.name === name)))
       .map((name) => `Nothing reads the export "${name}". Move it into the default export.`),
@@ -89,9 +98,10 @@ function isUsedElsewhere(variable: Variable | undefined): boolean {
 /** Whether the code looks up its own helpers by name, as in `this[message.kind](node)`. */
 function hasDynamicDispatch(syntax: Syntax): boolean {
   return syntax.all('MemberExpression').some((it) => {
-    const isCalled =
-      syntax.parentOf(it)?.type === 'CallExpression' &&
-      syntax.variableOf(it.object)?.isTopLevel === true;
-    return keyOf(it) === undefined && (it.object.type === 'ThisExpression' || isCalled);
+    const table = definitionOf(syntax, it.object);
+    const isProtocol =
+      table.type === 'ObjectExpression' &&
+      table.properties.some((field) => keyOf(field) === 'message');
+    return keyOf(it) === undefined && (it.object.type === 'ThisExpression' || isProtocol);
   });
 }

@@ -137,7 +137,8 @@ describe('the model checker beside its reference', () => {
           const others = moments.filter((other) => other !== moment);
           const found = explore(experimentOf(settings, others, ONLY_MOMENTS), limits);
           // A state that only occurs in an interrupted handler is seen, but not counted as a violation.
-          if (found.violation === undefined) expectTold(found.notes?.join() ?? '', 'interrupted');
+          if (found.violation === undefined)
+            expectTold(found.warnings?.join() ?? '', 'interrupted');
           else expect(found.violation?.text, `seed ${seed}`).to.include(moment.slice(1));
         }
       }

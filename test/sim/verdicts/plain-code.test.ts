@@ -60,6 +60,20 @@ describe('an invariant', () => {
     });
   }
 
+  it('is retried with the finished state if it throws on a half-updated one', async () => {
+    const experiment = javascript(
+      `export default {
+      start(node) { node.broadcast(1); node.state.seen = []; }, message() {},
+      invariants: { empty: ({ nodes }) => nodes.every(({ state }) => state.seen.length === 0) },
+    };`,
+      { faults: { plan: [{ node: 'n1', afterSends: 1 }] } },
+    );
+    expect([(await run(experiment)).verdict, explore(experiment).verdict]).to.deep.equal([
+      'pass',
+      'pass',
+    ]);
+  });
+
   it("doesn't see a Byzantine node's input in the model checker", () => {
     const code = `export default { start() {}, invariants: { honest: ({ inputs }) => Object.keys(inputs).join() } };`;
     const { violation } = explore(javascript(code, { faults: { liars: { nodes: ['n2'] } } }));
@@ -74,6 +88,8 @@ describe('a guessed name', () => {
     ['start(node) { node.state.x = 1; }, invariants: { a: ({ nodes }) => !nodes[0].x }', 'state.x'],
     ['start() {}, invariants: { a: ({ time }) => !(time > 5) }', 'moment.at'],
     ['start() {}, always: { a: () => false }', 'always', 'invariants'],
+    ['start() {}, invariants: { safety: { a: () => false } }', 'invariants.safety'],
+    ['start(node) { node.leads = true; }, checks: { a: ({ nodes }) => !nodes[0].leads }', 'leads'],
     ['init() {}, message() {}', 'init', 'start'],
   ] as const) {
     it(`gets a warning from run, search, and explore in { ${parts} }`, async () => {
@@ -161,7 +177,7 @@ describe('a Python protocol', () => {
     const experiment = experimentWith({
       'lib.py': 'seen = []',
       'p.py':
-        'import lib\nfrom murmuration import Node, run\nclass P(Node):\n  heard = []\n  def start(self, saved):\n    assert self.heard + lib.seen == []\n    self.heard.append(1); lib.seen.append(1)\nrun(P)',
+        'import lib\nfrom murmuration import Node, run\nclass P(Node):\n  heard = []\n  def start(self, saved):\n    assert self.heard + lib.seen == []\n    self.heard.append(1); lib.seen.append(1)\ntry: run(P)\nfinally: lib.seen.append(2)',
     });
     for (const seed of [1, 2, 3])
       expect((await run(experiment, { seed })).verdict).to.equal('pass');

@@ -47,6 +47,24 @@ export function crashExcuseFor(
       };
 }
 
+/** Calls a user's function. If it throws on a half-updated state, calls it again with the finished states. */
+export function callDespiteCrashes<T>(
+  nodes: readonly NodeSnapshot[],
+  call: (nodes: readonly NodeSnapshot[]) => T,
+): T {
+  try {
+    return call(nodes);
+  } catch (error) {
+    const whole = nodes.map((node) =>
+      typeof node.state === 'string' || node.state.finished === undefined
+        ? node
+        : { ...node, state: { recorded: node.state.finished } },
+    );
+    if (whole.every((node, i) => node === nodes[i])) throw error;
+    return call(whole);
+  }
+}
+
 function subsetsOf<T>(items: readonly T[]): readonly (readonly T[])[] {
   if (items.length > SUBSETS_UP_TO) return [items, ...items.map((item) => [item])];
   return Array.from({ length: 2 ** items.length - 1 }, (_, i) =>

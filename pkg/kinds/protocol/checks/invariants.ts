@@ -11,7 +11,7 @@ import { findWithTimeLimit } from '../../../user-code/loop-guard.ts';
 import { Moments } from './arguments.ts';
 import type { ProtocolHistory } from './history.ts';
 import { type NodeChange, inTraceOrder } from './history.ts';
-import { type CrashExcuse, crashExcuseFor } from './interrupted.ts';
+import { type CrashExcuse, crashExcuseFor, callDespiteCrashes } from './interrupted.ts';
 import type { NodeSnapshot } from './node-record.ts';
 import { checkErrorOutcome, firstViolationIn, violationsIn } from './user-results.ts';
 
@@ -77,7 +77,7 @@ export class InvariantChecker {
       if (violation === undefined) return checkErrorOutcome(error, this.#module.realm);
     }
     if (violation !== undefined) return this.#failure(violation);
-    const confirmed = `The invariant held after every change (${this.#steps.length} checked).`;
+    if (excuse?.verdict === 'pass') this.#history.warnings.add(`${name}: ${excuse.text}`);
     return conclude({
       doubts: [
         brief &&
@@ -85,12 +85,14 @@ export class InvariantChecker {
         excuse?.verdict === 'unknown' && excuse.text,
         this.#history.unfinishedReason,
       ],
-      confirmed: excuse === undefined ? confirmed : `${confirmed} ${excuse.text}`,
+      confirmed: `The invariant held after every change (${this.#steps.length} checked).`,
     });
   }
 
   #call(invariant: UserFunction, nodes: readonly NodeSnapshot[], at: number): unknown {
-    return this.#module.call(invariant, (reader) => this.#moments.of(nodes, at, reader), 'frozen');
+    return callDespiteCrashes(nodes, (given) =>
+      this.#module.call(invariant, (reader) => this.#moments.of(given, at, reader), 'frozen'),
+    );
   }
 
   /** Lists the changes, along with the times between them for as long as the invariant reads `at`. */
