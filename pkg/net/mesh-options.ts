@@ -29,7 +29,7 @@ export interface MeshEvents {
    * Another process has replaced the peer (see `successors`), or the peer removed this process and is starting a new
    * link. Messages queued for the old link are dropped. This event precedes `peerUp` for the new link.
    */
-  readonly peerReplaced?: (id: NodeId) => void;
+  readonly peerReplaced?: (id: NodeId, isSameProcess: boolean) => void;
   /**
    * We dialed the peer, but a different process from the same run responded. The mesh has removed the peer, which never
    * received any messages from us. If this handler isn't set, the mesh fails the peer's link instead.

@@ -83,10 +83,10 @@ export class Mesh {
         },
       },
     );
-    this.#sessions = new Sessions(this.#table, options, (peer) => {
+    this.#sessions = new Sessions(this.#table, options, (peer, isSameProcess) => {
       this.#log('info', 'peer-replaced', { peer });
       this.#events.peerReplacing?.(peer);
-      this.#table.defer(() => this.#events.peerReplaced?.(peer));
+      this.#table.defer(() => this.#events.peerReplaced?.(peer, isSameProcess));
     });
     this.#listener = new Listener(server, {
       self,

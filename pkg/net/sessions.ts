@@ -15,11 +15,16 @@ import { Link } from './link.ts';
 import type { MeshOptions } from './mesh-options.ts';
 import type { LinkTable } from './link-table.ts';
 
+/** All of a process's session tokens start alike, so a peer can tell a link that was reset from a restart. */
+function processPartOf(session: string): string {
+  return session.slice(0, session.length / 2);
+}
+
 export class Sessions {
   successors: MeshOptions['successors'];
   readonly #table: LinkTable;
   readonly #limitsOf: MeshOptions['limitsOf'];
-  readonly #onReplaced: (id: NodeId) => void;
+  readonly #onReplaced: (id: NodeId, isSameProcess: boolean) => void;
   readonly #defaultSession = randomToken();
   /** Our new session token for each removed and re-added peer. It overrides `#defaultSession` to reset the link. */
   readonly #renewedSessions = new Map<NodeId, string>();
@@ -30,7 +35,7 @@ export class Sessions {
   constructor(
     table: LinkTable,
     { successors, limitsOf }: Pick<MeshOptions, 'successors' | 'limitsOf'>,
-    onReplaced: (id: NodeId) => void,
+    onReplaced: (id: NodeId, isSameProcess: boolean) => void,
   ) {
     this.#table = table;
     this.successors = successors;
@@ -49,7 +54,11 @@ export class Sessions {
   /** Allows a removed peer to reconnect. The peer will see this process as a new one. */
   readmit(id: NodeId): void {
     this.#awaitingSuccessor.delete(id);
-    if (this.#table.removed.delete(id)) this.#renewedSessions.set(id, randomToken());
+    if (this.#table.removed.delete(id))
+      this.#renewedSessions.set(
+        id,
+        processPartOf(this.#defaultSession) + processPartOf(randomToken()),
+      );
   }
 
   /**
@@ -103,7 +112,7 @@ export class Sessions {
       link.close();
       this.#table.links.delete(id);
       this.#table.progressed();
-      this.#onReplaced(id);
+      this.#onReplaced(id, processPartOf(session) === processPartOf(link.session ?? ''));
       return this.ensureLink(id);
     }
     if (link.error !== undefined) throw new LabError(link.error.code, link.error.message);

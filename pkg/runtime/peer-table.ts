@@ -110,7 +110,7 @@ export class PeerTable {
         this.#queueCalls(id);
         this.#options.notify(PEER_REPLACING, { peer: id });
       },
-      peerReplaced: (id) => this.#peerReplaced(id),
+      peerReplaced: (id, isSameProcess) => this.#peerReplaced(id, isSameProcess),
       dialFailed: (id, error) => {
         // This event is deferred, so the peer may have connected to us since the attempt.
         const isGone = !this.mesh.isConnected(id) && this.#outages.isGoneAfter(id, error);
@@ -129,11 +129,14 @@ export class PeerTable {
   }
 
   /** Fails the calls to a peer's old process, but keeps the calls that are queued for its replacement. */
-  #peerReplaced(id: NodeId): void {
+  #peerReplaced(id: NodeId, isSameProcess: boolean): void {
     this.#dialled.delete(id);
     const queued = this.transport.queuedFor(id);
     const spared = queued.flatMap((call) => (call.kind === 'call' ? [call.id] : []));
-    this.#options.notify(PEER_LOST, { peer: id, why: 'the node was restarted', spared });
+    const why = isSameProcess
+      ? 'the node reset its link, either because a message exceeded its limits.frameBytesMax or because it had lost contact with this node'
+      : 'the node was restarted';
+    this.#options.notify(PEER_LOST, { peer: id, why, spared });
   }
 
   /**

@@ -4,8 +4,9 @@
  */
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
+import { portableMembers, prototypesOf } from './class-members.ts';
 import type { Serializer } from './serializer.ts';
-import type { UnknownRecord } from '../core/json.ts';
+import { type UnknownRecord, isRecord } from '../core/json.ts';
 
 type FunctionsByName = Readonly<Record<string, Callable>>;
 
@@ -35,10 +36,13 @@ export class ArgumentBundler {
    *   service has function properties of its own, methods that can't be sent are skipped without an error.
    */
   #withMethods(service: unknown): unknown {
-    if (Object.prototype.toString.call(service) !== '[object Object]') return service;
-    const found = Object.entries(inheritedMethods(Object(service)));
-    if (found.length === 0) return service;
-    const own: UnknownRecord = { ...Object(service) };
+    if (!isRecord(service) || Object.prototype.toString.call(service) !== '[object Object]')
+      return service;
+    const { compile } = this.#serializer;
+    const found = Object.entries(inheritedMethods(service));
+    const members = compile === undefined ? {} : portableMembers(service, compile);
+    if (found.length + Object.keys(members).length === 0) return service;
+    const own = { ...service };
     const maySkip = Object.values(own).some((value) => isCallable(value));
     const methods = found.filter(([name, method]) => {
       const error = this.#shippingError(method);
@@ -51,7 +55,7 @@ export class ArgumentBundler {
         { cause: error },
       );
     });
-    return { ...Object.fromEntries(methods), ...own };
+    return { ...Object.fromEntries(methods), ...own, ...members };
   }
 
   /** @param config A group name or configuration object. Templates that can't be serialized are skipped. */
@@ -79,12 +83,10 @@ export class ArgumentBundler {
 /** Returns the methods that an object inherits from its class and base classes. */
 function inheritedMethods(service: object): FunctionsByName {
   const methods: Record<string, Callable> = {};
-  let prototype: unknown = Object.getPrototypeOf(service);
-  while (typeof prototype === 'object' && prototype !== null && prototype !== Object.prototype) {
+  for (const prototype of prototypesOf(service)) {
     for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
       if (isCallable(value) && !(name in Object.prototype)) methods[name] ??= value;
     }
-    prototype = Object.getPrototypeOf(prototype);
   }
   return methods;
 }

@@ -1,6 +1,7 @@
 /** Maps names to the services on this node. */
 import { LabError } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
+import { restoreMembers } from './class-members.ts';
 import type { CallTarget } from './message.ts';
 import { quotedService } from '../core/stored-phrases.ts';
 
@@ -54,6 +55,7 @@ export class Routes {
    */
   put(name: string, service: Service): void {
     this.#demandNotReserved(name);
+    restoreMembers(service);
     this.#added.set(name, service);
   }
 

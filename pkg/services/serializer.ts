@@ -1,5 +1,6 @@
 /** Serializes and deserializes arguments and responses, including functions. */
 import { LabError, errorCode, errorText, invariant } from '../core/errors.ts';
+import type { Callable } from '../wire/values/callable.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { packCopy } from '../wire/values/pack.ts';
 import { unpack } from '../wire/values/unpack.ts';
@@ -20,6 +21,11 @@ export class Serializer {
 
   constructor(values: ValueOptions) {
     this.#values = values;
+  }
+
+  /** Compiles a function, unless this node doesn't allow code to be sent. */
+  get compile(): ((source: string) => Callable) | undefined {
+    return this.#values.functions?.compile;
   }
 
   /**

@@ -12,7 +12,7 @@ export interface UserCall {
 
 /**
  * Calls a user-defined function with its arguments and a callback. Instead of using the callback, the function can
- * respond by returning a promise or a value. If it has no parameters, it can also return nothing.
+ * respond by returning a promise or a value. If it takes no callback, it can also return nothing.
  */
 export function callUserFunction(
   fn: Callable,
@@ -21,7 +21,7 @@ export function callUserFunction(
 ): void {
   const answer = replyOnce((error, ...values) => reply(asResponseError(error), ...values));
   try {
-    const position = callbackPosition(fn, args.length);
+    const position = callbackPosition(fn, args.length, self);
     const all = [...args];
     if (position !== undefined) all[position] = answer;
     const result: unknown = Reflect.apply(fn, self, all);

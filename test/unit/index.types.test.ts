@@ -8,7 +8,7 @@ import {
   type Group,
   type NodeInfo,
 } from '../../pkg/index.ts';
-import type { Change, GroupAnswer, GroupErrors } from '../../pkg/services/api.ts';
+import type { Change, GroupAnswer, GroupErrors, ServiceError } from '../../pkg/services/api.ts';
 
 /** Whether two types are the very same; `any` is the same as nothing but itself. */
 type Same<A, B> =
@@ -50,7 +50,7 @@ function typed(config: DistributionConfig): void {
     same<typeof bySid, Readonly<Record<string, number>>>(true);
   });
   local.status.get('port', (error, port) => {
-    same<typeof error, Error | null>(true);
+    same<typeof error, ServiceError | null>(true);
     same<typeof port, number>(true);
   });
 

@@ -1,5 +1,5 @@
 /** Collects responses from several nodes until a deadline. */
-import { LabError } from '../../core/errors.ts';
+import { LabError, errorCode } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Reply } from '../method.ts';
 
@@ -19,6 +19,7 @@ export class ResponseCollector {
   readonly #awaited: Set<NodeId>;
   readonly #errors: Record<string, Error> = {};
   readonly #values: Record<string, unknown> = {};
+  readonly #rejected = new Set<string>();
   #settled = false;
 
   /** Calls `reply` immediately if there are no nodes to wait for. */
@@ -38,8 +39,9 @@ export class ResponseCollector {
     return this.#settled ? Infinity : this.#options.deadline;
   }
 
-  /** Adds a node to wait for. */
+  /** Adds a node to wait for, unless it has already responded. */
   expect(id: NodeId, sid: string): void {
+    if (Object.hasOwn(this.#values, sid) || this.#rejected.has(sid)) return;
     this.#sids.set(id, sid);
     this.#awaited.add(id);
   }
@@ -68,6 +70,10 @@ export class ResponseCollector {
   reject(id: NodeId, error: Error): void {
     const sid = this.#sids.get(id);
     if (sid === undefined || this.#settled) return;
+    // A restarted node skips a message that its earlier process may have run.
+    if (Object.hasOwn(this.#values, sid) && errorCode(error) === 'ERR_NOT_RUNNING') return;
+    Reflect.deleteProperty(this.#values, sid);
+    this.#rejected.add(sid);
     this.#errors[sid] = error;
     this.#sids.delete(id);
     this.#awaited.delete(id);

@@ -28,12 +28,18 @@ export function encodeRumor({ target, args, teller }: RumorCall, serializer: Ser
   );
 }
 
-/** @throws {LabError} if the payload is malformed. */
-export function decodeRumor(text: unknown, serializer: Serializer): RumorCall {
+/**
+ * The call is read separately, so that the teller can be told if this node can't read it.
+ * @throws {LabError} if the payload is malformed.
+ */
+export function decodeRumor(
+  text: unknown,
+  serializer: Serializer,
+): Pick<RumorCall, 'teller'> & { readonly readCall: () => RumorCall } {
   if (typeof text !== 'string') throw new LabError('ERR_BAD_SHAPE', 'A rumor must be a string.');
   const { args, remote, teller } = parseJsonObject(text, 'rumor');
   return {
-    ...asCallRequest(serializer.unpackArguments(args), remote),
+    readCall: () => asCallRequest(serializer.unpackArguments(args), remote),
     teller: teller === undefined ? undefined : asNodeInfo(teller, 'rumor.teller'),
   };
 }

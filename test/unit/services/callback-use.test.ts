@@ -1,6 +1,7 @@
 import { runInThisContext } from 'node:vm';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import type { Reply } from '../../../pkg/services/method.ts';
 import { callUserFunction } from '../../../pkg/services/user-functions.ts';
 
 /** Each method responds with 42 to the arguments `[21]`. */
@@ -31,17 +32,54 @@ const METHODS = [
   '(...all) => ((x, done) => setImmediate(done, null, 2 * x))(...all)',
   '(function (x) { return setImmediate(arguments[1], null, 2 * x); })',
   '((factor, x) => factor * x).bind(null, 2)',
+  'async (x, force) => (force ? 0 : 2 * x)',
+  '(x, factor) => x * (factor ?? 2)',
+  '(x, factor) => { factor ??= 2; return x * factor; }',
+  '(x, options) => { const { factor = 2 } = options ?? {}; return x * factor; }',
+  'async (x, limit = null) => Math.min(2 * x, limit ?? 99)',
+  'async (x, end) => [2 * x].slice(0, end)[0]',
+  'async (x, urgent = false) => { const all = []; all.push({ urgent }); return all[0].urgent || 2 * x; }',
+  'async (x, parent = null) => { const all = []; all.push({ parent }); return all[0].parent ?? 2 * x; }',
+  '({ add(...items) { this.items.push(...items); return 42 * this.items.length; } }).add',
+  '({ add(...all) { this.queue.push(...all); } }).add',
+  '({ add(...all) { this.items.push(all); setImmediate(() => this.queue.push(...this.items[0])); } }).add',
+  '({ add(x, then) { this.queue.push(x, then); } }).add',
+  '({ add(x, then) { this.waiting = { then }; setImmediate(() => this.waiting.then(null, 2 * x)); } }).add',
+  '(x, then) => { const finish = then || console.log; finish(null, 2 * x); }',
+  '(x, options, then) => { if (!then) then = options; then(null, 2 * x); }',
+  'async (x, then) => ((y, done) => done(null, 2 * y))(x, then)',
 ];
 
+function responseOf(source: string, fields = {}): Promise<unknown> {
+  const service = {
+    items: [],
+    queue: { push: (x: number, done: Reply) => done(null, 2 * x) },
+    ...fields,
+  };
+  return new Promise((resolve) => {
+    callUserFunction(runInThisContext(source), service, {
+      args: [21],
+      reply: (...parts) => resolve(parts),
+    });
+    setImmediate(() => setImmediate(resolve, 'no response'));
+  });
+}
+
 describe("a user's method", () => {
+  it('responds with undefined if it has no parameter for a callback', async () => {
+    expect(await responseOf('(x) => {}')).to.deep.equal([null, undefined]);
+  });
+
+  it("gets only the caller's arguments if its service sets callbacks to false", async () => {
+    expect(await responseOf('(x, y) => Array.of(x, y)', { callbacks: false })).to.deep.equal([
+      null,
+      [21, undefined],
+    ]);
+  });
+
   for (const source of METHODS) {
     it(`responds with its result: ${source}`, async () => {
-      const response = await new Promise((resolve) => {
-        const reply = (...parts: unknown[]) => resolve(parts);
-        callUserFunction(runInThisContext(source), undefined, { args: [21], reply });
-        setImmediate(() => setImmediate(resolve, 'no response'));
-      });
-      expect(response).to.deep.equal([null, 42]);
+      expect(await responseOf(source)).to.deep.equal([null, 42]);
     });
   }
 });

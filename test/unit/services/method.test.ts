@@ -92,7 +92,7 @@ const TABLE: readonly [string, unknown, unknown][] = [
   ['a parameter, and nothing returned', (_x: unknown) => undefined, undefined],
   ['a callback that is kept', (done: unknown) => [].concat(done as never).length, undefined],
   ['a callback by default', (done = () => undefined) => typeof done, undefined],
-  ['a callback in a template', new Function('return x => `//${x}`')(), undefined],
+  ['a callback in a template', new Function('return x => `//${false && x()}`')(), undefined],
   ['a callback among the rest', (...all: unknown[]) => typeof all.at(-1), undefined],
   ['a rest that is only counted', (...all: unknown[]) => all.length, 0],
   [
