@@ -4,7 +4,14 @@ import type { TraceRecord } from '../trace/record.ts';
 
 export type RunEvent =
   | { readonly kind: 'listening'; readonly ip: string; readonly port: number; readonly of: number }
-  | { readonly kind: 'joined'; readonly id: NodeId; readonly count: number; readonly of: number }
+  /** If the nodes are started by hand, `absent` names those that haven't joined yet. */
+  | {
+      readonly kind: 'joined';
+      readonly absent?: string;
+      readonly id: NodeId;
+      readonly count: number;
+      readonly of: number;
+    }
   | { readonly kind: 'connected'; readonly id: NodeId; readonly count: number; readonly of: number }
   | { readonly kind: 'running' }
   /** One event per trace record, in arrival order. Each record is timestamped by its writer's clock. */

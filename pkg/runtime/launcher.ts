@@ -2,8 +2,14 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
 import { errorCode, errorText, LabError, suggestedFixFor } from '../core/errors.ts';
-import { environmentFullError, invitationVariables, type Invitation } from './invitation.ts';
+import {
+  environmentFullError,
+  invitationVariables,
+  type Invitation,
+  SPARE_VARIABLE,
+} from './invitation.ts';
 import { streamLog } from './log.ts';
+import { SpareProcesses } from './spare-processes.ts';
 import { Watchdog } from './watchdog.ts';
 import { isRecord, tryParseJson, type UnknownRecord } from '../core/json.ts';
 
@@ -76,9 +82,16 @@ export class LocalLauncher implements Launcher {
   #onAllEnded: () => void = () => undefined;
   #ending = false;
 
-  /** @param stdout The file descriptor to use as stdout for children that have no log file. */
-  constructor(stdout = 1) {
+  readonly #spares = new SpareProcesses();
+  readonly #spareLogFile: (() => string) | undefined;
+
+  /**
+   * @param stdout The file descriptor to use as stdout for children that have no log file.
+   * @param spareLogFile Names a temporary log for a spare process, if a node's processes don't all share one log.
+   */
+  constructor(stdout = 1, spareLogFile?: () => string) {
     this.#stdout = stdout;
+    this.#spareLogFile = spareLogFile;
   }
 
   start(
@@ -89,7 +102,7 @@ export class LocalLauncher implements Launcher {
     let child: ChildProcess;
     try {
       if (this.#ending) throw new LabError('ERR_SPAWN', 'The parent node is shutting down');
-      child = spawnNode(invitation, logFile, this.#stdout);
+      child = this.#takeSpare(invitation, logFile) ?? spawnNode(invitation, logFile, this.#stdout);
     } catch (error) {
       // We're out of file descriptors, the log folder is gone, or we're shutting down. Report it through `ended`.
       setImmediate(() => ended({ code: null, signal: null, lastWords: errorTextWithFix(error) }));
@@ -120,8 +133,17 @@ export class LocalLauncher implements Launcher {
     return { pid: child.pid, signal: (name) => this.#alive.has(child) && signalChild(child, name) };
   }
 
+  #takeSpare(invitation: Invitation, logFile: string | undefined): ChildProcess | undefined {
+    if (logFile === undefined) return undefined;
+    return this.#spares.take(invitation, logFile, () => {
+      const own = this.#spareLogFile?.() ?? logFile;
+      return { child: spawnNode(invitation, own, this.#stdout, true), logFile: own };
+    });
+  }
+
   async reap(graceMs: number): Promise<void> {
     this.#ending = true;
+    await this.#spares.dismiss();
     if (this.#alive.size === 0) return;
     const timer = setTimeout(this.#killAll, graceMs);
     await new Promise<void>((resolve) => {
@@ -140,15 +162,17 @@ function spawnNode(
   invitation: Invitation,
   logFile: string | undefined,
   stdout: number,
+  isSpare = false,
 ): ChildProcess {
   const log = logFile === undefined ? undefined : openSync(logFile, 'a');
   try {
     return spawn(process.execPath, [invitation.program], {
-      stdio: log === undefined ? ['ignore', stdout, 'pipe'] : ['ignore', log, log],
+      stdio:
+        log === undefined ? ['ignore', stdout, 'pipe'] : [isSpare ? 'pipe' : 'ignore', log, log],
       env: {
         ...process.env,
         ...UNSET_VARIABLES,
-        ...invitationVariables(invitation),
+        ...(isSpare ? { [SPARE_VARIABLE]: '1' } : invitationVariables(invitation)),
       },
     });
   } catch (error) {

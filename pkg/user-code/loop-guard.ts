@@ -29,7 +29,7 @@ const CALL = new Script('call()');
 
 /**
  * Runs a task with a time limit. Each call costs about 50 microseconds, so the simulator wraps many steps in one call.
- * Only real-time nodes wrap each step individually.
+ * Real-time nodes use `step-limit.ts` instead.
  * @throws {TimeLimitError} on timeout. The task stops immediately, without running its `finally` blocks.
  */
 export function runOnce<T>(task: () => T, timeout: number): T {

@@ -1,5 +1,6 @@
 /** Shows a run's progress. It's redrawn in place on a terminal, and printed line by line to files and pipes. */
 import { createLogUpdate } from 'log-update';
+import { phaseLines } from '../../experiment/view/run-progress.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { RunEvent } from '../../experiment/run-event.ts';
 import { canRedraw, fitText, knownWidth } from './terminal.ts';
@@ -62,11 +63,15 @@ function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressVie
 function redrawnView({ config, seed, out }: ProgressViewOptions): ProgressView {
   const picture = kindOf(config).view.picture(config, seed);
   const update = createLogUpdate(out);
-  const draw = (): void => update(picture.draw(out.columns));
+  let waiting: readonly string[] = [];
+  const draw = (): void => update([picture.draw(out.columns), ...waiting].join('\n'));
   const timer = setInterval(draw, REDRAW_MS);
   let ended = false;
   return {
-    observe: (event) => picture.observe(event),
+    observe: (event) => {
+      if (event.kind === 'joined') waiting = event.count < event.of ? phaseLines(event) : [];
+      picture.observe(event);
+    },
     end: () => {
       if (ended) return;
       ended = true;

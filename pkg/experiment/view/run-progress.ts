@@ -48,7 +48,10 @@ export function phaseLines(event: Exclude<RunEvent, { readonly kind: 'record' }>
     case 'listening':
       return [`Master listening on ${addressText(event)}, waiting for ${count(event.of, 'node')}`];
     case 'joined':
-      if (event.count !== event.of) return [];
+      if (event.count !== event.of)
+        return event.absent === undefined
+          ? []
+          : [`${event.id} joined, waiting for ${event.absent}`];
       return [event.of === 1 ? '1 node joined' : `All ${event.of} nodes joined`];
     case 'connected':
       return [];

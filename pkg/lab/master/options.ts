@@ -53,10 +53,12 @@ export interface MasterOptions {
 /** Returns the paths to a node's log and, if the node can be restarted, its stable storage. */
 export function filesOf({ start, schedule, control }: MasterOptions, id: NodeId): ChildFiles {
   if (start.by === 'hand' || start.logFolder === undefined) return { log: devNull };
-  const durable =
-    control !== undefined ||
-    schedule.some(({ action, nodes }) => action.kind === 'restart' && nodes.includes(id));
+  const restarts = schedule.filter(
+    ({ action, nodes }) => action.kind === 'restart' && nodes.includes(id),
+  ).length;
+  const durable = control !== undefined || restarts > 0;
   return {
+    restarts,
     log: join(start.logFolder, `${id}.log`),
     memory: durable ? join(start.logFolder, `${id}.memory.jsonl`) : undefined,
   };

@@ -58,8 +58,7 @@ export class WaitSet {
     ms: number,
     awaited: () => string | Promise<string>,
   ): Promise<void> {
-    const aborted = (): boolean => this.#abortCause !== undefined;
-    const done = await this.within(ms, () => aborted() || reached());
+    const done = await this.within(ms, () => this.isAborted || reached());
     this.throwIfAborted();
     if (!done) throw new RunTimedOut(ms, await awaited());
   }
@@ -68,6 +67,10 @@ export class WaitSet {
   abort(cause: string): void {
     this.#abortCause ??= cause;
     this.recheck();
+  }
+
+  get isAborted(): boolean {
+    return this.#abortCause !== undefined;
   }
 
   /** @throws {RunEnded} if the run was aborted. */

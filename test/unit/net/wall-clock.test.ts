@@ -12,11 +12,14 @@ const never = (): void => expect.fail('it was cancelled');
 
 describe('WallClock', () => {
   const { setTimeout: realSet, clearTimeout: realClear } = globalThis;
+  let waited = 0;
   /** Running timers, oldest first. */
   let timers: { ms: number; callback: () => void }[] = [];
 
   beforeEach(() => {
     timers = [];
+    waited = 0;
+    performance.now = () => waited;
     const set = (callback: () => void, ms: number): object => {
       const timer = { ms, callback };
       timers.push(timer);
@@ -28,6 +31,7 @@ describe('WallClock', () => {
     Object.assign(globalThis, { setTimeout: set, clearTimeout: clear });
   });
   afterEach(() => {
+    Reflect.deleteProperty(performance, 'now');
     Object.assign(globalThis, { setTimeout: realSet, clearTimeout: realClear });
   });
 
@@ -36,7 +40,6 @@ describe('WallClock', () => {
     new WallClock().after(millis(60 * DAY_MS), () => {
       called += 1;
     });
-    let waited = 0;
     for (let timer = timers.shift(); timer !== undefined; timer = timers.shift()) {
       expect(called).to.equal(0);
       expect(timer.ms).to.be.at.most(LONGEST_MS);
@@ -44,6 +47,13 @@ describe('WallClock', () => {
       timer.callback();
     }
     expect({ called, waited }).to.deep.equal({ called: 1, waited: 60 * DAY_MS });
+  });
+
+  it('waits again if Node wakes it early', () => {
+    new WallClock().after(millis(10.5), never);
+    waited = 10;
+    timers.shift()?.callback();
+    expect(timers.map(({ ms }) => ms)).to.deep.equal([0.5]);
   });
 
   it('cancels such a wait at any time', () => {

@@ -8,7 +8,7 @@
 import { names } from '../../../core/wording.ts';
 import type { NodeSnapshot } from './node-record.ts';
 
-export interface CrashExcuse {
+export interface ViolationExcuse {
   readonly verdict: 'pass' | 'unknown';
   readonly text: string;
 }
@@ -23,7 +23,7 @@ const SUBSETS_UP_TO = 8;
 export function crashExcuseFor(
   nodes: readonly NodeSnapshot[],
   holdsFor: (nodes: readonly NodeSnapshot[]) => boolean,
-): CrashExcuse | undefined {
+): ViolationExcuse | undefined {
   const others = nodes.flatMap((node) => {
     const { finished, before } = typeof node.state === 'string' ? {} : node.state;
     const recorded = finished ?? before;

@@ -1,5 +1,6 @@
 /** Evaluates a user's invariants whenever something that they read may have changed: a node, or the time. */
 import { type Outcome, conclude, inconclusive, toSentence } from '../../../checkers/check.ts';
+import { USUAL_LAG_MS, lagMsOf, lagText } from '../../../checkers/timing.ts';
 import { MASTER } from '../../../core/ids.ts';
 import { itemAt } from '../../../core/item-at.ts';
 import { duration } from '../../../core/rounding.ts';
@@ -11,7 +12,7 @@ import { findWithTimeLimit } from '../../../user-code/loop-guard.ts';
 import { Moments } from './arguments.ts';
 import type { ProtocolHistory } from './history.ts';
 import { type NodeChange, inTraceOrder } from './history.ts';
-import { type CrashExcuse, crashExcuseFor, callDespiteCrashes } from './interrupted.ts';
+import { type ViolationExcuse, crashExcuseFor, callDespiteCrashes } from './interrupted.ts';
 import type { NodeSnapshot } from './node-record.ts';
 import { checkErrorOutcome, firstViolationIn, violationsIn } from './user-results.ts';
 
@@ -34,6 +35,9 @@ const TIME_SAMPLES = 500;
 /** The precision of a trace's timestamps. */
 const TICK_MS = 0.001;
 
+/** How late a real timer can be without counting as lag. */
+const TIMER_SLACK_MS = 5;
+
 export class InvariantChecker {
   readonly #history: ProtocolHistory;
   readonly #module: CheckModule;
@@ -52,19 +56,18 @@ export class InvariantChecker {
     if (this.#steps.length === 0) return inconclusive('No node had a state to check.');
     let violation: Violation | undefined;
     let brief: Violation | undefined;
-    let excuse: CrashExcuse | undefined;
+    let excuse: ViolationExcuse | undefined;
     const judge = (step: Step): Violation | undefined => {
       this.#hasReadTime = false;
       const found = this.#call(invariant, step.nodes, step.at);
       const [text] = violationsIn(found, name);
+      const holds = (nodes: readonly NodeSnapshot[], at = step.at): boolean =>
+        violationsIn(this.#call(invariant, nodes, at), name).length === 0;
       const excused =
         text === undefined
           ? undefined
-          : crashExcuseFor(
-              step.nodes,
-              (nodes) => violationsIn(this.#call(invariant, nodes, step.at), name).length === 0,
-            );
-      excuse ??= excused;
+          : (crashExcuseFor(step.nodes, holds) ?? this.#lagExcuse(step, holds));
+      if (excuse?.verdict !== 'unknown' && excused?.text) excuse = excused;
       const isViolated = text !== undefined && excused === undefined;
       if (isViolated) violation ??= { ...step, text, found };
       if (violation === undefined || !this.#isBrief(violation, step)) return violation;
@@ -93,6 +96,25 @@ export class InvariantChecker {
     return callDespiteCrashes(nodes, (given) =>
       this.#module.call(invariant, (reader) => this.#moments.of(given, at, reader), 'frozen'),
     );
+  }
+
+  /** Excuses a missed deadline that the nodes would have met if they had run on time. */
+  #lagExcuse(
+    { at, nodes, change }: Step,
+    holds: (nodes: readonly NodeSnapshot[], at: number) => boolean,
+  ): ViolationExcuse | undefined {
+    if (!this.#hasReadTime || this.#history.isSimulated) return undefined;
+    const lagMs = lagMsOf(this.#history);
+    const holdsEarlier = (ms: number): boolean =>
+      holds(nodes, Math.max(0, at - ms)) && !holds(nodes, at);
+    // A timer is never exactly on time, so the state always outlasts its deadline a little.
+    if (change === undefined && holdsEarlier(Math.min(lagMs + TIMER_SLACK_MS, USUAL_LAG_MS)))
+      return { verdict: 'pass', text: '' };
+    if (!holdsEarlier(lagMs === Infinity ? 0 : lagMs)) return undefined;
+    return {
+      verdict: 'unknown',
+      text: `The invariant didn't hold at ${duration(at)}, but it depends on the time, and ${lagText(lagMs)}.`,
+    };
   }
 
   /** Lists the changes, along with the times between them for as long as the invariant reads `at`. */

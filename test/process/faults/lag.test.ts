@@ -1,0 +1,110 @@
+/** TCP runs whose nodes fall behind. `busy.cjs` injects the lag, so these tests don't depend on the machine's load. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Bench } from '../../support/processes/lab-process.ts';
+import { expect } from 'chai';
+import { after, describe, it } from 'mocha';
+import { TOP } from '../../support/repository.ts';
+
+const fixture = (name: string) => join(TOP, 'test/fixtures/lag', name);
+
+describe('a TCP run on a slow machine', () => {
+  const bench = new Bench();
+  after(() => bench.clear());
+
+  async function runWith(delays: Record<string, string>, file: string, ...settings: string[]) {
+    const env = { NODE_OPTIONS: `--require ${JSON.stringify(fixture('busy.cjs'))}`, ...delays };
+    const args = [file, '--json', ...settings.flatMap((each) => ['--set', each])];
+    const { verdict, checks } = await bench.lab('run', args, { env }).result();
+    return { verdict, details: checks.map(({ detail }) => detail).join('\n') };
+  }
+
+  function experimentWith(name: string, source: string) {
+    writeFileSync(bench.path(`${name}.mjs`), source);
+    return bench.experiment(`${name}.yaml`, {
+      experiment: 'protocol',
+      protocol: { file: `./${name}.mjs`, forMs: 500 },
+      nodes: { count: 2 },
+    });
+  }
+
+  for (const [bug, expected] of [
+    [false, 'pass'],
+    [true, 'fail'],
+  ]) {
+    it(`waits for late work, so the bank gets a ${expected} as it does in the simulator`, async () => {
+      const { verdict, details } = await runWith(
+        { LAG_MS: '50' },
+        fixture('bank.yaml'),
+        `protocol.settings.bug=${bug}`,
+      );
+      expect(verdict, details).to.equal(expected);
+    });
+
+    it(`reports the lag instead of a ${expected} if the nodes can't catch up`, async () => {
+      const { verdict, details } = await runWith(
+        { LAG_MS: '250' },
+        fixture('bank.yaml'),
+        `protocol.settings.bug=${bug}`,
+        'master.runMs=1500',
+      );
+      expect(verdict, details).to.equal('unknown');
+      expect(details).to.match(/ran up to [\d.]+ m?s late/);
+    });
+  }
+
+  it("still fails a broken invariant if the nodes can't catch up", async () => {
+    const file = experimentWith(
+      'broken',
+      `export default {
+      state: () => ({ ticks: 0 }),
+      start(node) { node.state.ticks++; node.after(5, 'tick'); },
+      timer(node) { node.state.ticks++; node.after(5, 'tick'); },
+      invariants: { idle: ({ nodes }) => nodes.every(({ state }) => state.ticks === 0) },
+    };`,
+    );
+    const { verdict, details } = await runWith({ LAG_MS: '100' }, file, 'master.runMs=1500');
+    expect(verdict, details).to.equal('fail');
+    expect(details).to.include("didn't finish");
+  });
+
+  it('passes a protocol that never goes quiet', async () => {
+    const { verdict, details } = await runWith(
+      { LAG_MS: '20' },
+      fixture('rally.yaml'),
+      'protocol.forMs=300',
+      'master.runMs=1500',
+    );
+    expect(verdict, details).to.equal('pass');
+  });
+
+  it('waits for a restart that was due at the very end', async () => {
+    const { verdict, details } = await runWith({ LAG_MS: '50' }, fixture('forget.yaml'));
+    expect(verdict, details).to.equal('fail');
+    expect(details).to.include('n2 forgot');
+  });
+
+  it("doesn't mistake a slow boot for a crash", async () => {
+    const { verdict, details } = await runWith({ BOOT_MS: '2200' }, fixture('quick-restart.yaml'));
+    expect(verdict, details).to.equal('pass');
+  });
+
+  it('never fires a timer early', async () => {
+    const { verdict, details } = await runWith({}, fixture('lease.yaml'));
+    expect(verdict, details).to.equal('pass');
+  });
+
+  it('reports the line of an endless loop, even if the loop catches errors', async () => {
+    const file = experimentWith(
+      'endless',
+      `export default {
+      start(node) {
+        while (node.self === 'n1') try { for (;;); } catch {}
+      },
+    };`,
+    );
+    const { verdict, details } = await runWith({}, file);
+    expect(verdict, details).to.equal('fail');
+    expect(details).to.include('endless.mjs:3');
+  });
+});
