@@ -32,13 +32,16 @@ describe('a TCP run on a slow machine', () => {
     [false, 'pass'],
     [true, 'fail'],
   ]) {
-    it(`waits for late work, so the bank gets a ${expected} as it does in the simulator`, async () => {
+    it(`waits for late work, so the bank ${bug === true ? 'finds its bug' : 'passes'} as it does in the simulator`, async () => {
       const { verdict, details } = await runWith(
         { LAG_MS: '50' },
         fixture('bank.yaml'),
         `protocol.settings.bug=${bug}`,
       );
-      expect(verdict, details).to.equal(expected);
+      expect([verdict === 'pass', details.includes('off by 4')], details).to.deep.equal([
+        expected === 'pass',
+        bug,
+      ]);
     });
 
     it(`reports the lag instead of a ${expected} if the nodes can't catch up`, async () => {
@@ -67,6 +70,25 @@ describe('a TCP run on a slow machine', () => {
     expect(verdict, details).to.equal('fail');
     expect(details).to.include("didn't finish");
   });
+
+  for (const [what, isDone] of [
+    ['a timer', "name === 'phase' && ++node.state.phases > 2"],
+    ['the clock', 'node.now > 700'],
+  ]) {
+    it(`doesn't let the wait for late work satisfy ${what} that's due after the end`, async () => {
+      const file = experimentWith(
+        'overrun',
+        `export default {
+        state: () => ({ phases: 0, done: false }),
+        start(node) { node.after(10, 'tick'); node.after(200, 'phase'); },
+        timer(node, name) { node.state.done ||= ${isDone}; node.after(name === 'tick' ? 10 : 200, name); },
+        checks: { done: ({ nodes }) => nodes.every(({ state }) => state.done) },
+      };`,
+      );
+      const { verdict, details } = await runWith({ LAG_MS: '20' }, file);
+      expect(verdict, details).not.to.equal('pass');
+    });
+  }
 
   it('passes a protocol that never goes quiet', async () => {
     const { verdict, details } = await runWith(
