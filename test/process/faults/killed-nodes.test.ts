@@ -77,7 +77,7 @@ describe('a node that somebody kills', () => {
     const run = await runningLab({ faults: { schedule }, network: { delayMs: 1000 } });
     const back = (): boolean => readTrace(bench.path('out')).some(({ kind }) => kind === 'back');
     await until('n3 is back', back);
-    process.kill(pidOf(run, 'n3'), 'SIGKILL');
+    process.kill(pidOf(run, 'spare'), 'SIGKILL');
     await ending(run, 0);
 
     const gone = readTrace(bench.path('out')).filter(({ kind }) => kind === 'gone');

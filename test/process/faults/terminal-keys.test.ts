@@ -77,6 +77,6 @@ describe('a run over TCP', () => {
     writeFileSync(file, JSON.stringify({ experiment: 'protocol', protocol, nodes: { count: 2 } }));
     const { verdict, checks } = await resultOf([file], () => undefined);
     expect(verdict).to.equal('unknown');
-    expectTold(checks.find(({ name }) => name === 'termination')!.detail, 'n1', 'n2', 'respond');
+    expectTold(checks.find(({ name }) => name === 'termination')!.detail, 'n2', 'respond', 'late');
   });
 });

@@ -40,8 +40,9 @@ describe('errors of protocols over TCP', () => {
   });
 
   it('tell nodes that live, and do not decide, from those that do not answer', async () => {
-    const { verdict, cause } = await run(fixture('never-decides.mjs'), { master: { runMs: 500 } });
+    // This limit is too short to rule out a slow machine.
+    const { verdict, cause } = await run(fixture('never-decides.mjs'), { master: { runMs: 200 } });
     expect(verdict).to.equal('unknown');
-    expectTold(cause, 500, 'n1', 'n2', 'alive');
+    expectTold(cause, 200, 'n1', 'n2', 'alive');
   });
 });
