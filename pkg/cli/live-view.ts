@@ -4,15 +4,17 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { errorText } from '../core/errors.ts';
+import { kindOf } from '../kinds/kind-lookup.ts';
 import { pageOf } from '../lab/page.ts';
 import type { RunPlan } from '../experiment/plan.ts';
 import { buildResult } from '../lab/result.ts';
 import type { RunEvent } from '../experiment/run-event.ts';
 import type { FaultControl } from '../lab/fault-runner.ts';
 import { packPage } from '../report/pack.ts';
-import type { Page } from '../report/page.ts';
+import type { Page, LiveStatus } from '../report/page.ts';
 import { packageFile } from '../runtime/files.ts';
 import type { TraceRecord } from '../trace/record.ts';
+import { Timeline } from '../trace/timeline.ts';
 import { openInBrowser } from './open-browser.ts';
 import { sendError, sendPage, servePages, type PageServer } from './page-server.ts';
 import { applyFaultRequest, parseFaultRequest } from '../lab/injected-faults.ts';
@@ -49,6 +51,7 @@ export class LiveView {
   readonly #plan: RunPlan;
   readonly #resolved: ExperimentConfig;
   readonly #records: TraceRecord[] = [];
+  readonly #timeline = new Timeline();
   readonly #clients = new Set<ServerResponse>();
   #onConnect: () => void = () => {};
   #faults: FaultControl | undefined;
@@ -106,6 +109,7 @@ export class LiveView {
     if (event.kind === 'running') this.#startedAt = performance.now();
     if (event.kind !== 'record') return;
     this.#records.push(event.record);
+    this.#timeline.observe(event.record);
     this.#isStale = true;
     if (this.#clients.size > 0) this.#timer ??= setTimeout(() => this.#refresh(), REFRESH_MS);
   }
@@ -135,7 +139,7 @@ export class LiveView {
   #refresh(): void {
     this.#isStale = false;
     const begun = performance.now();
-    const text = eventText('page', this.#snapshot());
+    const text = eventText('page', this.#snapshot()) + this.#statusEvent();
     // Skip clients whose write buffers are full. They'll get a later snapshot instead.
     for (const client of this.#clients) if (!client.writableNeedDrain) client.write(text);
     const tookMs = performance.now() - begun;
@@ -146,6 +150,16 @@ export class LiveView {
       },
       Math.max(REFRESH_MS, tookMs / CPU_SHARE_MAX),
     );
+  }
+
+  #statusEvent(): string {
+    const { plan } = this.#plan.setup;
+    const status: LiveStatus = {
+      elapsedMs: performance.now() - this.#startedAt,
+      plannedMs: kindOf(this.#resolved).minimumMs?.(plan) ?? 0,
+      crashed: plan.ids.filter((id) => this.#timeline.isDead(id)),
+    };
+    return `event: status\ndata: ${JSON.stringify(status)}\n\n`;
   }
 
   #snapshot(): Page {
@@ -179,7 +193,7 @@ export class LiveView {
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     response.write(`event: nodes\ndata: ${JSON.stringify(this.#plan.setup.plan.ids)}\n\n`);
     response.write(eventText('page', this.#snapshot()));
-    if (this.#faults !== undefined) response.write(BEGIN_EVENT);
+    if (this.#faults !== undefined) response.write(BEGIN_EVENT + this.#statusEvent());
     this.#clients.add(response);
     response.on('close', () => this.#clients.delete(response));
     this.#onConnect();

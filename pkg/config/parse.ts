@@ -17,8 +17,8 @@ import {
   type Path,
   type Problem,
 } from '../experiment/schema/problem.ts';
-import { addDependentDefaults } from './dependent-defaults.ts';
 import { validate } from './validate.ts';
+import { withDefaults } from './written-settings.ts';
 import type { YamlSource } from './yaml-source.ts';
 import { inlineWithSweep } from './tables/swept-files.ts';
 import { yamlWarnings } from './yaml-warnings.ts';
@@ -47,13 +47,13 @@ export function parseExperiment(
 ): ExperimentConfig {
   if (!('value' in source)) throw new ConfigError(label, source);
   const { value, applied, issues } = applyOverrides(source.value, overrides);
-  const complete = (written: unknown): ReturnType<typeof inlineWithSweep> =>
-    // `normalize` returns a copy, so `inlineTables` and `addDependentDefaults` can safely modify it in place.
-    inlineWithSweep(normalize(written, [], written), (each) => {
-      const found = inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each));
-      addDependentDefaults(each);
-      return found;
-    });
+  const complete = (written: unknown): ReturnType<typeof inlineWithSweep> => {
+    // `normalize` returns a copy, so `inlineTables` can safely modify it in place.
+    const inlined = inlineWithSweep(normalize(written, [], written), (each) =>
+      inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each)),
+    );
+    return { ...inlined, data: withDefaults(inlined.data) };
+  };
   const { data, problems: unread } = complete(value);
   const doubts = yamlWarnings(
     normalize(value, [], value),

@@ -1,12 +1,15 @@
 /** Checks that stored runs belong to an experiment before they're resumed or merged. */
 import { isAbsolute } from 'node:path';
-import { axesOf } from '../config/combinations.ts';
+import { axesOf, combinationsOf } from '../config/combinations.ts';
+import { withDependentDefaults } from '../config/dependent-defaults.ts';
 import { mapPaths } from '../config/paths.ts';
 import { validate } from '../config/validate.ts';
+import { withoutField } from '../config/written-settings.ts';
 import { isRecord, isSameJson } from '../core/json.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { randomFaultsOf } from '../experiment/random-faults.ts';
 import { WINDOW_MS } from '../experiment/schema/sections/random-faults.ts';
+import { RUN_MS } from '../experiment/schema/sections/run.ts';
 import { differingCode, type CodeDigests } from './code/code-version.ts';
 import { shortList } from '../core/wording.ts';
 
@@ -19,6 +22,7 @@ export interface ExperimentVersion {
 /** An experiment version as read from a file. Earlier releases didn't store hashes. */
 interface StoredVersion {
   readonly config?: unknown;
+  readonly build?: unknown;
   readonly code?: CodeDigests | undefined;
 }
 
@@ -32,16 +36,23 @@ const LISTED_MAX = 4;
 export function differenceOf(stored: StoredVersion, now: ExperimentVersion): string | undefined {
   const { experiment } = validate(stored.config);
   if (experiment === undefined) return 'the stored experiment is invalid';
-  const before = { ...experiment, name: experiment.name ?? '' };
+  // Releases up to 0.4, which didn't store their build, had a lower default time limit for synchronous rounds.
+  const hasOldLimit =
+    stored.build === undefined &&
+    experiment.experiment === 'agreement' &&
+    experiment.master.runMs === RUN_MS;
+  const master = { ...experiment.master, ...(hasOldLimit && { runMs: now.config.master.runMs }) };
+  const before = { ...experiment, master, name: experiment.name ?? '' };
   // Without hashes, paths are the only way to tell whether the code is the same.
   const [a, b] =
     stored.code === undefined
       ? [withFullWindow(before), withFullWindow(now.config)]
       : [withoutPaths(before), withoutPaths(now.config)];
   const code = stored.code === undefined ? undefined : differingCode(stored.code, now.code);
-  const clauses = [differingSettings(a, b), code && `the code in ${code} is different`].filter(
-    (clause) => clause !== undefined,
-  );
+  const clauses = [
+    differingSettings(a, b) ?? differingCombination(a, b),
+    code && `the code in ${code} is different`,
+  ].filter((clause) => clause !== undefined);
   return clauses.length === 0 ? undefined : clauses.join(', and ');
 }
 
@@ -50,6 +61,19 @@ export function differingSettings(a: ExperimentConfig, b: ExperimentConfig): str
   const fields = differingFields(comparableForm(a), comparableForm(b));
   if (fields.length === 0) return undefined;
   return `the experiment has different settings for ${shortList(fields, LISTED_MAX, LISTED_MAX)}`;
+}
+
+/** Compares two sweeps with the same settings. They still differ if only one spells out a default that would vary. */
+function differingCombination(a: ExperimentConfig, b: ExperimentConfig): string | undefined {
+  const [written, other] = [a.fromFiles?.written, b.fromFiles?.written];
+  if (written === undefined || isSameJson(written, other)) return undefined;
+  const [before = [], after = []] = [a, b].map((sweep) =>
+    combinationsOf(sweep).map(({ data }) => validate(data).experiment),
+  );
+  const [field] = before.flatMap((experiment, i) => differingFields(experiment, after[i]));
+  return field === undefined
+    ? undefined
+    : `some combinations have different settings${field && ` for ${field}`}`;
 }
 
 function withoutPaths(config: ExperimentConfig): ExperimentConfig {
@@ -72,7 +96,11 @@ function withFullWindow<C extends ExperimentConfig>(config: C): C {
  * are numbered. Notes about data read from files are dropped, because they're only for display.
  */
 function comparableForm(config: ExperimentConfig): unknown {
-  const fromFiles = config.fromFiles?.combinations;
+  // Releases up to 0.4 stored these fields with their defaults.
+  const fromFiles = config.fromFiles?.combinations?.map(({ values, fields }) => ({
+    values,
+    fields: withoutField(withDependentDefaults(fields), ['master']),
+  }));
   return JSON.parse(JSON.stringify({ ...config, fromFiles, sweep: axesOf(config) }));
 }
 

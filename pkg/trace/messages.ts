@@ -59,7 +59,7 @@ export class MessageReader {
     const received = copyReceived(record);
     if (received !== undefined) {
       const fate = fact.kind === 'receive' && fact.over === true ? 'open' : 'received';
-      this.#receive(received, body, { receivedMs: at, fate });
+      this.#receive(received, body, { receivedMs: fate === 'open' ? null : at, fate });
     }
     if (fact.kind === 'drop') {
       const copy = { from: node, to: fact.to, id: undefined };

@@ -29,5 +29,5 @@ export function installPalette(): void {
 }
 
 function repeatView(command: string): HTMLElement {
-  return element('footer', {}, 'Reproduce this run: ', element('code', {}, command));
+  return element('footer', {}, 'Reproduce these results: ', element('code', {}, command));
 }

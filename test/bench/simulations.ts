@@ -103,6 +103,7 @@ const averaging = (
   `averaging.topology={kind: ${topology}}`,
 ];
 
+const COMPLETE = `${FOLDER}/sweep-complete.yaml`;
 const MILLION = 'examples/million.yaml';
 const usualAveraging = (): number => lab(averaging(10_000)).seconds;
 const usualMillion = (): number => lab([MILLION]).seconds;
@@ -120,6 +121,13 @@ export const simulations: readonly Benchmark[] = [
     1.5,
     averaging(10_000, 'random-regular, degree: 20'),
     usualAveraging,
+  ),
+  // The stop rule never applies, but it turns off the exact prediction.
+  pair(
+    'settings: a sweep on a complete graph',
+    1.5,
+    [COMPLETE],
+    () => lab([COMPLETE, 'gossip.stop={heard: 1000}']).seconds,
   ),
   pair('settings: 1,001 nodes', 1.8, averaging(1001), usualAveraging),
   pair('a million: delays', 3, [MILLION, 'network.delayMs={min: 10, max: 50}'], usualMillion),

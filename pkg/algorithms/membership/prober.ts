@@ -29,6 +29,8 @@ export class Prober {
   /** The pending probes that `check` started, outside the regular probe order. */
   readonly #checks = new Map<NodeId, Probe>();
   #sequence = 0;
+  /** The number of regular probes that this node has started. */
+  probes = 0;
 
   constructor(parts: ProberParts) {
     this.#parts = parts;
@@ -76,6 +78,7 @@ export class Prober {
     const target = probeOrder.next();
     if (target === undefined) return;
     this.#probe = this.ping(target);
+    this.probes += 1;
     const timeoutFactor = members.contacts.has(target) ? 1 : settings.firstContactFactor;
     effects.setTimer(DIRECT_TIMER, health.scale(timeoutFactor * settings.directMs));
     effects.setTimer(PERIOD_TIMER, health.scale(timeoutFactor * settings.probeMs));

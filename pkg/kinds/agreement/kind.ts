@@ -8,12 +8,12 @@ import { agreementPlan } from './plan.ts';
 import { reportAgreement, type AgreementResult } from './result.ts';
 import { AgreementMonitor } from './run-monitor.ts';
 import {
-  addDefaultRule,
   AGREEMENT_DOC,
   exactFields,
   type AgreementConfig,
   agreementExperimentSchema,
   type AgreementExperiment,
+  addAgreementDefaults,
 } from './schema.ts';
 import { agreementSearch } from './search/search.ts';
 import { agreementView } from './view/view.ts';
@@ -52,7 +52,7 @@ export const agreement: Kind<'agreement'> = {
   sections: ['agreement'],
   placeholders: { nodes: { count: 1, inputs: [0] }, agreement: { f: 0 } },
   inputsField: ['nodes', 'inputs'],
-  addDefaults: addDefaultRule,
+  addDefaults: addAgreementDefaults,
   exactFields,
   rules: AGREEMENT_RULES,
   outsideModel,

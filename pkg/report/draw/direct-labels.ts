@@ -1,4 +1,5 @@
 /** Direct labels show each curve's name next to its end, so the chart doesn't need a legend. */
+import { px } from '../markup.ts';
 import type { Series } from '../page.ts';
 import { labelSvg, type Rectangle } from './drawing.ts';
 import { dodgePx, roleStyleOf } from './styles.ts';
@@ -9,6 +10,8 @@ import { numberText, textWidth } from './text.ts';
 /** With more curves than this, labels would clutter the chart. */
 export const DIRECT_LABELS_MAX = 14;
 const GAP_PX = 16;
+/** How far a label can be from its curve. A leader line connects the two. */
+const MOVE_PX_MAX = 2 * GAP_PX;
 /** How much wider bold text is than regular text. */
 const BOLD_WIDTH_FACTOR = 1.14;
 /** If the labels need more than this fraction of the chart's width, we use a legend instead. */
@@ -18,6 +21,8 @@ interface DirectLabel {
   readonly text: string;
   readonly ink: string;
   readonly at: number;
+  /** The y position of the curve's end, which differs from `at` if the label had to move. */
+  readonly wanted: number;
   /** The x value where the curve ends. */
   readonly end: number;
   readonly offsetPx: number;
@@ -33,6 +38,8 @@ interface DirectLabelOptions {
   readonly width: number;
   /** Whether a label on the left also shows the first value of its curve. */
   readonly withValues: boolean;
+  /** The values of the reference lines, which have labels of their own. */
+  readonly levels: readonly number[];
 }
 
 /**
@@ -42,7 +49,7 @@ interface DirectLabelOptions {
 export function placeDirectLabels(
   series: readonly Series[],
   y: Scale,
-  { width, withValues }: DirectLabelOptions,
+  { width, withValues, levels }: DirectLabelOptions,
 ): DirectLabels | undefined {
   if (series.length === 0 || series.length > DIRECT_LABELS_MAX) return undefined;
   const [bottom, top] = y.pixels;
@@ -73,9 +80,15 @@ export function placeDirectLabels(
   const [best] = sides
     .filter(({ side }) => side === 'right' || (startTogether && !isComparison))
     .toSorted((a, b) => a.moved - b.moved);
+  if (best === undefined || best.width > WIDTH_SHARE_MAX * width) return undefined;
   // Don't use direct labels if they had to move far, because they could end up next to the wrong curves.
-  if (isComparison && (best?.moved ?? 0) > GAP_PX) return undefined;
-  return best === undefined || best.width > WIDTH_SHARE_MAX * width ? undefined : best;
+  if (isComparison && best.moved > GAP_PX) return undefined;
+  if (best.labels.some(({ at, wanted }) => Math.abs(at - wanted) > MOVE_PX_MAX)) return undefined;
+  // The label of a curve that ends early is inside the plot, where it could cover other curves and labels.
+  const last = Math.max(...best.labels.map(({ end }) => end));
+  const isInTheWay = ({ end, at }: DirectLabel): boolean =>
+    end < last && (isComparison || levels.some((level) => Math.abs(y(level) - at) < 2 * GAP_PX));
+  return best.labels.some(isInTheWay) ? undefined : best;
 }
 
 export function directLabelsSvg(
@@ -84,11 +97,15 @@ export function directLabelsSvg(
   { left }: Rectangle,
 ): string {
   return labels
-    .map(({ text, ink, at, end, offsetPx }) =>
-      side === 'left'
-        ? labelSvg(text, [left - 10, at + 4], { anchor: 'end', ink, bold: true })
-        : labelSvg(text, [x(end) + offsetPx + 10, at + 4], { ink, bold: true, halo: true }),
-    )
+    .map(({ text, ink, at, wanted, end, offsetPx }) => {
+      const [from, sign] = side === 'left' ? [left, -1] : [x(end) + offsetPx, 1];
+      const style = side === 'left' ? ({ anchor: 'end' } as const) : ({ halo: true } as const);
+      const leader = `<path d="M${px(from + sign)} ${px(wanted)}L${px(from + 8 * sign)} ${px(at)}" stroke="${paint('soft')}" stroke-width="0.7"/>`;
+      return (
+        (Math.abs(at - wanted) > 4 ? leader : '') +
+        labelSvg(text, [from + 10 * sign, at + 4], { ...style, ink, bold: true })
+      );
+    })
     .join('');
 }
 

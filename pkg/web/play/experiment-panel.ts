@@ -15,6 +15,7 @@ export class ExperimentPanel {
   readonly #onChange: () => void;
   readonly #editor: Editor;
   readonly #command = element('div', { class: 'command' });
+  readonly #warnings = element('div', { class: 'warnings', 'aria-live': 'polite' });
   readonly #status = element('span', { role: 'status' });
 
   /** @param onChange Called when the text changes. */
@@ -27,6 +28,7 @@ export class ExperimentPanel {
       { class: 'text' },
       element('h2', {}, element('label', { for: 'yaml' }, 'Experiment file (YAML)')),
       this.#editor.element,
+      this.#warnings,
       // Omit the toolbar for a recorded run, because it can't be rerun in the browser.
       ...(opened.recorded === undefined ? [this.#tools()] : []),
       this.#command,
@@ -45,6 +47,12 @@ export class ExperimentPanel {
   /** Shows validation errors in the editor. Pass an empty list to clear them. */
   showIssues(issues: readonly ConfigIssue[]): void {
     this.#editor.showIssues(issues);
+  }
+
+  showWarnings(warnings: readonly string[]): void {
+    this.#warnings.replaceChildren(
+      ...warnings.map((text) => element('p', { class: 'unknown' }, `Warning: ${text}`)),
+    );
   }
 
   /** Stores the experiment in the page's URL. */

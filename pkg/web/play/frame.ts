@@ -63,7 +63,9 @@ export function inFlightSvg(
     const share = ((atMs - sentMs) / (end - sentMs)) * (receivedMs === null ? 0.5 : 1);
     const sender = positions[messages.from[i] ?? 0] ?? [0, 0];
     const receiver = positions[messages.to[i] ?? 0] ?? [0, 0];
-    const [from, to] = [towards(sender, receiver, clearPx), towards(receiver, sender, clearPx)];
+    // Keep the whole marker off the nodes, which can have the same color.
+    const gapPx = clearPx + dotPx + 4;
+    const [from, to] = [towards(sender, receiver, gapPx), towards(receiver, sender, gapPx)];
     const at: ScreenPoint = [
       from[0] + (to[0] - from[0]) * share,
       from[1] + (to[1] - from[1]) * share,

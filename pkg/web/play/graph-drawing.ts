@@ -62,7 +62,10 @@ export function graphDrawing(
     edgesSvg(graph, positions),
     ...(messages === undefined
       ? []
-      : inFlightSvg(messages, positions, frame, stage.apart, { dotPx: Math.min(3, radius / 2) })),
+      : inFlightSvg(messages, positions, frame, stage.apart, {
+          dotPx: Math.min(3, radius / 2),
+          clearPx: radius,
+        })),
     ...stage.nodes.map((node, i) => {
       const at = positions[i] ?? [0, 0];
       const style = nodeStyleOf(node, graph.stopsMs[i] ?? [], graph.inputs, frame.atMs);

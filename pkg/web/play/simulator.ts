@@ -39,6 +39,7 @@ export type WorkerReply =
   | {
       readonly kind: 'played';
       readonly scene: PlayScene;
+      readonly warnings: readonly string[];
       readonly controls: readonly Control[];
       readonly graph: GraphStage | undefined;
     }

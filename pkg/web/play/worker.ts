@@ -1,5 +1,6 @@
 /** The web worker that simulates runs for the playground, so that the page stays responsive. */
 import * as z from 'zod';
+import { settingNotes } from '../../config/setting-notes.ts';
 import { ConfigError, errorText, LabError } from '../../core/errors.ts';
 import { play } from '../../lab/play/play.ts';
 import { playSceneOf } from '../../lab/play/scene.ts';
@@ -78,6 +79,7 @@ async function playReply(
   if (control !== current) return undefined;
   return {
     kind: 'played',
+    warnings: [...(config.fromFiles?.warnings ?? []), ...settingNotes(config)],
     controls: controlsOf(config),
     scene: playSceneOf(config, run),
     graph: graphStageOf(config, seed, run),

@@ -43,7 +43,16 @@ const VALUES: Figure = {
       ],
     },
   ],
-  marks: [{ x: 1, y: 90, shape: 'diamond', role: 'faulty', text: 'n3 told n1 90' }],
+  marks: [
+    {
+      x: 1,
+      y: 90,
+      shape: 'diamond',
+      name: 'Byzantine value',
+      role: 'faulty',
+      text: 'n3 told n1 90',
+    },
+  ],
 };
 
 const MESSAGES: Figure = {

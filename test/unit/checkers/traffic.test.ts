@@ -40,7 +40,7 @@ describe('accounting', () => {
     {
       name: 'two nodes die',
       from: asyncCrash,
-      tells: [179, 144, 35],
+      tells: [179, 128, 16, 'in flight', 35],
     },
     { name: 'nobody dies', from: exactRounds, tells: [294] },
     {

@@ -124,9 +124,8 @@ describe('pageOf', () => {
       'n2 correct',
       'n3 crashed',
     ]);
-    // It stands at the edge, as the values would be one line otherwise.
     const lie = marks.find(({ role }) => role === 'faulty');
-    expect(lie).to.include({ x: 0, y: 3.2 });
+    expect(lie).to.include({ x: 0, y: 1000 });
     expectTold(lie?.text ?? '', 'n4', 'n1', 'n2', 1000);
     expectTold(page.about.join('\n'), 'n4', 'split-brain');
   });

@@ -52,7 +52,7 @@ describe('MessageReader', () => {
       .add('n2', 'receive', { from: 'n1', id: 1, over: true, body: A }, 6);
     expect(messagesOf(records)).to.deep.equal([
       'n1>n2 1.. dropped',
-      'n1>n2 2..6 open',
+      'n1>n2 2.. open',
       'n1>n3 3.. lost',
       'n1>n4 4.. open',
     ]);

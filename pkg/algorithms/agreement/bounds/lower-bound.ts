@@ -2,9 +2,11 @@
  * A lower bound that applies to every algorithm: the fraction of the input spread that some adversary can preserve
  * after R rounds, no matter what the nodes compute. Results show it next to the measured spread and the upper bound.
  *
- * Source: Abraham and Stern 2026, "A Lower Bound for Approximate Agreement with Send Omissions"
- * (decentralizedthoughts.github.io), which proves, with explicit constants, the results in sections 7 and 8 of
- * Fekete 1990, "Asymptotically optimal algorithms for approximate agreement". We don't use the rate 1 / (ceil(n/f) + 1)
+ * Sources: for Byzantine faults, section 7 of Fekete 1990, "Asymptotically optimal algorithms for approximate
+ * agreement". For omissions, Abraham and Stern 2026, "A Lower Bound for Approximate Agreement with Send Omissions"
+ * (decentralizedthoughts.github.io), which proves Fekete's section 8 with explicit constants.
+ *
+ * We don't use the rate 1 / (ceil(n/f) + 1)
  * from Függer, Nowak, Schwarz 2018, because it's asymptotic and gives no bound for a finite number of rounds.
  */
 import { invariant } from '../../../core/errors.ts';

@@ -70,6 +70,11 @@ export const commonSections = {
         title: 'a mapping from node IDs to names',
         description: "The original name of each node whose name isn't a valid ID.",
       }),
+      written: z.record(z.string(), z.unknown()).optional().meta({
+        title: 'a mapping from settings to values',
+        description:
+          'In a sweep, what the file said for each setting that was filled in, or null if it said nothing.',
+      }),
       combinations: z
         .array(z.record(z.enum(['values', 'fields']), z.record(z.string(), z.unknown())))
         .optional()

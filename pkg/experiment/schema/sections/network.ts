@@ -6,6 +6,8 @@ import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema, shareSchema } from './values.ts';
 import { LATENCY_MS } from '../../../sim/latency.ts';
 
+export const DEFAULT_ROUND_MS = 1000;
+
 const delaysOfRegion = z
   .array(millisSchema)
   .min(1)
@@ -134,7 +136,7 @@ export const agreementNetworkSchema = links
   .extend({
     roundMs: millisSchema
       .gt(0)
-      .default(1000)
+      .default(DEFAULT_ROUND_MS)
       .meta({
         description:
           'The maximum length of a round in synchronous models. It must be at least 3 times the longest delay, ' +

@@ -31,7 +31,7 @@ import {
 import { valueResolution } from './resolution.ts';
 import { explainDisagreement } from '../disagreement.ts';
 import { provenSpreads } from '../checks/contraction.ts';
-import { getOrInsert } from '../../../core/maps.ts';
+import { getOrInsert, groupBy } from '../../../core/maps.ts';
 
 /** A spread smaller than this fraction of the input range is too small to see. */
 const VISIBLE = 1 / 250;
@@ -101,7 +101,8 @@ function valuesFigure(
   const nodes = sampleOf(inOrder);
   const rest = rows.length - shown.length;
   const proven = provenBand(history, shown, { low, high });
-  const lies = lieMarks(history, last, { low, high, apart });
+  const allLies = lieMarks(history, last, apart);
+  const lies = allLies.length <= LIES_MAX ? allLies : extremesOf(allLies);
   return {
     kind: 'lines',
     title: valuesTitle(history, rows, allowed),
@@ -201,18 +202,37 @@ function endMarks(node: NodeHistory, last: number, apart: number): readonly Mark
   const decided = decision === undefined ? undefined : numberOf(decision.value);
   if (decision !== undefined && decided !== undefined && decision.round <= last) {
     const text = `${id} decides ${formatShort(decided, digitsFor(decided, apart, DIGITS))}`;
-    return [{ x: decision.round, y: decided, shape: 'dot', role: 'goal', text }];
+    return [{ x: decision.round, y: decided, shape: 'dot', name: 'decision', role: 'goal', text }];
   }
   if (!dead || lastRound < 0 || lastRound > last) return [];
   const text = `${id} crashed in round ${lastRound}`;
-  return [{ x: lastRound, y: valueAt(node, lastRound), shape: 'cross', role: 'crashed', text }];
+  return [
+    {
+      x: lastRound,
+      y: valueAt(node, lastRound),
+      shape: 'cross',
+      name: 'crash',
+      role: 'crashed',
+      text,
+    },
+  ];
 }
 
-/** Marks the values that Byzantine nodes sent to honest nodes. Outliers are drawn at the edge of the figure. */
+/** Keeps only the lowest and highest mark of each round, for rounds that are spread over the whole run. */
+function extremesOf(marks: readonly Mark[]): readonly Mark[] {
+  return sampleOf([...groupBy(marks, ({ x }) => x).values()], LIES_MAX / 2).flatMap((round) =>
+    round
+      .toSorted((a, b) => a.y - b.y)
+      .filter((_, i) => i === 0 || i === round.length - 1)
+      .map((mark) => ({ ...mark, name: 'extreme Byzantine value' })),
+  );
+}
+
+/** Marks the values that Byzantine nodes sent to honest nodes. */
 function lieMarks(
   { honest, nodes }: AgreementHistory,
   last: number,
-  { low, high, apart }: { readonly low: number; readonly high: number; readonly apart: number },
+  apart: number,
 ): readonly Mark[] {
   const sent = new Map<string, { round: number; value: number; from: NodeId; to: NodeId[] }>();
   for (const { id, rounds } of honest) {
@@ -225,11 +245,11 @@ function lieMarks(
       }
     }
   }
-  const edge = (high - low) / 10;
-  return [...sent.values()].slice(0, LIES_MAX).map(({ round, value, from, to }) => ({
+  return [...sent.values()].map(({ round, value, from, to }) => ({
     x: round,
-    y: Math.min(high + edge, Math.max(low - edge, value)),
+    y: value,
     shape: 'diamond',
+    name: 'Byzantine value',
     role: 'faulty',
     text: `${from} sent the value ${formatShort(value, digitsFor(value, apart, DIGITS))} to ${namesOrCount(to)}`,
   }));
@@ -314,6 +334,7 @@ function heardFigure(history: AgreementHistory): LinesFigure | undefined {
             x: value,
             y: row + FIRST + below * STEP,
             shape: lies ? 'diamond' : 'dot',
+            name: lies ? 'Byzantine value' : 'honest value',
             role: lies ? 'faulty' : 'correct',
             text: `${from} sent ${formatShort(value)}`,
           },

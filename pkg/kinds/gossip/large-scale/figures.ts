@@ -1,6 +1,5 @@
 /** Figures for large-scale simulations, which plot aggregate curves because there are too many nodes to show. */
 import { count } from '../../../core/wording.ts';
-import { expectedVarianceFactor } from '../../../algorithms/gossip/theory/averaging.ts';
 import { expectedGrowth } from '../../../algorithms/gossip/theory/growth.ts';
 import type { Figure, LinesFigure, Series } from '../../../report/page.ts';
 import { declineFigure } from '../../../experiment/view/decline-figure.ts';
@@ -8,14 +7,14 @@ import { CURVES_MAX, samplingNote, sampleOf } from '../../../experiment/view/sam
 import { largeScaleAverages, spreadingModelOf, largeScaleTheory } from './measures.ts';
 import { hasMillisecondSteps } from './delays.ts';
 import type { LargeScaleHistory } from './history.ts';
-import { imbalanceFigure, averagingTitle } from '../view/averaging-figures.ts';
+import { averagingTitle, varianceFigure } from '../view/averaging-figures.ts';
 
 const NOT_SHOWN = 'This run is too large to show individual nodes or messages.';
 
 export function largeScaleFigures(history: LargeScaleHistory): readonly Figure[] {
   return [
     ...(history.rumors.size === 0 ? [] : [growthFigure(history)]),
-    ...(history.cycles.length === 0 ? [] : [averagesFigure(history)]),
+    ...averagesFigures(history),
   ];
 }
 
@@ -61,20 +60,21 @@ function growthFigure(history: LargeScaleHistory): LinesFigure {
   };
 }
 
-function averagesFigure(history: LargeScaleHistory): LinesFigure {
-  const { cycles, plan } = history;
-  const factor = expectedVarianceFactor(plan.averaging?.protocol ?? 'push-pull');
-  const variance = cycles.map((cycle) => cycle.variance);
-  const first = variance[0] ?? 0;
+function averagesFigures(history: LargeScaleHistory): readonly LinesFigure[] {
   const report = largeScaleAverages(history);
-  if (report?.graph !== undefined) return imbalanceFigure(history, report, report.graph);
-  return declineFigure({
-    title: report === undefined ? 'Variance of the estimates' : averagingTitle(report),
-    caption: 'The variance of the estimates, on a logarithmic scale. ' + NOT_SHOWN,
-    step: 'cycle',
-    y: { name: 'variance' },
-    measured: variance,
-    theory: variance.map((_, cycle) => first * factor ** cycle),
-    theoryName: 'expected',
-  });
+  if (report === undefined) {
+    const measured = history.cycles.map(({ variance }) => variance);
+    const labels = {
+      title: 'Variance of the estimates',
+      caption: NOT_SHOWN,
+      step: 'cycle',
+      y: { name: 'variance' },
+    };
+    return measured.length === 0
+      ? []
+      : [declineFigure({ ...labels, measured, theory: [], theoryName: '' })];
+  }
+  const figure = varianceFigure(history, report);
+  const title = report.graph === undefined ? averagingTitle(report) : figure.title;
+  return [{ ...figure, title, caption: `${figure.caption} ${NOT_SHOWN}` }];
 }

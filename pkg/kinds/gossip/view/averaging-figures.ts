@@ -12,12 +12,9 @@ import {
   averagingOutcome,
   factorPerCycle,
 } from '../checks/averaging.ts';
-import { estimatesByCycle, type GossipHistory } from '../checks/history.ts';
-import {
-  expectedImbalance,
-  type GraphAveraging,
-  type AveragingRun,
-} from '../checks/graph-average.ts';
+import { estimatesByCycle } from '../checks/cycles.ts';
+import { type GossipHistory } from '../checks/history.ts';
+import { expectedImbalance, type AveragingRun } from '../checks/graph-average.ts';
 
 export function averagingFigures(history: GossipHistory): readonly Figure[] {
   const { averaging } = history.plan;
@@ -25,11 +22,6 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
   if (averaging === undefined || report === undefined) return [];
   const all = [...history.nodes.values()];
   const nodes = sampleOf(all);
-  const factor = expectedVarianceFactor(averaging.protocol);
-  const isWeighted = report.imbalance !== undefined;
-  const squares = report.imbalance ?? report.variance;
-  const [first = 0] = squares;
-  const measured = factorPerCycle(report);
   const { mean } = report;
   return [
     {
@@ -43,65 +35,71 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
       series: nodes.map((node): Series => ({
         name: node.id,
         role: node.dead ? 'crashed' : 'correct',
-        points: estimatesByCycle(node).map(([x, y]) => [x, Number.isFinite(y) ? y : null]),
+        points: estimatesByCycle(history, node).map(([x, y]) => [x, Number.isFinite(y) ? y : null]),
       })),
       levels: [{ name: 'mean of the inputs', y: mean, role: 'goal' }],
     },
-    report.graph !== undefined
-      ? imbalanceFigure(history, report, report.graph)
-      : declineFigure({
-          title:
-            measured === undefined
-              ? isWeighted
-                ? 'How unevenly the sum is distributed'
-                : 'How far apart the estimates are'
-              : `${paceText(report, measured)} (expected: ${percent(factor)})`,
-          caption:
-            (isWeighted
-              ? "The mean squared difference between each node's mass and its fair share (weight × mean), on a logarithmic scale. "
-              : 'The variance of the estimates, on a logarithmic scale. ') +
-            'The prediction assumes a large cluster. Small clusters converge faster.',
-          step: 'cycle',
-          y: { name: isWeighted ? 'mean square' : 'variance' },
-          measured: squares,
-          theory: squares.map((_, cycle) => first * factor ** cycle),
-          theoryName: 'expected',
-        }),
+    varianceFigure(history, report),
   ];
 }
 
-/**
- * Plots the imbalance per cycle on a network topology. The imbalance doesn't shrink by a constant factor, because
- * differences between neighbors disappear quickly while differences between regions last longer.
- */
-export function imbalanceFigure(
-  history: AveragingRun,
-  report: AveragingReport,
-  graph: GraphAveraging,
-): LinesFigure {
-  const { cycles, nearAfter } = graph;
-  const last = cycles.at(-1) ?? 0;
-  const squares = report.imbalance ?? report.variance;
-  const shares = expectedImbalance(history, graph, last);
+/** Plots the variance of the estimates in each cycle, next to the prediction for a run without faults. */
+export function varianceFigure(run: AveragingRun, report: AveragingReport): LinesFigure {
+  const { variance, graph } = report;
+  const hasFaults = run.isDisturbed || run.plan.loss > 0;
+  const isPushSum = run.plan.averaging?.protocol === 'push-sum';
+  // Push-sum's theory is about the imbalance, which we omit if there are faults, because losing weight shrinks it too.
+  const imbalance = isPushSum && !hasFaults ? report.imbalance : undefined;
+  const shares = isPushSum && imbalance === undefined ? [] : expectedSharesOf(run, report);
   return declineFigure({
-    title:
-      nearAfter === null
-        ? `After ${count(last, 'cycle')}, an estimate is still off by ${formatShort(report.distance, 2)}`
-        : `All estimates are within the tolerance after ${count(nearAfter, 'cycle')}`,
-    caption:
-      "The mean squared difference between each node's mass and its fair share, on a logarithmic scale." +
-      (shares.length > 1
-        ? ` The expected curve for this topology was computed for ${count(shares.length - 1, 'cycle')}.`
-        : ''),
+    title: varianceTitle(report),
+    caption: [
+      'The variance of the estimates, on a logarithmic scale.',
+      imbalance &&
+        "Theory predicts the imbalance, which is the mean squared difference between each node's mass and its fair share (weight × mean).",
+      shares.length > 1 &&
+        (graph === undefined
+          ? `The prediction of ${percent(shares[1] ?? 0)} per cycle assumes a large cluster. Small clusters converge faster.`
+          : `The expected curve for this topology was computed for ${count(graph.cycles[shares.length - 1] ?? 0, 'cycle')}.`),
+    ]
+      .filter(Boolean)
+      .join(' '),
     step: 'cycle',
-    steps: cycles,
-    y: { name: 'imbalance' },
-    measured: squares,
-    theory: cycles
-      .flatMap((cycle) => shares[cycle] ?? [])
-      .map((share) => share * (squares[0] ?? 0)),
-    theoryName: 'expected',
+    ...(graph && { steps: graph.cycles }),
+    y: { name: 'variance' },
+    measured: variance,
+    ...(imbalance && { part: { name: 'imbalance', measured: imbalance } }),
+    theory: shares.map((share) => share * (variance[0] ?? 0)),
+    theoryName: hasFaults
+      ? 'expected without faults'
+      : imbalance
+        ? 'expected imbalance'
+        : 'expected',
   });
+}
+
+/**
+ * Returns the expected fraction of the initial imbalance that's left in each reported cycle. On a graph, it doesn't
+ * shrink by a constant factor, because differences between regions last longer than differences between neighbors.
+ */
+function expectedSharesOf(
+  run: AveragingRun,
+  { graph, variance }: AveragingReport,
+): readonly number[] {
+  const factor = expectedVarianceFactor(run.plan.averaging?.protocol ?? 'push-pull');
+  if (graph === undefined) return variance.map((_, cycle) => factor ** cycle);
+  const shares = expectedImbalance(run, graph, graph.cycles.at(-1) ?? 0);
+  return graph.cycles.flatMap((cycle) => shares[cycle] ?? []);
+}
+
+function varianceTitle(report: AveragingReport): string {
+  const { graph, distance } = report;
+  const factor = factorPerCycle(report);
+  if (graph === undefined)
+    return factor === undefined ? 'How far apart the estimates are' : paceText(factor);
+  return graph.nearAfter === null
+    ? `After ${count(graph.cycles.at(-1) ?? 0, 'cycle')}, an estimate is still off by ${formatShort(distance, 2)}`
+    : `All estimates are within the tolerance after ${count(graph.nearAfter, 'cycle')}`;
 }
 
 /** Describes the outcome. If faults removed some of the mass, the nodes can agree on a value other than the mean. */
@@ -124,8 +122,7 @@ export function formatMean(value: number, report: AveragingReport): string {
   return formatShort(value, digitsFor(value, smallestDistance(bias, report.range / 100), 5));
 }
 
-/** Describes the convergence rate. Each cycle multiplied the imbalance or variance by `factor`. */
-export function paceText({ imbalance }: AveragingReport, factor: number): string {
-  const what = imbalance === undefined ? 'variance' : 'imbalance';
-  return `Each cycle ${factor > 1 ? 'raises' : 'reduces'} the ${what} to ${percent(factor)} of its previous value`;
+/** Describes the convergence rate. Each cycle multiplied the variance by `factor`. */
+export function paceText(factor: number): string {
+  return `On average, each cycle ${factor > 1 ? 'raises' : 'reduces'} the variance to ${percent(factor)} of its previous value`;
 }

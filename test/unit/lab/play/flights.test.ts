@@ -20,7 +20,7 @@ const waitingAt = ({ flights }: PlayedRun, atMs: number): readonly Flight[] =>
 describe('messages on their way', () => {
   it('are all that were received, each with its time', async () => {
     const { flights, records } = await run();
-    const received = records.filter(({ kind }) => kind === 'receive');
+    const received = records.filter(({ kind, over }) => kind === 'receive' && over !== true);
     expect(flights.filter(({ receivedMs }) => receivedMs !== null)).to.have.length(received.length);
     for (const { id, from, node, at } of received) {
       const flight = flights.find((one) => one.id === id);

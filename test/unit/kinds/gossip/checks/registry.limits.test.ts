@@ -133,10 +133,13 @@ const accused = (pauseMs: number, at: number): Run =>
   members(...faultOf('pause', 'n3', 0, pauseMs), removes('n1', at));
 
 describe('membership', () => {
-  const lossy = { network: { loss: 0.01 } };
+  const slightlyLossy = { network: { loss: 0.01 } };
+  const lossy = { network: { loss: 0.1 } };
   table('detection', [
     ['pass', 'noticed after detectMs', noticed(3000)],
     ['fail', 'just later', noticed(3001), 'n1', 'n3'],
+    ['unknown', 'with 1% loss, two probe periods late', { ...noticed(3500), ...slightlyLossy }],
+    ['fail', 'with 1% loss, 2 s late', { ...noticed(5000), ...slightlyLossy }],
     ['unknown', 'with losses, just within 30 s', { ...noticed(29_999), ...lossy }],
     ['fail', 'with losses, after 30 s', { ...noticed(30_000), ...lossy }],
     ['pass', 'a pause just below detectMs goes unnoticed', paused(2999)],

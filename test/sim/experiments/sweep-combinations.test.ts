@@ -1,0 +1,57 @@
+/** A sweep's combination must be exactly the experiment that its reproduction command runs. */
+import { expect } from 'chai';
+import { configOf } from '../../../pkg/config/load.ts';
+import { combinationText } from '../../../pkg/config/validate.ts';
+import { Random } from '../../../pkg/core/random.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+import { type SweepCell, expandSweep } from '../../../pkg/lab/sweep/expand.ts';
+import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
+import { otherValues, settingsOf } from '../../support/experiments/schema-walk.ts';
+
+const load = (data: object, sets: readonly string[] = []) =>
+  configOf(data, { folder: '.', overrides: { sets } });
+
+/** Compares each combination with what `--set` gives, and returns the number of valid combinations. */
+function compareCombinations(base: object, sweep: object): number {
+  const file = { ...base, sweep: { skipInvalid: true, ...sweep } };
+  const { cells, skipped } = expandSweep(load(file));
+  const alone = ({ values, inherited = [] }: Pick<SweepCell, 'values' | 'inherited'>) =>
+    load(file, [
+      'sweep=null',
+      ...[...values, ...inherited].map(({ name, value }) => `${name}=${JSON.stringify(value)}`),
+    ]);
+  for (const cell of cells) expect(cell.config, combinationText(cell)).to.deep.equal(alone(cell));
+  for (const cell of skipped)
+    expect(() => planRun(alone(cell), 1), combinationText(cell)).to.throw();
+  return cells.length;
+}
+
+const UNSWEEPABLE =
+  /^(?:seed|name|sweep|trace|security|fromFiles|master\.(?:ip|port|joinMs)|network\.\w+BytesMax)/;
+
+describe("a sweep's combinations", () => {
+  for (const [name, base] of Object.entries(BASE_EXPERIMENTS)) {
+    it(`match --set for every setting of ${name}`, () => {
+      const random = Random.fromSeed(92).fork(name);
+      for (const setting of settingsOf(load(base)).filter(({ path }) => !UNSWEEPABLE.test(path))) {
+        const values = [
+          setting.value ?? null,
+          null,
+          ...random.shuffle([...otherValues(setting)]).slice(0, 2),
+        ];
+        expect(compareCombinations(base, { [setting.path]: values })).to.be.above(0);
+      }
+    });
+  }
+
+  const listed = { experiment: 'agreement', nodes: { inputs: [0, 1, 2, 3] }, agreement: { f: 1 } };
+  for (const [name, base, sweep] of [
+    ['the default rule', listed, { 'agreement.model': ['sync-gradecast', 'async-witness'] }],
+    ['the node count', listed, { 'nodes.inputs': [[0, 1, 2], { uniform: { min: 0, max: 1 } }] }],
+    ['the round limit', BASE_EXPERIMENTS['gossip push']!, { 'gossip.topology': [null, 'ring'] }],
+  ] as const) {
+    it(`derive ${name} from the swept values`, () => {
+      expect(compareCombinations(base, sweep)).to.equal(2);
+    });
+  }
+});

@@ -1,0 +1,155 @@
+/** Averaging and membership numbers must describe the protocol, rather than how we run or record it. */
+import { expect } from 'chai';
+import { AVERAGING_PROTOCOLS, type GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
+import { configOf } from '../../../pkg/config/load.ts';
+import { settingNotes } from '../../../pkg/config/setting-notes.ts';
+import { averagingReport, factorPerCycle } from '../../../pkg/kinds/gossip/checks/averaging.ts';
+import { GossipHistory } from '../../../pkg/kinds/gossip/checks/history.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import { gossipCurve } from '../../../pkg/kinds/gossip/sweep-curve.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
+import { expectTold } from '../../support/facts.ts';
+import { simulatePage } from '../../support/pages/run-pages.ts';
+
+async function resultOf(sections: object, seed = 1) {
+  const config = configOf({ experiment: 'gossip', engine: 'sim', ...sections }, { folder: '.' });
+  return (await simulateResult(config, seed)).result as GossipResult;
+}
+
+const checkOf = ({ checks }: GossipResult, name: string) => checks.find((it) => it.name === name)!;
+
+describe('averaging measurements', () => {
+  const nodes = { count: 20, inputs: { uniform: { min: 0, max: 100 } } };
+  const faults = [
+    { fault: 'crash' },
+    { fault: 'restart', forMs: 100 },
+    { fault: 'pause', forMs: 500 },
+    { fault: 'partition', forMs: 500 },
+    { fault: 'loss', share: 0.5 },
+  ];
+
+  async function firstCycles(averaging: object, schedule: readonly object[]) {
+    const config = configOf(
+      { experiment: 'gossip', engine: 'sim', nodes, averaging, faults: { schedule } },
+      { folder: '.' },
+    );
+    const { plan, records } = await simulatePage(config, 1);
+    const history = new GossipHistory(plan as GossipPlan);
+    for (const record of records) history.observe(record);
+    const { variance, imbalance = [] } = averagingReport(history)!;
+    return [variance, imbalance, gossipCurve(history)!.spreads].map((list) => list.slice(0, 19));
+  }
+
+  for (const protocol of AVERAGING_PROTOCOLS) {
+    for (const graph of [{}, { topology: 'ring' }]) {
+      it(`don't change before a fault, for ${protocol} on ${graph.topology ?? 'a complete graph'}`, async () => {
+        const averaging = { protocol, cycles: 40, ...graph };
+        const expected = await firstCycles(averaging, []);
+        for (const fault of faults)
+          expect(
+            await firstCycles(averaging, [{ ...fault, nodes: ['n3'], atMs: 2000 }]),
+            fault.fault,
+          ).to.deep.equal(expected);
+      });
+    }
+  }
+
+  it('show a restart in the cycle in which it happened', async () => {
+    const schedule = [{ fault: 'restart', nodes: ['n3'], atMs: 2000, forMs: 150 }];
+    const { measures } = await resultOf({ nodes, averaging: { cycles: 40 }, faults: { schedule } });
+    const { variance } = measures.averaging!;
+    expect(variance[21]).to.be.above(1000 * variance[20]!);
+  });
+
+  // These factors come from an independent NumPy simulation.
+  for (const [loss, factor] of [
+    [0, 0.432],
+    [0.2, 0.513],
+    [0.4, 0.615],
+  ] as const) {
+    it(`give push-sum a variance factor of ${factor} at a loss of ${loss}`, async () => {
+      const { measures } = await resultOf({
+        nodes: { ...nodes, count: 200 },
+        averaging: { protocol: 'push-sum' },
+        network: { loss },
+      });
+      expect(factorPerCycle(measures.averaging!)).to.be.closeTo(factor, 0.03);
+    });
+  }
+
+  it('say when a run stops before its cycles', async () => {
+    const result = await resultOf({ nodes, averaging: { topology: 'complete', cycles: 40 } });
+    expectTold(checkOf(result, 'average').detail, 'stopped', 40);
+  });
+});
+
+describe('membership measurements', () => {
+  const crash = { fault: 'crash', nodes: ['n5'], atMs: 3000 };
+
+  it('at most double the bytes per node with ten times as many nodes', async () => {
+    const perNode = async (count: number) =>
+      (await resultOf({ nodes: { count }, membership: {}, faults: { schedule: [crash] } })).traffic
+        .bytes! / count;
+    expect(await perNode(100)).to.be.below(2 * (await perNode(10)));
+  });
+
+  it("stay within 1.5 times memberlist's 7,121 messages when one node loses 70%", async () => {
+    const { traffic, measures } = await resultOf({
+      nodes: { count: 20 },
+      forMs: 60_000,
+      membership: { probeMs: 1000, timeoutMs: 500, suspicionMs: 4000, detectMs: 15_000 },
+      faults: { schedule: [{ fault: 'loss', nodes: ['n3'], share: 0.7, atMs: 1000 }] },
+    });
+    const { probes, distinctFalseSuspicions, falseSuspicions } = measures.membership!;
+    expect(traffic.sent).to.be.below(1.5 * 7121);
+    expect(probes).to.be.within(15 * 60, 20 * 60);
+    expect(distinctFalseSuspicions).to.be.within(1, falseSuspicions / 5);
+  });
+
+  for (const hideDeaths of [true, false]) {
+    it(`${hideDeaths ? 'need' : "don't need"} a probe period to detect a crash if hideDeaths is ${hideDeaths}`, async () => {
+      const membership = { probeMs: 2000, detectMs: 20_000, hideDeaths };
+      const result = await resultOf({
+        nodes: { count: 8 },
+        forMs: 30_000,
+        membership,
+        faults: { schedule: [crash] },
+      });
+      expect(result.measures.membership!.detectionMs['n5']!.max > 2000).to.equal(hideDeaths);
+      expect(checkOf(result, 'detection').detail.includes('hideDeaths')).to.equal(!hideDeaths);
+    });
+  }
+
+  for (const other of [
+    { fault: 'partition', forMs: 200 },
+    { fault: 'loss', share: 0.02 },
+  ]) {
+    it(`fail a slow detector despite an unrelated ${other.fault}`, async () => {
+      const schedule = [crash, { ...other, nodes: ['n9'], atMs: 4000 }];
+      const result = await resultOf({
+        nodes: { count: 10 },
+        membership: { suspicionMs: 5000 },
+        faults: { schedule },
+      });
+      expect(checkOf(result, 'detection').verdict).to.equal('fail');
+    });
+  }
+
+  it('warn that churn stops early, unless its window is set', () => {
+    const notes = (window: object) =>
+      settingNotes(
+        configOf(
+          {
+            experiment: 'gossip',
+            nodes: { count: 4 },
+            membership: {},
+            forMs: 60_000,
+            faults: { random: { churn: { stayMs: 10_000, awayMs: 5000 }, ...window } },
+          },
+          { folder: '.' },
+        ),
+      );
+    expectTold(notes({}).join(), 'faults.random.forMs');
+    expect(notes({ forMs: 1000 })).to.deep.equal([]);
+  });
+});
