@@ -170,8 +170,9 @@ export class LiveView {
       runMs: performance.now() - this.#startedAt,
     };
     const parts = { plan: this.#plan, resolved: this.#resolved, records: this.#records, ending };
-    // Leave out the checks, because they can't be evaluated until the run ends.
-    const soFar = { ...buildResult(parts), verdict: 'unknown', checks: [] } as const;
+    // Leave out the checks and what was tested, because they can't be evaluated until the run ends.
+    const { exercised: _, ...result } = buildResult(parts);
+    const soFar = { ...result, verdict: 'unknown', checks: [] } as const;
     const page = pageOf(soFar, this.#plan.setup.plan, this.#records);
     // Drop the last sentence of `about`, because it describes how the run ended and the run is still in progress.
     return { ...page, about: page.about.slice(0, -1) };

@@ -2,7 +2,7 @@
 import { px } from '../markup.ts';
 import type { Series } from '../page.ts';
 import { labelSvg, type Rectangle } from './drawing.ts';
-import { dodgePx, roleStyleOf } from './styles.ts';
+import { roleStyleOf } from './styles.ts';
 import { paint } from './palette.ts';
 import { domainLength, type Scale } from './scale.ts';
 import { numberText, textWidth } from './text.ts';
@@ -25,7 +25,6 @@ interface DirectLabel {
   readonly wanted: number;
   /** The x value where the curve ends. */
   readonly end: number;
-  readonly offsetPx: number;
 }
 
 interface DirectLabels {
@@ -63,7 +62,7 @@ export function placeDirectLabels(
       const isInput = withValues && side === 'left' && stepped !== true && role !== 'compared';
       const text = isInput ? `${name}  ${numberText(value, resolution)}` : name;
       const ink = paint(role === 'correct' ? 'ink' : roleStyleOf(role, variant).colour);
-      return [{ text, ink, end, offsetPx: Math.max(0, dodgePx(one)), wanted: y(value) }];
+      return [{ text, ink, end, wanted: y(value) }];
     });
     const wanted = ends.map((end) => end.wanted);
     const placed = separateLabels(wanted, GAP_PX, [top, bottom]);
@@ -97,8 +96,8 @@ export function directLabelsSvg(
   { left }: Rectangle,
 ): string {
   return labels
-    .map(({ text, ink, at, wanted, end, offsetPx }) => {
-      const [from, sign] = side === 'left' ? [left, -1] : [x(end) + offsetPx, 1];
+    .map(({ text, ink, at, wanted, end }) => {
+      const [from, sign] = side === 'left' ? [left, -1] : [x(end), 1];
       const style = side === 'left' ? ({ anchor: 'end' } as const) : ({ halo: true } as const);
       const leader = `<path d="M${px(from + sign)} ${px(wanted)}L${px(from + 8 * sign)} ${px(at)}" stroke="${paint('soft')}" stroke-width="0.7"/>`;
       return (

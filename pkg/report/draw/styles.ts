@@ -39,12 +39,6 @@ export function hasErrorBars({ intervals = [] }: Series): boolean {
   return intervals.length > 0;
 }
 
-/** Returns a series' horizontal offset. Series with error bars alternate left and right so the bars don't overlap. */
-export function dodgePx(series: Series): number {
-  const { variant = 0 } = series;
-  return hasErrorBars(series) ? 4 * Math.ceil(variant / 2) * (variant % 2 === 0 ? -1 : 1) + 0 : 0;
-}
-
 /** Lowers the opacity as the number of lines grows, so that individual lines stay visible. */
 export function fadeByCount(
   style: LineStyle,

@@ -312,6 +312,23 @@ describe('the explanation of a typical mistake', () => {
     expect(Number(answer), problem).to.be.below(Number(newest));
   });
 
+  it("says that a cas that changes nothing doesn't make a read fresh", async () => {
+    const { problem } = await simulate(
+      'let own = 0;',
+      `
+      const sum = (keys, total, then) => keys.length === 0 ? then(total)
+        : node.call('seq-kv', { type: 'read', key: keys[0] }, ({ body }) => {
+          const value = body?.value ?? 0;
+          node.call('seq-kv', { type: 'cas', key: keys[0], from: value, to: value }, () => sum(keys.slice(1), total + value, then));
+        });
+      node.on('read', (_, asked) => sum(node.ids, 0, (value) => node.reply(asked, { type: 'read_ok', value })));
+      node.on('add', ({ delta }, asked) =>
+        node.call('seq-kv', { type: 'write', key: node.id, value: (own += delta) }, () => node.reply(asked, { type: 'add_ok' })));`,
+      COUNTER,
+    );
+    expectTold(problem, 'cas that changes nothing');
+  });
+
   it('blames neither a harmless write nor a stale read for adds that were dropped', async () => {
     const { problem } = await simulate(
       'let writes = 0;',

@@ -77,6 +77,16 @@ describe('averaging measurements', () => {
     });
   }
 
+  it('cover the whole run when every node has restarted', async () => {
+    const schedule = [{ fault: 'restart', nodes: 'all', atMs: 3000, forMs: 100 }];
+    const { measures } = await resultOf({
+      nodes,
+      averaging: { topology: 'complete' },
+      faults: { schedule },
+    });
+    expect(measures.averaging!.graph!.cycles.at(-1)).to.be.above(38);
+  });
+
   it('say when a run stops before its cycles', async () => {
     const result = await resultOf({ nodes, averaging: { topology: 'complete', cycles: 40 } });
     expectTold(checkOf(result, 'average').detail, 'stopped', 40);
@@ -87,10 +97,17 @@ describe('membership measurements', () => {
   const crash = { fault: 'crash', nodes: ['n5'], atMs: 3000 };
 
   it('at most double the bytes per node with ten times as many nodes', async () => {
-    const perNode = async (count: number) =>
-      (await resultOf({ nodes: { count }, membership: {}, faults: { schedule: [crash] } })).traffic
-        .bytes! / count;
-    expect(await perNode(100)).to.be.below(2 * (await perNode(10)));
+    const [few, many] = await Promise.all(
+      [10, 100].map(async (count) => {
+        const { traffic } = await resultOf({
+          nodes: { count },
+          membership: {},
+          faults: { schedule: [crash] },
+        });
+        return traffic.bytes! / count;
+      }),
+    );
+    expect(many).to.be.below(2 * few!);
   });
 
   it("stay within 1.5 times memberlist's 7,121 messages when one node loses 70%", async () => {
@@ -135,7 +152,19 @@ describe('membership measurements', () => {
     });
   }
 
+  it("don't fail a detector that is still recovering from heavy loss", async () => {
+    const schedule = [crash, { fault: 'loss', share: 0.8, atMs: 0, forMs: 2900 }];
+    for (let seed = 1; seed <= 10; seed++) {
+      const result = await resultOf(
+        { nodes: { count: 8 }, membership: { hideDeaths: true }, faults: { schedule } },
+        seed,
+      );
+      expect(checkOf(result, 'detection').verdict).to.not.equal('fail');
+    }
+  });
+
   it('warn that churn stops early, unless its window is set', () => {
+    const churn = { stayMs: 10_000, awayMs: 5000 };
     const notes = (window: object) =>
       settingNotes(
         configOf(
@@ -144,7 +173,7 @@ describe('membership measurements', () => {
             nodes: { count: 4 },
             membership: {},
             forMs: 60_000,
-            faults: { random: { churn: { stayMs: 10_000, awayMs: 5000 }, ...window } },
+            faults: { random: { churn, ...window } },
           },
           { folder: '.' },
         ),

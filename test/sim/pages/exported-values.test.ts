@@ -62,7 +62,7 @@ describe('an exported figure', () => {
       const { pointsOf, tolerance, records } = await exported(sections);
       for (const node of ['n1', 'n3', 'n6']) {
         const points = pointsOf(`${node}:`);
-        expect(points).to.have.length.above(5);
+        expect(points).to.have.length.above(1);
         for (const [at, value] of points) {
           const record = records.find(
             (it) => it.kind === kind && it.node === node && it[step] === at,

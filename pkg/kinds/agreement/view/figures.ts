@@ -116,7 +116,7 @@ function valuesFigure(
         ? ''
         : ` ${count(rest, 'later round')} ${rest === 1 ? "isn't" : "aren't"} shown because the values are too close to tell apart.`) +
       samplingNote(nodes.length, honest.length, 'nodes'),
-    x: { name: 'round', counted: true },
+    x: { name: rest === 0 ? 'round' : `round (first ${last} of ${last + rest})`, counted: true },
     y: { name: 'value' },
     areas: [
       {
