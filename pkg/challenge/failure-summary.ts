@@ -114,7 +114,11 @@ const SLOW_FACTOR = 10;
 function slowLinkLines(config: ExperimentConfig): readonly string[] {
   const { regions = {}, nodes = {} } = regionsOf(config) ?? {};
   const titles = Object.keys(regions);
-  const fastest = Math.min(...Object.values(regions).flat());
+  const fastest = Math.min(
+    ...Object.values(regions)
+      .flat()
+      .map((ms) => ms ?? Infinity),
+  );
   const groups = titles.map((title) =>
     Object.entries(nodes).flatMap(([id, region]) => (region === title ? [id] : [])),
   );
@@ -123,7 +127,7 @@ function slowLinkLines(config: ExperimentConfig): readonly string[] {
       const [few = [], many = []] = [groups[i] ?? [], groups[j] ?? []].toSorted(
         (a, b) => a.length - b.length,
       );
-      if (j <= i || few.length === 0 || ms < SLOW_FACTOR * fastest) return [];
+      if (j <= i || few.length === 0 || ms === null || ms < SLOW_FACTOR * fastest) return [];
       const others =
         few.length + many.length === nodeCount(config) ? 'the others' : `{${many.join(', ')}}`;
       return [

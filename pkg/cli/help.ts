@@ -1,4 +1,5 @@
 /** `help NAME`: shows the help for a command or a setting. */
+import { faultAdvice, settingsAbout } from '../config/advice.ts';
 import { findSetting, suggestSetting } from '../config/find-setting.ts';
 import { UsageError } from './command.ts';
 import { EXIT } from './exit-codes.ts';
@@ -38,9 +39,15 @@ export async function showHelp(words: readonly string[], context: HelpContext): 
 }
 
 function helpFor(typed: string, { program, commands }: HelpContext): string {
+  const width = Math.min(WIDTH_MAX, (terminalWidth(process.stdout) ?? Infinity) - 1);
   const name = findSetting(typed);
-  if (name !== undefined)
-    return settingHelp(name, Math.min(WIDTH_MAX, (terminalWidth(process.stdout) ?? Infinity) - 1));
+  if (name !== undefined) return settingHelp(name, width);
+  const word = typed.split('.').at(-1) ?? typed;
+  const fault = faultAdvice(word);
+  if (fault !== undefined) return `${fault}\n\n${settingHelp('faults.schedule', width)}`;
+  const [related, ...others] = settingsAbout(word);
+  if (related !== undefined)
+    return `${settingHelp(related, width)}${others.length === 0 ? '' : `\nSee also: ${others.join(', ')}\n`}`;
   throw new UsageError(
     `Unknown command or setting "${typed}"${suggestSetting(typed, commands) || '.'}\n` +
       `To list the settings, run: ${program} help settings`,

@@ -7,6 +7,7 @@ import { parseExperiment } from './parse.ts';
 import { columnIn } from './tables/column.ts';
 import { graphIn } from './graphs/read-graph.ts';
 import { folderName } from './folder-name.ts';
+import { delaysIn } from './tables/link-delays.ts';
 import { matrixIn } from './tables/matrix.ts';
 import type { Overrides } from './overrides.ts';
 import { pathText, type Path, type Problem } from '../experiment/schema/problem.ts';
@@ -98,7 +99,7 @@ function tablesAt(folder: string): Tables {
   };
   return {
     column: remembered(columnIn),
-    delays: remembered((text, layout: FileLayout) => matrixIn(text, 'delays', layout)),
+    delays: remembered(delaysIn),
     weights: remembered((text, layout: FileLayout) => matrixIn(text, 'weights', layout)),
     graph: remembered((text, options: GraphOptions & { readonly file: string }) =>
       graphIn(text, options.file, options),

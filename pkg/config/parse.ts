@@ -5,6 +5,7 @@
 import { ConfigError, type ConfigIssue } from '../core/errors.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { KIND_LIST } from '../kinds/kind-lookup.ts';
+import { sweptNames } from './combinations.ts';
 import { branches, knownKeys, schemasAt } from './schema.ts';
 import { LongNumber } from './exact-numbers.ts';
 import { addNote, inlineTables, type Tables } from './tables/inline.ts';
@@ -92,11 +93,9 @@ function normalize(value: unknown, path: Path, root: unknown): unknown {
     const name = path.length === 2 && path[0] === 'sweep' ? String(path[1]) : undefined;
     return value.map((entry, i) => {
       if (typeof entry === 'number') return entry;
-      // Normalize a swept value as if it had been assigned to its setting.
-      const changed = name === undefined ? undefined : setAt(root, name, entry);
-      return changed !== undefined && 'value' in changed
-        ? normalize(entry, parsePath(name ?? '') ?? [], changed.value)
-        : normalize(entry, [...path, i], root);
+      return name === undefined
+        ? normalize(entry, [...path, i], root)
+        : normalizeSwept(name, entry, root);
     });
   }
   if (value instanceof LongNumber) return isExactField(path, root) ? value.text : value.rounded;
@@ -110,6 +109,17 @@ function normalize(value: unknown, path: Path, root: unknown): unknown {
       .filter(([key, entry]) => entry !== null || !known.includes(key))
       .map(([key, entry]) => [key, normalize(entry, [...path, key], root)]),
   );
+}
+
+/** Normalizes an entry of a sweep as if each of its values had been assigned to its setting. */
+function normalizeSwept(key: string, entry: unknown, root: unknown): unknown {
+  const names = sweptNames(key);
+  if (names.length > 1 && Array.isArray(entry))
+    return entry.map((value, i) => normalizeSwept(names[i] ?? '', value, root));
+  const changed = setAt(root, key, entry);
+  return 'value' in changed
+    ? normalize(entry, parsePath(key) ?? [], changed.value)
+    : normalize(entry, ['sweep', key, 0], root);
 }
 
 /** Whether the experiment treats this setting as an exact fraction. */

@@ -1,6 +1,7 @@
 /** Translates zod issues into plain-language messages that say what was expected. */
 import type { z } from 'zod';
 import { isArray, isRecord } from '../core/json.ts';
+import { choiceMeant, faultAdvice, keyAdvice, valueAdvice } from './advice.ts';
 import {
   acceptedByAny,
   branches,
@@ -40,7 +41,21 @@ function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
       ...(more === 0 ? [] : [{ path, message: `Additional unknown settings not shown: ${more}.` }]),
     ];
   }
+  const [top, key, deeper] = path;
+  const option =
+    top === 'sweep' &&
+    deeper === undefined &&
+    !knownKeys([top], root).includes(String(key)) &&
+    /^\w+$/.test(`${key ?? ''}`) &&
+    typeof value !== 'object'
+      ? keyAdvice([top], String(key), root)
+      : undefined;
+  if (option !== undefined) return [{ path, value, message: `Unknown setting. ${option}` }];
   if (issue.code === 'invalid_union') {
+    const unresolved = issue.errors
+      .flat()
+      .find((inner) => inner.code === 'custom' && inner.params?.['isUnresolved'] === true);
+    if (unresolved !== undefined) return [{ path, value, message: unresolved.message }];
     const meant = intendedBranch(issue.errors, value);
     if (meant !== undefined) return meant.flatMap((inner) => explain(inner, path, root));
     const infinite = infiniteNumbersIn(value, path);
@@ -83,7 +98,11 @@ function unknownKeys(issue: Issue): number {
 }
 
 function expectation(issue: Issue, path: Path, root: unknown): string {
-  if (issue.message === FILE_NOT_READ) return FILE_NOT_READ;
+  if (
+    issue.message === FILE_NOT_READ ||
+    (issue.code === 'custom' && issue.params?.['isUnresolved'] === true)
+  )
+    return issue.message;
   const value = valueAt(root, path);
   const isSize = issue.code === 'too_small' || issue.code === 'too_big';
   if (isSize && Array.isArray(value)) {
@@ -101,13 +120,15 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
   const sibling = typeof value === 'string' ? siblingAccepting(value, path, root) : undefined;
   if (sibling !== undefined) return `must be ${words}. Did you mean to set ${sibling}?`;
   if (typeof value === 'string' && names.length > 0) {
-    const near =
-      namesContaining(value, names) ??
-      nearestSetting(value, names) ??
-      asSingletonList(value, schemas);
+    const own = choiceMeant(value, schemas) ?? namesContaining(value, names);
+    const advice = own === undefined ? valueAdvice(value, root) : undefined;
+    if (advice !== undefined) return `must be ${words}. ${advice}`;
+    const near = own ?? nearestSetting(value, names) ?? asSingletonList(value, schemas);
     return `must be ${words}.${near === undefined ? '' : ` Did you mean ${near}?`}`;
   }
   const isWrongType = ['invalid_type', 'invalid_union', 'invalid_value'].includes(issue.code);
+  const fault = pathText(path) === 'faults.crash' ? faultAdvice('crash') : undefined;
+  if (fault !== undefined) return `must be ${words}. ${fault}`;
   if (isWrongType) return `must be ${words}.${typeHint(value)}`;
   const reason =
     issue.code === 'too_big' ? schemas.find((node) => 'reason' in node)?.['reason'] : '';
@@ -194,7 +215,7 @@ function whyUnknown(section: Path, key: string, root: unknown): string {
     return `Unknown setting. ${suggestion(section, key, root)}`;
   }
   const kind = discriminatorAt(section, root);
-  if (kind === undefined) {
+  if (kind === undefined || section.length === 0) {
     return `This setting doesn't apply to ${discriminatorAt([], root)?.[1]} experiments. ${suggestion(section, key, root)}`;
   }
   const others = known.filter((name) => name !== kind[0]).join(', ');
@@ -203,12 +224,8 @@ function whyUnknown(section: Path, key: string, root: unknown): string {
 
 function suggestion(section: Path, key: string, root: unknown): string {
   const known = knownKeys(section, root);
-  const home = ['', ...knownKeys([], root)].find((name) =>
-    knownKeys(name === '' ? [] : [name], root).includes(key),
-  );
-  if (home !== undefined && pathText(section) !== home) {
-    return `Did you mean ${home === '' ? `${key} at the top level` : `${home}.${key}`}?`;
-  }
+  const advice = keyAdvice(section, key, root);
+  if (advice !== undefined) return advice;
   const near = nearestSetting(key, known);
   return near === undefined ? `Valid settings: ${known.join(', ')}.` : `Did you mean ${near}?`;
 }

@@ -6,6 +6,8 @@
  * describes the accepted values when the type and range aren't enough. The manual prints only the description's first
  * sentence, so add a `summary` if that isn't enough. Editors and `help SETTING` never show the summary.
  *
+ * `keywords` lists other names for the same idea, and `example` is a value to paste. Both are only for `advice.ts`.
+ *
  * To add a setting, follow `agreement.stop`:
  * 1. Add it to the kind's `schema.ts` or to `experiment/schema/sections`, with a default that keeps today's behavior.
  *    The manual prints the first sentence of its `description`, so add a `summary` if that isn't enough.

@@ -1,4 +1,5 @@
 /** Validates the paths that a sweep varies. Results are labeled by swept value, so each value must take effect. */
+import { isArray } from '../core/json.ts';
 import {
   isUnder,
   pathText,
@@ -6,7 +7,7 @@ import {
   type Path,
   type Problem,
 } from '../experiment/schema/problem.ts';
-import { axesOf } from './combinations.ts';
+import { axesOf, sweptNames } from './combinations.ts';
 import { parsePath } from './overrides.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 
@@ -37,11 +38,24 @@ interface Axis {
 /** Returns the problems that would cause a sweep's results to be mislabeled. */
 export function sweptPathProblems(experiment: Experiment): readonly Problem[] {
   return [
+    ...groupProblems(experiment),
     ...pathProblems(experiment),
     ...kindProblems(experiment),
     ...seedProblems(experiment),
     ...stepProblems(experiment),
   ];
+}
+
+/** Checks that settings that vary together get one value each in every row. */
+function groupProblems({ sweep }: Experiment): readonly Problem[] {
+  return Object.entries(sweep ?? {}).flatMap(([key, rows]): readonly Problem[] => {
+    const { length } = sweptNames(key);
+    if (length === 1) return [];
+    const message = `These ${length} settings vary together, so give a list of rows with ${length} values each.`;
+    if (!isArray(rows)) return [{ path: ['sweep', key], message }];
+    const wrong = rows.findIndex((row) => !isArray(row) || row.length !== length);
+    return wrong < 0 ? [] : [{ path: ['sweep', key, wrong], value: rows[wrong], message }];
+  });
 }
 
 /** Rejects a fractional range without a `step`, because steps of 1 would skip most of it. */

@@ -11,6 +11,7 @@ import {
   COMBINATIONS_MAX,
   type Combination,
 } from './combinations.ts';
+import { withoutEmptyFaults, writtenPath } from './empty-faults.ts';
 import { setAt } from './overrides.ts';
 import { problemsOf } from './schema-problems.ts';
 import {
@@ -61,7 +62,10 @@ export function validate(data: unknown): Validated {
     const problems = checkConfig(parsed.data, replaced);
     if (problems.length > 0) return { problems };
     const swept = sweepProblems(parsed.data);
-    return swept.length === 0 ? { experiment: parsed.data, problems } : { problems: swept };
+    // A sweep keeps its empty faults, because its combinations can give them nodes.
+    const experiment =
+      parsed.data.sweep === undefined ? withoutEmptyFaults(parsed.data) : parsed.data;
+    return swept.length === 0 ? { experiment, problems } : { problems: swept };
   }
   const problems = problemsOf(parsed.error.issues, data);
   const broken = problems.map(({ path }) => path.slice(0, path[0] === 'nodes' ? 1 : 2).join('.'));
@@ -181,9 +185,10 @@ export function checkConfig(
   experiment: Experiment,
   broken: readonly FieldName[],
 ): readonly Problem[] {
-  return ruleProblems(experiment, broken, (option, path) =>
-    solves(option, path, experiment, broken),
-  );
+  const effective = withoutEmptyFaults(experiment);
+  return ruleProblems(effective, broken, (option, path) =>
+    solves(option, path, effective, broken),
+  ).map((problem) => ({ ...problem, path: writtenPath(problem.path, experiment) }));
 }
 
 /** Whether a fix removes the problem at a path without causing a new one. */

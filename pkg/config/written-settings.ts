@@ -5,6 +5,7 @@
 import { isArray } from '../core/json.ts';
 import { type Path, isMapping, valueAt } from '../experiment/schema/problem.ts';
 import { withDependentDefaults } from './dependent-defaults.ts';
+import { setAt } from './overrides.ts';
 import { experimentSchema } from './schema.ts';
 
 /** For each setting that parsing filled in, the value that was written, or null if there was none. */
@@ -15,13 +16,31 @@ export function withDefaults(written: unknown): unknown {
   const data = withDependentDefaults(written);
   if (!isMapping(data) || !isMapping(data['sweep'])) return data;
   const { sweep: _, fromFiles, ...resolved } = experimentSchema.safeParse(data).data ?? {};
-  const changes = Object.fromEntries(filledIn(written, resolved, []));
+  const changes = Object.fromEntries([
+    ...filledIn(written, resolved, []),
+    ...replaced(written, data, []),
+  ]);
   return { ...data, fromFiles: { notes: [], ...fromFiles, written: changes } };
 }
 
 /** The inverse of `withDefaults` and of the schema's defaults. */
 export function asWritten(data: unknown, written: WrittenSettings = {}): unknown {
-  return Object.keys(written).reduce((rest, name) => withoutField(rest, name.split('.')), data);
+  return Object.entries(written).reduce(
+    (rest, [name, value]) =>
+      value === null
+        ? withoutField(rest, name.split('.'))
+        : valueAt(setAt(rest, name, value), ['value']),
+    data,
+  );
+}
+
+/** Lists the words that stand for other values, such as `f: max`. */
+function replaced(written: unknown, resolved: unknown, path: Path): (readonly [string, unknown])[] {
+  if (Object.is(written, resolved)) return [];
+  if (!isMapping(written)) return [[path.join('.'), written]];
+  return Object.entries(written).flatMap(([key, value]) =>
+    replaced(value, valueAt(resolved, [key]), [...path, key]),
+  );
 }
 
 function filledIn(written: unknown, resolved: unknown, path: Path): (readonly [string, unknown])[] {

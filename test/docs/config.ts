@@ -5,6 +5,7 @@ import { knownKeys } from '../../pkg/config/schema.ts';
 import { allSettings, alternativesOf, definitionsUnder } from '../../pkg/config/settings.ts';
 import { joinWords } from '../../pkg/core/wording.ts';
 import { KIND_NAMES } from '../../pkg/kinds/kind-lookup.ts';
+import { faultMatrix } from './fault-matrix.ts';
 import { withSections } from './sections.ts';
 
 /** The page's path from `docs/`, which is the folder that links in the schema are relative to. */
@@ -33,6 +34,7 @@ export function experimentFileMarkdown(page: string): string {
       ...sections.slice(0, afterFaults).map(section),
     ],
     faults: [faultList()],
+    'fault-matrix': [markdownTable(...faultMatrix())],
     'more-settings': [RANDOM, ...sections.slice(afterFaults)].map(section),
     topologies: [topologies()],
     'file-keys': [fileKeyTable()],
@@ -102,6 +104,8 @@ function kindLimitOf(name: string, within: string): readonly [mark: string, note
   if (missing.length === 0) return ['', ''];
   const mark = MARKS[kinds.join()];
   if (mark !== undefined) return [mark, ''];
+  // The fault matrix shows these.
+  if (within === 'faults') return ['', ''];
   return [
     '',
     kinds.length < missing.length

@@ -10,9 +10,9 @@ export function editorSchema(): z.core.JSONSchema.BaseSchema {
   );
 }
 
-/** A `summary` is only for the manual. It isn't a JSON Schema keyword, so strict validators would reject it. */
+/** These are only for the manual and for advice. They aren't JSON Schema keywords, so strict validators reject them. */
 function isSummary(key: string, value: unknown): boolean {
-  return key === 'summary' && typeof value === 'string';
+  return ['summary', 'keywords', 'example'].includes(key) && typeof value === 'string';
 }
 
 /** Draft 7 ignores everything beside `$ref`, including descriptions, so this moves such a reference into `allOf`. */

@@ -1,10 +1,10 @@
 /** Reads the data files that a sweep refers to up front, so that expanding the sweep needs no file access. */
-import { mapValues } from '../../core/maps.ts';
+import { mapValues, groupBy } from '../../core/maps.ts';
 import { parsePath, setAt } from '../overrides.ts';
 import { isMapping, isUnder, valueAt, type Problem } from '../../experiment/schema/problem.ts';
 import { fileFieldsOf, isFileSetting } from './inline.ts';
 import { isArray } from '../../core/json.ts';
-import { COMBINATIONS_MAX } from '../combinations.ts';
+import { COMBINATIONS_MAX, type SweptValue, sweptNames, valuesOfEntry } from '../combinations.ts';
 
 /** The settings that can change when a file is inlined. */
 const AFFECTED = [
@@ -33,24 +33,36 @@ export function inlineWithSweep(
 ): { readonly data: unknown; readonly problems: readonly Problem[] } {
   const axes = Object.entries(Object(valueAt(data, ['sweep']))).filter(
     (axis): axis is [string, readonly unknown[]] =>
-      isArray(axis[1]) && dependsOnFiles(data, axis[0], axis[1], inline),
+      isArray(axis[1]) &&
+      [
+        ...groupBy(
+          axis[1].flatMap((entry) => valuesOfEntry(axis[0], entry)),
+          ({ name }) => name,
+        ),
+      ].some(([name, values]) =>
+        dependsOnFiles(
+          data,
+          name,
+          values.map(({ value }) => value),
+          inline,
+        ),
+      ),
   );
   if (axes.reduce((product, [, values]) => product * values.length, 1) > COMBINATIONS_MAX)
     return { data, problems: inline(data) };
   const variants = axes.reduce<readonly Variant[]>(
-    (partial, [name, values]) =>
+    (partial, [key, entries]) =>
       partial.flatMap((variant) =>
-        values.map((value) => ({
-          values: { ...variant.values, [name]: value },
-          data: copyWith(variant.data, name, value),
-        })),
+        entries.map((entry) => valuesOfEntry(key, entry).reduce(withSwept, variant)),
       ),
     [{ values: {}, data }],
   );
   const isCovered = (name: string): boolean =>
     AFFECTED.some((field) => `${name}.`.startsWith(`${field}.`));
   const fields = [
-    ...axes.map(([name]) => name).filter((name) => !isCovered(name) && !name.startsWith('nodes[')),
+    ...axes
+      .flatMap(([key]) => sweptNames(key))
+      .filter((name) => !isCovered(name) && !name.startsWith('nodes[')),
     ...AFFECTED,
   ];
   const [first] = variants;
@@ -112,6 +124,10 @@ function dependsOnFiles(
       affectedText(before) !== affectedText(copyWith(base, name, value))
     );
   });
+}
+
+function withSwept({ values, data }: Variant, { name, value }: SweptValue): Variant {
+  return { values: { ...values, [name]: value }, data: copyWith(data, name, value) };
 }
 
 function copyWith(data: unknown, name: string, value: unknown): unknown {

@@ -24,7 +24,8 @@ interface Disagreement {
 /** Returns undefined if the nodes agreed, or if the trace doesn't show why they didn't. */
 export function explainDisagreement(history: AgreementHistory): Disagreement | undefined {
   const waiting = history.survivors.filter(({ decisions }) => decisions.length === 0);
-  if (waiting.length === 0 && !decidedApart(history)) return undefined;
+  if (waiting.length === 0 && (history.plan.isFixedLength || !decidedApart(history)))
+    return undefined;
   // There is no disagreement to explain if the values had converged and the nodes were only waiting for the master.
   if (whyOracleWaited(history) !== undefined) return undefined;
   return explainStall(history, waiting) ?? tooFewRounds(history) ?? explainEquivocation(history);

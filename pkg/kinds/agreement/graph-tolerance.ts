@@ -11,7 +11,7 @@ import {
 import { inNeighbours, leastInDegree, type Graph } from '../../algorithms/topology/graph.ts';
 import { byzantineIds, nodeIds } from '../../experiment/schema/nodes.ts';
 import { abbreviateIds } from '../../experiment/schema/rules/nodes.ts';
-import { findCut, agreementGraphOf } from './graph.ts';
+import { findCut, agreementGraphOf, stagesOf } from './graph.ts';
 import type { AgreementExperiment } from './schema.ts';
 import { isRobustCirculant } from '../../algorithms/topology/conditions-any-size.ts';
 import { count, joinWords } from '../../core/wording.ts';
@@ -24,6 +24,9 @@ export function graphWeakness(experiment: AgreementExperiment): Weakness | undef
   const graph = agreementGraphOf(experiment);
   if (graph === undefined) return undefined;
   const { f, fPer } = experiment.agreement;
+  // Without faults, a changing graph converges if its union has a root (Ren and Beard 2005), which is the usual test.
+  const stages = stagesOf(experiment);
+  if (stages !== undefined && f > 0) return sequenceWeakness(experiment, stages);
   if (fPer !== 'neighbourhood') {
     // With n <= 3f, no graph tolerates asymmetric faults. Report nothing here, because another rule checks n and f.
     return graph.length <= 3 * f && !allFaultsSymmetric(experiment)
@@ -33,6 +36,19 @@ export function graphWeakness(experiment: AgreementExperiment): Weakness | undef
   const isTotal =
     byzantineIds(experiment).length <= f && totalWeakness(experiment, graph) === undefined;
   return isTotal ? undefined : localWeakness(experiment, graph);
+}
+
+/**
+ * W-MSR converges if a graph that tolerates the faults recurs at bounded intervals (LeBlanc et al. 2013). In the rounds
+ * between, a node stays within the honest range and keeps a fixed share of its own value, so no progress is undone.
+ */
+function sequenceWeakness(
+  { agreement: { rule, f } }: AgreementExperiment,
+  stages: readonly AgreementExperiment[],
+): Weakness | undefined {
+  if (rule !== 'w-msr') return 'On a changing graph, only w-msr is proven to tolerate faults';
+  if (stages.some((stage) => graphWeakness(stage) === undefined)) return undefined;
+  return `Convergence is proven only if one graph in the sequence tolerates f = ${f} on its own, and none of these is known to`;
 }
 
 /** Whether the n > 3f requirement is replaced by the graph condition that `graphWeakness` checks. */

@@ -7,16 +7,28 @@ import { cutAtAnySize } from '../../algorithms/topology/conditions-any-size.ts';
 import { propagationRounds } from '../../algorithms/topology/propagation.ts';
 import type { Edge, TopologySpec } from '../../algorithms/topology/spec.ts';
 import { nodeCount, nodeIds } from '../../experiment/schema/nodes.ts';
+import { isSequence } from '../../experiment/schema/sections/topology.ts';
 import { topologySpec } from '../../experiment/schema/topology.ts';
 import type { AgreementExperiment } from './schema.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import type { Rational } from '../../core/rational.ts';
 import { exactMatrix } from './weight-matrix.ts';
 
-/** Returns the experiment's topology, with the nodes numbered in the order that the file lists them. */
+/** Returns the experiment's topology, with the nodes numbered in file order. A sequence gives its union. */
 export function topologyOf(experiment: WithTopology): TopologySpec {
   const { agreement, nodes } = experiment;
   const [rows, n] = [matrixOf(experiment), nodeCount(experiment)];
+  if (isSequence(agreement.topology)) {
+    const specs = agreement.topology.sequence.map((graph) => topologySpec(graph, { nodes }));
+    const edgesOf = (spec: TopologySpec): Edge[] =>
+      buildTopology(spec, n).flatMap((row, from) => row.map((to): Edge => [from, to]));
+    return (
+      specs.find((spec) => topologyProblem(spec, n) !== undefined) ?? {
+        kind: 'edges',
+        edges: specs.flatMap(edgesOf),
+      }
+    );
+  }
   if (rows === undefined) return topologySpec(agreement.topology, { nodes });
   const edges = rows.flatMap((row, to) =>
     row.flatMap((weight, from): Edge[] =>
@@ -24,6 +36,16 @@ export function topologyOf(experiment: WithTopology): TopologySpec {
     ),
   );
   return { kind: 'edges', edges };
+}
+
+/** For a changing graph, returns a copy of the experiment for each graph. Otherwise, returns undefined. */
+export function stagesOf<E extends WithTopology>(experiment: E): readonly E[] | undefined {
+  const { agreement } = experiment;
+  if (!isSequence(agreement.topology)) return undefined;
+  return agreement.topology.sequence.map((topology) => ({
+    ...experiment,
+    agreement: { ...agreement, topology },
+  }));
 }
 
 /** Returns the matrix from `agreement.weights`, if there is one. Its rows aren't normalized yet. */
@@ -66,8 +88,12 @@ export function graphFieldsOf(
   const { f, fPer, weights = 'equal' } = experiment.agreement;
   const graph = agreementGraphOf(experiment);
   if (graph === undefined) return {};
-  // The proven rate assumes equal weights and at most f Byzantine nodes in total.
-  const hasRate = weights === 'equal' && fPer !== 'neighbourhood' && findCut(graph, f) === 'none';
+  // The proven rate assumes a fixed graph, equal weights, and at most f Byzantine nodes in total.
+  const hasRate =
+    !isSequence(experiment.agreement.topology) &&
+    weights === 'equal' &&
+    fPer !== 'neighbourhood' &&
+    findCut(graph, f) === 'none';
   return {
     speaksTo: speaksToOf(experiment, graph),
     ...(hasRate && { propagation: propagationRounds(graph, f) }),

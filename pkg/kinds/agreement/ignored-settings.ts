@@ -16,6 +16,7 @@ export const AGREEMENT_IGNORED: readonly IgnoredSettings<AgreementExperiment>[] 
     when: ({ engine, network, faults }) =>
       engine === 'sim' &&
       network.loss === 0 &&
+      faults.random === undefined &&
       !faults.schedule.some((entry) => losesMessages(actionOf(entry))) &&
       'unless network.loss or a scheduled fault can lose messages',
   },

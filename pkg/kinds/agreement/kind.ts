@@ -2,10 +2,12 @@
 import type { Kind } from '../../experiment/kind.ts';
 import { adversaryPlan } from './adversaries.ts';
 import { AGREEMENT_CHECKS } from './checks/registry.ts';
+import { addAgreementDefaults } from './defaults.ts';
 import { exploreAgreement } from './explore.ts';
 import { outsideModel, AGREEMENT_RULES } from './rules/registry.ts';
 import { agreementPlan } from './plan.ts';
 import { reportAgreement, type AgreementResult } from './result.ts';
+import { agreementIntolerance } from './rules/schedule.ts';
 import { AgreementMonitor } from './run-monitor.ts';
 import {
   AGREEMENT_DOC,
@@ -13,7 +15,6 @@ import {
   type AgreementConfig,
   agreementExperimentSchema,
   type AgreementExperiment,
-  addAgreementDefaults,
 } from './schema.ts';
 import { agreementSearch } from './search/search.ts';
 import { agreementView } from './view/view.ts';
@@ -55,6 +56,7 @@ export const agreement: Kind<'agreement'> = {
   addDefaults: addAgreementDefaults,
   exactFields,
   rules: AGREEMENT_RULES,
+  intolerance: agreementIntolerance,
   outsideModel,
   ignored: AGREEMENT_IGNORED,
   checks: AGREEMENT_CHECKS,

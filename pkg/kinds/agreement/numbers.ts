@@ -5,7 +5,13 @@ import { checkResilience } from '../../algorithms/agreement/bounds/resilience.ts
 import type { Rational } from '../../core/rational.ts';
 import { epsilonOf, spreadOf } from '../../algorithms/agreement/spread.ts';
 import type { Path } from '../../experiment/schema/problem.ts';
-import { type AgreementExperiment, inputBounds, inputsOf, settingOf } from './schema.ts';
+import {
+  type AgreementExperiment,
+  inputBounds,
+  inputsOf,
+  settingOf,
+  stopKindOf,
+} from './schema.ts';
 
 /** Returns the spread of the inputs. For random inputs, this is the largest possible spread. */
 export function inputSpread(experiment: AgreementExperiment): Rational {
@@ -19,11 +25,12 @@ export function goalSpread({ agreement }: AgreementExperiment): Rational {
 
 /** Whether another validation rule already rejects the experiment, so there's no point in counting its rounds. */
 export function isRefusedAnyway(experiment: AgreementExperiment): boolean {
-  const { stop, outsideModel } = experiment.agreement;
+  const { outsideModel } = experiment.agreement;
   const setting = settingOf(experiment);
   return (
     setting.f >= setting.n ||
-    (outsideModel === 'refuse' && !checkResilience(setting, stop).holds) ||
+    (outsideModel === 'refuse' &&
+      !checkResilience(setting, stopKindOf(experiment.agreement)).holds) ||
     invalidStringPaths(experiment).length > 0
   );
 }

@@ -33,11 +33,15 @@ const broadcastSchema = z
           'the neighbors in `broadcast.topology`, with acknowledgments. `flood` uses the same neighbors, ' +
           "but doesn't resend lost messages.",
       }),
-    topology: z.enum(MAELSTROM_TOPOLOGIES).default('grid').meta({
-      summary: 'The suggested neighbors: `line`, `grid`, `total`, `tree`, or `tree2` to `tree4`.',
-      description:
-        'The topology that nodes receive at startup, as in Maelstrom. Nodes can ignore it.',
-    }),
+    topology: z
+      .enum([...MAELSTROM_TOPOLOGIES, 'complete'])
+      .default('grid')
+      .meta({
+        summary:
+          'The suggested neighbors: `line`, `grid`, `total` (or `complete`), `tree`, or `tree2` to `tree4`.',
+        description:
+          'The topology that nodes receive at startup, as in Maelstrom. Nodes can ignore it.',
+      }),
     rate: z.number().gt(0).max(10_000).default(100).meta({
       summary: 'Requests per second, half of which are reads.',
       description:

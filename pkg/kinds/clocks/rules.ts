@@ -14,9 +14,20 @@ import {
   type ConfigRule,
   resilienceOptions,
 } from '../../experiment/schema/rules/rule.ts';
-import { commonScheduleRules } from '../../experiment/schema/rules/schedule.ts';
+import { commonScheduleRules, checkTimedSchedule } from '../../experiment/schema/rules/schedule.ts';
+import {
+  RANDOM_KILLS_RULE,
+  toleranceCheck,
+  type FaultType,
+} from '../../experiment/schema/rules/tolerance.ts';
 import { TIME_MS_MAX } from '../../experiment/schema/sections/values.ts';
 import { clockSetting, type ClocksExperiment } from './schema.ts';
+
+export function clocksIntolerance(_: ClocksExperiment, fault: FaultType): string | undefined {
+  return fault === 'crash' || fault === 'duplicate'
+    ? undefined
+    : 'Clock synchronization requires every message to be handled within a known time';
+}
 
 const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   {
@@ -73,10 +84,16 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       );
     },
   },
-  { reads: ['nodes', 'clocks.f', 'faults.plan', 'faults.liars'], check: checkFaultBudget },
   {
-    doc: "`network.loss`, `network.reorder`, exponential `network.delayMs`, and `faults.schedule` aren't supported, because nodes must know how long messages take.",
-    reads: ['network.loss', 'network.reorder', 'network.delayMs', 'faults.schedule'],
+    reads: ['nodes', 'clocks.f', 'faults.plan', 'faults.liars', 'faults.schedule'],
+    check: checkFaultBudget,
+  },
+  RANDOM_KILLS_RULE,
+  { reads: ['faults.schedule'], check: checkTimedSchedule },
+  { reads: ['faults.schedule', 'faults.random'], check: toleranceCheck(clocksIntolerance) },
+  {
+    doc: "`network.loss`, `network.reorder`, and exponential `network.delayMs` aren't supported, because nodes must know how long messages take.",
+    reads: ['network.loss', 'network.reorder', 'network.delayMs'],
     check(experiment, refuse) {
       const { loss, reorder } = experiment.network;
       if (loss > 0)
@@ -93,11 +110,6 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
           'Exponential delays have no upper bound. Use a number or {min, max}.',
         );
       }
-      if (experiment.faults.schedule.length === 0) return;
-      refuse.withoutValue(
-        'faults.schedule',
-        "Clock synchronization doesn't support a fault schedule. Use faults.plan or faults.liars instead.",
-      );
     },
   },
   {

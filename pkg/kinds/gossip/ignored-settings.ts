@@ -13,10 +13,10 @@ export const GOSSIP_IGNORED: readonly IgnoredSettings<GossipExperiment>[] = [
     paths: ['gossip.fanOut'],
     when: ({ gossip }) =>
       isRoundBased(gossip?.mode ?? '') &&
-      'in the push, pull, and push-pull modes, which contact one peer per round',
+      'in the push, pull, and push-pull modes, which use gossip.peersPerRound instead',
   },
   {
-    paths: ['gossip.stop', 'gossip.roundsMax'],
+    paths: ['gossip.stop', 'gossip.roundsMax', 'gossip.peersPerRound'],
     when: ({ gossip }) => gossip !== undefined && !isRoundBased(gossip.mode) && ONLY_ROUND_BASED,
   },
   {

@@ -10,7 +10,7 @@ import {
 } from '../../algorithms/agreement/bounds/resilience.ts';
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { count as counted, names } from '../../core/wording.ts';
-import { settingOf } from '../../kinds/agreement/schema.ts';
+import { settingOf, stopKindOf } from '../../kinds/agreement/schema.ts';
 import { nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
 import type { AgreementConfig } from '../../kinds/agreement/schema.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
@@ -89,7 +89,8 @@ function describeFailures({ lie, crash }: FaultyNodes, f: number | undefined): r
 /** Says how many faults the cluster tolerates, such as `7 nodes can tolerate at most 2 faulty nodes (n > 3f).` */
 function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes): string {
   const setting = settingOf(config);
-  const { model, stop } = config.agreement;
+  const { model } = config.agreement;
+  const stop = stopKindOf(config.agreement);
   const algorithm = ALGORITHMS[model];
   if (algorithm.condition !== undefined) return `${checkResilience(setting, stop).condition}.`;
   const n = nodeCount(config);

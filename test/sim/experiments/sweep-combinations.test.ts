@@ -46,6 +46,25 @@ describe("a sweep's combinations", () => {
 
   const listed = { experiment: 'agreement', nodes: { inputs: [0, 1, 2, 3] }, agreement: { f: 1 } };
   for (const [name, base, sweep] of [
+    [
+      'f and the Byzantine nodes',
+      {
+        ...BASE_EXPERIMENTS['agreement sync-byzantine'],
+        agreement: { f: 'max' },
+        faults: { liars: { nodes: 'f' } },
+      },
+      {
+        'nodes.count, agreement.model': [
+          [3, 'sync-byzantine'],
+          [11, 'async-byzantine'],
+        ],
+      },
+    ],
+    [
+      'the complete graph',
+      { ...BASE_EXPERIMENTS['gossip push'], gossip: { topology: 'complete' } },
+      { 'gossip.mode': ['reliable', 'push'] },
+    ],
     ['the default rule', listed, { 'agreement.model': ['sync-gradecast', 'async-witness'] }],
     ['the node count', listed, { 'nodes.inputs': [[0, 1, 2], { uniform: { min: 0, max: 1 } }] }],
     ['the round limit', BASE_EXPERIMENTS['gossip push']!, { 'gossip.topology': [null, 'ring'] }],

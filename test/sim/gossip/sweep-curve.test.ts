@@ -14,7 +14,7 @@ const DELAY = { delayMs: { min: 5, max: 20 } };
 
 async function measured(fields: object, seed = 1): Promise<Required<Measurement>> {
   const run = measure(await simRunner(true)(configOf({ ...GOSSIP, ...fields }), seed));
-  return { spreads: [], spreadAxes: undefined, failedChecks: [], ...run };
+  return { spreads: [], variances: [], spreadAxes: undefined, failedChecks: [], ...run };
 }
 
 for (const level of ['facts', 'sums']) {

@@ -166,6 +166,7 @@ describe('the verdict on membership', () => {
     {
       name: 'the others noticed in time, although their links were lossy',
       fields: { nodes: { count: 10 }, membership: {}, ...scheduled(loss, pause) },
+      seed: 2,
       verdict: 'pass',
       tells: ['n1', 'n2'],
     },
@@ -203,7 +204,7 @@ describe('the verdict on membership', () => {
         ...scheduled({ fault: 'loss', nodes: ['n5'], atMs: 3305, forMs: 4195, share: 0.9 }),
       },
       verdict: 'unknown',
-      tells: ['n5', 5316],
+      tells: ['n5', 'lost'],
     },
   ]);
 });

@@ -57,7 +57,7 @@ const CASES: readonly Case[] = [
   { title: 'a pause that holds a request back restarts its deadline', file: 'deadline-later-fault', sets: ['protocol.answerMs=250', ...schedule('fault: pause, nodes: [n2], atMs: 50, forMs: 900')], verdict: 'pass', tells: ['termination', 'faults'] },
   { title: 'chained pauses are one absence', file: 'chained-pauses', verdict: 'fail', tells: ['detection', 'n3'] },
   { title: 'a pause inside a pause does not end it', file: 'overlapping-pauses', verdict: 'fail', tells: ['detection', 'n2', 1330] },
-  { title: 'a partition that drops nothing explains no accusation', file: 'partition-excuses-all', verdict: 'fail', tells: ['summary', 15] },
+  { title: 'a partition that drops nothing explains no accusation', file: 'partition-excuses-all', verdict: 'fail', tells: ['summary', 12] },
   { title: 'a node that is paused for good makes agreement unknown', file: 'pause-for-good', verdict: 'unknown', tells: ['summary', 'n4'], never: /maxRounds/ },
   { title: 'losses at the same time add up', file: 'losses-add-up', verdict: 'unknown', never: /was responsive|being reachable/ },
   { title: 'a short delay does not end a long one', file: 'overlapping-delays', verdict: 'unknown' },

@@ -4,16 +4,21 @@
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { ALGORITHMS } from '../models/registry.ts';
-import { receiversOf, settingOfPlan, type AgreementPlan } from '../plan.ts';
+import { receiversOf, settingOfPlan, type AgreementPlan, plansByGraph } from '../plan.ts';
 
 /** Returns the maximum number of messages that one node sends in a round. */
 export function nodeMessagesPerRound(plan: AgreementPlan, id: NodeId): number {
   return broadcastsPerRound(plan) * receiversOf(id, plan).length;
 }
 
-/** Returns the maximum number of messages per round, summed over all nodes. O(n + edges). */
+/** Returns the maximum number of messages per round, summed over all nodes and averaged over a changing graph. */
 export function planMessagesPerRound(plan: AgreementPlan): number {
-  return plan.ids.reduce((sum, id) => sum + nodeMessagesPerRound(plan, id), 0);
+  const plans = plansByGraph(plan);
+  return (
+    plans
+      .flatMap((own) => own.ids.map((id) => nodeMessagesPerRound(own, id)))
+      .reduce((a, b) => a + b, 0) / plans.length
+  );
 }
 
 /** Returns how many broadcasts a node sends per round. The count is the same for every node. */

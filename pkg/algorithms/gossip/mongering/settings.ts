@@ -21,7 +21,8 @@ export type MongeringMode = 'push' | 'pull' | 'push-pull';
  *
  * With pull, a counter, and feedback, strikes are counted per round, because many peers can pull in one round. A round
  * counts as one strike if every peer that pulled already knew the rumor. Otherwise, the counter is reset (Demers et
- * al., note to table 3).
+ * al., note to table 3). `reset` applies that rule in every mode, and a peer then counts as having known the rumor only if
+ * it knew before the round. That reproduces their table 1.
  *
  * The default is `never`, which sends more copies but misses fewer nodes. With `{counter: 2}` in `examples/gossip.yaml`
  * (simulated with seed 7), only 26% of the rumors reach every node with push, 94% with pull, and 78% with push-pull.
@@ -31,7 +32,12 @@ export type StopRule =
   | { readonly kind: 'never' }
   /** Stops one round after the node has received the rumor k times in total. k must be at least 2. */
   | { readonly kind: 'heard'; readonly k: number }
-  | { readonly kind: 'counter'; readonly k: number; readonly feedback: boolean }
+  | {
+      readonly kind: 'counter';
+      readonly k: number;
+      readonly feedback: boolean;
+      readonly reset?: true;
+    }
   | { readonly kind: 'coin'; readonly k: number; readonly feedback: boolean };
 
 export interface MongeringOptions extends GossipOptions {
@@ -49,7 +55,7 @@ export interface MongeringOptions extends GossipOptions {
   readonly roundsMax: number;
 }
 
-/** Whether nodes contact one peer per round in this mode. */
+/** Whether nodes gossip in rounds in this mode. */
 export function isRoundBased(mode: string | object): mode is MongeringMode {
   return mode === 'push' || mode === 'pull' || mode === 'push-pull';
 }

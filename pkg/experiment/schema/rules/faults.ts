@@ -4,6 +4,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
 import { hasNode, byzantineIds, nodeCount, kindSetting, faultsOf } from '../nodes.ts';
+import { scheduledCrashes } from '../schedule-entry.ts';
 import { noSuchNode } from './nodes.ts';
 import type { Reject } from './rule.ts';
 
@@ -26,7 +27,7 @@ export function checkFaultyNodes(experiment: Experiment, refuse: Reject): void {
   for (const [i, { node }] of plan.entries()) add(node, ['faults', 'plan', i, 'node']);
 }
 
-/** Like `checkFaultyNodes`, but also requires at most f faulty nodes. Crashes in `faults.schedule` don't count. */
+/** Like `checkFaultyNodes`, but also requires at most f faulty nodes. A custom protocol's schedule doesn't count. */
 export function checkFaultBudget(
   experiment: Experiment,
   refuse: Reject,
@@ -35,10 +36,14 @@ export function checkFaultBudget(
   checkFaultyNodes(experiment, refuse);
   const f = kindSetting(experiment, 'f') ?? 0;
   const liars = byzantineIds(experiment).length;
-  const crashes = experiment.faults.plan?.length ?? 0;
+  const scheduled = experiment.experiment === 'protocol' ? 0 : scheduledCrashes(experiment);
+  const crashes = (experiment.faults.plan?.length ?? 0) + scheduled;
   if (liars + crashes <= f) return;
   const text = overBudgetText(crashes, liars, `${experiment.experiment}.f = ${f}`);
-  refuse.withoutValue(liars > 0 ? 'faults.liars' : 'faults.plan', { text, fix });
+  refuse.withoutValue(
+    scheduled > 0 ? 'faults.schedule' : liars > 0 ? 'faults.liars' : 'faults.plan',
+    { text, fix },
+  );
 }
 
 /** Returns a clause such as `2 crashes and 1 Byzantine node exceed agreement.f = 2`. */

@@ -8,6 +8,7 @@ import {
   twoFacedSchema,
 } from './adversaries.ts';
 import { NODES_MAX } from './nodes.ts';
+import { randomFaultsSchema } from './random-faults.ts';
 import { scheduleSchema } from './schedule.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';
 
@@ -16,6 +17,7 @@ const CRASHES =
   'exceed f. A node that is permanently paused or partitioned counts as crashed, except in custom protocols.';
 
 const probability = shareSchema.default(0).meta({
+  keywords: 'rate chance',
   summary: 'The chance that a node crashes after each message it sends, until f nodes are faulty.',
   description:
     'The probability that a node crashes after each message it sends. With 0, no nodes crash. With 1, as many ' +
@@ -72,6 +74,7 @@ const faults = z.strictObject({
   scheduler: schedulerSchema,
   highSide: highSideSchema,
   schedule: scheduleSchema,
+  random: randomFaultsSchema,
   allowOverBudget: z
     .boolean()
     .default(false)
@@ -95,7 +98,7 @@ export const faultsSchema = faults.prefault({}).meta(about);
 
 /** Gossip has no fault budget. Faulty nodes are either listed by ID or chosen at random by the schedule. */
 export const gossipFaultsSchema = faults
-  .pick({ plan: true, schedule: true })
+  .pick({ plan: true, schedule: true, random: true })
   .prefault({})
   .meta(about);
 
@@ -103,16 +106,16 @@ export const drawnCrash = z.strictObject({ probability }).prefault({}).meta({
   description: CRASHES,
 });
 
-/** Allows crashes and Byzantine nodes. `schedule` is accepted here, but a validation rule requires it to be empty. */
+/** Allows crashes and Byzantine nodes. */
 export const vectorsFaultsSchema = faults
-  .pick({ plan: true, schedule: true })
+  .pick({ plan: true, schedule: true, random: true })
   .extend({ crash: drawnCrash, liars: pointLiarsSchema })
   .prefault({})
   .meta(about);
 
-/** Allows crashes and Byzantine clocks. `schedule` is accepted here, but a validation rule requires it to be empty. */
+/** Allows crashes and Byzantine clocks. */
 export const clocksFaultsSchema = faults
-  .pick({ plan: true, schedule: true })
+  .pick({ plan: true, schedule: true, random: true })
   .extend({ crash: drawnCrash, liars: twoFacedSchema })
   .prefault({})
   .meta(about);

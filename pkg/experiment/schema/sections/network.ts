@@ -6,10 +6,8 @@ import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema, shareSchema } from './values.ts';
 import { LATENCY_MS } from '../../../sim/latency.ts';
 
-export const DEFAULT_ROUND_MS = 1000;
-
 const delaysOfRegion = z
-  .array(millisSchema)
+  .array(millisSchema.nullable())
   .min(1)
   .max(NODES_MAX)
   .meta({ title: 'a list of delays, one to each region' });
@@ -22,7 +20,7 @@ const regional = z.strictObject({
       '[file](reference/experiment-file.md#matrices).',
     description:
       'The delays between regions. For example, with `{eu: [1, 40], us: [45, 1]}`, a message takes 40 ms from eu ' +
-      'to us and 45 ms from us to eu. You can also read a [square matrix](reference/experiment-file.md#matrices) from a file.',
+      'to us and 45 ms from us to eu. Use null for a link that the topology lacks. You can also read a [square matrix or a list of links](reference/experiment-file.md#matrices) from a file.',
     unit: 'ms',
   }),
   jitter: shareSchema.default(0).meta({
@@ -52,6 +50,7 @@ const delayMs = z
   ])
   .prefault(0)
   .meta({
+    keywords: 'latency jitter rtt',
     title:
       'a number that is at least 0 (constant), {min, max} (uniform), {mean} (exponential), or {regions} (by sender and receiver)',
     summary:
@@ -78,11 +77,13 @@ const links = z.strictObject({
     .lt(1)
     .default(0)
     .meta({
+      keywords: 'drop dropRate lossRate packetLoss messageLoss',
       description:
         'The fraction of messages that are dropped. In agreement experiments, nodes request missing messages again ' +
         "after `resendMs`. Synchronous models don't allow message loss.",
     }),
   duplicate: shareSchema.default(0).meta({
+    keywords: 'duplication dup',
     description: 'The fraction of messages that are delivered twice.',
   }),
   reorder: shareSchema.default(0).meta({
@@ -136,7 +137,7 @@ export const agreementNetworkSchema = links
   .extend({
     roundMs: millisSchema
       .gt(0)
-      .default(DEFAULT_ROUND_MS)
+      .default(1000)
       .meta({
         description:
           'The maximum length of a round in synchronous models. It must be at least 3 times the longest delay, ' +
@@ -164,6 +165,7 @@ export const networkSchema = links
       .boolean()
       .default(false)
       .meta({
+        keywords: 'fifo',
         summary: "Delivers each link's messages in order.",
         description:
           'Whether each link delivers messages in order, like a TCP connection. If so, a slow message holds up the messages ' +

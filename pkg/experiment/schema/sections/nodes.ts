@@ -53,6 +53,7 @@ const COUNT =
 
 const counted = z.strictObject({
   count: count(NODES_MAX).meta({
+    keywords: 'n nodes size numNodes nodeCount',
     summary:
       'The number of nodes, named n1, n2, and so on. It defaults to the number of inputs. The limit is 1,000, ' +
       'except in [simulated gossip](guides/gossip.md#simulate-a-million-nodes).',
@@ -166,7 +167,12 @@ export const protocolNodesSchema = z
 export const gossipNodesSchema = z
   .union([
     withoutInputs
-      .extend({ count: count(LARGE_SCALE_MAX).meta({ description: COUNT }) })
+      .extend({
+        count: count(LARGE_SCALE_MAX).meta({
+          keywords: 'n nodes size numNodes nodeCount',
+          description: COUNT,
+        }),
+      })
       .meta({ required: [] }),
     listedWithoutInputs,
   ])

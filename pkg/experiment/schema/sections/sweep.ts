@@ -34,6 +34,7 @@ export const sweepSchema = z
       .max(10_000)
       .default(10)
       .meta({
+        keywords: 'runs trials repetitions seeds samples',
         summary: 'The number of runs per combination. Run k of each combination uses `seed` + k.',
         description:
           'The number of runs per combination. Run k of every combination uses `seed` + k, so all combinations ' +
@@ -55,11 +56,11 @@ export const sweepSchema = z
   .meta({
     summary:
       "A [sweep](guides/sweeps.md) runs every combination of some settings. Each key is a setting's path, " +
-      'with a list (`nodes.count: [4, 8]`) or a range (`{from: 0, to: 6, step: 2}`). To skip the sweep, use ' +
+      'with a list (`nodes.count: [4, 8]`) or a range (`{from: 0, to: 6, step: 2}`). A key with several paths varies them together. To skip the sweep, use ' +
       '`--set sweep=null`.',
     description:
       "Runs the experiment with every combination of the given values. Each key is a setting's path, and its value is a list " +
-      '(`nodes.count: [4, 8, 16]`) or a range (`agreement.f: {from: 0, to: 3}`). Every combination must be a ' +
+      '(`nodes.count: [4, 8, 16]`) or a range (`agreement.f: {from: 0, to: 3}`). To vary settings together, list their paths in one key (`nodes.count, agreement.f: [[4, 1], [7, 2]]`). Every combination must be a ' +
       'valid experiment, unless you set `skipInvalid`. To vary `nodes.count`, either use `{uniform: {min, max}}` inputs ' +
       'or vary the count and inputs together: `nodes: [{count: 2, inputs: [0, 1]}, ...]`. The results are shown in a table and ' +
       '[saved to files](guides/sweeps.md). To run without the sweep, use `--set sweep=null`.',

@@ -78,3 +78,34 @@ function isPositive(text: string): boolean {
 function isHost(text: string): boolean {
   return /^[\d.]+$/.test(text) || text.includes(':') ? isIp(text) : true;
 }
+
+/**
+ * A word that stands for a number, such as `max`. It's replaced before validation (see `dependent-defaults.ts`).
+ * @param message Explains why the word couldn't be replaced, if validation still finds it.
+ */
+export function resolvedWord<Word extends string>(
+  word: Word,
+  message: string,
+): z.ZodType<never, Word> {
+  return z.enum([word]).transform((_, context): never => {
+    context.addIssue({ code: 'custom', message, params: { isUnresolved: true } });
+    return z.NEVER;
+  });
+}
+
+/** The `stop` setting for a run of fixed length. */
+export function fixedLengthSchema(
+  unit: string,
+  max: number,
+): z.ZodType<{ after: number }, { after: number }> {
+  return z.strictObject({
+    after: z
+      .int()
+      .min(1)
+      .max(max)
+      .meta({
+        description: `Runs exactly this many ${unit}. Safety and the proven rate are still checked, but the final distance is only measured.`,
+        unit,
+      }),
+  });
+}

@@ -6,7 +6,7 @@ import { formatRoundedUp } from '../../../core/rounding.ts';
 import { compare, toNumber, ZERO } from '../../../core/rational.ts';
 import { spread } from '../../../algorithms/agreement/spread.ts';
 import { excuseOf } from './environment.ts';
-import { conclude, type Outcome } from '../../../checkers/check.ts';
+import { conclude, type Outcome, skippedOutcome } from '../../../checkers/check.ts';
 import type { AgreementHistory } from './history.ts';
 import { count, names, quote, formatExact, equalDecisionsText } from '../../../core/wording.ts';
 
@@ -14,6 +14,11 @@ export function checkEpsilonAgreement(history: AgreementHistory): Outcome {
   const { epsilon, sortedDecisions: decisions } = history;
   const [first, last] = [decisions[0], decisions.at(-1)];
   const apart = spread(decisions.map(({ exact }) => exact));
+  if (history.plan.isFixedLength) {
+    const measured =
+      decisions.length < 2 ? '' : ` The final values differ by ${formatExact(apart)}.`;
+    return skippedOutcome(`a run of fixed length doesn't have to reach agreement.${measured}`);
+  }
   const waiting = history.survivors.filter((node) => node.decisions.length === 0);
   // A run that exceeds its fault model may have only one honest node. Agreement is then vacuous, so don't pass the run.
   const [only, ...others] = history.honest;

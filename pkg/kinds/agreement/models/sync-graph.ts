@@ -26,11 +26,11 @@ import type { AgreementHistory } from '../checks/history.ts';
 import { roundingOf } from '../checks/rounding.ts';
 import type { RoundRow } from '../checks/rounds-table.ts';
 import { localBudgetExcess, graphWeakness, hasGraphCondition } from '../graph-tolerance.ts';
-import { graphFieldsOf, matrixOf } from '../graph.ts';
+import { graphFieldsOf, matrixOf, agreementGraphOf, speaksToOf, stagesOf } from '../graph.ts';
 import { goalSpread, inputSpread, invalidStringPaths } from '../numbers.ts';
 import { settingOf, type AgreementExperiment } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
-import { settingOfPlan } from '../../../algorithms/agreement/plan.ts';
+import { settingOfPlan, type AgreementPlan } from '../../../algorithms/agreement/plan.ts';
 import { mixingRateText, slowMixing } from '../checks/limit.ts';
 import { plannedWeights, weightRules, weightsProblem } from '../mixing-weights.ts';
 
@@ -62,8 +62,14 @@ export const syncGraphSupport: ModelSupport = {
   waivesResilience: hasGraphCondition,
   field: 'topology',
   planFields(experiment) {
-    const weights = plannedWeights(experiment);
-    return { ...graphFieldsOf(experiment), ...(weights && { weights }) };
+    const sequence = stagesOf(experiment)?.map((stage) => ({
+      speaksTo: speaksToOf(stage, agreementGraphOf(stage) ?? []),
+      ...weightsField(stage),
+    }));
+    return {
+      ...graphFieldsOf(experiment),
+      ...(sequence === undefined ? weightsField(experiment) : { sequence }),
+    };
   },
   // The chosen graph may not tolerate f Byzantine nodes. Validation then rejects it, and a new experiment is generated.
   drawField: (f, random) => pick(['complete', 'wheel', { kind: 'core', size: 2 * f + 1 }], random),
@@ -98,6 +104,11 @@ export const syncGraphSupport: ModelSupport = {
     },
   ],
 };
+
+function weightsField(experiment: AgreementExperiment): Pick<AgreementPlan, 'weights'> {
+  const weights = plannedWeights(experiment);
+  return weights === undefined ? {} : { weights };
+}
 
 function provenRounds(
   experiment: AgreementExperiment,

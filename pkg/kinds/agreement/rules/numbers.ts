@@ -54,7 +54,17 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
 /** Checks that nodes that stop on their own have enough rounds to be guaranteed to converge. */
 function checkRounds(experiment: AgreementExperiment, refuse: Reject): void {
   const { stop, maxRounds, model, delphi } = experiment.agreement;
-  if (stop === 'master') return;
+  if (typeof stop === 'object' && stop.after > maxRounds)
+    refuse(
+      'agreement.maxRounds',
+      `must be at least agreement.stop.after (${stop.after}). Raise it or remove it.`,
+    );
+  if (typeof stop === 'object' && delphi !== undefined)
+    refuse(
+      'agreement.stop',
+      `${model} has no value until it has finished all of its rounds. Use stop: rounds.`,
+    );
+  if (stop === 'master' || typeof stop === 'object') return;
   const own = MODEL_SUPPORT[model].checkRounds;
   if (own !== undefined) return own(experiment, refuse);
   if (delphi !== undefined || isRefusedAnyway(experiment)) return;

@@ -7,6 +7,8 @@ import {
   outsideModelLabel,
 } from '../../../experiment/schema/rules/rule.ts';
 import { commonScheduleRules } from '../../../experiment/schema/rules/schedule.ts';
+import { RANDOM_KILLS_RULE } from '../../../experiment/schema/rules/tolerance.ts';
+import { isSequence, topologiesIn } from '../../../experiment/schema/sections/topology.ts';
 import { adversaryRules } from './adversaries.ts';
 import { faultRules, overBudget } from './faults.ts';
 import { modelRules, ownRulesOfModels } from './model.ts';
@@ -21,8 +23,16 @@ export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...modelRules,
   {
     reads: ['nodes', 'agreement.topology'],
-    check: (experiment, refuse) =>
-      checkTopology(['agreement', 'topology'], experiment.agreement.topology, experiment, refuse),
+    check(experiment, refuse) {
+      const { topology } = experiment.agreement;
+      for (const [i, graph] of topologiesIn(topology).entries())
+        checkTopology(
+          ['agreement', 'topology', ...(isSequence(topology) ? ['sequence', i] : [])],
+          graph,
+          experiment,
+          refuse,
+        );
+    },
   },
   ...ownRulesOfModels,
   ...networkRules,
@@ -30,6 +40,7 @@ export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...adversaryRules,
   ...commonScheduleRules,
   ...scheduleRules,
+  RANDOM_KILLS_RULE,
   ...numberRules,
 ];
 

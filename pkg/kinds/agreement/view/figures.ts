@@ -83,7 +83,14 @@ function neighbourFigures({ plan, timeline }: AgreementHistory): readonly Figure
       if (liars.includes(id)) return 'liar';
       return timeline.isDead(id) ? 'dead' : 'alive';
     },
-  });
+  }).map((figure) =>
+    plan.sequence === undefined
+      ? figure
+      : {
+          ...figure,
+          title: `The union of the ${count(plan.sequence.length, 'graph')} that take turns`,
+        },
+  );
 }
 
 function valuesFigure(

@@ -1,5 +1,6 @@
 /** Formats an agreement run's progress lines, its one-sentence outcome, and the summaries of its nodes and graph. */
 import type { KindView } from '../../../experiment/kind.ts';
+import { isSequence } from '../../../experiment/schema/sections/topology.ts';
 import { drawProgress } from './picture.ts';
 import { AgreementProgress, headline } from './progress.ts';
 import { agreementFigures } from './figures.ts';
@@ -56,6 +57,9 @@ function agreementSentence(result: AgreementResult): string {
   const noun = failed.length === 1 ? 'check' : 'checks';
   const but = failed.length === 0 ? '' : `, but the ${joinWords(failed)} ${noun} failed`;
   const where = `${strays ? ', which is outside the range of honest inputs' : but}${failuresText(result)}`;
+  const stop = config.experiment === 'agreement' ? config.agreement.stop : undefined;
+  if (typeof stop === 'object')
+    return `After ${count(stop.after, 'round')}, the spread across ${count(decisions.length, 'node')} is ${formatShort(apart, 2)}${but}${failuresText(result)}`;
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
   const within = apart === 0 ? '' : ` to within ${formatRoundedUp(apart)}`;
   if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
@@ -121,13 +125,14 @@ const VALUE_CHARS_MAX = 12;
 /** The number of digits to show for a long value, unless more are needed to show a difference of epsilon. */
 const DIGITS = 7;
 
-function graphLines({ graph }: AgreementResult, width: number): string[] {
+function graphLines({ graph, config }: AgreementResult, width: number): string[] {
   if (graph === undefined) return [];
   const { edges, leastHeard, diameter, robustness } = graph;
   const reach =
     diameter === null ? "Some nodes can't reach all the others." : `The diameter is ${diameter}.`;
   const robust = robustness === undefined ? '' : ` and is ${robustness}-robust`;
-  const text = `The graph has ${count(edges, 'directed edge')}${robust}. Each node receives from at least ${count(leastHeard, 'neighbor')}. ${reach}`;
+  const isChanging = config.experiment === 'agreement' && isSequence(config.agreement.topology);
+  const text = `The ${isChanging ? 'union of the graphs' : 'graph'} has ${count(edges, 'directed edge')}${robust}. Each node receives from at least ${count(leastHeard, 'neighbor')}. ${reach}`;
   return titledLines([['Graph:', text]], width);
 }
 

@@ -6,6 +6,7 @@ import {
   type GossipMeasures,
   type RumorMeasures,
   NO_COVERAGE,
+  withResidue,
 } from '../checks/measures.ts';
 import type { GossipResult } from '../result.ts';
 import type { KindReport } from '../../../experiment/common-result.ts';
@@ -123,13 +124,23 @@ function rumorMeasures(history: LargeScaleHistory, plan: RumorsPlan): RumorMeasu
     : rumors.map(({ steps }) => steps.max);
   return {
     rumors: rumors.length,
-    fanOut: isRoundBased(plan.mode) ? 1 : fanOutOf(plan.fanOut, crowd.nodes),
-    ...(rumors.length === 0 || history.living === 0 ? NO_COVERAGE : largeScaleReach(history)),
+    fanOut: isRoundBased(plan.mode)
+      ? (plan.peersPerRound ?? 1)
+      : fanOutOf(plan.fanOut, crowd.nodes),
+    ...withResidue(
+      rumors.length === 0 || history.living === 0 ? NO_COVERAGE : largeScaleReach(history),
+    ),
     ...(limit && { truncated: true, truncatedBy: limit }),
     ...(isRoundBased(plan.mode) && {
       rounds:
         meanAndMax(rumors.flatMap(({ delivered, steps }) => (delivered > 0 ? steps.max : [])))
           ?.mean ?? null,
+      meanDeliveryRound:
+        deliveries === 0
+          ? null
+          : tallies
+              .flatMap(({ steps }) => steps)
+              .reduce((sum, { step, heard }) => sum + step * heard, 0) / deliveries,
     }),
     ...costOf(plan, {
       deliveries,
