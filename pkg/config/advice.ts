@@ -32,6 +32,7 @@ function hasChoice(node: SchemaNode, word: string): boolean {
   );
 }
 
+const depthOf = (name: string): number => name.split('.').length;
 const keyOf = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
 
 /** @param root If given, only the settings of this experiment's kind are listed. */
@@ -131,8 +132,13 @@ export function keyAdvice(path: Path, key: string, root: unknown): string | unde
       /restart|recover/i.test(JSON.stringify(valueAt(root, path))) ? 'restart' : 'crash',
     );
   const elsewhere = matches
-    .filter(({ name }) => !/[[*]/.test(name))
-    .toSorted((a, b) => a.name.split('.').length - b.name.split('.').length);
+    // A deeply nested setting depends too much on its section to be what a top-level key means.
+    .filter(({ name }) => !/[[*]/.test(name) && (section !== '' || depthOf(name) <= 2))
+    .toSorted(
+      (a, b) =>
+        Number(keyOf(b.name) === key) - Number(keyOf(a.name) === key) ||
+        depthOf(a.name) - depthOf(b.name),
+    );
   const home = elsewhere.find(({ name }) => accepts(name, value, root));
   if (home !== undefined) return didYouMean(home);
   const explained = elsewhere.find(({ node }) => 'example' in node);
@@ -157,6 +163,8 @@ function otherKindAdvice(section: string, key: string): string | undefined {
 
 /** Lists the settings that a word could refer to, by keyword or else by value, shallowest first. */
 export function settingsAbout(word: string): readonly string[] {
+  // One of our own names means itself, even if it's also another setting's keyword.
+  if (definitionsFor().some(({ name }) => keyOf(name) === word && depthOf(name) === 2)) return [];
   const found = [hasKeyword, hasChoice].map((has) =>
     definitionsFor().filter(({ node }) => has(node, word)),
   );
@@ -165,8 +173,8 @@ export function settingsAbout(word: string): readonly string[] {
 
 function shallowest(definitions: readonly SettingDefinition[]): readonly string[] {
   const names = [...new Set(definitions.map(({ name }) => name))];
-  const depth = Math.min(...names.map((name) => name.split('.').length));
-  return names.filter((name) => name.split('.').length === depth);
+  const depth = Math.min(...names.map(depthOf));
+  return names.filter((name) => depthOf(name) === depth);
 }
 
 /** Returns the `--set` options that do what an unknown option was meant to do. */

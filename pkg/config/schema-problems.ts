@@ -138,6 +138,11 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
 
 /** Explains the type errors that wouldn't be obvious from the value alone. */
 function typeHint(value: unknown): string {
+  if (value === 'none' || value === 'off') return ' To leave it out, use null.';
+  const [, amount, unit] =
+    /^([\d.]+) ?(ms|s|%)$/.exec(typeof value === 'string' ? value : '') ?? [];
+  if (unit !== undefined)
+    return ` For ${amount}${unit}, use ${(Number(amount) * (unit === 's' ? 1000 : 1)) / (unit === '%' ? 100 : 1)}.`;
   if (value === null) return " It's currently empty.";
   const isQuoted = typeof value === 'string' && value !== '' && Number.isFinite(Number(value));
   return isQuoted ? ' Remove the quotes around the number.' : '';

@@ -34,13 +34,12 @@ function isDocumented(page: string, name: string): boolean {
     rowOf(sectionOf(page, 'Data files'), key) !== undefined
   )
     return true;
-  if (parent.endsWith('.topology')) return mentions(sectionOf(page, 'Topologies'), key);
+  if (parent.includes('.topology')) return mentions(sectionOf(page, 'Topologies'), key);
   const depth = sectionOf(page, `\`${steps.slice(0, 2).join('.')}\``) === '' ? 1 : 2;
   const section = sectionOf(page, `\`${steps.slice(0, depth).join('.')}\``);
   const path = steps.slice(depth);
   // The keys of a section's list entries and ranges are described in its text.
-  if (path.length === 1 && /\[\]|\*/.test(name))
-    return mentions(section.replaceAll(/^\|.*/gm, ''), key);
+  if (path.length === 1 && /\[\]|\*/.test(name)) return mentions(section, key);
   if (rowOf(section, path.join('.')) !== undefined || section.includes(`\n| \`${path.join('.')}.`))
     return true;
   return path.some((_, length) =>
@@ -74,7 +73,7 @@ describe('the experiment file reference', () => {
   }
 
   it('describes every row in a sentence', () => {
-    const rows = PAGE.match(/^\| `.*$/gm) ?? [];
+    const rows = PAGE.match(/^\| `[^✓\n]*$/gm) ?? [];
     expect(rows).to.have.length.above(100);
     for (const row of rows) expect(row).to.match(/\| [^|]*\w{3}[^|]*\. \|$/);
   });

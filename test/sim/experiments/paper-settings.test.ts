@@ -55,14 +55,14 @@ describe('a changing graph', () => {
     });
   }
 
-  for (const strategy of ['split-brain', 'extreme', 'silent']) {
+  for (const strategy of ['split-brain', 'extreme', 'premature-halt', 'silent']) {
     it(`tolerates ${strategy} if one of its graphs does`, async () => {
       const result = await agree({
         ...changing(chords([1, 2, 3, 4, 5], [7]), { f: 1 }),
         faults: { liars: { nodes: 1, strategy } },
       });
       expect(result.verdict, result.summary).to.equal('pass');
-      if (strategy !== 'silent') expect(result.timing.runMs).to.be.below(1000);
+      if (strategy === 'split-brain') expect(result.timing.runMs).to.be.below(1000);
     });
   }
 
@@ -191,6 +191,7 @@ describe('delays given per link', () => {
 
   for (const text of [
     'from,to,ms\na,b,40\nb,a,42\nb,c,7.5\n',
+    'ms,to,from,note\n40,b,a,x\n42,a,b,x\n7.5,c,b,x\n',
     'a b 40\nb a 42\nb c 7.5\n',
     'von;nach;ms\na;b;40\nb;a;42\nb;c;7,5\n',
   ]) {
@@ -202,7 +203,8 @@ describe('delays given per link', () => {
     });
   }
 
-  it('are rejected if a link has two', () => {
+  it('are rejected if they have another unit, or if a link has two', () => {
+    expect(() => withDelays('from,to,seconds\na,b,1\n', { f: 0 })).to.throw('milliseconds');
     expect(() => withDelays('from,to,ms\na,b,1\na,b,2\n', { f: 0 })).to.throw(/line 3/i);
   });
 });

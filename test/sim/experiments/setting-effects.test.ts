@@ -85,6 +85,7 @@ const NOT_TRIED: Readonly<Record<string, readonly string[]>> = {
     'protocol.watch',
     'protocol.hideDeaths',
   ],
+  "It changes only a graph that wouldn't be connected.": ['gossip.topology.connected'],
   'A single run has no sweep.': ['sweep'],
 };
 
@@ -180,7 +181,8 @@ async function outcomeOf(
   let reference: object | undefined;
   for (const value of values) {
     const config = loadIfValid(base, { [path]: value });
-    if (config === undefined) continue;
+    // Skip another way to write the same experiment, such as `f: max`.
+    if (config === undefined || isDeepStrictEqual(config, load(base))) continue;
     const warned = warnedSetting(config, path);
     if (warned === undefined && seen.has('changes')) continue;
     const result = await resultOf(base, { [path]: value });
@@ -246,9 +248,12 @@ describe('changing one setting', () => {
       const reached = new Set<string>();
       for (const { outcomes } of bases)
         for (const path of (await outcomes()).keys()) reached.add(path);
-      const missed = pathsOfKind(kind).filter(
-        (path) => isTried(path) && ![...reached].some((other) => isWithin(other, path)),
-      );
+      // Every kind shares the code for random faults, which `tolerated-faults.test.ts` tries in each of them.
+      const isShared = (path: string): boolean =>
+        kind !== 'protocol' && path.startsWith('faults.random.');
+      const missed = pathsOfKind(kind)
+        .filter((path) => !isShared(path))
+        .filter((path) => isTried(path) && ![...reached].some((other) => isWithin(other, path)));
       expect(reached).to.include('seed');
       expect(missed, 'settings in a section that no base experiment has').to.deep.equal([]);
     });

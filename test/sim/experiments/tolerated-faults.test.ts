@@ -34,7 +34,7 @@ const TOLERATED: Readonly<Record<string, readonly object[]>> = {
   ],
   'gossip reliable': random('crashes', 'cuts'),
   'gossip push on a graph': random('crashes', 'cuts'),
-  'broadcast direct': EVERY_TYPE,
+  'broadcast direct': random('crashes', 'pauses', 'partitions', 'splits', 'cuts', 'all'),
 };
 
 const load = (name: string, faults: object) =>

@@ -63,9 +63,9 @@ const FIELDS: readonly { name: string; text: string; want: readonly Issue[] }[] 
     want: [['7: network.loss = 1', 0, 1]],
   },
   {
-    name: 'no liars at all, which could be taken for all nodes',
-    text: `${SMALL}faults: {liars: {nodes: 0}}\n`,
-    want: [['7: faults.liars.nodes = 0', 1]],
+    name: 'a negative number of Byzantine nodes',
+    text: `${SMALL}faults: {liars: {nodes: -1}}\n`,
+    want: [['7: faults.liars.nodes = -1', 'count']],
   },
   {
     name: 'a misspelt choice',

@@ -62,6 +62,8 @@ export interface Algorithm {
   readonly vouchesForValues?: true;
   /** Set if nodes only receive values from their neighbors in a graph. */
   readonly onGraph?: true;
+  /** Set if the model has no place for a crash, which can reach only some nodes with its last message. */
+  readonly excludesCrashes?: true;
   /** Set if asymmetric, symmetric, and benign faults are counted separately. */
   readonly mixesFaults?: true;
   /** Set if nodes can disagree after a round even when f is 0, because they might not use the same values. */

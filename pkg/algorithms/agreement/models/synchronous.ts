@@ -114,6 +114,7 @@ export const syncByzantine: Algorithm = {
  */
 export const syncMixed: Algorithm = {
   model: 'sync-mixed',
+  excludesCrashes: true,
   mixesFaults: true,
   doc: 'mixed faults, n > 3a + 2s + b: drops the a + s lowest and a + s highest values and averages the rest',
   source: 'Kieckhafer, Azadmanesh 1994',

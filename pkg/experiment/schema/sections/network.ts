@@ -3,11 +3,11 @@ import * as z from 'zod';
 import type { DeepReadonly } from './common.ts';
 import { matrixSchemas } from './table-reference.ts';
 import { NODES_MAX } from './nodes.ts';
-import { millisSchema, nodeIdSchema, shareSchema } from './values.ts';
+import { millisSchema, nodeIdSchema, shareSchema, TIME_MS_MAX } from './values.ts';
 import { LATENCY_MS } from '../../../sim/latency.ts';
 
 const delaysOfRegion = z
-  .array(millisSchema.nullable())
+  .array(millisSchema.nullable().meta({ title: `a number from 0 to ${TIME_MS_MAX}, or null` }))
   .min(1)
   .max(NODES_MAX)
   .meta({ title: 'a list of delays, one to each region' });

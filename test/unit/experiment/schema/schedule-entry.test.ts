@@ -5,7 +5,7 @@ import { discriminatorValues, schemasAt } from '../../../../pkg/config/schema.ts
 import { expectRefused, scheduleText, type Issue } from '../../../support/experiments/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 
-const NODES = ['one', 'minority', 'f', 'all', 1];
+const NODES = ['one', 'minority', 'f', 'all', 'count'];
 const FOR_CRASH = ['crash', 'nodes', 'atMs', 'atRound', 'whenDecided'];
 
 /** An entry that is wrong by itself, and what is said about it at line 6, below `faults.schedule`. */

@@ -103,6 +103,7 @@ describe('buildResult, of gossip', () => {
           // ln 4 + 3 = 4.4 is more than there are others.
           fanOut: 3,
           coverage: (3 / 4 + 1) / 2,
+          residue: 1 / 8,
           all: 1 / 2,
           payloadsPerDelivery: 10 / 5,
           controlPerDelivery: 2 / 5,
@@ -126,6 +127,7 @@ describe('buildResult, of gossip', () => {
       rumors: 0,
       fanOut: 3,
       coverage: null,
+      residue: null,
       all: null,
       payloadsPerDelivery: null,
       controlPerDelivery: null,
@@ -193,6 +195,9 @@ describe('buildResult, of gossip', () => {
       distance: 0.5,
       error: 0.5,
       nearAfter: null,
+      messagesToTolerance: null,
+      rmsError: 0.5,
+      varianceFactor: 0.25,
       range: 4,
       variance: [4, 0.25],
     });

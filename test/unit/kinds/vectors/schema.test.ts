@@ -42,12 +42,12 @@ describe('an experiment of vectors is refused', () => {
       [['4: network.loss = 0.1', 0]],
     ],
     [
-      'with a schedule of faults',
+      'with a scheduled partition',
       text(
         'inputs: [[0, 0], [1, 1], [2, 2]], f: 1',
-        'faults: {schedule: [{fault: crash, nodes: [n1], atMs: 1}]}',
+        'faults: {schedule: [{fault: partition, nodes: [n1], atMs: 1}]}',
       ),
-      [['4: faults.schedule', 'faults.plan', 'faults.crash', 'faults.liars']],
+      [['4: faults.schedule[0]', 'partition']],
     ],
     [
       'with more crashes than f',

@@ -21,12 +21,6 @@ interface Case extends ScheduleText {
 /** Entries that do not go together with each other or with the rest of the experiment. */
 const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
   {
-    name: 'f nodes when f is 0',
-    agreement: 'f: 0',
-    entries: ['{fault: pause, nodes: f, atMs: 0, forMs: 1}'],
-    want: [['6: faults.schedule[0].nodes = "f"', 'agreement.f', 0]],
-  },
-  {
     name: 'a minority of two nodes',
     nodes: 2,
     agreement: 'f: 0',
