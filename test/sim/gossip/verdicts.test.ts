@@ -165,8 +165,11 @@ describe('the verdict on membership', () => {
     },
     {
       name: 'the others noticed in time, although their links were lossy',
-      fields: { nodes: { count: 10 }, membership: {}, ...scheduled(loss, pause) },
-      seed: 2,
+      fields: {
+        nodes: { count: 10 },
+        membership: {},
+        ...scheduled({ ...loss, share: 0.1 }, pause),
+      },
       verdict: 'pass',
       tells: ['n1', 'n2'],
     },

@@ -197,7 +197,7 @@ describe('buildResult, of gossip', () => {
       nearAfter: null,
       messagesToTolerance: null,
       rmsError: 0.5,
-      varianceFactor: 0.25,
+      varianceFactor: 0.25 / 4,
       range: 4,
       variance: [4, 0.25],
     });
