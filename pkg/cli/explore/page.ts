@@ -23,7 +23,11 @@ export function counterexamplePage(
   };
 }
 
-export function counterexampleFigures({ text, steps }: ExploredViolation): readonly Figure[] {
+export function counterexampleFigures({
+  text,
+  steps,
+  mayNotBeShortest,
+}: ExploredViolation): readonly Figure[] {
   const ids = steps.flatMap(({ node, sent = [] }) => [
     ...(node === undefined ? [] : [node]),
     ...sent.map(({ to }) => to),
@@ -62,8 +66,7 @@ export function counterexampleFigures({ text, steps }: ExploredViolation): reado
     {
       kind: 'sequence',
       title: 'What led to the failure',
-      caption:
-        'The shortest failing run, from top to bottom. Nodes and messages can be arbitrarily slow.',
+      caption: `${mayNotBeShortest ? 'A' : 'The shortest'} failing run, from top to bottom. Nodes and messages can be arbitrarily slow.`,
       nodes,
       steps: [
         ...rows,

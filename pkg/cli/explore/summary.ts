@@ -30,7 +30,7 @@ export function exploreSummary(
   { name, seed, seconds, columns }: ExploreSummaryOptions,
 ): readonly string[] {
   const { violation, stoppedBy, growth, leftOut, states, endings, covered } = report;
-  const size = `${count(states, 'state')} (${formatInteger(endings)} terminal) in ${seconds.toFixed(1)} s`;
+  const size = `${count(states, 'state')} (${report.isGrouped ? 'with silent steps grouped' : `${formatInteger(endings)} terminal`}) in ${seconds.toFixed(1)} s`;
   const rows = [
     ...coverageRows(covered, seed),
     ['Explored', size],
@@ -75,7 +75,9 @@ function counterexampleLines(
   const figures = counterexampleFigures(violation);
   const steps = figures.flatMap((figure) => (figure.kind === 'sequence' ? figure.steps : []));
   return [
-    printable(`Shortest failing run of ${name} (nodes and messages can be arbitrarily slow):`),
+    printable(
+      `${violation.mayNotBeShortest ? 'A' : 'Shortest'} failing run of ${name} (nodes and messages can be arbitrarily slow):`,
+    ),
     ...stepLines(printableData(steps.slice(0, -1))),
     ...statesLines(figures, columns),
   ];

@@ -5,7 +5,7 @@ import { faultsLeftOut, type Coverage, type GivenBounds } from '../../experiment
 import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { Exploration } from '../../sim/explore/explorer.ts';
-import type { PausingSearch } from '../../sim/explore/search.ts';
+import type { PausingSearch, SearchLimits } from '../../sim/explore/search.ts';
 import { planRun } from '../planner.ts';
 import { ResourceWatch, STATES, type ExploreLimit, type ResourceLimits } from './limits.ts';
 import type { Growth } from '../../experiment/explore.ts';
@@ -38,6 +38,7 @@ export function* exploreExperiment<K extends KindName>(
   config: ExperimentConfig<K>,
   seed: number,
   settings: ExploreSettings = {},
+  grouping?: SearchLimits['grouping'],
 ): PausingSearch<ExploreReport> {
   const { explore } = kindOf<K>(config);
   if (explore === undefined) {
@@ -46,7 +47,7 @@ export function* exploreExperiment<K extends KindName>(
   }
   const { states: statesMax = STATES.usual, replay: prefix } = settings;
   const watch = new ResourceWatch(settings);
-  const limits = { statesMax, prefix, shouldStop: () => watch.reached !== undefined };
+  const limits = { statesMax, prefix, grouping, shouldStop: () => watch.reached !== undefined };
   const search = explore({
     config,
     setup: planRun<K>(config, seed).setup,

@@ -1,0 +1,168 @@
+/** Grouping silent steps must never change a verdict, so these tests compare it with the ordinary search. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { configOf, loadConfig } from '../../../pkg/config/load.ts';
+import { exploreExperiment } from '../../../pkg/lab/explore/explore.ts';
+import { finishSearch } from '../../../pkg/sim/explore/search.ts';
+import { tries } from '../../support/effort.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const FOLDER = join(TOP, 'test/fixtures/explore');
+
+interface FaultClass {
+  readonly n: number;
+  readonly fuel: number;
+  readonly has?: string;
+  readonly requests?: readonly string[];
+}
+
+const CLASSES: Readonly<Record<string, FaultClass>> = {
+  'reordered messages': { n: 3, fuel: 3 },
+  timers: { n: 2, fuel: 4, has: 'timers' },
+  'a crash': { n: 3, fuel: 2, has: 'crash' },
+  'a crash and timers': { n: 2, fuel: 3, has: 'crash timers' },
+  'crash notices': { n: 2, fuel: 2, has: 'crash notices' },
+  'random choices': { n: 2, fuel: 3, has: 'coins' },
+  'emitted events': { n: 2, fuel: 3, has: 'facts' },
+  'ordered links': { n: 3, fuel: 4, has: 'ordered' },
+  loss: { n: 3, fuel: 2, has: 'loss' },
+  duplication: { n: 2, fuel: 3, has: 'duplicate' },
+  'loss on ordered links': { n: 2, fuel: 4, has: 'ordered loss' },
+  'loss and duplication on ordered links': { n: 2, fuel: 3, has: 'ordered loss duplicate' },
+  'a restart': { n: 2, fuel: 2, has: 'restart timers' },
+  requests: { n: 2, fuel: 2, has: 'timers', requests: ['n1', 'n2', 'n1'] },
+  'requests and a restart': { n: 2, fuel: 1, has: 'timers restart', requests: ['n1', 'n1'] },
+  twins: { n: 3, fuel: 2, has: 'twins coins' },
+  'twins on ordered links': { n: 3, fuel: 2, has: 'twins ordered coins' },
+  'runs that end when all nodes decide': { n: 2, fuel: 5, has: 'timers untimed' },
+  'runs that end with the last response': {
+    n: 2,
+    fuel: 2,
+    has: 'timers untimed',
+    requests: ['n1', 'n2'],
+  },
+  'a crash before the last response': {
+    n: 2,
+    fuel: 2,
+    has: 'crash untimed',
+    requests: ['n1', 'n2'],
+  },
+};
+
+/** For each thing that the bug can depend on, the odds that make about half of the protocols fail. */
+const ODDS = { states: 20, fields: 8, decisions: 10, crashes: 20, outcome: 4 };
+
+function searchesOf({ n, fuel, has = '', requests }: FaultClass, bug: object) {
+  const flags = Object.fromEntries(has.split(' ').map((flag) => [flag, true]));
+  const { crash, twins, notices, untimed, ordered = false, loss, duplicate, restart } = flags;
+  const experiment = {
+    experiment: 'protocol',
+    nodes: { inputs: [1, 2, 3].slice(0, n) },
+    protocol: {
+      file: 'hidden-bug.mjs',
+      f: crash || twins ? 1 : 0,
+      hideDeaths: !notices,
+      settings: { ...flags, ...bug, fuel, requests: requests !== undefined },
+      ...(!untimed && { forMs: 1000 }),
+      requests: (requests ?? []).map((node, i) => ({ atMs: 1 + i, node, name: 'poke' })),
+    },
+    network: { ordered, loss: loss ? 0.3 : 0 },
+    ...(twins && { faults: { liars: { nodes: ['n1'], strategy: 'twins' } } }),
+  };
+  const config = configOf(experiment, { folder: FOLDER });
+  const bounds = { duplicates: duplicate ? 1 : 0, restarts: restart ? 1 : 0, copies: 9 };
+  return (grouping: 'always' | 'never', replay?: readonly string[]) =>
+    finishSearch(exploreExperiment(config, 1, { ...bounds, replay }, grouping));
+}
+
+describe('grouped model checking of random protocols', () => {
+  for (const [name, faults] of Object.entries(CLASSES)) {
+    it(`gives the ordinary search's verdict with ${name}`, function () {
+      this.timeout(tries(120_000, 1_200_000));
+      const reports = [];
+      for (let seed = 1; seed <= tries(8, 60); seed++) {
+        for (const [view, odds] of Object.entries(ODDS)) {
+          const search = searchesOf(faults, { seed: 100 * seed + reports.length, view, odds });
+          const [ordinary, grouped] = [search('never'), search('always')];
+          const label = `seed ${seed}, ${view}`;
+          expect(grouped.verdict, label).to.equal(ordinary.verdict);
+          if (grouped.violation)
+            expect(search('never', grouped.violation.path).verdict, label).to.equal('fail');
+          else expect(grouped.leftOut, label).to.have.members(ordinary.leftOut);
+          reports.push(grouped);
+        }
+      }
+      expect(reports.map(({ verdict }) => verdict)).to.include('fail');
+      expect(reports.some(({ isGrouped }) => isGrouped)).to.equal(name !== 'crash notices');
+    });
+  }
+});
+
+const load = (file: string, ...sets: string[]) =>
+  loadConfig({ file: join(TOP, file), overrides: { sets, engine: 'sim' } });
+
+describe('grouped model checking of loops', () => {
+  const folder = temporaryFolders();
+
+  for (const [loop, handlers] of Object.entries({
+    'a timer that sends nothing':
+      "start: (node) => node.after(1, 't'), timer: (node) => node.after(1, 't')",
+    'a message that bounces':
+      "start(node) { if (node.self === 'n1') node.broadcast(0); }, message: (node) => node.broadcast(0)",
+    heartbeats:
+      "start: (node) => node.after(1, 't'), timer(node) { node.broadcast(0); node.after(1, 't'); }, message() {}",
+  })) {
+    it(`still finds a livelock caused by ${loop}`, () => {
+      const file = join(folder(), 'loop.mjs');
+      writeFileSync(file, `export default { ${handlers} };`);
+      const config = configOf(
+        { experiment: 'protocol', protocol: { file }, nodes: { count: 2 } },
+        { folder: TOP },
+      );
+      expect(finishSearch(exploreExperiment(config, 1, {}, 'always')).violation?.text).to.include(
+        'Livelock',
+      );
+    });
+  }
+});
+
+describe('model checking with default limits', function () {
+  this.timeout(300_000);
+
+  it("passes Bracha's broadcast for every choice of Byzantine node", () => {
+    const { verdict, covered } = finishSearch(
+      exploreExperiment(load('examples/protocol/bracha.yaml'), 1),
+    );
+    expect([verdict, covered.twins?.length]).to.deep.equal(['pass', 4]);
+  });
+
+  it("finds and replays Bracha's missing amplification, without calling the run the shortest", () => {
+    const config = load('examples/protocol/bracha.yaml', 'protocol.settings.bug=no amplification');
+    const { violation } = finishSearch(exploreExperiment(config, 1));
+    expect(violation).to.include({ mayNotBeShortest: true });
+    expect(
+      finishSearch(exploreExperiment(config, 1, { replay: violation?.path })).violation?.text,
+    ).to.equal(violation?.text);
+  });
+
+  it('passes two-phase commit on nine nodes within 10,000 states', () => {
+    const config = load('examples/model-checking/two-phase.yaml', 'nodes.count=9');
+    expect(finishSearch(exploreExperiment(config, 1, { states: 10_000 })).verdict).to.equal('pass');
+  });
+});
+
+describe('model checking with a slow import', () => {
+  it('stops between two steps of the first state, and names the import', () => {
+    const stop = new AbortController();
+    const search = exploreExperiment(load('test/fixtures/explore/toolbox.yaml'), 1, {
+      signal: stop.signal,
+    });
+    stop.abort();
+    const { stoppedBy, states, notes } = finishSearch(search);
+    expect([stoppedBy, states]).to.deep.equal(['interrupt', 1]);
+    expect(notes?.join()).to.include('toolbox.cjs');
+  });
+});
