@@ -28,6 +28,7 @@ interface FailureSummary {
   readonly finding: Finding;
   readonly lines: readonly string[];
   readonly nodes: HintedRun['nodes'];
+  readonly faults: HintedRun['faults'];
   readonly page: () => Promise<Page>;
 }
 
@@ -93,6 +94,7 @@ export async function summarizeFailure(
     config,
     finding,
     page,
+    faults: config.faults.schedule.map(({ fault }) => fault),
     nodes: (result.experiment === 'protocol' ? result.nodes : []).map((node) =>
       summarizeNode(node, records, finding),
     ),

@@ -1,5 +1,5 @@
 /** Searches each scenario in a challenge for a run in which the student's program fails a check. */
-import { basename, join, resolve } from 'node:path';
+import { basename, join, resolve, relative } from 'node:path';
 import type { Finding, Verdict } from '../checkers/check.ts';
 import { ConfigError, errorText } from '../core/errors.ts';
 import { configOf } from '../config/load.ts';
@@ -159,15 +159,15 @@ async function confirmFailure(
   return verdict === 'fail' ? { ...result, failure: { config } } : result;
 }
 
-/** Formats a finding for a student, removing any advice about settings and shortening the command to a file name. */
+/** Formats a finding for a student, removing any advice about settings and shortening the program to a file name. */
 export function reasonOf(
   { detail, advice = '' }: Pick<Finding, 'detail' | 'advice'>,
   program: string,
 ): string {
-  const reason = detail
-    .slice(0, detail.length - advice.length)
-    .trimEnd()
-    .replaceAll(commandOf(program).join(' '), basename(program));
+  const reason = ` ${detail.slice(0, detail.length - advice.length)}`
+    .replaceAll(` ${relative('.', program)}:`, ` ${basename(program)}:`)
+    .replaceAll(commandOf(program).join(' '), basename(program))
+    .trim();
   return /[.?!]$/.test(reason) ? reason : `${reason}.`;
 }
 

@@ -144,10 +144,9 @@ function writeGrades(
     head.seed,
     grade.file,
   ]);
-  writeFileSync(
-    join(folder, 'grades.csv'),
-    [[...COLUMNS, 'seed', 'file'], ...rows].map(csvLine).join(''),
-  );
+  const table = [[...COLUMNS, 'seed', 'file'], ...rows].map(csvLine).join('');
+  // Excel needs a byte order mark to read accented names. We omit it otherwise, because many scripts don't expect one.
+  writeFileSync(join(folder, 'grades.csv'), /\P{ASCII}/u.test(table) ? `\uFEFF${table}` : table);
   writeFileSync(
     join(folder, 'grades.json'),
     `${JSON.stringify({ version: 1, ...head, grades }, null, 2)}\n`,

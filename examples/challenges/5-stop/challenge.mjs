@@ -29,12 +29,18 @@ const slowDelay = (draw) =>
     [draw.number(10_000, 27_000), 0.1],
   ]);
 
-/** Delays all messages to and from one node by up to 30 s, and extends the run to allow for that. */
-function slowNode(draw, ids) {
+/**
+ * Delays all messages to and from one node by up to 30 s, and extends the run to allow for that.
+ * @param farthest A node whose messages reach the slow node last.
+ */
+function slowNode(draw, ids, farthest) {
   const [slow, [ms, jitter]] = [draw.pick(ids), slowDelay(draw)];
-  const nodes = Object.fromEntries(ids.map((id) => [id, id === slow ? 'far' : 'near']));
+  const regionOf = (id) => (id === slow ? 'far' : id === farthest ? 'beyond' : 'near');
+  const nodes = Object.fromEntries(ids.map((id) => [id, regionOf(id)]));
+  const near = farthest === undefined ? ms : ms / 2;
+  const regions = { near: [10, near, 10], far: [near, 10, ms], beyond: [10, ms, 10] };
   return {
-    network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter, nodes } },
+    network: { delayMs: { regions, jitter, nodes } },
     protocol: { sendsMax: 50_000 },
     master: { runMs: 100 * ms },
   };
@@ -79,18 +85,21 @@ export default {
   worlds: {
     'the inputs are 0.03 apart': (draw) => {
       const low = draw.pick([0, draw.number(-1000, 1000, 0.001)]);
-      const apart = draw.pick([0, 0.002, 0.02, 0.03, 0.03]);
+      // Stay just below 0.03, because a floating-point difference can exceed the exact one.
+      const apart = draw.pick([0, 0.002, 0.02, 0.029, 0.029]);
       const inner = [1, 2, 3].map(() => draw.number(0, apart, 0.001));
       const inputs = [0, ...inner, apart].map((offset) => Number((low + offset).toFixed(3)));
       return { nodes: { inputs: draw.shuffle(inputs) } };
     },
-    'only one input differs, and a node dies while it sends': (draw) => {
+    'only one input differs, and a node crashes or is slow': (draw) => {
       const most = draw.number(-1000, 1000, 0.25);
       const other = most + draw.pick([-1, 1]) * draw.pick([4, 4, 1000, 1e12]);
-      return {
-        nodes: { inputs: draw.shuffle([most, most, most, most, other]) },
-        faults: crash(draw),
-      };
+      const inputs = draw.shuffle([most, most, most, most, other]);
+      const outlier = IDS[inputs.indexOf(other)];
+      const trouble = draw.pick([true, true, false])
+        ? { faults: crash(draw) }
+        : slowNode(draw, IDS, outlier);
+      return { nodes: { inputs }, ...trouble };
     },
     'the inputs are up to a trillion apart, and some nodes are far away': (draw) => {
       const [low, apart] = [draw.number(-1e6, 1e6), draw.pick([0.2, 0.9, 1e3, 1e6, 1e12, 1e12])];

@@ -5,12 +5,15 @@ export default {
   title: 'Spread a rumor cheaply',
   minutes: 40,
   idea: "A rumor is expensive to send, but it's cheap to announce that you have it. So announce it, and let the nodes that are missing it request a copy. That way, each node receives the rumor about once, and any node that has it can take over if the original sender crashes.",
-  task: 'A client sends 8,000 characters of text to n1. If any surviving node has the text, every surviving node must decide on it within 2 s. Messages take up to 20 ms to arrive, one in ten is lost, and one of the eight nodes may crash. The total size of all messages must not exceed 3 copies of the text per receiver.',
+  task: 'A client sends 8,000 characters of text to n1. If any surviving node has the text, every surviving node must decide on it within 2 s. Messages take up to 20 ms to arrive, one in ten is lost (sometimes several in a row), and one of the eight nodes may crash. The total size of all messages must not exceed 3 copies of the text per receiver.',
 
   experiment: (draw) => {
     const atMs = draw.number(1, 100);
     const requests = [{ atMs, node: 'n1', name: 'publish', args: draw.text(8000) }];
+    // Random loss almost never hits a whole broadcast, so a program that never retries would pass by luck.
+    const burst = { fault: 'partition', nodes: ['n1'], atMs: atMs - 1, forMs: 3 };
     return {
+      ...(draw.number(1, 6) === 1 && { faults: { schedule: [burst] } }),
       nodes: { count: 8 },
       protocol: { f: 1, forMs: atMs + 2000, requests },
       network: { delayMs: delay(draw), loss: 0.1 },
@@ -35,7 +38,7 @@ export default {
           'As soon as a node has the whole text, it should call decide with exactly that text.',
         ],
       },
-      'Did the text reach the nodes that never decided? If not, which node could have sent it to them?',
+      'Did the text reach the nodes that never decided? If not, which node could have sent it to them, or tried again?',
       'Once a node has the text, it should keep announcing that until every other node has the text too. To set a timer, call after().',
     ],
     'the text is not sent too often': [

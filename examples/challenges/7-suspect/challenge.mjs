@@ -63,6 +63,13 @@ export default {
         ],
       },
       {
+        when: ({ faults }) => faults.includes('cut'),
+        hints: [
+          "A link is cut in this run. Is the node waiting to hear from a peer that it can't reach?",
+          "Don't wait for every peer to confirm a crash. It's enough that no peer has recent news of the suspect.",
+        ],
+      },
+      {
         when: ({ nodes }) => nodes.some(({ fate, sent }) => fate === 'crashed' && sent === 0),
         hints: [
           'The node crashed before it sent anything. When does your program start to suspect a node that it has never heard from?',

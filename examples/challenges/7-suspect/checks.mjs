@@ -5,9 +5,11 @@ export default {
   checks: {
     'no living node is declared dead'(run) {
       const wrong = verdicts(run).find(({ data, at }) => at < diedAt(run, data));
-      return (
-        wrong && { ...wrong, text: `it declared ${wrong.data} dead, but ${wrong.data} was alive` }
-      );
+      if (wrong === undefined) return [];
+      const text = run.ids.includes(wrong.data)
+        ? `it declared ${wrong.data} dead, but ${wrong.data} was alive`
+        : `it emitted "dead" with ${JSON.stringify(wrong.data)}, which isn't a node ID. Pass only the ID, as in emit("dead", "n2")`;
+      return { ...wrong, text };
     },
     'every death is noticed within a second'(run) {
       const late = (id, victim) => {

@@ -37,8 +37,18 @@ describe('the hints of a challenge', () => {
       for await (result of judgeAttempt({ challenge, program, seed: 1 }));
       const { check = '', failure, reason } = result ?? {};
       expect(failure, reason).not.to.equal(undefined);
-      const { finding, nodes } = (await summarizeFailure(challenge, failure!.config, check))!;
-      const hints = hintsFor(challenge, check, { world, reason: finding.detail, source, nodes });
+      const { finding, nodes, faults } = (await summarizeFailure(
+        challenge,
+        failure!.config,
+        check,
+      ))!;
+      const hints = hintsFor(challenge, check, {
+        world,
+        reason: finding.detail,
+        source,
+        nodes,
+        faults,
+      });
       expect(hints.join(' '), finding.detail).to.match(says).and.not.match(omits);
     });
   }

@@ -1,0 +1,91 @@
+/** Programs that are easy to grade wrongly, because they're barely right or rarely wrong. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import {
+  builtInChallengeFolders,
+  hintsFor,
+  loadChallenge,
+} from '../../../pkg/challenge/definition.ts';
+import { summarizeFailure } from '../../../pkg/challenge/failure-summary.ts';
+import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const FOLDER = join(TOP, 'test/fixtures/submissions');
+
+async function submit(name: string, program: string, seed = 1) {
+  const challenge = await loadChallenge(builtInChallengeFolders().get(name)!);
+  let last;
+  for await (last of judgeAttempt({ challenge, program, seed }));
+  return { challenge, ...last };
+}
+
+describe('challenge grading', () => {
+  const folder = temporaryFolders();
+
+  for (const [name, file, verdict, behavior] of [
+    ['stop', 'stop-threshold.mjs', 'pass', "uses the task's exact threshold"],
+    ['stop', 'stop-adopt.mjs', 'fail', 'adopts any final value'],
+    ['rumor', 'rumor-once.mjs', 'fail', 'never retries'],
+  ] as const) {
+    it(`gives "${verdict}" to a ${name} program that ${behavior}`, async () => {
+      for (const seed of [4711, 9000])
+        expect(await submit(name, join(FOLDER, file), seed)).to.include({ verdict });
+    });
+  }
+
+  it('hints at the cut link when a program waits for every peer to confirm a crash', async () => {
+    const {
+      challenge,
+      world,
+      check = '',
+      failure,
+    } = await submit('suspect', join(FOLDER, 'suspect-unanimous.mjs'));
+    const summary = (await summarizeFailure(challenge, failure!.config, check))!;
+    const [hint] = hintsFor(challenge, check, {
+      ...summary,
+      world,
+      reason: summary.finding.detail,
+      source: '',
+    });
+    expect(hint).to.include('link is cut');
+  });
+
+  const python = 'from murmuration import Node, run\nclass Mine(Node):\n  ';
+  for (const [mistake, file, source, advice] of [
+    [
+      'a constructor without the event',
+      'a.py',
+      `${python}def __init__(self): pass\nrun(Mine)`,
+      /__init__\(self, event\)/,
+    ],
+    [
+      'a handler with too few parameters',
+      'a.py',
+      `${python}def start(self): pass\nrun(Mine)`,
+      /start\(self, saved=None\)/,
+    ],
+    [
+      'a type error inside a handler',
+      'a.py',
+      `${python}def start(self, saved): len()\nrun(Mine)`,
+      /given\)\.$/,
+    ],
+    ['a missing call to run', 'a.py', `${python}pass`, /never called run/],
+    ['a syntax error', 'a.mjs', 'export default { a b }', /^a\.mjs:1:/],
+    [
+      'an event without a node ID',
+      'a.mjs',
+      "export default { start: (node) => node.emit('dead', { id: 'n2' }) }",
+      /\{"id":"n2"\}.*node ID/,
+    ],
+  ] as const) {
+    it(`explains ${mistake}`, async () => {
+      const program = join(folder(), file);
+      writeFileSync(program, source);
+      expect((await submit('suspect', program)).reason).to.match(advice);
+    });
+  }
+});
