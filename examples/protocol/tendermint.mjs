@@ -73,6 +73,10 @@ function isQuorum({ ids, f }, votes, value) {
 
 function begin(node, round) {
   const { state, self, input } = node;
+  // The paper relays every message to all nodes. We don't, so slower nodes may still need our votes in earlier rounds.
+  for (; state.round >= 0 && state.round < round; state.round++)
+    for (const kind of ['prevote', 'precommit'])
+      if (!(self in votesFor(node, kind, state.round))) vote(node, kind, null);
   Object.assign(state, { round, step: 'propose' });
   wait(node, 'propose');
   if (self !== proposerOf(node, round)) return;

@@ -67,6 +67,7 @@ export class DistortingProcess implements Process<UserMessage> {
 export function distortionOf(
   strategy: Exclude<ProtocolLiar, 'equivocate' | 'twins' | 'forge'>,
   { ids, altersSome }: Pick<ProtocolPlan, 'ids' | 'altersSome'>,
+  victims: ReadonlySet<NodeId>,
   random: Random,
 ): Distort {
   switch (strategy) {
@@ -86,7 +87,7 @@ export function distortionOf(
     case 'alter': {
       const choose = altersSome === true ? someFields(random) : mapAllButKind;
       return (send) => {
-        const by = ids.indexOf(send.to) % 2 === 0 ? 1 : -1;
+        const by = victims.has(send.to) ? -1 : 1;
         const body = choose(send.body.body, (value) => alter(value, by, ids));
         return [{ ...send, body: userMessageOf(body) }];
       };
@@ -98,8 +99,8 @@ export function distortionOf(
 const REPLAYED_MAX = 100;
 
 /**
- * Alters a value. Numbers are raised for half of the peers and lowered for the other half. Strings and booleans change
- * for only half of the peers, so the halves still differ. A node ID is replaced with another node's ID.
+ * Alters a value. Numbers are lowered for the victims and raised for the other peers. Strings and booleans change
+ * only for the victims, so the two sides still differ. A node ID is replaced with another node's ID.
  */
 function alter(value: Json, by: 1 | -1, ids: readonly NodeId[]): Json {
   if (typeof value === 'number') return value + by * Math.max(1, Math.abs(value));
@@ -142,17 +143,17 @@ const SEEN_MAX = 20;
 
 /**
  * Replaces parts of messages with values seen at the same path in other messages, such as a vote for another candidate.
- * Only half of the peers are deceived, and they always get the same replacement for a given value.
+ * The victims always get the same replacement for a given value.
  */
 export class Forger {
   readonly #random: Random;
-  readonly #ids: readonly NodeId[];
+  readonly #victims: ReadonlySet<NodeId>;
   /** The values seen so far, keyed by message kind and path. */
   readonly #seen = new Map<string, Json[]>();
   readonly #forged = new Map<string, Json>();
 
-  constructor(ids: readonly NodeId[], random: Random) {
-    this.#ids = ids;
+  constructor(victims: ReadonlySet<NodeId>, random: Random) {
+    this.#victims = victims;
     this.#random = random;
   }
 
@@ -168,8 +169,7 @@ export class Forger {
   readonly distort: Distort = (send) => {
     const { kind, body } = send.body;
     this.observe(send.body);
-    // Half of the peers receive the original message.
-    if (this.#ids.indexOf(send.to) % 2 === 0) return [send];
+    if (!this.#victims.has(send.to)) return [send];
     return [{ ...send, body: userMessageOf(this.#forge(body, kind)) }];
   };
 

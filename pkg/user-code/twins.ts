@@ -100,19 +100,19 @@ export class TwinProcess implements Process<UserMessage> {
 const LATE_SHARE = 0.2;
 
 /**
- * The sides for `equivocate`. Peers at even indices hear from the first copy, and the others hear from the second. The
+ * The sides for `equivocate`. The victims hear from the second copy, and the other peers hear from the first. The
  * second copy receives some messages late, after the next message of the same kind, which makes the copies diverge
  * even in protocols without inputs.
  */
 export class FixedHalves implements Sides {
   readonly isRecorded = false;
-  readonly #ids: readonly NodeId[];
+  readonly #victims: ReadonlySet<NodeId>;
   readonly #random: Random;
   /** The messages that are held back from the second copy, by kind. */
   readonly #heldBack = new Map<string, UserEvent>();
 
-  constructor(ids: readonly NodeId[], random: Random) {
-    this.#ids = ids;
+  constructor(victims: ReadonlySet<NodeId>, random: Random) {
+    this.#victims = victims;
     this.#random = random;
   }
 
@@ -131,7 +131,7 @@ export class FixedHalves implements Sides {
   }
 
   route(twin: Twin, send: UserSend): UserSend | undefined {
-    return this.#ids.indexOf(send.to) % 2 === twin ? send : undefined;
+    return this.#victims.has(send.to) === (twin === 1) ? send : undefined;
   }
 }
 

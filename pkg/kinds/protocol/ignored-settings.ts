@@ -1,6 +1,7 @@
 /** The settings that a custom protocol experiment ignores under some conditions. */
 import type { IgnoredSettings } from '../../experiment/ignored-settings.ts';
 import type { ProtocolExperiment } from './schema.ts';
+import { hasVictims } from './victims.ts';
 
 export const PROTOCOL_IGNORED: readonly IgnoredSettings<ProtocolExperiment>[] = [
   {
@@ -17,5 +18,11 @@ export const PROTOCOL_IGNORED: readonly IgnoredSettings<ProtocolExperiment>[] = 
     paths: ['faults.liars.fields'],
     when: ({ faults }) =>
       faults.liars?.strategy !== 'alter' && 'unless the Byzantine strategy is alter',
+  },
+  {
+    paths: ['faults.liars.victims'],
+    when: ({ faults }) =>
+      !hasVictims(faults.liars?.strategy) &&
+      'unless the Byzantine strategy is equivocate, forge, or alter',
   },
 ];

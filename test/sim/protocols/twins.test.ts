@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf, loadConfig } from '../../../pkg/config/load.ts';
 import { byzantineIds } from '../../../pkg/experiment/schema/nodes.ts';
+import { byImportance } from '../../../pkg/kinds/protocol/view/key-steps.ts';
 import { replayWithDetails } from '../../../pkg/lab/annotated-trace.ts';
 import { explore } from '../../../pkg/lab/index.ts';
 import { planRun, resolvedOf } from '../../../pkg/lab/planner.ts';
@@ -12,6 +13,7 @@ import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { untriedByzantineSettings } from '../../../pkg/kinds/protocol/byzantine-variants.ts';
 import { stepsOf } from '../../../pkg/kinds/protocol/view/run-steps.ts';
+import { PROTOCOL_LIARS } from '../../../pkg/user-code/plan.ts';
 import { tries } from '../../support/effort.ts';
 import { expectRefused } from '../../support/experiments/config.ts';
 import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
@@ -22,7 +24,7 @@ const TWINS = 'faults.liars.strategy=twins';
 const bug = (name: string) => `protocol.settings.bug=${name}`;
 
 function load(name: string, ...sets: string[]) {
-  const isExample = ['bracha', 'pbft', 'tendermint'].includes(name);
+  const isExample = ['ben-or', 'bracha', 'pbft', 'tendermint'].includes(name);
   const other = name === 'echo' ? 'examples/model-checking' : 'test/fixtures/twins';
   const file = join(TOP, isExample ? 'examples/protocol' : other, `${name}.yaml`);
   return loadConfig({
@@ -70,11 +72,63 @@ describe('a search with twins @slow', () => {
     });
   }
 
-  for (const name of ['bracha', 'echo']) {
-    it(`passes the ${name} example under every other strategy too`, async () => {
-      expect(await firstFailure(load(name, 'faults.liars.strategy=null'), 100)).to.equal(undefined);
+  // PBFT and Tendermint assume signatures, so their models rule out forged and altered messages.
+  const signed = ['equivocate', 'silent', 'omit', 'replay'];
+  for (const [name, strategies] of Object.entries({
+    bracha: PROTOCOL_LIARS,
+    echo: PROTOCOL_LIARS,
+    'ben-or': PROTOCOL_LIARS,
+    pbft: signed,
+    tendermint: signed,
+  })) {
+    it(`passes the ${name} example under every strategy that its model allows`, async () => {
+      for (const strategy of strategies)
+        expect(
+          await firstFailure(load(name, `faults.liars.strategy=${strategy}`), tries(20, 1000)),
+          strategy,
+        ).to.equal(undefined);
     });
   }
+
+  it('passes Tendermint when a Byzantine precommit reaches only one node', async () => {
+    const { judgement } = await run(load('tendermint', 'faults.liars.strategy=omit'), 499);
+    expect(judgement.verdict).to.equal('pass');
+  });
+
+  for (const collector of ['n1', 'n2', 'n3']) {
+    it(`finds a bug that needs a low value to be sent to ${collector}`, async () => {
+      expect(
+        await firstFailure(load('oracle', `protocol.settings.collector=${collector}`), 500),
+      ).to.include({ check: 'validity' });
+    });
+  }
+
+  it('never sends n1 a low value if the victims are the even nodes', async () => {
+    expect(await firstFailure(load('oracle', 'faults.liars.victims=even'), 200)).to.equal(
+      undefined,
+    );
+  });
+
+  it('blames held messages only if the failure needs them', async () => {
+    const needs = [];
+    for (const config of [load('rounds', TWINS), load('echo', 'protocol.settings.quorum=2')])
+      needs.push(
+        (await minimize({ ...(await firstFailure(config, 100))!, run }))?.needsHeldMessages,
+      );
+    expect(needs).to.deep.equal([true, undefined]);
+  });
+
+  it("ranks the second copy's messages among the most important steps", async () => {
+    const found = await firstFailure(load('fab', bug('quorum')), 100);
+    const steps = stepsOf(
+      (await replayWithDetails(planRun(found!.config, found!.seed), [], Infinity)) ?? [],
+    );
+    expect(
+      byImportance(steps)
+        .slice(0, 8)
+        .map(({ cause }) => cause?.twin),
+    ).to.include.members([0, 1]);
+  });
 
   it('shrinks a failure to one split, and shows which copy said what', async () => {
     const found = await firstFailure(load('echo', 'protocol.settings.quorum=2'), 100);

@@ -1,0 +1,57 @@
+/** A shrunk test case is useful as a regression test only if fixing the bug makes it stop failing. */
+import { basename, join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { experimentOf } from '../../../pkg/lab/search/job.ts';
+import { minimize } from '../../../pkg/lab/search/minimize.ts';
+import { failureOf, simRunner } from '../../../pkg/lab/search/trial.ts';
+import { asRecord } from '../../../pkg/wire/schema.ts';
+import { tries } from '../../support/effort.ts';
+import { TOP } from '../../support/repository.ts';
+
+const run = simRunner(true);
+
+const BUGS = {
+  'test/fixtures/protocol-verdicts/offers': ['f-rounds'],
+  'examples/protocol/bracha': ['quorum', 'no amplification'],
+  'examples/protocol/generation': ['wall clock'],
+  'examples/protocol/incarnation': ['same incarnation'],
+  'examples/protocol/paxos': ['quorum', 'own command', 'nothing saved'],
+  'examples/protocol/pbft': ['quorum', 'no certificates'],
+  'examples/protocol/raft': ['log not saved', 'quorum', 'any log', 'stale read'],
+  'examples/protocol/tendermint': ['no locks'],
+  'examples/protocol/tombstones': ['grace'],
+};
+
+async function shrunkCase(path: string, bug: string) {
+  const sets = [`protocol.settings.bug=${bug}`, 'protocol.twice=false'];
+  const base = loadConfig({ file: join(TOP, `${path}.yaml`), overrides: { sets, engine: 'sim' } });
+  for (let seed = 1; seed <= 2000; seed++) {
+    const config = experimentOf({ config: base, swarm: false }, seed);
+    const [failed] = failureOf(await run(config, seed)).checks;
+    const shrunk =
+      failed && (await minimize({ config, seed, check: failed.name, run, isBrief: true }));
+    if (shrunk?.config.experiment === 'protocol') return shrunk.config;
+  }
+  throw new Error("The search didn't find the bug");
+}
+
+describe('shrunk test cases for the example protocols', function () {
+  this.timeout(300_000);
+
+  for (const [path, bugs] of Object.entries(BUGS)) {
+    for (const bug of tries(bugs.slice(0, 1), bugs)) {
+      it(`no longer fail once the "${bug}" bug in ${basename(path)} is fixed`, async () => {
+        const config = await shrunkCase(path, bug);
+        const protocol = {
+          ...config.protocol,
+          settings: { ...asRecord(config.protocol.settings, 'settings'), bug: 'none' },
+        };
+        expect(failureOf(await run({ ...config, protocol }, config.seed!)).checks).to.deep.equal(
+          [],
+        );
+      });
+    }
+  }
+});
