@@ -34,14 +34,13 @@ function explore(name: string, ...sets: string[]): Figures {
   return { states, seconds: full.seconds - empty.seconds, bytes: (full.mib - empty.mib) * 2 ** 20 };
 }
 
-/** Without partial orders, which the lab does not use either. @returns undefined without Spin or a C compiler. */
+/** Builds Spin's verifier, with its partial-order reduction. @returns undefined without Spin or a C compiler. */
 function spinIn(folder: string): (() => Figures) | undefined {
   const call = (file: string, ...args: string[]) =>
     spawnSync(file, args, { cwd: folder, encoding: 'utf8' });
   copyFileSync(join(TOP, 'test/bench/two-phase.pml'), join(folder, 'two-phase.pml'));
   if (call('spin', `-DN=${NODES}`, '-a', 'two-phase.pml').status !== 0) return undefined;
-  if (call('cc', '-O2', '-DSAFETY', '-DNOREDUCE', '-o', 'pan', 'pan.c').status !== 0)
-    return undefined;
+  if (call('cc', '-O2', '-DSAFETY', '-o', 'pan', 'pan.c').status !== 0) return undefined;
   return () => {
     const { stdout } = call('./pan', '-w22');
     const read = (pattern: RegExp): number => Number(pattern.exec(stdout)?.[1]);
@@ -56,8 +55,7 @@ function spinIn(folder: string): (() => Figures) | undefined {
 const QUANTITIES: Readonly<Record<string, (figures: Figures) => number>> = {
   states: ({ states }) => states,
   ms: ({ seconds }) => 1000 * seconds,
-  'states per second': ({ states, seconds }) => states / seconds,
-  'bytes per state': ({ states, bytes }) => bytes / states,
+  MiB: ({ bytes }) => bytes / 2 ** 20,
 };
 
 const show = (value: number): string => Math.round(value).toLocaleString('en');

@@ -10,6 +10,7 @@ import {
 } from '../../../pkg/challenge/definition.ts';
 import { summarizeFailure } from '../../../pkg/challenge/failure-summary.ts';
 import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
+import { itemAt } from '../../../pkg/core/item-at.ts';
 import { TOP } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -17,9 +18,9 @@ const FOLDER = join(TOP, 'test/fixtures/submissions');
 
 async function submit(name: string, program: string, seed = 1) {
   const challenge = await loadChallenge(builtInChallengeFolders().get(name)!);
-  let last;
-  for await (last of judgeAttempt({ challenge, program, seed }));
-  return { challenge, ...last };
+  const results = [];
+  for await (const result of judgeAttempt({ challenge, program, seed })) results.push(result);
+  return { challenge, ...itemAt(results, results.length - 1) };
 }
 
 describe('challenge grading', () => {

@@ -4,15 +4,16 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf, loadConfig } from '../../../pkg/config/load.ts';
 import { byzantineIds } from '../../../pkg/experiment/schema/nodes.ts';
-import { byImportance } from '../../../pkg/kinds/protocol/view/key-steps.ts';
 import { replayWithDetails } from '../../../pkg/lab/annotated-trace.ts';
 import { explore } from '../../../pkg/lab/index.ts';
 import { planRun, resolvedOf } from '../../../pkg/lab/planner.ts';
+import { runExperiment } from '../../../pkg/lab/run.ts';
 import { experimentOf } from '../../../pkg/lab/search/job.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { untriedByzantineSettings } from '../../../pkg/kinds/protocol/byzantine-variants.ts';
 import { stepsOf } from '../../../pkg/kinds/protocol/view/run-steps.ts';
+import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import { PROTOCOL_LIARS } from '../../../pkg/user-code/plan.ts';
 import { tries } from '../../support/effort.ts';
 import { expectRefused } from '../../support/experiments/config.ts';
@@ -118,16 +119,22 @@ describe('a search with twins @slow', () => {
     expect(needs).to.deep.equal([true, undefined]);
   });
 
-  it("ranks the second copy's messages among the most important steps", async () => {
-    const found = await firstFailure(load('fab', bug('quorum')), 100);
-    const steps = stepsOf(
-      (await replayWithDetails(planRun(found!.config, found!.seed), [], Infinity)) ?? [],
+  it("shows messages from both copies in a long failure's summary", async () => {
+    const { config, seed } = (await firstFailure(load('fab', bug('quorum')), 100))!;
+    const { page } = await runExperiment({
+      config,
+      seed,
+      engine: simEngine({ fast: false }),
+      observe: () => undefined,
+      signal: new AbortController().signal,
+      log: () => undefined,
+    });
+    const summary = (await page()).figures.filter(
+      (figure) => figure.kind === 'sequence' && !figure.isDetailed,
     );
-    expect(
-      byImportance(steps)
-        .slice(0, 8)
-        .map(({ cause }) => cause?.twin),
-    ).to.include.members([0, 1]);
+    expect(JSON.stringify(summary))
+      .to.match(/from n\da/)
+      .and.match(/from n\db/);
   });
 
   it('shrinks a failure to one split, and shows which copy said what', async () => {
