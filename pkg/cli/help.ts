@@ -1,6 +1,7 @@
 /** `help NAME`: shows the help for a command or a setting. */
 import { faultAdvice, settingsAbout } from '../config/advice.ts';
 import { findSetting, suggestSetting } from '../config/find-setting.ts';
+import { packageFile } from '../runtime/files.ts';
 import { UsageError } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { settingHelp, topSettingsHelp } from './setting-help.ts';
@@ -8,6 +9,12 @@ import { terminalWidth } from './view/terminal.ts';
 
 /** The width of `--help`, which is also the limit for wider terminals. */
 const WIDTH_MAX = 100;
+
+/** The manual's pages for topics that aren't commands or settings. */
+const TOPICS: readonly (readonly [RegExp, string])[] = [
+  [/^(?:invariant|lineariz|timer|handler|sometimes)/i, 'reference/protocols.md'],
+  [/^(?:reduction|grouping|counterexample|model.?check)/i, 'guides/model-checking.md'],
+];
 
 interface HelpContext {
   /** The program as the user would type it. */
@@ -48,6 +55,8 @@ function helpFor(typed: string, { program, commands }: HelpContext): string {
   const [related, ...others] = settingsAbout(word);
   if (related !== undefined)
     return `${settingHelp(related, width)}${others.length === 0 ? '' : `\nSee also: ${others.join(', ')}\n`}`;
+  const [, page] = TOPICS.find(([pattern]) => pattern.test(typed)) ?? [];
+  if (page !== undefined) return `The manual covers this in ${packageFile(`#docs/${page}`)}\n`;
   throw new UsageError(
     `Unknown command or setting "${typed}"${suggestSetting(typed, commands) || '.'}\n` +
       `To list the settings, run: ${program} help settings`,

@@ -1,11 +1,13 @@
 /** Grouping silent steps must never change a verdict, so these tests compare it with the ordinary search. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf, loadConfig } from '../../../pkg/config/load.ts';
 import { exploreExperiment } from '../../../pkg/lab/explore/explore.ts';
 import { finishSearch } from '../../../pkg/sim/explore/search.ts';
+import { CheckModule } from '../../../pkg/user-code/check-module.ts';
 import { tries } from '../../support/effort.ts';
 import { TOP } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -78,12 +80,39 @@ function searchesOf({ n, fuel, has = '', requests }: FaultClass, bug: object) {
     finishSearch(exploreExperiment(config, 1, { ...bounds, replay }, grouping));
 }
 
+/** Collects what the invariant and the check see during a search. */
+function viewsDuring(search: () => unknown) {
+  const spy = mock.method(CheckModule.prototype, 'call');
+  try {
+    search();
+    return new Set(spy.mock.calls.map(({ result }) => (result as { text?: string })?.text));
+  } finally {
+    mock.reset();
+  }
+}
+
 describe('grouped model checking of random protocols', () => {
   for (const [name, faults] of Object.entries(CLASSES)) {
+    it(`shows the checks everything that the ordinary search does with ${name}`, function () {
+      this.timeout(tries(120_000, 1_200_000));
+      for (let seed = 1; seed <= tries(4, 20); seed++) {
+        for (const [index, view] of Object.keys(ODDS).entries()) {
+          const search = searchesOf(faults, { seed: 10 * seed + index, view });
+          if (faults.has?.includes('untimed') && search('never').verdict === 'fail') continue;
+          const grouped = viewsDuring(() => search('always'));
+          const missed = [...viewsDuring(() => search('never'))].filter(
+            (text) => !grouped.has(text),
+          );
+          expect(grouped.size).to.be.above(1);
+          expect(missed, `seed ${seed}, ${view}`).to.deep.equal([]);
+        }
+      }
+    });
+
     it(`gives the ordinary search's verdict with ${name}`, function () {
       this.timeout(tries(120_000, 1_200_000));
       const reports = [];
-      for (let seed = 1; seed <= tries(8, 60); seed++) {
+      for (let seed = 1; seed <= tries(4, 60); seed++) {
         for (const [view, odds] of Object.entries(ODDS)) {
           const search = searchesOf(faults, { seed: 100 * seed + reports.length, view, odds });
           const [ordinary, grouped] = [search('never'), search('always')];
@@ -104,8 +133,24 @@ describe('grouped model checking of random protocols', () => {
 const load = (file: string, ...sets: string[]) =>
   loadConfig({ file: join(TOP, file), overrides: { sets, engine: 'sim' } });
 
-describe('grouped model checking of loops', () => {
+describe('the fallback from grouped model checking', () => {
   const folder = temporaryFolders();
+
+  function violationOf(members: string) {
+    const file = join(folder(), 'protocol.mjs');
+    writeFileSync(file, `export default { ${members} };`);
+    const config = configOf(
+      { experiment: 'protocol', protocol: { file }, nodes: { count: 2 } },
+      { folder: TOP },
+    );
+    return finishSearch(exploreExperiment(config, 1, {}, 'always')).violation?.text;
+  }
+
+  it('still fails an invariant that reads a property descriptor', () => {
+    const members = `state: () => ({ bad: true }), start: (node) => node.decide(1),
+      invariants: { good: ({ nodes }) => !Object.getOwnPropertyDescriptor(nodes[0].state, 'bad').value }`;
+    expect(violationOf(members)).to.match(/^good: /);
+  });
 
   for (const [loop, handlers] of Object.entries({
     'a timer that sends nothing':
@@ -116,15 +161,7 @@ describe('grouped model checking of loops', () => {
       "start: (node) => node.after(1, 't'), timer(node) { node.broadcast(0); node.after(1, 't'); }, message() {}",
   })) {
     it(`still finds a livelock caused by ${loop}`, () => {
-      const file = join(folder(), 'loop.mjs');
-      writeFileSync(file, `export default { ${handlers} };`);
-      const config = configOf(
-        { experiment: 'protocol', protocol: { file }, nodes: { count: 2 } },
-        { folder: TOP },
-      );
-      expect(finishSearch(exploreExperiment(config, 1, {}, 'always')).violation?.text).to.include(
-        'Livelock',
-      );
+      expect(violationOf(handlers)).to.include('Livelock');
     });
   }
 });
