@@ -2,6 +2,7 @@
  * Errors with a stable `code`: `LabError` for operational errors (such as a failed peer, socket, or timeout),
  * `ConfigError` for invalid configurations, and `InvariantError` for bugs.
  */
+import { propertiesOf } from './json.ts';
 
 /** An operational error, outside the program's control. The message says what went wrong and where. */
 export class LabError extends Error {
@@ -102,7 +103,7 @@ export function errorCode(error: unknown): string {
   // In a `node:vm` context, such as Jest's, errors from Node.js built-in modules fail `instanceof Error`.
   const isError =
     error instanceof Error || Object.prototype.toString.call(error) === '[object Error]';
-  const code: unknown = isError ? Reflect.get(Object(error), 'code') : undefined;
+  const code: unknown = isError ? propertiesOf(error)['code'] : undefined;
   return typeof code === 'string' ? code : UNKNOWN_CODE;
 }
 

@@ -14,6 +14,16 @@ export function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** Lets us read the properties of any value as `unknown`. Null and undefined have none. */
+export function propertiesOf(value: unknown): UnknownRecord {
+  return Object(value);
+}
+
+/** Whether a value is anything but an object or a function. */
+export function isPrimitive(value: unknown): boolean {
+  return value === null || (typeof value !== 'object' && typeof value !== 'function');
+}
+
 /** Like `Array.isArray`, but narrows to `unknown[]` instead of `any[]`. */
 export function isArray(value: unknown): value is readonly unknown[] {
   return Array.isArray(value);

@@ -6,7 +6,7 @@ import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 import { portableMembers, prototypesOf } from './class-members.ts';
 import type { Serializer } from './serializer.ts';
-import { type UnknownRecord, isRecord } from '../core/json.ts';
+import { type UnknownRecord, isRecord, propertiesOf } from '../core/json.ts';
 
 type FunctionsByName = Readonly<Record<string, Callable>>;
 
@@ -66,7 +66,7 @@ export class ArgumentBundler {
     const more = { templates: Object.fromEntries(templates) };
     if (typeof config === 'string') return { gid: config, ...more };
     const isConfig = Object.prototype.toString.call(config) === '[object Object]';
-    return isConfig ? { ...more, ...Object(config) } : config;
+    return isConfig ? { ...more, ...propertiesOf(config) } : config;
   }
 
   /** Returns the error, if any, from serializing and deserializing a function, as sending it to a peer would. */

@@ -1,4 +1,5 @@
 /** Calls the same method on several nodes and collects their responses. */
+import { propertiesOf } from '../core/json.ts';
 import type { Group } from './groups.ts';
 import type { Reply } from './method.ts';
 import type { ServiceProcess } from './service-process.ts';
@@ -31,5 +32,5 @@ export function callEach(
 /** Whether a response's error argument indicates failure. Group methods return an empty error map on success. */
 export function isFailure(error: unknown): boolean {
   if (error === null || error === undefined) return false;
-  return error instanceof Error || Object.keys(Object(error)).length > 0;
+  return error instanceof Error || Object.keys(propertiesOf(error)).length > 0;
 }

@@ -2,6 +2,7 @@
  * Spawns nodes into a group. Nodes that boot together are added as a batch. If we added them one by one, every member
  * would connect to each new node while the remaining nodes were still booting and competing for CPU time.
  */
+import { propertiesOf } from '../core/json.ts';
 import { callEach } from './call-each.ts';
 import { type Reply, tryOrReply } from './method.ts';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
@@ -116,7 +117,7 @@ function discardNode(context: GroupContext, node: NodeInfo, then: () => void): v
 
 /** Returns an error for the first node that reported a short ID collision, or null if none did. */
 function findCollision(errors: unknown): LabError | null {
-  const all = Object.entries(Object(errors));
+  const all = Object.entries(propertiesOf(errors));
   const [first] = all.filter(([, error]) => errorCode(error) === 'ERR_SID_COLLISION');
   if (first === undefined) return null;
   const [sid, error] = first;

@@ -1,4 +1,5 @@
 /** The `status` service for a group. */
+import { propertiesOf } from '../core/json.ts';
 import { callEach } from './call-each.ts';
 import type { Methods, Reply } from './method.ts';
 import { sidOf } from './node-info.ts';
@@ -25,7 +26,10 @@ export function groupStatus(context: GroupContext): Methods {
 }
 
 function sum(values: unknown): number {
-  return Object.values(Object(values)).reduce<number>((total, value) => total + Number(value), 0);
+  return Object.values(propertiesOf(values)).reduce<number>(
+    (total, value) => total + Number(value),
+    0,
+  );
 }
 
 /** Stops the group's other nodes, waits for their responses, and then stops this node. */
@@ -34,7 +38,7 @@ function stopGroup({ gid, groups, process, ports }: GroupContext, reply: Reply):
   groups.demandMembers(gid);
   const target = { service: 'status', method: 'stop' };
   callEach(process, { group: groups.othersIn(gid), target, args: [] }, (errors, values) => {
-    reply(errors, { ...Object(values), [sidOf(self, ports.digest)]: self });
+    reply(errors, { ...propertiesOf(values), [sidOf(self, ports.digest)]: self });
     ports.stop();
   });
 }

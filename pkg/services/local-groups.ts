@@ -8,7 +8,7 @@ import type { Methods } from './method.ts';
 import { isCallable } from '../wire/values/callable.ts';
 import { asFanOut, type GroupGossipConfig } from './rumors/fan-out.ts';
 import { GROUP_GOSSIP_MODES } from './rumors/message.ts';
-import type { UnknownRecord } from '../core/json.ts';
+import { propertiesOf } from '../core/json.ts';
 import type { BuiltInParts } from './built-in.ts';
 
 /** The configuration of a group's services. */
@@ -82,9 +82,10 @@ function asGroupConfig(value: unknown): GroupConfig {
 
 /** Extracts the templates that were sent with a group's configuration. See `ArgumentBundler`. */
 function templatesIn(config: unknown): Templates {
-  const { templates }: UnknownRecord = Object(config);
-  const found = Object.entries(Object(templates)).flatMap(([name, make]): [string, Template][] =>
-    isCallable(make) ? [[name, (own) => Object(make(own))]] : [],
+  const { templates } = propertiesOf(config);
+  const found = Object.entries(propertiesOf(templates)).flatMap(
+    ([name, make]): [string, Template][] =>
+      isCallable(make) ? [[name, (own) => propertiesOf(make(own))]] : [],
   );
   return Object.fromEntries(found);
 }

@@ -38,7 +38,7 @@ import {
   type UpdateSummary,
   type GroupUpdate,
 } from './group-update.ts';
-import type { UnknownRecord } from '../core/json.ts';
+import { propertiesOf } from '../core/json.ts';
 
 /** To break ties, each process adds a random fraction of a millisecond to its timestamps, out of this many choices. */
 const TIE_BREAKERS = 4096;
@@ -235,7 +235,7 @@ export class UpdateLog implements UpdateObserver {
       { group: sources, target, args, timeoutMs: PULL_TIMEOUT_MS },
       (_, answers) => {
         const large = Object.entries(sources).flatMap(([sid, node]) => {
-          const answer: unknown = Object(answers)[sid];
+          const answer = propertiesOf(answers)[sid];
           this.#storeAll(answer);
           return answer === true ? [node] : [];
         });
@@ -449,8 +449,7 @@ export class UpdateLog implements UpdateObserver {
     const { service, method } = target;
     const [first, second] = args;
     const subject = service === 'routes' && method === 'put' ? second : first;
-    const name =
-      typeof subject === 'string' ? subject : String(Reflect.get(Object(subject), 'gid'));
+    const name = typeof subject === 'string' ? subject : String(propertiesOf(subject)['gid']);
     const isAboutMember = service === 'groups' && (method === 'add' || method === 'rem');
     const sid = typeof second === 'string' ? second : this.#sidOf(second);
     const packed = this.#process.serializer.pack(args);
@@ -459,7 +458,7 @@ export class UpdateLog implements UpdateObserver {
   }
 
   #sidOf(node: unknown): string {
-    const { ip, port }: UnknownRecord = Object(node);
+    const { ip, port } = propertiesOf(node);
     if (typeof ip !== 'string' || typeof port !== 'number') return '?';
     return this.#groups.sidOf({ ip, port });
   }

@@ -3,6 +3,7 @@
  * fail only that protocol, and only reaches us after the step that caused it has ended.
  */
 import { promiseHooks } from 'node:v8';
+import { propertiesOf } from '../core/json.ts';
 
 export type RejectionHandler = (error: unknown) => void;
 
@@ -32,7 +33,7 @@ function notePromise(promise: object): void {
 }
 
 function observerOf(promise: unknown): PromiseObserver | undefined {
-  const prototype = Reflect.getPrototypeOf(Object(promise));
+  const prototype = Reflect.getPrototypeOf(propertiesOf(promise));
   return prototype === null ? undefined : (observers.get(prototype) ?? observerOf(prototype));
 }
 

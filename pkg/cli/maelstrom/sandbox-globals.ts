@@ -6,6 +6,7 @@ import { Console } from 'node:console';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import promisedTimers from 'node:timers/promises';
+import { propertiesOf } from '../../core/json.ts';
 import * as library from '../../maelstrom/index.ts';
 import type { ProcessEnvironment } from '../../maelstrom/virtual-nodes.ts';
 
@@ -86,14 +87,17 @@ export function installNodeGlobals(global: Global, options: GlobalsOptions): Glo
 /** Returns a minimal stream that has only the `write` method that `Console` needs. */
 function streamTo(writeLine: (line: string) => void): NodeJS.WritableStream {
   const write = (text: unknown): void => String(text).trimEnd().split('\n').forEach(writeLine);
-  return Object({ write });
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+  return { write } as NodeJS.WritableStream;
 }
 
 function timersOf({ after }: ProcessEnvironment) {
   /** Tracks timers by numeric ID, because programs can pass an ID instead of a timer object to `clearTimeout`. */
   const byId: object[] = [];
-  const clear = (timer: unknown): void =>
-    void Object(typeof timer === 'object' ? timer : byId[Number(timer) - 1]).close?.();
+  const clear = (given: unknown): void => {
+    const timer = propertiesOf(typeof given === 'object' ? given : byId[Number(given) - 1]);
+    if (typeof timer['close'] === 'function') timer['close']();
+  };
   const start = (delayMs: number, repeats: boolean, task: () => void): object => {
     let cancel: (() => void) | undefined;
     let id: number | undefined;

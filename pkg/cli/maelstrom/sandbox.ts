@@ -54,7 +54,8 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
       onRejection: (error: unknown) => onCrash(located(error)),
     };
     const calls: Parameters<typeof runNode>[] = [];
-    const global = installNodeGlobals(Object(realm.builtIn('globalThis')), {
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+    const global = installNodeGlobals(realm.builtIn('globalThis') as typeof globalThis, {
       ...surroundings,
       argv: ['node', bin, ...args],
       runNode: (...call) => void calls.push(call),

@@ -1,6 +1,6 @@
 /** Reads the structured graph formats: JSON, GML, GraphML, and GEXF. */
 import { errorText } from '../../core/errors.ts';
-import { isRecord, isArray } from '../../core/json.ts';
+import { isRecord, isArray, propertiesOf } from '../../core/json.ts';
 import { loadDependency } from '../../experiment/dependency.ts';
 import { GraphBuilder, type GraphOptions, type NamedGraph } from './named-graph.ts';
 import type * as sax from 'sax';
@@ -12,7 +12,8 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   const top = isRecord(data) ? data : { edges: data };
   const { vertices = [], nodes = vertices, links, edges = links } = top;
   const directed =
-    options.directed ?? (top['directed'] === true || Object(top['options']).type === 'directed');
+    options.directed ??
+    (top['directed'] === true || propertiesOf(top['options'])['type'] === 'directed');
   const graph = new GraphBuilder();
   if (!isArray(edges) || !isArray(nodes)) {
     for (const [from, neighbours] of Object.entries(top)) {

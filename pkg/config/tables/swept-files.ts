@@ -3,7 +3,7 @@ import { mapValues, groupBy } from '../../core/maps.ts';
 import { parsePath, setAt } from '../overrides.ts';
 import { isMapping, isUnder, valueAt, type Problem } from '../../experiment/schema/problem.ts';
 import { fileFieldsOf, isFileSetting } from './inline.ts';
-import { isArray } from '../../core/json.ts';
+import { isArray, propertiesOf } from '../../core/json.ts';
 import { COMBINATIONS_MAX, type SweptValue, sweptNames, valuesOfEntry } from '../combinations.ts';
 
 /** The settings that can change when a file is inlined. */
@@ -31,7 +31,7 @@ export function inlineWithSweep(
   data: unknown,
   inline: (data: unknown) => readonly Problem[],
 ): { readonly data: unknown; readonly problems: readonly Problem[] } {
-  const axes = Object.entries(Object(valueAt(data, ['sweep']))).filter(
+  const axes = Object.entries(propertiesOf(valueAt(data, ['sweep']))).filter(
     (axis): axis is [string, readonly unknown[]] =>
       isArray(axis[1]) &&
       [
@@ -84,9 +84,9 @@ export function inlineWithSweep(
   }));
   return {
     data: {
-      ...Object(first.data),
+      ...propertiesOf(first.data),
       fromFiles: {
-        ...Object(valueAt(first.data, ['fromFiles'])),
+        ...propertiesOf(valueAt(first.data, ['fromFiles'])),
         notes,
         ...(warnings.length > 0 && { warnings }),
         combinations,

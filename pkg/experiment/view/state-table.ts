@@ -1,6 +1,6 @@
 /** Builds the table that compares node states after a failed run or a counterexample. */
 import { objectOf } from '../../checkers/record-fields.ts';
-import { isSameJson, type Json } from '../../core/json.ts';
+import { isSameJson, type Json, type JsonObject } from '../../core/json.ts';
 import type { TableFigure } from '../../report/page.ts';
 import { truncate } from './text.ts';
 
@@ -80,7 +80,9 @@ function lacks([, values]: Field): number {
 }
 
 function partsOf([path, values]: Field): readonly Field[] {
-  const objects = values.map((value): Readonly<Record<string, Json | undefined>> => Object(value));
+  const objects = values.map((value): JsonObject =>
+    Object.fromEntries(Object.entries(value ?? {})),
+  );
   const isList = values.some((value) => Array.isArray(value));
   return [...new Set(objects.flatMap((object) => Object.keys(object)))].map((key) => [
     isList ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`,

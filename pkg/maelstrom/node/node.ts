@@ -8,7 +8,7 @@
  * stdio, over TCP, and in the simulator. Code after an `await` runs between steps, which requires a `NodeDriver`.
  */
 import { millis, nodeId, type Millis, type NodeId } from '../../core/ids.ts';
-import type { JsonObject } from '../../core/json.ts';
+import { type JsonObject, propertiesOf } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
 import type { Random } from '../../core/random.ts';
 import { RequestTable } from '../../core/request-table.ts';
@@ -237,7 +237,7 @@ export class Node implements Process<Envelope> {
       this.refuse(request, refusal);
       if (refusal.number === ERROR_KINDS.crash.code)
         this.log(`The "${type}" handler threw an error`, {
-          error: String(Object(error).stack ?? refusal.message),
+          error: String(propertiesOf(error)['stack'] ?? refusal.message),
         });
     };
     try {
@@ -279,5 +279,5 @@ export class Node implements Process<Envelope> {
 }
 
 function isPromise(result: ReturnType<Handler>): result is PromiseLike<Body | void> {
-  return typeof Object(result).then === 'function';
+  return typeof propertiesOf(result)['then'] === 'function';
 }

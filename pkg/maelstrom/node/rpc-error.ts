@@ -1,5 +1,6 @@
 /** A protocol error. A handler throws it to send an error response, and a failed `rpc` rejects with it. */
 import { LabError } from '../../core/errors.ts';
+import { propertiesOf } from '../../core/json.ts';
 import { ERROR_KINDS, type ErrorName } from '../errors.ts';
 import type { Body } from '../message.ts';
 
@@ -23,7 +24,7 @@ export class RpcError extends LabError {
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   // Don't use `instanceof Error`, because in virtual time a program's errors come from another realm.
-  const text = String(Object(error).message ?? error);
+  const text = String(propertiesOf(error)['message'] ?? error);
   const malformed = error instanceof LabError && error.code === 'ERR_BAD_SHAPE';
   return new RpcError(malformed ? 'malformed-request' : 'crash', text);
 }

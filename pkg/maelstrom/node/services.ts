@@ -3,6 +3,7 @@
  * Each operation either returns a promise, like `Node.rpc`, or takes a callback, like `Node.call`.
  * Source: Maelstrom, `doc/services.md`.
  */
+import { propertiesOf } from '../../core/json.ts';
 import type { BigJson } from '../json.ts';
 import { ERROR_KINDS } from '../errors.ts';
 import type { Body } from '../message.ts';
@@ -74,5 +75,5 @@ export function isOutdated(result: unknown): boolean {
 }
 
 function codeOf(result: unknown): unknown {
-  return result instanceof RpcError ? result.number : Object(result).code;
+  return result instanceof RpcError ? result.number : propertiesOf(result)['code'];
 }
