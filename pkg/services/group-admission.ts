@@ -3,13 +3,13 @@
  * would connect to each new node while the remaining nodes were still booting and competing for CPU time.
  */
 import { propertiesOf } from '../core/json.ts';
+import type { GroupContext } from './built-in-parts.ts';
 import { callEach } from './call-each.ts';
 import { type Reply, tryOrReply } from './method.ts';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { millis } from '../core/ids.ts';
 import { asNodeInfo, sidOf, type NodeInfo } from './node-info.ts';
 import { broadcastUpdate } from './group-services.ts';
-import type { GroupContext } from './built-in.ts';
 
 /** How long `spawn` waits for members to accept or reject the new node. */
 const ADMISSION_MS = millis(1000);

@@ -1,4 +1,5 @@
 /** Group services, which operate on all members of a group. */
+import type { GroupContext } from './built-in-parts.ts';
 import { callEach } from './call-each.ts';
 import { packSendArguments } from './copy-arguments.ts';
 import { ALL } from './groups.ts';
@@ -8,7 +9,6 @@ import { asString } from '../wire/schema.ts';
 import type { Millis } from '../core/ids.ts';
 import type { CallTarget } from './message.ts';
 import { asCallRequest, type CallRequest } from './call-request.ts';
-import type { GroupContext } from './built-in.ts';
 
 /** `<gid>.comm`: calls a method on every node in a group and collects the responses. */
 export function groupComm(context: GroupContext): Methods {

@@ -1,11 +1,11 @@
 /** The `status` service for a group. */
 import { propertiesOf } from '../core/json.ts';
+import type { GroupContext } from './built-in-parts.ts';
 import { callEach } from './call-each.ts';
 import type { Methods, Reply } from './method.ts';
 import { sidOf } from './node-info.ts';
 import { GroupAdmission } from './group-admission.ts';
 import { callAll } from './group-services.ts';
-import type { GroupContext } from './built-in.ts';
 
 const SUMMED_KEYS: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
 

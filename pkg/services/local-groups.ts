@@ -2,25 +2,14 @@
 import { LabError } from '../core/errors.ts';
 import { mapValues } from '../core/maps.ts';
 import { asOneOf, asRecord, asString } from '../wire/schema.ts';
+import type { BuiltInParts, GroupConfig, Template, Templates } from './built-in-parts.ts';
 import { type Group, GID_MAX } from './groups.ts';
 import { asNodeInfo } from './node-info.ts';
 import type { Methods } from './method.ts';
 import { isCallable } from '../wire/values/callable.ts';
-import { asFanOut, type GroupGossipConfig } from './rumors/fan-out.ts';
+import { asFanOut } from './rumors/fan-out.ts';
 import { GROUP_GOSSIP_MODES } from './rumors/message.ts';
 import { propertiesOf } from '../core/json.ts';
-import type { BuiltInParts } from './built-in.ts';
-
-/** The configuration of a group's services. */
-export interface GroupConfig extends GroupGossipConfig {
-  readonly gid: string;
-}
-
-/** Creates an instance of a service for one group. */
-export type Template = (config: GroupConfig) => object;
-
-/** The templates that another node sent along with a group, keyed by service name. */
-export type Templates = Readonly<Record<string, Template>>;
 
 export function localGroups(parts: BuiltInParts): Methods {
   const { groups, createGroupServices, removeGroupServices } = parts;

@@ -14,8 +14,8 @@ import {
 } from '../report/draw/message-layout.ts';
 import type { MessagesFigure } from '../report/page.ts';
 import { button, dropdown, element } from './dom.ts';
-import type { FigureBody } from './figure-view.ts';
 import { DataTablesView } from './data-tables-view.ts';
+import type { FigureBody } from './figure-body.ts';
 import { ResponsiveSvg } from './responsive-svg.ts';
 import { messageLineAt, messageTooltip, nodeRowAt } from './hit-test.ts';
 import { hideTooltip, showTooltip, tooltipOf } from './tooltips.ts';

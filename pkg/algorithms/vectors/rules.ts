@@ -2,7 +2,7 @@
 
 import { invariant } from '../../core/errors.ts';
 import { ZERO, compare, fraction, mul, type Rational } from '../../core/rational.ts';
-import type { VectorsPlan } from './plan.ts';
+import type { ValueJson } from '../agreement/arithmetic.ts';
 import {
   boxOf,
   diagonalSquared,
@@ -163,9 +163,17 @@ export function vectorFactorSquared(rule: VectorRuleName, f: number): Rational {
   return f === 0 ? ZERO : VECTOR_RULES[rule].factorSquared;
 }
 
+/** The parts of a `VectorsPlan` that a rule depends on. */
+interface RuleSettings {
+  readonly rule: VectorRuleName;
+  readonly f: number;
+  readonly epsilon: ValueJson;
+  readonly rounds: number;
+}
+
 /** Computes a node's next point from the points it received. The node's own point must come first. */
 export function nextPoint(
-  { rule, f, epsilon }: Pick<VectorsPlan, 'rule' | 'f' | 'epsilon'>,
+  { rule, f, epsilon }: Pick<RuleSettings, 'rule' | 'f' | 'epsilon'>,
   points: readonly Point[],
 ): Point {
   const { next, snaps }: VectorRule = VECTOR_RULES[rule];
@@ -178,13 +186,13 @@ export function snappingMargin({
   rule,
   epsilon,
   rounds,
-}: Pick<VectorsPlan, 'rule' | 'epsilon' | 'rounds'>): Rational {
+}: Pick<RuleSettings, 'rule' | 'epsilon' | 'rounds'>): Rational {
   if (!VECTOR_RULES[rule].snaps) return ZERO;
   return mul(gridStep(epsilon), fraction(BigInt(rounds), 2n));
 }
 
 /** Returns the largest power of 2 that's at most epsilon / 256. */
-function gridStep(epsilon: VectorsPlan['epsilon']): Rational {
+function gridStep(epsilon: ValueJson): Rational {
   const most = mul(exactValue('rational', epsilon), fraction(1n, 256n));
   invariant(compare(most, ZERO) > 0, 'epsilon must be positive');
   let [n, d] = [1n, 1n];

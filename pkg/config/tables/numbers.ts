@@ -1,8 +1,14 @@
 /** Parses numbers in table cells, regardless of which decimal mark and thousands separator they use. */
 import type { DecimalMark } from '../../experiment/schema/sections/table-reference.ts';
 import { AmbiguousFileError, DataFileError, cellText } from './readings.ts';
-import type { Table } from './rows.ts';
 import { groupBy } from '../../core/maps.ts';
+
+/** The rest of the table, which can show what a comma in a number means. */
+interface Surroundings {
+  readonly decimal?: DecimalMark | undefined;
+  readonly delimiter: string | undefined;
+  readonly rows: readonly { readonly cells: readonly string[] }[];
+}
 
 export interface Cell {
   readonly line: number;
@@ -71,7 +77,7 @@ export function countsUp(cells: readonly string[]): boolean {
  * Finds the decimal mark that's consistent with all of the numbers. The rest of the table is used only to break ties.
  * @throws {DataFileError} if neither mark fits, or if both fit and the tie can't be broken.
  */
-export function decimalMarkOf(numbers: readonly Cell[], table: Table): DecimalMark {
+export function decimalMarkOf(numbers: readonly Cell[], table: Surroundings): DecimalMark {
   const currencies = new Set(numbers.flatMap(({ text }) => /\p{Sc}/u.exec(text)?.[0] ?? []));
   if (currencies.size > 1)
     throw new DataFileError(
@@ -127,7 +133,7 @@ function requiredMark(cell: string): DecimalMark | undefined {
   return other === undefined ? only : undefined;
 }
 
-function markShownBy({ rows }: Table): DecimalMark | undefined {
+function markShownBy({ rows }: Surroundings): DecimalMark | undefined {
   const [only, other] = new Set(
     rows.flatMap(({ cells }) => cells.flatMap((cell) => requiredMark(cell) ?? [])),
   );

@@ -237,7 +237,7 @@ export class Node implements Process<Envelope> {
       this.refuse(request, refusal);
       if (refusal.number === ERROR_KINDS.crash.code)
         this.log(`The "${type}" handler threw an error`, {
-          error: String(propertiesOf(error)['stack'] ?? refusal.message),
+          error: stackOf(error) ?? refusal.message,
         });
     };
     try {
@@ -280,4 +280,9 @@ export class Node implements Process<Envelope> {
 
 function isPromise(result: ReturnType<Handler>): result is PromiseLike<Body | void> {
   return typeof propertiesOf(result)['then'] === 'function';
+}
+
+function stackOf(error: unknown): string | undefined {
+  const { stack } = propertiesOf(error);
+  return typeof stack === 'string' ? stack : undefined;
 }

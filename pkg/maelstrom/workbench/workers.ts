@@ -8,19 +8,19 @@ import type { AnyBody, Body } from '../message.ts';
 import { RequestFailure } from './clients/request-failure.ts';
 import type { RpcResult, RpcClient } from './clients/rpc-client.ts';
 import { validateReply } from './clients/rpc.ts';
-import { isWait, type Generator, type NextAction } from './generators/generator.ts';
+import {
+  isWait,
+  type Generator,
+  type NextAction,
+  type Invocation,
+} from './generators/generator.ts';
 import type { HistoryWriter } from './history-writer.ts';
 import type { Op } from './history.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
 import type { ProtocolWarning } from './protocol-warnings.ts';
 import type { Cancel, TaskScheduler } from './scheduler.ts';
 import type { TestSettings } from './settings.ts';
-import type {
-  Invocation,
-  OperationProgram,
-  Workload,
-  WorkloadClient,
-} from './workloads/workload.ts';
+import type { OperationProgram, Workload, WorkloadClient } from './workloads/workload.ts';
 
 interface WorkersOptions {
   readonly settings: TestSettings;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { configOf } from '../../../pkg/config/load.ts';
 import type { AgreementResult } from '../../../pkg/kinds/agreement/result.ts';
-import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 

@@ -5,7 +5,7 @@ import { configOf } from '../../../pkg/config/load.ts';
 import { settingNotes } from '../../../pkg/config/setting-notes.ts';
 import { averagingReport, factorPerCycle } from '../../../pkg/kinds/gossip/checks/averaging.ts';
 import { GossipHistory } from '../../../pkg/kinds/gossip/checks/history.ts';
-import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { gossipCurve } from '../../../pkg/kinds/gossip/sweep-curve.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { expectTold } from '../../support/facts.ts';

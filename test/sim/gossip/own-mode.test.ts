@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
-import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';

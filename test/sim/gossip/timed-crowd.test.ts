@@ -7,7 +7,7 @@ import { configOf } from '../../../pkg/config/load.ts';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { judgeLargeScale } from '../../../pkg/kinds/gossip/large-scale/checks.ts';
 import { LargeScaleHistory } from '../../../pkg/kinds/gossip/large-scale/history.ts';
-import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { gossipView } from '../../../pkg/kinds/gossip/view/view.ts';
 import type { GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';

@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Verdict } from '../../../pkg/checkers/check.ts';
-import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { gossipConfig } from '../../support/experiments/config.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { simulateBroadcast } from '../../support/gossip/simulate-broadcast.ts';

@@ -1,9 +1,9 @@
 /** What the services' suite needs of nodes, whether they are simulated or real. */
 import { expect } from 'chai';
 import type { GroupServices, LocalServices, MemberChange } from '../../../pkg/services/api.ts';
+import type { Template } from '../../../pkg/services/built-in-parts.ts';
 import type { Group } from '../../../pkg/services/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import type { Template } from '../../../pkg/services/local-groups.ts';
 import type { Callable } from '../../../pkg/wire/values/callable.ts';
 
 export interface ClusterOptions {

@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Template } from '../../../pkg/services/local-groups.ts';
+import type { Template } from '../../../pkg/services/built-in-parts.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { Callable } from '../../../pkg/wire/values/callable.ts';
 import type { Current } from './services-suite.ts';

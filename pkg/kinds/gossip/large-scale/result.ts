@@ -8,8 +8,8 @@ import {
   NO_COVERAGE,
   withResidue,
 } from '../checks/measures.ts';
-import type { GossipResult } from '../result.ts';
 import type { KindReport } from '../../../experiment/common-result.ts';
+import type { GossipResult, LargeScaleRumorResult } from '../result-format.ts';
 import { judgeLargeScale } from './checks.ts';
 import {
   largeScaleAverages,
@@ -21,49 +21,9 @@ import {
 } from './measures.ts';
 import type { LargeScaleHistory, LargeScaleRumor } from './history.ts';
 import { totalReach } from '../checks/graph-coverage.ts';
-import type { LargeScaleFact } from '../../../algorithms/gossip/facts.ts';
 import type { RumorsPlan } from '../../../algorithms/gossip/plan.ts';
 import { isRoundBased } from '../../../algorithms/gossip/mongering/settings.ts';
 import { costOf, reportsStops } from '../checks/rumor-cost.ts';
-
-/** Aggregate results, which a large-scale simulation reports instead of listing every node and delivery. */
-export interface LargeScaleResult {
-  /** The total number of nodes, including the ones that `crashed`. */
-  readonly nodes: number;
-  readonly crashed: number;
-  readonly rumors?: readonly LargeScaleRumorResult[];
-  /**
-   * Quantiles of the final estimates. A `[fraction, value]` pair means that this fraction of the nodes ended at or
-   * below this value.
-   */
-  readonly averages?: LargeScaleFact<'held'>['quantiles'];
-  /**
-   * A custom protocol's events. `facts` has the `name` and `count` for the first 100 names, and `numbers` has the
-   * `count`, `mean`, minimum (`least`), and maximum (`most`) of their numeric data, or null if there was none. `others`
-   * counts the events with any other name, and `logs` counts the lines written with `node.log`.
-   */
-  readonly emitted?: Omit<LargeScaleFact<'emitted'>, 'kind'>;
-}
-
-interface LargeScaleRumorResult {
-  readonly id: string;
-  /** When the rumor started, in ms since the run started. */
-  readonly atMs: number;
-  /** The number of nodes that received the rumor, excluding its origin. */
-  readonly delivered: number;
-  /** The number of live nodes that never received the rumor. */
-  readonly missed: number;
-  /**
-   * The number of steps until half, 99%, and all of the deliveries had happened. If the protocol has rounds, a step is
-   * one round. Otherwise, it's one hop, or one millisecond if the network has delays (see `hasMillisecondSteps`).
-   */
-  readonly steps: { readonly p50: number; readonly p99: number; readonly max: number };
-  /**
-   * The number of deliveries in each step, starting with step 1. On a graph, or when steps are milliseconds, entries
-   * after step 1,024 cover several steps each: first 2, then 4, and so on.
-   */
-  readonly byStep: readonly number[];
-}
 
 export function reportLargeScale(history: LargeScaleHistory): KindReport<GossipResult> {
   const { crowd, living, rumors, held, traffic, plan, emitted } = history;

@@ -6,12 +6,8 @@ import type { Figure, Series, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../../experiment/view/decline-figure.ts';
 import { formatShort, formatRoundedUp } from '../../../core/rounding.ts';
 import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
-import {
-  averagingReport,
-  type AveragingReport,
-  averagingOutcome,
-  factorPerCycle,
-} from '../checks/averaging.ts';
+import type { AveragingReport } from '../checks/averaging-report.ts';
+import { averagingReport, averagingOutcome, factorPerCycle } from '../checks/averaging.ts';
 import { estimatesByCycle } from '../checks/cycles.ts';
 import { type GossipHistory } from '../checks/history.ts';
 import { expectedImbalance, type AveragingRun } from '../checks/graph-average.ts';

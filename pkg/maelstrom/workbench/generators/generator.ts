@@ -1,7 +1,15 @@
 /** Operation generators and combinators. This is the subset of Jepsen's generators that the workloads need. */
 import { type Random, pick } from '../../../core/random.ts';
+import type { BigJson } from '../../json.ts';
 import type { Op } from '../history.ts';
-import type { Invocation } from '../workloads/workload.ts';
+
+export interface Invocation {
+  readonly f: string;
+  readonly value: BigJson;
+  readonly final?: true;
+  /** Makes an `assign` operation rewind to the start of each log. */
+  readonly seekToBeginning?: true;
+}
 
 /** An idle worker, which Jepsen calls a thread. */
 export interface WorkerThread {

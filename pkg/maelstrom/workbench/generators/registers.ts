@@ -3,8 +3,7 @@
  * and the other half write and compare-and-set. Source: Jepsen's `linearizable-register`.
  */
 import type { Random } from '../../../core/random.ts';
-import type { Invocation } from '../workloads/workload.ts';
-import type { Generator } from './generator.ts';
+import type { Generator, Invocation } from './generator.ts';
 
 /** Values range from 0 to 4, so that a compare-and-set often finds the value it expects. */
 const VALUES = 5;

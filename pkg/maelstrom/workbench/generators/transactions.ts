@@ -4,7 +4,7 @@
  */
 import type { BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
-import type { Invocation } from '../workloads/workload.ts';
+import type { Invocation } from './generator.ts';
 
 interface TransactionOptions {
   /** The number of keys that are active at any one time. */

@@ -2,9 +2,9 @@
 import { jsonText, parseWithDoubles } from '../../json.ts';
 import { checkEcho } from '../checkers/echo.ts';
 import { anyField, listField, mapField, textField, integerField } from '../clients/fields.ts';
-import { repeat, eachThread, mix } from '../generators/generator.ts';
+import { repeat, eachThread, mix, type Invocation } from '../generators/generator.ts';
 import { singleRequest, statelessClient, replyField } from './operations.ts';
-import type { Workload, Invocation, WorkloadPlan } from './workload.ts';
+import type { Workload, WorkloadPlan } from './workload.ts';
 import { checkUniqueIds } from '../checkers/unique-ids.ts';
 import { checkSetFull } from '../checkers/set-full.ts';
 import { namedTopology } from './topology.ts';

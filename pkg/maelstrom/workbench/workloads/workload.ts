@@ -6,18 +6,10 @@ import type { BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import type { AnyBody, Body } from '../../message.ts';
 import type { RpcDefinition } from '../clients/rpc.ts';
-import type { Generator } from '../generators/generator.ts';
+import type { Generator, Invocation } from '../generators/generator.ts';
 import type { OperationHistory } from '../history.ts';
 import type { TestSettings } from '../settings.ts';
 import type { CheckResult } from '../verdict.ts';
-
-export interface Invocation {
-  readonly f: string;
-  readonly value: BigJson;
-  readonly final?: true;
-  /** Makes an `assign` operation rewind to the start of each log. */
-  readonly seekToBeginning?: true;
-}
 
 /**
  * A coroutine that performs one operation. It yields requests for its node, receives responses that have already been

@@ -3,7 +3,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { fileOptionsOf } from '../../../../pkg/cli/figure-options.ts';
 import { sweepPage } from '../../../../pkg/cli/sweep/page.ts';
-import { sweepPlots, type PlotChoice } from '../../../../pkg/cli/sweep/plots.ts';
+import type { PlotChoice } from '../../../../pkg/cli/sweep/plot-choice.ts';
+import { sweepPlots } from '../../../../pkg/cli/sweep/plots.ts';
 import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
 import {
   parseSweepJson,

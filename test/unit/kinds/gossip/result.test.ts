@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { JsonObject } from '../../../../pkg/core/json.ts';
-import type { GossipResult } from '../../../../pkg/kinds/gossip/result.ts';
+import type { GossipResult } from '../../../../pkg/kinds/gossip/result-format.ts';
 import { buildResult } from '../../../../pkg/lab/result.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
 import { expectTold } from '../../../support/facts.ts';

@@ -1,9 +1,9 @@
 import { describe } from 'mocha';
 import type { Outcome } from '../../../../../pkg/checkers/check.ts';
+import type { GraphAveraging } from '../../../../../pkg/kinds/gossip/checks/averaging-report.ts';
 import {
   checkGraphAverage,
   expectedImbalance,
-  type GraphAveraging,
 } from '../../../../../pkg/kinds/gossip/checks/graph-average.ts';
 import { itGives, plannedAs } from '../../../../support/experiments/check-tables.ts';
 

@@ -8,7 +8,7 @@ import type {
   RumorTheory,
 } from '../../../../../pkg/kinds/gossip/checks/measures.ts';
 import { runSummary } from '../../../../../pkg/cli/view/summary.ts';
-import type { GossipResult } from '../../../../../pkg/kinds/gossip/result.ts';
+import type { GossipResult } from '../../../../../pkg/kinds/gossip/result-format.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import { expectLines } from '../../../../support/experiments/run-events.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../../../pkg/core/random.ts';
-import type { Invocation } from '../../../../../pkg/maelstrom/workbench/workloads/workload.ts';
+import type { Invocation } from '../../../../../pkg/maelstrom/workbench/generators/generator.ts';
 import { registerGenerator } from '../../../../../pkg/maelstrom/workbench/generators/registers.ts';
 import {
   ActiveKeys,
