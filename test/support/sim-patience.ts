@@ -1,10 +1,10 @@
-/** Users' code that hangs on purpose: tests of it would wait for seconds each until it is given up. */
+/** Speeds up tests of user code that deliberately hangs, which would otherwise take seconds each to time out. */
 import { after, before } from 'mocha';
 import { userCodeTimeouts } from '../../pkg/user-code/timeouts.ts';
 
 /**
- * Gives up code soon in all tests of the suite that calls it, as long as it runs in this thread. All of it should hang:
- * on a busy machine other code may take that long.
+ * Shortens the user code timeouts in this thread for every test in the calling suite. Use it only when all of the
+ * suite's user code should hang, because working code could exceed these timeouts on a busy machine.
  */
 export function losePatienceSoon(): void {
   const usual = { ...userCodeTimeouts };

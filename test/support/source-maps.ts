@@ -1,5 +1,5 @@
 /**
- * Stack traces name lines of the sources. As an option of Node, this would pass to every worker and child process that
- * a test starts, and make each take a second longer. Loaded by `.mocharc.yaml`.
+ * Enables source maps in stack traces. We avoid Node's command-line option because every worker and child process would
+ * inherit it and take a second longer. Loaded by `.mocharc.yaml`.
  */
 process.setSourceMapsEnabled(true);

@@ -1,18 +1,18 @@
-/** Whether what was counted agrees with what is expected, by tests that state their level. */
+/** Statistical tests that compare observed counts with expected counts at a stated significance level. */
 
 /**
- * The level of a test: how often it rejects a program that is right. Seeds are fixed, so what passes once
- * passes for ever; the level says how far off a figure must be to be called wrong.
+ * The significance level, which is the probability of rejecting a correct program. Seeds are fixed, so a test that
+ * passes once always passes. The level only determines how far off a result must be to fail.
  */
 export const LEVEL = 1e-4;
 
-/** Expected counts below this are pooled with their neighbours: the chi-square needs it. */
+/** Bins with a lower expected count are pooled with their neighbors, as the chi-square test requires. */
 const EXPECTED_MIN = 5;
 
 /**
  * Pearson's chi-square test of counts against a distribution.
- * @param counts By value; a value that has probability 0 must not occur.
- * @returns the probability of a worse agreement, if the distribution is right.
+ * @param counts Observed counts, indexed by value. A value with probability 0 must not occur.
+ * @returns The p-value.
  */
 export function chiSquare(counts: readonly number[], expected: ArrayLike<number>): number {
   const trials = counts.reduce((sum, count) => sum + count, 0);
@@ -38,8 +38,8 @@ export function chiSquare(counts: readonly number[], expected: ArrayLike<number>
 }
 
 /**
- * The exact two-sided binomial test, which is whether `probability` lies in the interval of Clopper and
- * Pearson. @returns twice the smaller of the tails that begin at `successes`, at most 1.
+ * The exact two-sided binomial test, equivalent to checking whether `probability` is in the Clopper-Pearson interval.
+ * @returns The p-value: twice the smaller of the two tails that start at `successes`, capped at 1.
  */
 export function binomialTest(successes: number, trials: number, probability: number): number {
   let [below, above] = [0, 0];
@@ -69,8 +69,8 @@ function logFactorial(n: number): number {
 }
 
 /**
- * Q(a, x), the upper regularised incomplete gamma function, for a a multiple of 1/2: by
- * Q(a + 1, x) = Q(a, x) + x^a e^-x / Gamma(a + 1), from Q(1, x) = e^-x or Q(1/2, x) = erfc(sqrt x).
+ * Computes the regularized upper incomplete gamma function Q(a, x), where `a` is a multiple of 1/2. It applies
+ * Q(a + 1, x) = Q(a, x) + x^a e^-x / Gamma(a + 1), starting from Q(1, x) = e^-x or Q(1/2, x) = erfc(sqrt x).
  */
 function upperGamma(a: number, x: number): number {
   const whole = Number.isInteger(a);
@@ -85,7 +85,7 @@ function upperGamma(a: number, x: number): number {
   return Math.min(1, q);
 }
 
-/** erfc for arguments from 0 on: the series of erf below 3, the continued fraction above. */
+/** Computes erfc(z) for z >= 0, using the power series for erf below 3 and a continued fraction otherwise. */
 function complementaryError(z: number): number {
   if (z < 3) {
     let [sum, term] = [z, z];

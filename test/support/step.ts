@@ -1,4 +1,4 @@
-/** A process by itself: events in, effects out, at times of one's own choosing. */
+/** Drives a single process in isolation. The test sets the time, supplies events, and inspects the effects. */
 import { millis, nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import type { Json } from '../../pkg/core/json.ts';
 import type { Effect, Fact, Process } from '../../pkg/core/process.ts';

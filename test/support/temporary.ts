@@ -1,10 +1,10 @@
-/** Folders that last as long as the tests of one file. */
+/** Temporary folders for tests. */
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'mocha';
 
-/** A way to make fresh folders; all of them are removed after the tests of this file. */
+/** Returns a function that creates temporary folders, and registers an `after` hook that removes them. */
 export function temporaryFolders(): () => string {
   const made: string[] = [];
   after(() => {

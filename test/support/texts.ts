@@ -1,24 +1,25 @@
 /**
- * The texts of the program that must stay, or that tests wait for. All others may be put in other words at any time:
- * tests look for verdicts, codes and facts (`facts.ts`). Whoever changes a text below changes it here only.
+ * Output strings that must stay stable or that tests wait for. Any other message can be reworded freely, because tests
+ * match only verdicts, codes, and key details (see `facts.ts`). If you change one of these strings in the program, this
+ * is the only test file to update.
  */
 
-/** How the first line of a result begins; scripts look for it. */
+/** The start of a result's first line. Scripts depend on these prefixes. */
 export const VERDICT_LINES = {
   pass: /^PASS\b/m,
   fail: /^FAIL\b/m,
   unknown: /^UNKNOWN\b/m,
 } as const;
 
-/** What checks say of a run that did not come to its end; `cause` says why. */
+/** How checks describe an incomplete run. The `cause` field gives the reason. */
 export const CUT_SHORT = "didn't finish";
 
-/** Everybody knows this question from other tools. */
+/** The conventional wording for a spelling suggestion. */
 export const didYouMean = (name: string): string => `you mean ${name}?`;
 
-/** Lines of a run over TCP that is going on. */
+/** Progress lines printed during a TCP run. */
 export const PROGRESS = {
-  /** With the address and the port. */
+  /** Captures the address and the port. */
   listening: /Master listening on ([\d.]+):(\d+)/,
   nodeWaits: /is waiting for the master/,
   running: /^All nodes connected/m,

@@ -52,7 +52,7 @@ function missingFrom(page: string): readonly string[] {
 }
 
 describe('the experiment file reference', () => {
-  it('is fresh (npm run docs)', () => {
+  it('is up to date (npm run docs)', () => {
     expect(PAGE).to.equal(experimentFileMarkdown(PAGE));
   });
 
@@ -78,7 +78,7 @@ describe('the experiment file reference', () => {
     for (const row of rows) expect(row).to.match(/\| [^|]*\w{3}[^|]*\. \|$/);
   });
 
-  it('says which settings are only for some kinds of experiments', () => {
+  it('marks the settings that apply only to some kinds of experiments', () => {
     const network = sectionOf(PAGE, '`network`');
     expect(rowOf(network, 'roundMs')).to.include('†');
     expect(rowOf(network, 'ordered')).to.include('Not for agreement');
@@ -86,7 +86,7 @@ describe('the experiment file reference', () => {
     expect(rowOf(sectionOf(PAGE, 'Top level'), 'forMs')).to.include('Only for gossip');
   });
 
-  it('has its sections in the order of an experiment file', () => {
+  it('lists its sections in the same order as an experiment file', () => {
     const sections = [...PAGE.matchAll(/^## `(\w+)`$/gm)].map(([, name]) => name);
     expect(sections.join(' ')).to.equal(
       'nodes agreement gossip membership averaging broadcast vectors clocks protocol ' +
@@ -102,7 +102,7 @@ describe('the experiment file reference', () => {
     expect(PAGE).not.to.match(/\]\((?:reference|guides)\//);
   });
 
-  it('is the only place that shows summaries', () => {
+  it('shows setting summaries, which the editor schema and help text omit', () => {
     expect(JSON.stringify(editorSchema())).not.to.include('"summary":');
     expect(PAGE).to.include('The extra delay.');
     expect(settingHelp('faults.scheduler.holdMs', 1000)).not.to.include('The extra delay.');
@@ -110,7 +110,7 @@ describe('the experiment file reference', () => {
 });
 
 describe('docs/config.schema.json', () => {
-  it('is fresh (npm run docs)', () => {
+  it('is up to date (npm run docs)', () => {
     const written: unknown = JSON.parse(readFileSync('docs/config.schema.json', 'utf8'));
     expect(written).to.deep.equal(editorSchema());
   });

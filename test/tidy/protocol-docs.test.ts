@@ -7,7 +7,7 @@ const sourceWith = (...lines: readonly string[]): string =>
   ['export interface Node<State> {', ...lines.map((line) => `  ${line}`), '}'].join('\n');
 
 describe('the protocol reference', () => {
-  it('is fresh (npm run docs)', () => {
+  it('is up to date (npm run docs)', () => {
     const page = read('docs/reference/protocols.md');
     expect(page).to.equal(protocolsMarkdown(page));
   });

@@ -7,7 +7,7 @@ interface LockedPackage {
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
-/** The lock entry that `name` resolves to from the package at `path`, as Node would look it up. */
+/** Whether `name` resolves to a lockfile entry from the package at `path`, following Node's lookup rules. */
 function lookUp(
   packages: Readonly<Record<string, LockedPackage>>,
   path: string,
@@ -25,7 +25,7 @@ for (const file of ['package-lock.json', 'test/bench/rivals/package-lock.json'])
 
     it('has packages', () => expect(Object.keys(lock.packages)).to.have.length.above(1));
 
-    it('locks every optional dependency of every platform', () => {
+    it('locks the optional dependencies for every platform', () => {
       const missing = Object.entries(lock.packages).flatMap(
         ([path, { optionalDependencies = {} }]) =>
           Object.keys(optionalDependencies)
@@ -35,7 +35,7 @@ for (const file of ['package-lock.json', 'test/bench/rivals/package-lock.json'])
       expect(missing).to.deep.equal([]);
     });
 
-    it('holds no download addresses', () => {
+    it('contains no download URLs', () => {
       const addresses = Object.values(lock.packages).filter(
         ({ resolved }) => resolved !== undefined,
       );
@@ -52,8 +52,8 @@ describe('the repository', () => {
     expect(names.filter((name) => hooks.includes(name))).to.deep.equal([]);
   });
 
-  it('holds no leftover notes, focused or skipped tests', () => {
-    // Written so that this file does not find itself.
+  it('contains no to-do markers, focused tests, or skipped tests', () => {
+    // The brackets keep this pattern from matching itself.
     const leftover = /[T]ODO|[F]IXME|[X]XX|\b(?:it|describe)[.](?:only|skip)\(/;
     const files = ['pkg', 'test', 'cmd', 'docs', 'examples']
       .flatMap(filesBelow)
@@ -62,14 +62,14 @@ describe('the repository', () => {
     expect(files.filter((path) => leftover.test(read(path)))).to.deep.equal([]);
   });
 
-  it('explains every file of the program in its first lines', () => {
+  it('starts every source file with a doc comment', () => {
     const sources = filesBelow('pkg').filter((path) => path.endsWith('.ts'));
     expect(sources).to.have.length.above(100);
     const bare = sources.filter((path) => !read(path).startsWith('/**'));
     expect(bare).to.deep.equal([]);
   });
 
-  it('names each unit test after a file of the program, with an optional aspect', () => {
+  it('names each unit test file after a source file, with an optional suffix', () => {
     const sources = new Set(filesBelow('pkg'));
     const tests = filesBelow('test/unit');
     expect(tests).to.have.length.above(100);
@@ -80,8 +80,8 @@ describe('the repository', () => {
     expect(strays).to.deep.equal([]);
   });
 
-  it('gives each exported name one meaning', () => {
-    // The entry of each command, and two types that two entries of the package export.
+  it("doesn't export the same name from more than one source file", () => {
+    // Allow each command's `main`, and two type names that are exported by two of the package's entry points.
     const allowed = new Set(['main', 'Node', 'Request']);
     const exported =
       /^export (?:abstract |async )?(?:const|function\*?|class|interface|type) (\w+)/gm;
@@ -96,7 +96,7 @@ describe('the repository', () => {
     expect(ambiguous).to.deep.equal([]);
   });
 
-  it('names only files that exist in the comments of the program', () => {
+  it('mentions only existing files in source comments', () => {
     const files = ['pkg', 'test'].flatMap(filesBelow).map((path) => `/${path}`);
     const mentions = filesBelow('pkg').flatMap((path) =>
       [...read(path).matchAll(/`(?:\.\.?\/)*([\w/-]+(?:\.test)?\.ts)`/g)].map(([, name]) => ({

@@ -1,4 +1,4 @@
-/** The services of groups besides `comm` and `gossip`, and the templates that make them. */
+/** Tests the group services other than `comm` and `gossip`, and the templates that create them. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { GroupServices } from '../../../pkg/services/api.ts';
@@ -9,7 +9,7 @@ type Done = (error: unknown, value?: unknown) => void;
 
 export function groupSuite(current: Current): void {
   describe('<gid>.groups', () => {
-    it('asks each node for its view', async () => {
+    it("returns each node's view of a group, or an error per node for an unknown group", async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 3);
       const views = await valuesOf(cluster, (take) => crew.groups.get('crew', take));
@@ -21,7 +21,7 @@ export function groupSuite(current: Current): void {
       for (const one of codes) expect(one).to.have.property('code', 'ERR_NO_GROUP');
     });
 
-    it('puts, changes and ends a group on each node', async () => {
+    it('creates, changes, and deletes a group on every node', async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 3);
       const [a, b] = members;
@@ -42,7 +42,7 @@ export function groupSuite(current: Current): void {
   });
 
   describe('<gid>.status.get', () => {
-    it('gives ids, addresses and what rides along by short id', async () => {
+    it("returns each node's ID and address, keyed by short ID", async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 3);
       for (const key of ['sid', 'ip', 'port', 'nid']) {
@@ -54,7 +54,7 @@ export function groupSuite(current: Current): void {
       }
     });
 
-    it('adds up counts and heaps, with the map at hand', async () => {
+    it('sums call counts and heap sizes, and also returns the per-node values', async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 3);
       for (const key of ['counts', 'heapTotal', 'heapUsed']) {
@@ -68,7 +68,7 @@ export function groupSuite(current: Current): void {
       }
     });
 
-    it('adds up what the others say when one has failed', async () => {
+    it('sums the values from the surviving nodes when one node has crashed', async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 3);
       const [, , last] = members;
@@ -80,7 +80,7 @@ export function groupSuite(current: Current): void {
       expect(value).to.be.a('number');
     });
 
-    it('is an Error under every short id for an unknown key', async () => {
+    it('returns an error from every node for an unknown key', async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 2);
       const { error, value } = await ask(cluster, (take) => crew.status.get('nonsense', take));
@@ -92,7 +92,7 @@ export function groupSuite(current: Current): void {
   });
 
   describe('<gid>.routes', () => {
-    it('puts a service on every node, where it can be called, and removes it', async () => {
+    it('installs a callable service on every node and removes it again', async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 3);
       const service = { double: (x: number, done: Done) => done(null, 2 * x), seven: () => 7 };
@@ -108,7 +108,7 @@ export function groupSuite(current: Current): void {
     });
   });
 
-  it('is one Error from every method of a group that is empty or gone', async () => {
+  it('returns a single error from every group method when the group is empty or deleted', async () => {
     const cluster = current();
     const { first, crew, members } = await grouped(cluster, 2);
     const methods: ((group: GroupServices, take: Done) => unknown)[] = [
@@ -145,7 +145,7 @@ export function groupSuite(current: Current): void {
   });
 
   describe('templates', () => {
-    it('make instances of their own for each group, and of each service', async () => {
+    it('create separate service instances for each group', async () => {
       const cluster = current();
       const { first } = await grouped(cluster, 1, 'one');
       await valueOf(cluster, (take) => first.local.groups.put('two', groupOf([first]), take));
@@ -158,7 +158,7 @@ export function groupSuite(current: Current): void {
       expect(services(first, 'one').comm, 'fresh when put again').to.not.equal(one.comm);
     });
 
-    it('of users are instantiated for every group made later, with its configuration', async () => {
+    it("add a custom service to every group created later, passing it the group's configuration", async () => {
       const cluster = current();
       const { first, members } = await grouped(cluster, 2, 'before');
       first.templates['size'] = ({ gid }) => ({
@@ -178,7 +178,7 @@ export function groupSuite(current: Current): void {
       expect(await send('count')).to.equal(2);
     });
 
-    it('that fail make no group at all', async () => {
+    it('abort the creation of a group if they throw', async () => {
       const cluster = current();
       const { first } = await grouped(cluster, 1);
       first.templates['broken'] = () => {
@@ -192,7 +192,7 @@ export function groupSuite(current: Current): void {
     });
   });
 
-  it('makes no services for a group that is refused', async () => {
+  it('creates no services for a group with an invalid name or invalid members', async () => {
     const cluster = current();
     const first = await cluster.start();
     const { local } = first;
@@ -209,7 +209,7 @@ export function groupSuite(current: Current): void {
     );
   });
 
-  it('stops all nodes of a group and this one, and says which', async () => {
+  it('stops every node in a group, including the caller, and reports which nodes stopped', async () => {
     const cluster = current();
     const { members, crew } = await grouped(cluster, 3);
     const outsider = await cluster.start();

@@ -1,4 +1,4 @@
-/** Arguments that nobody should send: every one is answered with an Error, and nothing else happens. */
+/** Tests that invalid arguments produce an error and have no side effects. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ask, errorOf, groupOf, valueOf } from './cluster.ts';
@@ -6,12 +6,12 @@ import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 import { addressText } from '../../../pkg/core/ip.ts';
 
-/** Values that are no text, no node, no list of arguments and no target. */
+/** Values that aren't a valid name, node, argument list, or call target. */
 const ODD: readonly unknown[] = [undefined, null, 0, NaN, true, '', [], {}, new Map(), () => 0, 7n];
 
 export function hostileSuite(current: Current): void {
-  describe('arguments from outside', () => {
-    it('are refused by every method of every service, which all still work', async () => {
+  describe('invalid arguments', () => {
+    it("are rejected by the built-in service methods and leave the node's groups unchanged", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       await valueOf(cluster, (take) => b.local.groups.put('crew', groupOf([b]), take));
@@ -37,7 +37,7 @@ export function hostileSuite(current: Current): void {
           const { error } = await ask(cluster, (take) =>
             a.local.comm.send([odd, odd], remote, take),
           );
-          // Removing what is not there is no error, and an empty text is a text.
+          // The empty string is a valid string, and removing something that doesn't exist isn't an error.
           if (error === null) expect(odd, `${service}.${method}`).to.be.oneOf(['']);
           else
             expect(error, `${service}.${method}`).to.be.an.instanceOf(Error).with.property('code');
@@ -51,7 +51,7 @@ export function hostileSuite(current: Current): void {
       );
     });
 
-    it('cannot reach what every object has', async () => {
+    it("can't reach properties inherited from Object.prototype", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const inherited = ['constructor', '__proto__', 'toString', 'hasOwnProperty'];
@@ -83,7 +83,7 @@ export function hostileSuite(current: Current): void {
       }
     });
 
-    it('make no group of a name that the node needs for itself', async () => {
+    it("can't create a group with a reserved name", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       for (const gid of [
@@ -104,7 +104,7 @@ export function hostileSuite(current: Current): void {
       }
     });
 
-    it('are refused before anything is sent: calls that make no sense', async () => {
+    it('are rejected by comm.send with an error that names the invalid field', async () => {
       const cluster = current();
       const { local, node } = await cluster.start();
       const good = { node, service: 'status', method: 'get' };
@@ -132,7 +132,7 @@ export function hostileSuite(current: Current): void {
       }
     });
 
-    it('that cannot travel are refused with their path, and so are such answers', async () => {
+    it("fail with ERR_UNENCODABLE if they can't be serialized, as do return values", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const service = {
@@ -150,8 +150,8 @@ export function hostileSuite(current: Current): void {
     });
   });
 
-  describe('short ids', () => {
-    it('that collide are an Error that names both nodes, and neither is lost', async () => {
+  describe('short IDs', () => {
+    it('cause an error that names both nodes when they collide, and leave the groups unchanged', async () => {
       const cluster = current();
       const { local, ...a } = await cluster.start();
       const [one, two] = colliding(cluster, a.node.ip);
@@ -179,7 +179,7 @@ export function hostileSuite(current: Current): void {
   });
 }
 
-/** Two nodes at different ports whose short ids are the same. */
+/** Finds two nodes with different ports and the same short ID. */
 function colliding(cluster: { sidOf(node: { ip: string; port: number }): string }, ip: string) {
   const ports = new Map<string, number>();
   for (let port = 1; port < 65_536; port++) {

@@ -1,4 +1,4 @@
-/** Who is alive is found out, and the groups follow: of one text for simulated and real nodes. */
+/** Tests that groups follow the failure detector. The same suite runs on simulated and real nodes. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { MemberChange } from '../../../pkg/services/api.ts';
@@ -7,24 +7,24 @@ import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import { ask, services, valueOf, type Cluster, type Member } from './cluster.ts';
 import { begin } from './rumor-ears.ts';
 
-/** Some nodes that form a group, and what may be done to all but the first. */
+/** A group of nodes, with ways to inject faults into any node except the first. */
 export interface LargeScale {
   readonly cluster: Cluster;
   readonly first: Member;
   readonly others: readonly NodeInfo[];
-  /** What the first one was told of the others. */
+  /** The membership changes that the first node has observed. */
   readonly changes: readonly MemberChange[];
-  /** In ms. */
+  /** Returns the current time in ms. */
   readonly now: () => number;
   readonly kill: (node: NodeInfo) => Promise<void>;
   readonly pause: (node: NodeInfo) => Promise<void>;
   readonly resume: (node: NodeInfo) => Promise<void>;
-  /** A new process at the address of one that has ended; it knows nobody. */
+  /** Starts a new process, with no known peers, at the address of a node that has exited. */
   readonly revive: (node: NodeInfo) => Promise<void>;
   readonly end: () => Promise<void>;
 }
 
-/** @param detectMs Within so long all know that a node does not answer any more. */
+/** @param detectMs The time limit for every node to detect an unresponsive node. */
 export function membershipSuite(
   open: (count: number) => Promise<LargeScale>,
   detectMs: number,
@@ -44,8 +44,8 @@ export function membershipSuite(
     });
   };
 
-  describe('all', () => {
-    largeScaleTest('is the same on nodes that one of them has put into it', 6, async (crowd) => {
+  describe('the "all" group', () => {
+    largeScaleTest('converges on every node after one node adds the others', 6, async (crowd) => {
       await untilSeen(crowd, 'all', everybody(crowd));
       expect(crowd.changes.map(({ state }) => state)).to.deep.equal(
         crowd.others.map(() => 'alive'),
@@ -55,22 +55,18 @@ export function membershipSuite(
       );
     });
 
-    largeScaleTest(
-      'loses a node that is killed, everywhere, and every group does',
-      5,
-      async (crowd) => {
-        await together(crowd);
-        const [dead, ...living] = crowd.others;
-        await crowd.kill(the(dead));
-        await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
-        await untilSeen(crowd, 'crew', [crowd.first.node, ...living], living);
-        expect(statesOf(crowd, the(dead)).at(-1)).to.equal('dead');
-        for (const node of living) expect(statesOf(crowd, node)).to.not.include('dead');
-      },
-    );
+    largeScaleTest('drops a killed node from every view, as do other groups', 5, async (crowd) => {
+      await together(crowd);
+      const [dead, ...living] = crowd.others;
+      await crowd.kill(the(dead));
+      await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
+      await untilSeen(crowd, 'crew', [crowd.first.node, ...living], living);
+      expect(statesOf(crowd, the(dead)).at(-1)).to.equal('dead');
+      for (const node of living) expect(statesOf(crowd, node)).to.not.include('dead');
+    });
 
     largeScaleTest(
-      'loses a node that is stopped in time, and takes it back when it goes on',
+      'drops a paused node within the detection time, and readmits it when it resumes',
       5,
       async (crowd) => {
         await together(crowd);
@@ -89,22 +85,18 @@ export function membershipSuite(
       },
     );
 
-    largeScaleTest(
-      'takes back a node that is started anew at the same address',
-      4,
-      async (crowd) => {
-        await together(crowd);
-        const [dead, ...living] = crowd.others;
-        await crowd.kill(the(dead));
-        await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
-        await crowd.revive(the(dead));
-        await untilSeen(crowd, 'all', everybody(crowd));
-        await untilSeen(crowd, 'crew', everybody(crowd));
-      },
-    );
+    largeScaleTest('readmits a node that restarts at the same address', 4, async (crowd) => {
+      await together(crowd);
+      const [dead, ...living] = crowd.others;
+      await crowd.kill(the(dead));
+      await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
+      await crowd.revive(the(dead));
+      await untilSeen(crowd, 'all', everybody(crowd));
+      await untilSeen(crowd, 'crew', everybody(crowd));
+    });
 
     largeScaleTest(
-      'makes a node that is started anew a whole member, with the services of its groups',
+      "readmits a restarted node with its groups' custom services restored",
       4,
       async (crowd) => {
         await together(crowd);
@@ -129,7 +121,7 @@ export function membershipSuite(
     );
 
     largeScaleTest(
-      'has a node again that is stopped and started at once, whoever does it',
+      "readmits a node that's stopped and immediately respawned, whichever node spawns it",
       4,
       async (crowd) => {
         await together(crowd);
@@ -150,19 +142,23 @@ export function membershipSuite(
       },
     );
 
-    largeScaleTest('loses a node that is stopped by status.stop at once', 4, async (crowd) => {
-      await together(crowd);
-      const [leaving, ...living] = crowd.others;
-      const remote = { node: the(leaving), service: 'status', method: 'stop' };
-      await valueOf(crowd.cluster, (take) => crowd.first.local.comm.send([], remote, take));
-      await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
-      const states = statesOf(crowd, the(leaving));
-      expect(states.at(-1)).to.equal('left');
-      expect(states, 'nobody had to find out').to.not.include('suspect');
-    });
+    largeScaleTest(
+      'drops a node that leaves through status.stop without suspecting it first',
+      4,
+      async (crowd) => {
+        await together(crowd);
+        const [leaving, ...living] = crowd.others;
+        const remote = { node: the(leaving), service: 'status', method: 'stop' };
+        await valueOf(crowd.cluster, (take) => crowd.first.local.comm.send([], remote, take));
+        await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
+        const states = statesOf(crowd, the(leaving));
+        expect(states.at(-1)).to.equal('left');
+        expect(states, 'nobody had to find out').to.not.include('suspect');
+      },
+    );
 
     largeScaleTest(
-      'does without a node that the user has taken out, until it is put in again',
+      'excludes a node that the user removed until the user adds it again',
       3,
       async (crowd) => {
         await together(crowd);
@@ -170,7 +166,7 @@ export function membershipSuite(
         const [unwanted, other] = [the(crowd.others[0]), the(crowd.others[1])];
         const sid = cluster.sidOf(unwanted);
         await valueOf(cluster, (take) => first.local.groups.rem('all', sid, take));
-        // It is suspected, and says that it lives: that alone does not bring it back.
+        // The node is declared dead and then refutes that, which alone must not put it back in the group.
         await crowd.pause(unwanted);
         await cluster.until(() => statesOf(crowd, unwanted).at(-1) === 'dead');
         await crowd.resume(unwanted);
@@ -184,7 +180,7 @@ export function membershipSuite(
     );
 
     largeScaleTest(
-      'puts nobody back into a group that was made anew without it',
+      'readmits a resumed node without adding it to a group that was recreated without it',
       3,
       async (crowd) => {
         await together(crowd);
@@ -202,40 +198,36 @@ export function membershipSuite(
     );
   });
 
-  describe('<gid>.gossip.send where it is known who is alive', () => {
-    largeScaleTest(
-      'waits for a node that does not answer until it counts as dead',
-      5,
-      async (crowd) => {
-        await together(crowd);
-        const { cluster, first } = crowd;
-        const [paused, ...rest] = crowd.others;
-        const ear = { hear: three };
-        await ask(cluster, (take) => services(first, 'crew').routes.put(ear, 'ear', take));
-        await crowd.pause(the(paused));
-        const answers = begin(first, ['psst']);
-        await cluster.until(() => answers.delivered.length > 0);
-        const [delivered] = answers.delivered;
-        const sid = cluster.sidOf(the(paused));
-        expect(Object.keys(Object(delivered?.error))).to.deep.equal([sid]);
-        expect(Object(delivered?.error)[sid]).to.have.property('code', 'ERR_LEFT');
-        expect(Object.keys(Object(delivered?.value))).to.have.members(
-          rest.map((node) => cluster.sidOf(node)),
-        );
-        // Who watches members is told in a later turn of the event loop.
-        await cluster.until(() => statesOf(crowd, the(paused)).at(-1) === 'dead');
-        await crowd.resume(the(paused));
-      },
-    );
+  describe('<gid>.gossip.send with failure detection', () => {
+    largeScaleTest("waits for an unresponsive node until it's declared dead", 5, async (crowd) => {
+      await together(crowd);
+      const { cluster, first } = crowd;
+      const [paused, ...rest] = crowd.others;
+      const ear = { hear: three };
+      await ask(cluster, (take) => services(first, 'crew').routes.put(ear, 'ear', take));
+      await crowd.pause(the(paused));
+      const answers = begin(first, ['psst']);
+      await cluster.until(() => answers.delivered.length > 0);
+      const [delivered] = answers.delivered;
+      const sid = cluster.sidOf(the(paused));
+      expect(Object.keys(Object(delivered?.error))).to.deep.equal([sid]);
+      expect(Object(delivered?.error)[sid]).to.have.property('code', 'ERR_LEFT');
+      expect(Object.keys(Object(delivered?.value))).to.have.members(
+        rest.map((node) => cluster.sidOf(node)),
+      );
+      // Membership listeners are notified in a later turn of the event loop.
+      await cluster.until(() => statesOf(crowd, the(paused)).at(-1) === 'dead');
+      await crowd.resume(the(paused));
+    });
   });
 }
 
-/** Travels. */
+/** This function is sent to other nodes as source code. */
 function three(): number {
   return 3;
 }
 
-/** Longer than anything takes to be known, in ms. */
+/** An upper bound on how long a change takes to reach every node, in ms. */
 const SEEN_MS = 20_000;
 
 function the(node: NodeInfo | undefined): NodeInfo {
@@ -256,7 +248,7 @@ function statesOf({ changes, cluster }: LargeScale, node: NodeInfo): string[] {
   return changes.filter((change) => change.sid === sid).map(({ state }) => state);
 }
 
-/** All know all, and have a group `crew` of all. */
+/** Waits until all nodes know each other, then gives each one a `crew` group that contains them all. */
 async function together(crowd: LargeScale): Promise<void> {
   const { cluster, first } = crowd;
   await untilSeen(crowd, 'all', everybody(crowd));
@@ -269,8 +261,8 @@ async function together(crowd: LargeScale): Promise<void> {
 }
 
 /**
- * Waits until the group is made of these nodes, as the first one sees it and as `by` do.
- * @param own Whether the first one is asked.
+ * Waits until the first node and the nodes in `by` see exactly these nodes in the group.
+ * @param own Whether to check the first node's view.
  */
 async function untilSeen(
   crowd: LargeScale,
@@ -292,7 +284,7 @@ async function untilSeen(
   }
 }
 
-/** The short ids of a group as a node sees it; none when it does not answer. */
+/** Returns the short IDs in a node's view of a group, or an empty list if the node doesn't respond. */
 async function viewOf(
   { cluster, first }: LargeScale,
   node: NodeInfo,

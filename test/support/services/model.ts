@@ -1,6 +1,6 @@
 /**
- * Random operations on up to eight nodes, compared with a model that knows who lives and who is in a group.
- * Every call to the group must give a value of each member that lives, also just after it was started again.
+ * Runs random operations on up to eight nodes and compares the results with a model of liveness and group membership.
+ * Every group call must return a value from each live member, even one that has just restarted.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'chai';
@@ -17,11 +17,11 @@ import {
   type Take,
 } from './cluster.ts';
 
-/** Nodes besides the first one. */
+/** The maximum number of nodes, not counting the first. */
 const OTHERS_MAX = 7;
 const GID = 'crew';
 
-/** Longest wait for a node to boot, and looks until views agree: for machines that are busy. */
+/** Limits on boot time and on the number of polls until views agree. Both are generous, to allow for busy machines. */
 const PATIENCE_MS = 30_000;
 const LOOKS_MAX = 2000;
 
@@ -31,15 +31,15 @@ class Model {
   readonly cluster: Cluster;
   readonly first: Member;
   readonly random: Random;
-  /** By short id. */
+  /** Live nodes, keyed by short ID. */
   readonly living = new Map<string, NodeInfo>();
   readonly stopped = new Map<string, NodeInfo>();
-  /** Who is in the group, or will be when it is started again. */
+  /** The group's members, including stopped nodes that will rejoin when they restart. */
   readonly crew = new Set<string>();
-  /** What the group was told last, and what each node that lives was told last, if anything. */
+  /** The latest version of the `news` service. `told` holds the version on each live node, if any. */
   news = 0;
   readonly told = new Map<string, number>();
-  /** Those of which it is not known what they were told. */
+  /** Nodes whose version of the `news` service the model can't predict. */
   readonly vague = new Set<string>();
 
   constructor(cluster: Cluster, first: Member, seed: number) {
@@ -57,8 +57,8 @@ class Model {
   }
 
   /**
-   * A new process is told what its group was told before. If only other nodes still see it in the group, it may be told
-   * by them.
+   * A new process receives the services already installed on its group. If it's a member only in other nodes' views, it
+   * may or may not receive the services from them.
    */
   startedWith(sid: string): void {
     this.vague.delete(sid);
@@ -67,7 +67,7 @@ class Model {
     if (!this.crew.has(sid)) this.vague.add(sid);
   }
 
-  /** Calls a method of a node's own services. */
+  /** Calls a method of one of the node's local services. */
   on(node: NodeInfo, [service, method]: readonly [string, string], ...args: unknown[]) {
     const remote = { node, service, method, timeoutMs: PATIENCE_MS };
     return valueOf(this.cluster, (take) => this.first.local.comm.send(args, remote, take));
@@ -141,7 +141,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     }
     return `${model.news}`;
   },
-  /** Who was started again by another node is told as soon as the first one has heard of it. */
+  /** A node that another node restarted receives the service once the first node learns of the restart. */
   async hear(model) {
     const { cluster, first, told } = model;
     const members = model.members.filter((sid) => !model.vague.has(sid));
@@ -171,7 +171,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   },
 };
 
-/** A service that travels with what it has to say. */
+/** Creates a service that carries its version number with it when it's sent to another node. */
 function newsOf(number: number): Service {
   return {
     number,
@@ -181,7 +181,7 @@ function newsOf(number: number): Service {
   };
 }
 
-/** Demands that something is so after a while at most. */
+/** Polls until `look` returns the expected value, and fails after `LOOKS_MAX` attempts. */
 async function demandSoon(
   cluster: Cluster,
   wanted: unknown,
@@ -195,7 +195,7 @@ async function demandSoon(
   expect(seen).to.deep.equal(wanted);
 }
 
-/** Who has ended just now may be an Error, or not be there. */
+/** Expects a value from every live member. A node that has just stopped may produce an error or be omitted. */
 async function demandValues(model: Model, call: (take: Take) => void): Promise<string | undefined> {
   const { members } = model;
   if (members.length === 0) return undefined;
@@ -204,7 +204,7 @@ async function demandValues(model: Model, call: (take: Take) => void): Promise<s
   return members.join(' ');
 }
 
-/** In the end all who live know each other, and nobody else. */
+/** Expects every live node's view to converge to exactly the set of live nodes. */
 async function demandViews(model: Model): Promise<void> {
   const { first, living, cluster } = model;
   const all = [first.sid, ...living.keys()].toSorted();
@@ -217,7 +217,7 @@ async function demandViews(model: Model): Promise<void> {
   expect(Object.keys(Object(crew)).toSorted()).to.deep.equal(model.members);
 }
 
-/** @throws with all that was done, so that it can be read what led to it. */
+/** @throws An error that lists the operations leading up to the failure. */
 export async function runModel(cluster: Cluster, seed: number, steps: number): Promise<void> {
   const first = await cluster.start();
   const model = new Model(cluster, first, seed);

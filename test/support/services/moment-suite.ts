@@ -1,6 +1,6 @@
 /**
- * Whatever is sent arrives as it was at the moment of the call, in every way of sending: what a program
- * does with its objects afterwards is its own affair.
+ * Tests that every way of sending a value captures it at call time, so a program is free to mutate its objects
+ * afterward.
  */
 import { expect } from 'chai';
 import * as fc from 'fast-check';
@@ -15,11 +15,11 @@ interface Rig {
   readonly cluster: Cluster;
   readonly from: Member;
   readonly to: Member;
-  /** What the services of both nodes do, and what they have heard. */
+  /** Controls how both nodes' services respond, and records what they receive. */
   readonly script: { answer: (done: Done) => void; heard: unknown[] };
 }
 
-/** Sends a value to another node, and changes it as soon as it is out of hand. */
+/** Sends a value to a node and mutates it as soon as the call returns. */
 type Way = (rig: Rig, value: unknown, change: () => void, take: Done) => void;
 
 const ECHO = { service: 'moment', method: 'echo' };
@@ -38,14 +38,14 @@ const WAYS: Readonly<Record<string, Way>> = {
     services(from, 'crew').comm.send([value], ECHO, (_, values) => take(null, values[to.sid]));
     change();
   },
-  'the callback of a method': ({ from, to, script }, value, change, take) => {
+  "a method's callback": ({ from, to, script }, value, change, take) => {
     script.answer = (done) => {
       done(null, value);
       change();
     };
     from.local.comm.send([], { node: to.node, ...ANSWER }, take);
   },
-  'the callback of a method, later': ({ from, to, script }, value, change, take) => {
+  "a method's deferred callback": ({ from, to, script }, value, change, take) => {
     script.answer = (done) => {
       setImmediate(() => {
         done(null, value);
@@ -54,7 +54,7 @@ const WAYS: Readonly<Record<string, Way>> = {
     };
     from.local.comm.send([], { node: to.node, ...ANSWER }, take);
   },
-  'a function of createRPC, there': ({ from, to, script }, value, change, take) => {
+  'the arguments of a createRPC function': ({ from, to, script }, value, change, take) => {
     const home = from.createRPC((given, done) => (done as Done)(null, given));
     script.answer = (done) => done(null, home);
     from.local.comm.send([home], { node: to.node, service: 'moment', method: 'keep' }, () => {
@@ -63,7 +63,7 @@ const WAYS: Readonly<Record<string, Way>> = {
       change();
     });
   },
-  'a function of createRPC, back': ({ from, to }, value, change, take) => {
+  'the result of a createRPC function': ({ from, to }, value, change, take) => {
     const home = from.createRPC((done) => {
       (done as Done)(null, value);
       change();
@@ -79,7 +79,7 @@ const WAYS: Readonly<Record<string, Way>> = {
   },
 };
 
-/** Values of all manners that can be changed in place, and how a program changes them. */
+/** Mutable values of several types. */
 const VALUES = fc.record({
   list: fc.array(fc.jsonValue({ maxDepth: 2 })),
   rich: fc.oneof(
@@ -94,9 +94,9 @@ const VALUES = fc.record({
 const SEED = 743;
 
 export function momentSuite(current: Current): void {
-  describe('what is sent', () => {
+  describe('mutating a value after sending it', () => {
     for (const [name, way] of Object.entries(WAYS)) {
-      it(`is as it was at the moment of the call: ${name}`, async () => {
+      it(`doesn't affect what's received through ${name}`, async () => {
         const rig = await rigOf(current());
         const property = fc.asyncProperty(VALUES, async ({ list, rich, plain }) => {
           const value: Record<string, unknown> = plain ? { list } : { list, rich };
@@ -115,7 +115,7 @@ export function momentSuite(current: Current): void {
       });
     }
 
-    it('goes where it was to go at the moment of the call', async () => {
+    it("doesn't change the target or arguments of a pending call", async () => {
       const { cluster, from, to } = await rigOf(current());
       const answers: unknown[] = [];
       const remote = { node: { ...to.node }, ...ECHO };
@@ -129,7 +129,7 @@ export function momentSuite(current: Current): void {
       expect(answers).to.deep.equal([{ i: 0 }, { i: 1 }, { i: 2 }]);
     });
 
-    it('includes the nodes of a group, here and elsewhere', async () => {
+    it("doesn't affect the group created by local.groups.put or <gid>.groups.put", async () => {
       const { cluster, from, to } = await rigOf(current());
       for (const put of [from.local.groups.put, services(from, 'crew').groups.put]) {
         const nodes: Record<string, Group[string]> = { ...groupOf([to]) };

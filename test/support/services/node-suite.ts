@@ -1,4 +1,4 @@
-/** What the services of a node say of itself, of its groups and of its routes. */
+/** Tests a node's local `status`, `groups`, and `routes` services. */
 import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -7,12 +7,12 @@ import { ask, errorOf, groupOf, services, valueOf, type Take } from './cluster.t
 import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
-/** Calls that nobody looks at. */
+/** Discards the results of calls. */
 function leave(..._calls: unknown[]): void {}
 
 export function nodeSuite(current: Current): void {
   describe('local.status', () => {
-    it('tells who the node is: ids, address, and what rides along', async () => {
+    it("reports the node's IDs, address, and custom properties", async () => {
       const cluster = current();
       const { local, node, sid } = await cluster.start({ color: 'red' });
       const get = (key: string) => valueOf(cluster, (take) => local.status.get(key, take));
@@ -27,7 +27,7 @@ export function nodeSuite(current: Current): void {
       expect(await get('color')).to.equal('red');
     });
 
-    it('tells what the process uses', async () => {
+    it("reports the process's heap usage", async () => {
       const cluster = current();
       const { local } = await cluster.start();
       for (const key of ['heapTotal', 'heapUsed'] as const) {
@@ -35,7 +35,7 @@ export function nodeSuite(current: Current): void {
       }
     });
 
-    it('counts the calls that it has served, from others and from itself', async () => {
+    it('counts the calls that the node has served, including calls from itself', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const counts = () => valueOf(cluster, (take) => a.local.status.get('counts', take));
@@ -47,7 +47,7 @@ export function nodeSuite(current: Current): void {
       expect(await counts()).to.equal(before + 2);
     });
 
-    it('names an unknown key and those that there are', async () => {
+    it('rejects an unknown key and lists the valid keys', async () => {
       const cluster = current();
       const { local } = await cluster.start();
       for (const key of ['heapFree', 'constructor', '__proto__', '']) {
@@ -59,7 +59,7 @@ export function nodeSuite(current: Current): void {
   });
 
   describe('local.groups', () => {
-    it('begins with "local" and "all", in which this node is', async () => {
+    it('starts with the groups "local" and "all", each containing only this node', async () => {
       const cluster = current();
       const { local, node, sid } = await cluster.start();
       for (const gid of ['local', 'all']) {
@@ -68,7 +68,7 @@ export function nodeSuite(current: Current): void {
       }
     });
 
-    it('puts a group, gives it back, and knows its nodes in "all"', async () => {
+    it('stores a group on this node only, and adds its members to "all"', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const group = groupOf([b]);
@@ -84,7 +84,7 @@ export function nodeSuite(current: Current): void {
       expect(there.code, 'groups are views of one node').to.equal('ERR_NO_GROUP');
     });
 
-    it('replaces the nodes of a group that is put again', async () => {
+    it("replaces a group's members when put is called again", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       await valueOf(cluster, (take) => a.local.groups.put('crew', groupOf([a, b]), take));
@@ -93,7 +93,7 @@ export function nodeSuite(current: Current): void {
       expect(group).to.deep.equal(groupOf([b]));
     });
 
-    it('hands out copies: who changes one changes nothing else', async () => {
+    it("returns copies, so mutating a result doesn't change the group", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const mine = groupOf([b]) as Record<string, unknown>;
@@ -107,7 +107,7 @@ export function nodeSuite(current: Current): void {
       expect(again).to.deep.equal(groupOf([b]));
     });
 
-    it('adds and removes nodes, and says what has changed', async () => {
+    it('adds and removes nodes, and reports what changed', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const { groups } = a.local;
@@ -125,7 +125,7 @@ export function nodeSuite(current: Current): void {
       expect(await valueOf(cluster, (take) => groups.get('crew', take))).to.deep.equal({});
     });
 
-    it('has no effect, and says so, on groups and nodes that are not there', async () => {
+    it('reports no change for an unknown group or node, an existing member, or the "local" group', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const { groups } = a.local;
@@ -153,7 +153,7 @@ export function nodeSuite(current: Current): void {
       expect(all, 'no group, so nobody is known by it').to.deep.equal(groupOf([a, b]));
     });
 
-    it('ends a group: its nodes are the value, its services are gone', async () => {
+    it('deletes a group and its services, and returns its members', async () => {
       const cluster = current();
       const { local, ...a } = await cluster.start();
       const group = groupOf([{ ...a, local }]);
@@ -170,7 +170,7 @@ export function nodeSuite(current: Current): void {
       }
     });
 
-    it('keeps "local" and "all"', async () => {
+    it('rejects attempts to replace "local" or to delete "local" or "all"', async () => {
       const cluster = current();
       const member = await cluster.start();
       const { local, node, sid } = member;
@@ -188,7 +188,7 @@ export function nodeSuite(current: Current): void {
   });
 
   describe('local.routes', () => {
-    it('gives the very object, built in or put there', async () => {
+    it('returns the original object for both built-in and custom services', async () => {
       const cluster = current();
       const { local } = await cluster.start();
       const get = (name: string) => valueOf(cluster, (take) => local.routes.get(name, take));
@@ -205,7 +205,7 @@ export function nodeSuite(current: Current): void {
       expect(await get('mine'), 'the latest').to.equal(other);
     });
 
-    it('keeps the methods of a built-in service that the one in its place lacks', async () => {
+    it('falls back to a built-in service for methods that its replacement lacks', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const call = (method: string, args: unknown[] = []) => {
@@ -222,7 +222,7 @@ export function nodeSuite(current: Current): void {
       expect(await call('stop')).to.deep.equal(b.node);
     });
 
-    it('lets a program have a service "rpc", and still spawns and runs functions', async () => {
+    it('allows a custom service named "rpc" without breaking spawn', async () => {
       const cluster = current();
       const { local, node, ...member } = await cluster.start();
       const mine = { call: (text: string) => `called ${text}` };
@@ -237,7 +237,7 @@ export function nodeSuite(current: Current): void {
       expect(child).to.have.property('port');
     });
 
-    it('refuses the one name that the node cannot do without', async () => {
+    it('rejects attempts to replace or remove the internal RPC service', async () => {
       const cluster = current();
       const { local } = await cluster.start();
       for (const act of [
@@ -248,7 +248,7 @@ export function nodeSuite(current: Current): void {
       }
     });
 
-    it('names an unknown service and those that there are; rem says whether it was there', async () => {
+    it('reports whether rem removed a service, and lists the available services when get fails', async () => {
       const cluster = current();
       const { local } = await cluster.start();
       await valueOf(cluster, (take) => local.routes.put({}, 'mine', take));
@@ -261,7 +261,7 @@ export function nodeSuite(current: Current): void {
     });
   });
 
-  it('works without callbacks: every method does what it would do with one', async () => {
+  it('runs service methods that are called without a callback', async () => {
     const cluster = current();
     const [a, b] = [await cluster.start(), await cluster.start()];
     leave(a.local.status.get('nid'), a.local.status.get('nonsense'), a.local.groups.get('nobody'));

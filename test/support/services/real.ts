@@ -1,4 +1,4 @@
-/** The suite's cluster over TCP: nodes of this process, and those that they spawn. */
+/** A TCP cluster for the shared suites, made up of nodes in this process and any nodes that they spawn. */
 import { DEFAULT_LINK_LIMITS } from '../../../pkg/runtime/cluster.ts';
 import { digest } from '../../../pkg/runtime/digest.ts';
 import { NODE_PROGRAM } from '../../../pkg/runtime/program.ts';
@@ -34,7 +34,7 @@ export class RealCluster implements Cluster {
       timeoutMs: 5000,
       limits: DEFAULT_LINK_LIMITS,
       program: NODE_PROGRAM,
-      // A dead peer is no news for whoever reads the tests' report.
+      // Keep messages about crashed peers out of the test output.
       log: () => undefined,
     });
     await node.listen();
@@ -43,7 +43,7 @@ export class RealCluster implements Cluster {
     return member;
   }
 
-  /** Without a word: what was said has not left, and nobody is told. */
+  /** Closes the node abruptly, without flushing pending messages or notifying its peers. */
   async kill({ sid }: Member): Promise<void> {
     const node = this.#nodes.get(sid);
     this.#nodes.delete(sid);

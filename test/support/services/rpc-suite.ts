@@ -1,4 +1,4 @@
-/** Functions that are called anywhere and run where they were made. */
+/** Tests RPC functions, which can be called from any node and run on the node that created them. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorOf, grouped, valueOf } from './cluster.ts';
@@ -15,7 +15,7 @@ const CALLER = {
 
 export function rpcSuite(current: Current): void {
   describe('createRPC', () => {
-    it('runs the function where it was made, with what it closes over', async () => {
+    it('runs the function on the node that created it, with access to its closure', async () => {
       const cluster = current();
       const { first, members } = await grouped(cluster, 2);
       const other = members[1] ?? first;
@@ -34,7 +34,7 @@ export function rpcSuite(current: Current): void {
       expect(await valueOf(cluster, (take) => add(4, take)), 'called at home').to.equal(9);
     });
 
-    it('keeps two closures with the same source apart', async () => {
+    it('distinguishes closures that have the same source code', async () => {
       const cluster = current();
       const { first, members } = await grouped(cluster, 2);
       const other = members[1] ?? first;
@@ -51,7 +51,7 @@ export function rpcSuite(current: Current): void {
       expect(names).to.deep.equal(['one', 'two', 'three']);
     });
 
-    it('goes through several hops, and is itself again at home', async () => {
+    it('creates a stub that works across several hops and keeps its identity after a round trip', async () => {
       const cluster = current();
       const { members } = await grouped(cluster, 3);
       const [a, b, c] = members;
@@ -76,7 +76,7 @@ export function rpcSuite(current: Current): void {
       expect(back).to.equal(stub);
     });
 
-    it('answers once, whatever the function does', async () => {
+    it('responds exactly once, whether the function calls back twice, returns a value, or throws', async () => {
       const cluster = current();
       const { first, members } = await grouped(cluster, 2);
       const other = members[1] ?? first;
@@ -107,7 +107,7 @@ export function rpcSuite(current: Current): void {
       expect(await errorOf(cluster, thrown)).to.be.an.instanceOf(RangeError);
     });
 
-    it('fails with a word when its maker is gone, or never made it', async () => {
+    it('fails a call when the function ID is unknown or the node that created it has crashed', async () => {
       const cluster = current();
       const { first, members } = await grouped(cluster, 2);
       const other = members[1] ?? first;

@@ -1,4 +1,4 @@
-/** Nodes that listen to rumors, and rumors whose both answers are waited for. */
+/** Helpers for recording the rumors that nodes receive and waiting for both callbacks of `gossip.send`. */
 import { expect } from 'chai';
 import { services, valueOf, type Answer, type Cluster, type Member } from './cluster.ts';
 
@@ -9,7 +9,7 @@ export interface Heard {
   readonly text: unknown;
 }
 
-/** Gives each of the nodes a service `ear`, and what they all hear. */
+/** Installs an `ear` service on each node, and returns a shared log of the rumors they receive. */
 export async function listen(cluster: Cluster, members: readonly Member[]): Promise<Heard[]> {
   const heard: Heard[] = [];
   for (const { local, sid } of members) {
@@ -24,7 +24,7 @@ export async function listen(cluster: Cluster, members: readonly Member[]): Prom
   return heard;
 }
 
-/** Begins a rumor for the ears of a group. @returns its two answers, as they come. */
+/** Sends a rumor to a group's `ear` services. Returns arrays that collect the results of both callbacks. */
 export function begin(
   from: Member,
   args: readonly unknown[],
@@ -40,7 +40,7 @@ export function begin(
   return { first, delivered };
 }
 
-/** Tells a rumor, and gives both answers, each of which must come once. */
+/** Sends a rumor and returns the results of both callbacks, asserting that each is called exactly once. */
 export async function tell(
   cluster: Cluster,
   from: Member,

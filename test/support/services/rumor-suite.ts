@@ -1,4 +1,4 @@
-/** Gossip that reaches all who are not cut off, and whose sender knows it. */
+/** Tests reliable gossip, which reaches every connected node and confirms delivery to the sender. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
@@ -19,8 +19,8 @@ function deaf(): never {
 }
 
 export function rumorSuite(current: Current): void {
-  describe('<gid>.gossip.send in the mode reliable', () => {
-    it('reaches all when only one is told first, each once, and says so when all have it', async () => {
+  describe('<gid>.gossip.send in reliable mode', () => {
+    it('delivers to every node exactly once with a fan-out of 1, and then confirms delivery', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 7);
       for (const { local } of members) {
@@ -45,7 +45,7 @@ export function rumorSuite(current: Current): void {
       expect([answers.first.length, answers.delivered.length]).to.deep.equal([1, 1]);
     });
 
-    it('reaches nodes that do not know the group', async () => {
+    it("reaches nodes that don't know about the group", async () => {
       const cluster = current();
       const members: Member[] = [];
       for (let i = 0; i < 5; i++) members.push(await cluster.start());
@@ -59,7 +59,7 @@ export function rumorSuite(current: Current): void {
       expect(heard.map(({ sid }) => sid)).to.have.members(members.slice(1).map(({ sid }) => sid));
     });
 
-    it('reaches all of a group that its sender is not in, and has nobody to tell in its own', async () => {
+    it("reaches every member when the sender is outside the group, and no one when it's the only member", async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 4);
       const heard = await listen(cluster, members);
@@ -76,7 +76,7 @@ export function rumorSuite(current: Current): void {
       expect(heard).to.have.length(3);
     });
 
-    it('carries large rumors, and values of all kinds', async () => {
+    it('delivers large rumors and non-JSON values, but rejects a rumor over the size limit', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 4);
       const heard = await listen(cluster, members);
@@ -96,7 +96,7 @@ export function rumorSuite(current: Current): void {
       expect(error.code).to.equal('ERR_RUMOR_TOO_BIG');
     });
 
-    it('is told of a node that has died as of one that has it not', async () => {
+    it('reports an error for a crashed node and delivers to the others', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 5);
       const heard = await listen(cluster, members);
@@ -111,7 +111,7 @@ export function rumorSuite(current: Current): void {
       expect(heard.filter(({ text }) => text === 'one is not')).to.have.length(living.length);
     });
 
-    it('is told of nodes that have no such service, and of those whose method fails', async () => {
+    it('reports an error for a node that lacks the service or whose method throws', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 4);
       const [, well, ill, without] = members;
@@ -126,7 +126,7 @@ export function rumorSuite(current: Current): void {
       }
     });
 
-    it('waits no more for a node that leaves the group, and for one that comes', async () => {
+    it('stops waiting for a node that leaves the group, and delivers to a node that joins', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 3);
       const late = await cluster.start();
@@ -146,7 +146,7 @@ export function rumorSuite(current: Current): void {
       expect(heard).to.have.length(3);
     });
 
-    it('gives its second answer alone to whoever wants no first one', async () => {
+    it('calls the delivery callback even when the first callback is omitted', async () => {
       const cluster = current();
       const { members, first, crew } = await grouped(cluster, 3);
       await listen(cluster, members);
@@ -164,7 +164,7 @@ export function rumorSuite(current: Current): void {
       ]);
     });
 
-    it('answers twice with the same Error where nothing can be sent', async () => {
+    it('fails both callbacks and sends nothing when subset returns NaN', async () => {
       const cluster = current();
       const { first, members } = await grouped(cluster, 2);
       const heard = await listen(cluster, members);
@@ -184,7 +184,7 @@ export function rumorSuite(current: Current): void {
       ).to.deep.equal(['y']);
     });
 
-    it('speaks to as many as the policy of the group says', async () => {
+    it("derives its fan-out from the group's policy", async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 5);
       for (const [config, fanOut] of [
@@ -205,7 +205,7 @@ export function rumorSuite(current: Current): void {
       }
     });
 
-    it('refuses a policy that is none, and two at once', async () => {
+    it('rejects a group with an invalid or conflicting gossip policy', async () => {
       const cluster = current();
       const { first } = await grouped(cluster, 2);
       for (const bad of [
@@ -226,7 +226,7 @@ export function rumorSuite(current: Current): void {
       }
     });
 
-    it('can be begun from afar, and lets each group have its own', async () => {
+    it('can be called remotely, and delivers concurrent rumors in different groups', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 3);
       const heard = await listen(cluster, members);

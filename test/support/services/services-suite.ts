@@ -1,6 +1,6 @@
 /**
- * The suite of the services, of one text for both engines: what holds over TCP holds in the simulator,
- * and what the simulator shows is what happens over TCP.
+ * The services test suite. It runs unchanged over TCP and in the simulator to show that both engines behave the same
+ * way.
  */
 import { afterEach, beforeEach, describe } from 'mocha';
 import { codeSuite } from './code-suite.ts';
@@ -16,11 +16,11 @@ import { rumorSuite } from './rumor-suite.ts';
 import { shippedSuite } from './shipped-suite.ts';
 import { spawnSuite } from './spawn-suite.ts';
 
-/** Gives the cluster of the test that runs. */
+/** Returns the current test's cluster. */
 export type Current = () => Cluster;
 
 export function servicesSuite(open: (options?: ClusterOptions) => Cluster): void {
-  describe('with code that may travel', () => {
+  describe('with code shipping enabled', () => {
     const current = perTest(() => open());
     nodeSuite(current);
     commSuite(current);
@@ -33,7 +33,7 @@ export function servicesSuite(open: (options?: ClusterOptions) => Cluster): void
     momentSuite(current);
     shippedSuite(current);
   });
-  describe('with code that may not travel', () => {
+  describe('with code shipping disabled', () => {
     codeSuite(perTest(() => open({ shippedCode: false })));
   });
 }

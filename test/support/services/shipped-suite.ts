@@ -1,6 +1,6 @@
 /**
- * What code that came from another node finds there. It is made from texts, as the compiler of these tests
- * would change it otherwise.
+ * Tests the environment in which code shipped from another node runs. The functions are built from strings so that the
+ * compiler doesn't transform them.
  */
 import { basename } from 'node:path';
 import { expect } from 'chai';
@@ -12,12 +12,12 @@ import type { Current } from './services-suite.ts';
 import { errorOf, grouped, groupOf, valueOf, valuesOf, type Take } from './cluster.ts';
 import { expectTold } from '../facts.ts';
 
-/** A function as a program would have it, in strict mode or not. */
+/** Compiles a function exactly as written, in strict or sloppy mode. */
 const code = (text: string, mode = "'use strict';"): Callable =>
   // oxlint-disable-next-line typescript/no-implied-eval
   new Function(`${mode} return ${text}`)() as Callable;
 
-/** Methods without parameters, and what they are to answer. */
+/** Methods that take no parameters, with their expected results. */
 const TABLE: readonly [name: string, fn: Callable, expected: unknown][] = [
   ['require', code("() => require('fs').existsSync('/')"), true],
   ['modules of the node: scheme', code("() => require('node:path').basename('/a/b')"), 'b'],
@@ -36,8 +36,8 @@ const TABLE: readonly [name: string, fn: Callable, expected: unknown][] = [
 ];
 
 export function shippedSuite(current: Current): void {
-  describe('code that travels', () => {
-    it('finds modules and globals, in the mode in which it was written', async () => {
+  describe('shipped code', () => {
+    it('can use modules and globals, and keeps its strict or sloppy mode', async () => {
       const cluster = current();
       const { crew } = await grouped(cluster, 2);
       const service = Object.fromEntries(TABLE.map(([name, fn]) => [name, fn]));
@@ -49,7 +49,7 @@ export function shippedSuite(current: Current): void {
       }
     });
 
-    it('knows the node on which it runs as distribution, with its groups', async () => {
+    it('can access the host node and its groups through the distribution global', async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 2);
       const service = {
@@ -71,7 +71,7 @@ export function shippedSuite(current: Current): void {
       expect(Object.values(await ask('none'))).to.deep.equal(['undefined', 'undefined']);
     });
 
-    it('includes the methods of a class, of which a service is an instance', async () => {
+    it("includes a service's class methods, unless they use private fields", async () => {
       const cluster = current();
       const { first, crew, members } = await grouped(cluster, 2);
       const [Counter, Private, Arrow] = code(`function () {
@@ -100,7 +100,7 @@ export function shippedSuite(current: Current): void {
       expect(Object.values(await call('arrow', 'seen'))).to.deep.equal(['seen', 'seen']);
     });
 
-    it('includes templates, so that a group has the same services on all of its nodes', async () => {
+    it('includes templates, so a group has the same services on all of its nodes', async () => {
       const cluster = current();
       const { first, crew, members } = await grouped(cluster, 2);
       const group = groupOf(members);
@@ -129,7 +129,7 @@ export function shippedSuite(current: Current): void {
       expectTold(error.message, 'outside is not defined');
     });
 
-    it('includes onStart, and functions of the modules of Node', async () => {
+    it("includes onStart and functions from Node's built-in modules", async () => {
       const cluster = current();
       const { first, crew, members } = await grouped(cluster, 2);
       const onStart = code(

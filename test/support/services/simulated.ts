@@ -1,4 +1,4 @@
-/** The suite's cluster in the simulator: virtual time, and every run the same. */
+/** A simulated cluster for the shared suites. It runs deterministically in virtual time. */
 import { expect } from 'chai';
 import { digest } from '../../../pkg/runtime/digest.ts';
 import { asGroupServices, asLocalServices } from '../../../pkg/runtime/public-types.ts';
@@ -7,10 +7,10 @@ import { sidOf, type NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { NodeServices } from '../../../pkg/services/node-services.ts';
 import type { Cluster, Member } from './cluster.ts';
 
-/** Longer than anything that is under way takes, but for what waits for a time limit. */
+/** Long enough for any pending operation to finish, unless it's waiting for a timeout. */
 const SETTLE_MS = 100;
 
-/** Longer than anything takes that a test waits for. */
+/** An upper bound on how long a test waits for a condition. */
 const UNTIL_MS = 120_000;
 
 export class SimulatedCluster implements Cluster {
@@ -42,7 +42,7 @@ export class SimulatedCluster implements Cluster {
     while (this.sim.now < end && (await this.#step()));
   }
 
-  /** One event, and what promises make of it. @returns false when there was none. */
+  /** Runs one event and the promise callbacks that it triggers. Returns false if no events were left. */
   async #step(): Promise<boolean> {
     let ran = false;
     const more = this.sim.until(() => ran || ((ran = true), false));

@@ -10,7 +10,7 @@ import { generateProtocol, moduleOf, type GeneratedProtocol, type Predicate } fr
 
 type Judged = readonly [Predicate, Verdict];
 
-/** Judges a protocol's predicates, and may write to an empty folder. A `sometimes` condition passes if it's met. */
+/** Evaluates a protocol's predicates, and may write to an empty folder. A `sometimes` condition passes if it's met. */
 export type Engine = (protocol: GeneratedProtocol, folder: string) => Judged[] | Promise<Judged[]>;
 
 let filesWritten = 0;
@@ -31,7 +31,7 @@ function experimentOf(
   };
 }
 
-/** Only searches evaluate `sometimes`. */
+/** Only simulation testing and model checking evaluate `sometimes` conditions. */
 function withoutSometimes({ predicates }: GeneratedProtocol): Predicate[] {
   return predicates.filter(({ section }) => section !== 'sometimes');
 }
@@ -52,7 +52,7 @@ export function singleRun(engine: 'sim' | 'tcp'): Engine {
   };
 }
 
-/** Stores a run in `folder/run`, and judges it again with `report --check`. */
+/** Stores a run in `folder/run`, and rechecks it with `report --check`. */
 export const storedRun: Engine = async (protocol, folder) => {
   const predicates = withoutSometimes(protocol);
   const out = join(folder, 'run');

@@ -19,7 +19,7 @@ export interface Export {
 
 const CITIES = 'Oslo Bern Rome Nice Graz Venice Vienna Lima Kyiv Porto Turin Lyon'.split(' ');
 
-/** The row numbers after no change, filtering, or sorting. */
+/** Returns the row numbers of a data frame that's unchanged, filtered, or sorted, chosen at random. */
 function rowNumbers(length: number, first: number, random: Random): readonly number[] {
   const all = Array.from({ length: 2 * length }, (_, i) => first + i);
   const filtered = random

@@ -60,7 +60,7 @@ function write(rows: readonly (readonly string[])[], style: Style): string {
   return comment + rows.map((row) => row.map(written).join(delimiter) + end).join('');
 }
 
-/** Replaces, removes, or adds one cell, as a slip of the hand or a failed sensor would. */
+/** Replaces, removes, or adds one cell to mimic a typo or a failed sensor. */
 function damage(row: string[], place: number, random: Random): void {
   const cell = row[place] ?? '';
   const replacement = pick(
@@ -147,7 +147,7 @@ export function generateMatrix(seed: number, use: MatrixUse): GeneratedFile<numb
     ...row.map((value) => numberCell(value, style)),
   ]);
   const isDamaged = random.chance(0.4);
-  // A damaged first cell could be the corner of a smaller matrix with titles.
+  // A damaged first cell could be mistaken for the corner of a smaller matrix with a header row.
   const place = offset + random.integer(n);
   if (isDamaged) damage(pick(rows.slice(titles || place > 0 ? 0 : 1), random), place, random);
   const corner = offset === 0 ? [] : pick([['from'], [''], [''], []], random);

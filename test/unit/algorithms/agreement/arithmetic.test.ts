@@ -15,7 +15,7 @@ const sortedDoubles = fc
   .map((values) => values.toSorted(float.compare));
 
 describe('float', () => {
-  it('keeps the mean of equal values, which a plain mean does not', () => {
+  it('returns the exact mean of equal values, unlike a naive mean', () => {
     expect((0.1 + 0.1 + 0.1) / 3).to.be.above(0.1);
     expect(float.mean([0.1, 0.1, 0.1])).to.equal(0.1);
     fc.assert(
@@ -25,7 +25,7 @@ describe('float', () => {
     );
   });
 
-  it('never leaves the range with mean or midpoint, even near the largest double', () => {
+  it('keeps the mean and midpoint within the input range, even near the largest double', () => {
     fc.assert(
       fc.property(sortedDoubles, (values) => {
         const [low, high] = [values[0]!, values.at(-1)!];
@@ -37,7 +37,7 @@ describe('float', () => {
     );
   });
 
-  it('does not overflow', () => {
+  it("doesn't overflow when averaging very large values", () => {
     const max = Number.MAX_VALUE;
     expect(float.mean([max, max, max])).to.equal(max);
     expect(float.mean([-max, -max, -max])).to.equal(-max);
@@ -47,13 +47,13 @@ describe('float', () => {
     expect(float.midpoint(max, max)).to.equal(max);
   });
 
-  it('finds the middle of the smallest doubles', () => {
+  it('keeps the midpoint in range for subnormal and adjacent doubles', () => {
     expect(float.midpoint(5e-324, 5e-324)).to.equal(5e-324);
     expect(float.midpoint(5e-324, 1e-323)).to.be.within(5e-324, 1e-323);
     expect(float.midpoint(1, 1 + Number.EPSILON)).to.be.within(1, 1 + Number.EPSILON);
   });
 
-  it('is at most a few units in the last place from the exact mean', () => {
+  it('computes the mean to within the rounding error bound', () => {
     const unit = fc.array(fc.double({ min: 1, max: 2, noNaN: true }), {
       minLength: 1,
       maxLength: 16,
@@ -69,7 +69,7 @@ describe('float', () => {
     );
   });
 
-  it('sorts numbers by value, not by their text', () => {
+  it('compares values numerically, and treats -0 and 0 as equal', () => {
     expect([10, 9, 1].toSorted(float.compare)).to.deep.equal([1, 9, 10]);
     expect(float.compare(-0, 0)).to.equal(0);
     expect(float.equals(-0, 0)).to.equal(true);
@@ -83,20 +83,20 @@ describe('float', () => {
     }
   });
 
-  it('reads finite numbers and nothing else', () => {
+  it('parses only finite numbers', () => {
     const bad = [NaN, Infinity, -Infinity, '1', '', null, undefined, true, [], [1], {}, 1n];
     for (const json of bad) expect(float.parse(json), typeof json).to.equal(undefined);
     for (const json of [0, 1e308, -5e-324]) expect(float.parse(json)).to.equal(json);
   });
 
-  it('survives JSON, -0 included', () => {
+  it('round-trips values through JSON, including -0', () => {
     for (const value of [0, -0, 0.1, 1e308, 5e-324]) {
       const back = float.parse(JSON.parse(JSON.stringify(float.toJson(value))));
       expect(Object.is(back, value), String(value)).to.equal(true);
     }
   });
 
-  it('gives its exact value', () => {
+  it('converts a value to an exact fraction', () => {
     expect(float.toExact(0.5)).to.deep.equal(fraction(1n, 2n));
   });
 });
@@ -110,7 +110,7 @@ describe('rational', () => {
     );
   });
 
-  it('reads a number as its shortest decimal text', () => {
+  it('parses a number using its shortest decimal representation', () => {
     expect(rational.parse(0.3)).to.deep.equal(fraction(3n, 10n));
     expect(rational.parse(1e21)).to.deep.equal(fraction(10n ** 21n));
     expect(rational.parse(1e-7)).to.deep.equal(fraction(1n, 10n ** 7n));
@@ -118,12 +118,12 @@ describe('rational', () => {
     expect(rational.parse(-0)).to.deep.equal(fraction(0n));
   });
 
-  it('refuses everything that is no fraction', () => {
+  it("rejects input that isn't a valid fraction", () => {
     const bad = [NaN, Infinity, 'x', '', null, undefined, false, [], ['1'], { n: 1n, d: 1n }, 1n];
     for (const json of bad) expect(rational.parse(json), typeof json).to.equal(undefined);
   });
 
-  it('survives JSON and compares by value', () => {
+  it('round-trips fractions through JSON and compares them by value', () => {
     const value = rational.parse('-22/7')!;
     expect(rational.toJson(value)).to.equal('-22/7');
     expect(rational.parse(rational.toJson(value))).to.deep.equal(value);
@@ -133,15 +133,15 @@ describe('rational', () => {
   });
 });
 
-describe('arithmetics', () => {
-  it('are found by name and cannot be changed', () => {
+describe('arithmetic implementations', () => {
+  it('report their names and are frozen', () => {
     for (const [name, arithmetic] of Object.entries({ float, rational })) {
       expect(arithmetic.name).to.equal(name);
       expect(Object.isFrozen(arithmetic)).to.equal(true);
     }
   });
 
-  it('are opened to code that is generic over the value', () => {
+  it('can be selected by name in generic code through withArithmetic', () => {
     for (const name of ['float', 'rational'] as const) {
       const half = withArithmetic(name, (arithmetic) => {
         const [low, high] = [arithmetic.parse(0), arithmetic.parse(1)];
@@ -152,7 +152,7 @@ describe('arithmetics', () => {
     }
   });
 
-  it('refuse the mean of no values', () => {
+  it('throw when asked for the mean of an empty list', () => {
     expect(() => float.mean([])).to.throw(InvariantError);
     expect(() => rational.mean([])).to.throw(RangeError);
   });

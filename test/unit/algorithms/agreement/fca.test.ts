@@ -13,19 +13,19 @@ import { idsOf } from '../../../support/agreement/plans.ts';
 
 const thirds = (count: number): Rational => fraction(BigInt(count), 3n);
 
-/** The next value of a node that was told these values, with the bound 1. */
+/** Returns the next value of a node that received these values, using a spread bound of 1. */
 function next(values: readonly Rational[], t: number): Rational {
   const near = values.length - t;
   return meanOfAcceptable(rational, values[0] ?? ZERO, values, { near, bound: ONE });
 }
 
-/** From -2 to 3 in thirds: honest values are those from 0 to 1. */
+/** A grid from -2 to 3 in steps of 1/3. Honest values range from 0 to 1. */
 const ALL = Array.from({ length: 16 }, (_, index) => thirds(index - 6));
 const HONEST = ALL.filter((value) => compare(value, ZERO) >= 0 && compare(value, ONE) <= 0);
 
 /**
- * The worst that one liar can do to honest values at most 1 apart: how far it can drive two nodes from
- * each other, and one out of the range of the honest values. By trying everything on a grid.
+ * Searches the grid for the worst that one Byzantine node can do when honest values are at most 1 apart. Returns how
+ * far it can push two nodes apart, and how far it can push a node outside the honest range.
  */
 function worst(honest: readonly (readonly Rational[])[]): { apart: Rational; stray: Rational } {
   let [apart, stray] = [ZERO, ZERO];
@@ -45,43 +45,43 @@ function tuples(length: number): readonly (readonly Rational[])[] {
 }
 
 describe('meanOfAcceptable', () => {
-  it('drops what is near to too few values, wherever it stands', () => {
+  it('drops values that are close to too few other values, regardless of order', () => {
     const values = [0, 3, 1, 30, -30].map(thirds);
     expect(toText(next(values, 2))).to.equal('4/9');
     expect(toText(next(values.toReversed(), 2))).to.equal('4/9');
   });
 
-  it('counts what is exactly at the bound, and not beyond it', () => {
+  it('accepts a value exactly at the bound, but not beyond it', () => {
     const at = [0, 0, 0, 3].map(thirds);
     expect(toText(next(at, 1))).to.equal('1/4');
     const beyond = [ZERO, ZERO, ZERO, fraction(1001n, 1000n)];
     expect(toText(next(beyond, 1))).to.equal('0');
   });
 
-  it('keeps the own value when none is acceptable', () => {
+  it("keeps the node's own value when no value is acceptable", () => {
     expect(toText(next([thirds(1), thirds(20), thirds(40), thirds(60)], 1))).to.equal('1/3');
   });
 
   for (const n of [4, 5]) {
-    it(`narrows to 2t/n, and strays by t/n, and not further: n = ${n}, t = 1, all grids tried`, () => {
+    it(`has a worst-case spread of 2t/n and validity error of t/n over a grid with n = ${n} and t = 1`, () => {
       const { apart, stray } = worst(tuples(n - 1));
       expect(toText(apart)).to.equal(toText(fraction(2n, BigInt(n))));
       expect(toText(stray)).to.equal(toText(fraction(1n, BigInt(n))));
     });
   }
 
-  it('does not tolerate n = 3t: the bound of 2t/n is exceeded, and nothing need be left of it', () => {
-    // One is told -1, the other 2. With n > 3t the next bound would be 2/3.
+  it('can fail to shrink the spread at all when n = 3t', () => {
+    // The Byzantine node sends -1 to one node and 2 to the other. The 2t/n bound would be 2/3, but it requires n > 3t.
     const low = next([ZERO, ONE, thirds(-3)], 1);
     const high = next([ONE, ZERO, thirds(6)], 1);
     expect(toText(sub(high, low))).to.equal('1');
   });
 });
 
-describe('bounds of FCA', () => {
+describe('FCA bounds', () => {
   const plan = { ids: idsOf(10), f: 2, arithmetic: 'rational', delta: '5' } as const;
 
-  it('follow (2t/n)^r from the spread of the inputs', () => {
+  it('shrink the input spread by a factor of 2t/n per round', () => {
     expect([0, 1, 2].map((round) => toText(fcaSpreadBound(plan, round)))).to.deep.equal([
       '5',
       '2',
@@ -89,7 +89,7 @@ describe('bounds of FCA', () => {
     ]);
   });
 
-  it('let values stray by t/n of the bound in a round, and by t/(n - 2t) of the first in all', () => {
+  it('relax validity by t/n of the spread bound per round, and by t/(n - 2t) of the input spread overall', () => {
     expect(toText(fcaRoundMargin(plan, 0))).to.equal('1');
     expect(toText(fcaInputMargin(plan))).to.equal('5/3');
   });

@@ -19,12 +19,12 @@ describe('reduce', () => {
     [[], 0, []],
   ];
   for (const [given, t, want] of cases) {
-    it(`drops the ${t} lowest and highest of [${given.join()}]`, () => {
+    it(`drops the ${t} lowest and ${t} highest values of [${given.join()}]`, () => {
       expect(reduce(given, t)).to.deep.equal(want);
     });
   }
 
-  it('leaves its argument alone', () => {
+  it("doesn't mutate its argument", () => {
     expect(reduce(Object.freeze([1, 2, 3]), 1)).to.deep.equal([2]);
   });
 });
@@ -40,19 +40,19 @@ describe('selectEvery', () => {
     [[7], 3, [7]],
   ];
   for (const [given, k, want] of cases) {
-    it(`keeps every ${k}th of [${given.join()}]`, () => {
+    it(`selects [${want.join()}] from [${given.join()}] with a step of ${k}`, () => {
       expect(selectEvery(given, k)).to.deep.equal(want);
     });
   }
 
-  it('says how many values a step keeps', () => {
+  it('has a selectedCount of ceil(m / k) for m values and step k, or m for step 0', () => {
     expect([1, 2, 3, 4, 5, 6, 7].map((m) => selectedCount(m, 3))).to.deep.equal([
       1, 1, 1, 2, 2, 2, 3,
     ]);
     expect([selectedCount(5, 0), selectedCount(0, 2)]).to.deep.equal([5, 0]);
   });
 
-  it('keeps as many values as selectedCount says', () => {
+  it('returns as many values as selectedCount predicts', () => {
     fc.assert(
       fc.property(fc.nat({ max: 60 }), fc.nat({ max: 20 }), (m, k) => {
         const values = Array.from({ length: m }, (_, index) => index);

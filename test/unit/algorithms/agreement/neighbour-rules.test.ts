@@ -16,18 +16,18 @@ import { fraction, toText } from '../../../../pkg/core/rational.ts';
 const next = (rule: NeighbourRuleName, f: number, own: number, others: readonly number[]): number =>
   applyNeighbourRule(float, { rule, f }, own, others);
 
-describe('the rules of graphs', () => {
+describe('neighbor rules', () => {
   const table: readonly (readonly [NeighbourRuleName, number, number, number[], number])[] = [
-    // W-MSR drops by comparison with the own value: here 9 above and 0 below it.
+    // W-MSR trims relative to the node's own value. Here it drops 9 from above and 0 from below.
     ['w-msr', 1, 4, [9, 8, 0, 4], (4 + 8 + 4) / 3],
-    // Only one value is above: it goes, and two of the three below.
+    // Only one value is higher, so W-MSR drops it along with two of the three lower values.
     ['w-msr', 2, 5, [9, 1, 2, 3], (5 + 3) / 2],
-    // Nothing below: nothing goes there.
+    // No value is lower, so nothing is dropped on that side.
     ['w-msr', 1, 0, [3, 6, 9], (0 + 3 + 6) / 3],
     ['w-msr', 1, 7, [7, 7, 7], 7],
     ['w-msr', 0, 1, [2, 3], 2],
     ['w-msr', 3, 5, [9, 1], 5],
-    // IABC drops the f lowest and f highest of the others, wherever the own value lies.
+    // IABC drops the f lowest and f highest neighbor values, regardless of the node's own value.
     ['iabc', 1, 0, [3, 6, 9], (0 + 6) / 2],
     ['iabc', 2, 5, [9, 1, 2, 3, 8], (5 + 3) / 2],
     ['iabc', 0, 1, [2, 3], 2],
@@ -36,12 +36,12 @@ describe('the rules of graphs', () => {
     ['iabc', 1, 5, [], 5],
   ];
   for (const [rule, f, own, others, want] of table) {
-    it(`${rule} with f = ${f} makes ${want} of ${own} and [${others.join()}]`, () => {
+    it(`move a node from ${own} to ${want} under ${rule} with f = ${f} and neighbors [${others.join()}]`, () => {
       expect(next(rule, f, own, others)).to.equal(want);
     });
   }
 
-  it('are exact in fractions', () => {
+  it('are exact with rational arithmetic', () => {
     const third = fraction(1n, 3n);
     const values = [third, fraction(1n), fraction(2n)];
     const value = applyNeighbourRule(rational, { rule: 'w-msr', f: 1 }, third, values);
@@ -57,7 +57,7 @@ describe('the rules of graphs', () => {
     }
   });
 
-  it('stay among the honest values whatever f neighbours say, and do not ask who spoke first', () => {
+  it('stay within the honest range despite f Byzantine neighbors, and ignore arrival order', () => {
     const value = fc.integer({ min: -5, max: 5 });
     const anything = fc.record({
       rule: fc.constantFrom<NeighbourRuleName>('w-msr', 'iabc'),

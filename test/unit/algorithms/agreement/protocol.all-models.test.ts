@@ -15,20 +15,20 @@ import { judgeAgreement } from '../../../support/judge-agreement.ts';
 
 const SEEDS_PER_CELL = 6;
 
-/** What is no message is stopped at the door, which this rig has not. */
+/** Excludes `malformed`, because this harness lacks the parsing step that rejects malformed messages. */
 const lies = (model: Model): readonly LiarName[] =>
   usableLiars(model).filter((name) => name !== 'malformed');
 
 /**
- * A random run inside its model: as many faults as it tolerates, part of them lies (in the Byzantine
- * models) and the rest crashes in the middle of a multicast.
+ * Each random run stays within its fault model. In Byzantine models, part of the fault budget goes to Byzantine nodes.
+ * The rest goes to crashes in the middle of a multicast.
  */
 for (const model of PLAIN_MODELS) {
   for (const rule of AVERAGES) {
     for (const stop of ALGORITHMS[model].stops) {
       for (const arithmetic of ARITHMETIC_NAMES) {
         const name = `${model}, ${rule}, stop: ${stop}, ${arithmetic}`;
-        it(`passes every check: ${name}`, () => {
+        it(`passes every check in random agreement runs: ${name}`, () => {
           for (let seed = 0; seed < SEEDS_PER_CELL; seed++) {
             const random = Random.fromSeed(seed).fork(name);
             const n = 4 + random.integer(9);

@@ -19,18 +19,18 @@ const hear = (
 ): Step => ({ kind: 'message', from: nodeId(from), body: { kind, round, value } });
 const stop = (round: number): Step => ({ kind: 'command', name: 'stop', args: { round } });
 
-/** Of n1 after these events, all at time 0. */
+/** Returns n1's fingerprint after these events, which all happen at time 0. */
 function fingerprint(plan: AgreementPlan, events: readonly Step[]): string {
   const process = agreementProcess(nodeId('n1'), plan);
   for (const event of events) process.step(event, millis(0));
   return JSON.stringify(process.fingerprint());
 }
 
-/** Waits for two others of four. */
+/** Each node waits for two of its four peers. */
 const ASYNC = planOf({ inputs: [0, 1, 2, 3, 4], f: 2, stop: 'master' });
 const SYNC = planOf({ inputs: [0, 1, 2, 3], model: 'sync-crash', rule: 'mean', stop: 'master' });
 
-/** Histories whose difference shows in what the node does later, or does not. */
+/** Pairs of histories. Their fingerprints should differ only if the node could behave differently afterward. */
 const CASES: readonly (readonly [
   sameness: 'equal' | 'other',
   what: string,
@@ -40,69 +40,75 @@ const CASES: readonly (readonly [
 ])[] = [
   [
     'equal',
-    'whichever of the values that a round takes came first',
+    "when a round's values arrive in a different order",
     ASYNC,
     [hear('n2', 3, 1), hear('n3', 3, 2)],
     [hear('n3', 3, 2), hear('n2', 3, 1)],
   ],
   [
     'equal',
-    'with a value that its round does not need any more',
+    'after an extra value arrives for a round that already has a quorum',
     ASYNC,
     [hear('n2', 3, 1), hear('n3', 3, 2)],
     [hear('n2', 3, 1), hear('n3', 3, 2), hear('n4', 3, 3)],
   ],
   [
     'equal',
-    'with a message that came late or twice',
+    'after a late or duplicate message',
     ASYNC,
     [START, hear('n2', 0, 1), hear('n3', 0, 2)],
     [START, hear('n2', 0, 1), hear('n2', 0, 1), hear('n3', 0, 2), hear('n4', 0, 9)],
   ],
   [
     'equal',
-    'whatever it hears once it has decided',
+    'when messages arrive after the node has decided',
     ASYNC,
     [START, stop(0)],
     [START, stop(0), hear('n2', 0, 1), hear('n3', 7, 1)],
   ],
-  ['other', 'before and after its start', ASYNC, [], [START]],
-  ['other', 'with another value that waits', ASYNC, [hear('n2', 3, 1)], [hear('n2', 3, 2)]],
-  ['other', 'with a value of another sender', ASYNC, [hear('n2', 3, 1)], [hear('n3', 3, 1)]],
-  ['other', 'with the word of the oracle to come', ASYNC, [START], [START, stop(5)]],
+  ['other', 'before and after the node starts', ASYNC, [], [START]],
+  ['other', 'when a buffered value differs', ASYNC, [hear('n2', 3, 1)], [hear('n2', 3, 2)]],
   [
     'other',
-    'with a halted peer',
+    'when a buffered value comes from another sender',
+    ASYNC,
+    [hear('n2', 3, 1)],
+    [hear('n3', 3, 1)],
+  ],
+  ['other', 'when a stop command is pending', ASYNC, [START], [START, stop(5)]],
+  [
+    'other',
+    'when a peer has halted',
     ASYNC,
     [START, hear('n2', 9, 1)],
     [START, hear('n2', 9, 1, 'halted')],
   ],
   [
     'other',
-    'with other values held',
+    "when the node's current value differs",
     ASYNC,
     [START, hear('n2', 0, 1), hear('n3', 0, 2)],
     [START, hear('n2', 0, 1), hear('n3', 0, 3)],
   ],
   [
     'other',
-    'with a peer that was found silent',
+    'when a peer has missed a deadline',
     SYNC,
     [START, hear('n2', 0, 1), hear('n3', 0, 2), hear('n4', 0, 0)],
     [START, hear('n2', 0, 1), hear('n3', 0, 3), DEADLINE],
   ],
 ];
 
-describe('the fingerprint of a node', () => {
+describe("a node's fingerprint", () => {
   for (const [sameness, what, plan, a, b] of CASES) {
-    it(`is ${sameness === 'equal' ? 'the same' : 'another'} ${what}`, () => {
+    it(`is ${sameness === 'equal' ? 'the same' : 'different'} ${what}`, () => {
       const [first, second] = [fingerprint(plan, a), fingerprint(plan, b)];
       if (sameness === 'equal') expect(second).to.equal(first);
       else expect(second).not.to.equal(first);
     });
   }
 
-  it('lists the silent ones, the values that wait and the clock of a synchronous round', () => {
+  it('includes the silent peers, buffered values, and start time in a synchronous model', () => {
     const events = [START, hear('n2', 0, 1), hear('n3', 0, 3), DEADLINE, hear('n2', 2, 5)];
     expect(JSON.parse(fingerprint(SYNC, events)).prospects.expectations).to.deep.equal({
       inbox: [[2, [['n2', 5]]]],

@@ -1,4 +1,4 @@
-/** Whole runs in memory, on networks and under adversaries of all kinds: every check must pass. */
+/** Tests complete in-memory agreement runs under a variety of network conditions and adversaries. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { provenFactor } from '../../../../pkg/algorithms/agreement/bounds/contraction.ts';
@@ -19,14 +19,15 @@ import { judgeAgreement } from '../../../support/judge-agreement.ts';
 const traffic = (plan: AgreementPlan, records: readonly TraceRecord[]) =>
   trafficOf(AgreementHistory.of(plan, records)).totals;
 
-describe('runs with a future round always under way @slow', () => {
-  // The program this one descends from hung in 86 % of such runs, and in all with 8 or 16 nodes.
+describe('runs in which messages for future rounds arrive early @slow', () => {
+  // Early messages are an easy way to deadlock. Murmuration's predecessor hung in 86% of these runs, and in every run
+  // with 8 or 16 nodes.
   for (const [n, f] of [
     [4, 1],
     [8, 2],
     [16, 5],
   ] as const) {
-    it(`end, and pass, with ${n} nodes and up to ${f} crashes, for 120 seeds`, () => {
+    it(`terminate and pass for 120 seeds with n = ${n} and f = ${f}`, () => {
       let early = 0;
       for (let seed = 0; seed < 120; seed++) {
         const random = Random.fromSeed(seed).fork(`hang:${n}`);
@@ -44,7 +45,7 @@ describe('runs with a future round always under way @slow', () => {
     });
   }
 
-  it('crash exactly f nodes when every send is followed by a crash', () => {
+  it('crash exactly f nodes when the crash probability is 1', () => {
     for (let seed = 0; seed < 30; seed++) {
       const random = Random.fromSeed(seed);
       const crashes = randomCrashPlan({ candidates: idsOf(16), budget: 5, probability: 1, random });
@@ -55,12 +56,12 @@ describe('runs with a future round always under way @slow', () => {
   });
 });
 
-describe('runs on a bad network', () => {
+describe('runs on an unreliable network', () => {
   const delay = { kind: 'uniform', min: 0, max: 20 } as const;
 
   for (const model of ['async-crash', 'async-byzantine'] as const) {
     for (const stop of ['master', 'rounds', 'local'] as const) {
-      it(`pass when 30 % of the messages are lost, with resendMs: ${model}, stop: ${stop}`, () => {
+      it(`pass with 30% message loss when resendMs is set: ${model}, stop: ${stop}`, () => {
         for (let seed = 0; seed < 15; seed++) {
           const random = Random.fromSeed(seed).fork('lossy');
           const plan = planOf({
@@ -77,7 +78,7 @@ describe('runs on a bad network', () => {
     }
   }
 
-  it('pass when messages are duplicated and overtake each other', () => {
+  it('pass when messages are duplicated and reordered', () => {
     for (let seed = 0; seed < 40; seed++) {
       const random = Random.fromSeed(seed).fork('duplicates');
       const plan = planOf({ inputs: randomInputs(7, random), f: 2 });
@@ -89,13 +90,13 @@ describe('runs on a bad network', () => {
     }
   });
 
-  it('cannot tell when messages are lost and nobody repeats them', () => {
+  it("are inconclusive when lost messages aren't retransmitted", () => {
     const plan = planOf({ inputs: [0, 0.4, 0.7, 1], stop: 'rounds' });
     const { records } = memoryRun({ plan, seed: 1, faults: { loss: 0.5 } });
     expect(judgeAgreement(plan, records).verdict).to.equal('unknown');
   });
 
-  it('cannot tell when a synchronous network is too slow, and name the cure', () => {
+  it('are inconclusive and point to network.roundMs when delays exceed a synchronous round', () => {
     const plan = planOf({
       inputs: [0, 0.4, 0.7, 1],
       model: 'sync-crash',
@@ -115,8 +116,8 @@ describe('runs on a bad network', () => {
   });
 });
 
-describe('deaths from outside', () => {
-  it('pass within the budget, though the dead hand in nothing', () => {
+describe('runs that are disrupted externally', () => {
+  it('pass when f nodes are killed, even though those nodes report no results', () => {
     for (let seed = 0; seed < 40; seed++) {
       const random = Random.fromSeed(seed).fork('kills');
       const plan = planOf({ inputs: randomInputs(7, random), f: 2 });
@@ -125,7 +126,7 @@ describe('deaths from outside', () => {
     }
   });
 
-  it('beyond the budget are unknown, and never a fail', () => {
+  it('are inconclusive rather than failing when more than f nodes are killed', () => {
     for (let seed = 0; seed < 40; seed++) {
       const random = Random.fromSeed(seed).fork('kills');
       const plan = planOf({ inputs: randomInputs(7, random), f: 2 });
@@ -139,7 +140,7 @@ describe('deaths from outside', () => {
     }
   });
 
-  it('and interruptions at any time are unknown, and never a fail', () => {
+  it('are inconclusive rather than failing when interrupted at a random time', () => {
     for (let seed = 0; seed < 60; seed++) {
       const random = Random.fromSeed(seed).fork('interruptions');
       const plan = planOf({
@@ -154,7 +155,7 @@ describe('deaths from outside', () => {
   });
 });
 
-/** The measured factor of every round but the last ones, in which nothing is left to measure. */
+/** Returns the measured contraction factor of each round, skipping rounds that start with zero spread. */
 function factors(plan: AgreementPlan, records: readonly TraceRecord[]) {
   const rows = roundsTable(AgreementHistory.of(plan, records));
   return rows.slice(1).flatMap(({ spread }, index) => {
@@ -163,9 +164,10 @@ function factors(plan: AgreementPlan, records: readonly TraceRecord[]) {
   });
 }
 
-describe('the worst adversary', () => {
-  it('attains the proven factor of the asynchronous rules in every round, by delays alone', () => {
-    // Seven low nodes hear each other, three high ones themselves and four of the low ones.
+describe('the worst-case adversary', () => {
+  it('attains the proven async-crash factor in every round using only delays', () => {
+    // The seven low-valued nodes hear from each other. The three high-valued nodes hear from each other and from four
+    // of the low-valued nodes.
     const seven = new Set<NodeId>(idsOf(7));
     const three = new Set<NodeId>(idsOf(10).slice(3));
     const latency = (from: NodeId, to: NodeId): number =>
@@ -180,8 +182,8 @@ describe('the worst adversary', () => {
     }
   });
 
-  it('attains the proven factor of the synchronous Byzantine rules in every round', () => {
-    // All but one correct node are low: for select and midpoint one high value is enough.
+  it('attains the proven sync-byzantine factor in the first round by equivocating', () => {
+    // Only one honest node has a high value, which is enough for select and midpoint.
     for (const rule of ['midpoint', 'select'] as const) {
       const plan = planOf({
         inputs: [0, 0, 0, 0, 1, 0.5, 0.5],
@@ -197,8 +199,8 @@ describe('the worst adversary', () => {
     }
   });
 
-  it('attains c/n in a synchronous round with c crashes, and nothing afterwards', () => {
-    // A1: the two highest of seven die after having told only three of the five others.
+  it('attains a factor of c/n in a synchronous round with c crashes, after which the nodes agree', () => {
+    // The two highest-valued nodes crash after sending to only three of the five others.
     const crashes = ['n6', 'n7'].map((id) => ({ node: nodeId(id), afterSends: 3 }));
     const plan = planOf({
       inputs: [0, 0, 0, 0, 0, 1, 1],
@@ -215,11 +217,12 @@ describe('the worst adversary', () => {
   });
 });
 
-describe('local estimates @slow', () => {
-  // One node is far off. Whoever hears it must not carry its value where others do not expect it; in
-  // the Byzantine model a liar's random claims help that value through a trim that is too small.
+describe('local round estimates @slow', () => {
+  // One input is an outlier. A node that receives it must not move outside the range that other nodes based their
+  // estimates on. In the Byzantine model, random forged values would let the outlier through if nodes trimmed too
+  // little.
   for (const model of ['async-crash', 'async-byzantine'] as const) {
-    it(`hold for all that others do later, for 100 seeds: ${model}`, () => {
+    it(`are sufficient despite an outlier input, for 100 seeds in ${model}`, () => {
       for (let seed = 0; seed < 100; seed++) {
         const [inputs, liars] =
           model === 'async-crash'

@@ -29,7 +29,7 @@ const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementS
   f,
 });
 
-/** Few enough values that ties are common. */
+/** The set of possible values is small, so ties are common. */
 const value: fc.Arbitrary<Rational> = fc
   .tuple(fc.integer({ min: -20, max: 20 }), fc.integer({ min: 1, max: 6 }))
   .map(([n, d]) => fraction(BigInt(n), BigInt(d)));
@@ -69,7 +69,7 @@ describe('averaging rules', () => {
     ['select', 2, [0, 9, 1, 9, 5], 2],
   ];
   for (const [rule, step, given, want] of table) {
-    it(`${rule} of [${given.join()}] with step ${step} is ${want}`, () => {
+    it(`return ${want} for ${rule} on [${given.join()}] with step ${step}`, () => {
       expect(AVERAGING_RULES[rule].average(float, given, step)).to.equal(want);
     });
   }
@@ -83,7 +83,7 @@ describe('averaging rules', () => {
   });
 });
 
-describe('what a model trims, selects and waits for', () => {
+describe('model parameters', () => {
   const table: readonly (readonly [
     Model,
     trim: number,
@@ -97,7 +97,7 @@ describe('what a model trims, selects and waits for', () => {
     ['async-byzantine', 2, 4, 4, 9],
   ];
   for (const [model, trim, estimate, step, quorum] of table) {
-    it(`follows table 1.0 and lemma 1.1 in ${model}`, () => {
+    it(`give the expected trim counts, select step, and quorum for ${model}`, () => {
       const given = setting(model, 'select', 11, 2);
       expect(trimOf(given, false)).to.equal(trim);
       expect(trimOf(given, true)).to.equal(estimate);
@@ -108,7 +108,7 @@ describe('what a model trims, selects and waits for', () => {
 });
 
 describe('nextValue', () => {
-  it('sorts by value, trims and averages', () => {
+  it('sorts numerically, trims, and averages without mutating its input', () => {
     const given = [10, 9, 1, 100];
     expect(nextValue(float, setting('async-crash', 'mean', 5, 1), given, false)).to.equal(30);
     expect(nextValue(float, setting('sync-byzantine', 'mean', 4, 1), given, false)).to.equal(9.5);
@@ -116,30 +116,30 @@ describe('nextValue', () => {
     expect(given).to.deep.equal([10, 9, 1, 100]);
   });
 
-  it('selects by the step of the model', () => {
+  it("uses the model's step size for the select rule", () => {
     const given = [0, 1, 2, 3, 4, 5, 6, 7, 8];
-    // reduce^2 leaves 2..6; select_4 of them 2 and 6; select_2 2, 4 and 6.
+    // reduce^2 leaves 2..6. From those, select_4 takes 2 and 6, whereas select_2 would take 2, 4, and 6.
     expect(nextValue(float, setting('async-byzantine', 'select', 11, 2), given, false)).to.equal(4);
-    // reduce^1 leaves 1..7; select_2 takes 1, 3, 5, 7; with 8 values 1..6: 1, 3, 5.
+    // With 8 values, reduce^1 leaves 1..6, and select_2 takes 1, 3, and 5.
     const async = setting('async-byzantine', 'select', 9, 1);
     expect(nextValue(float, async, given.slice(0, 8), false)).to.equal(3);
     const sync = setting('sync-byzantine', 'select', 9, 1);
     expect(nextValue(float, sync, given.slice(0, 8), false)).to.equal(3.5);
   });
 
-  it('trims less rather than fail outside the model', () => {
+  it('trims fewer values instead of failing when too few are available', () => {
     const given = setting('sync-byzantine', 'mean', 3, 2);
     expect(nextValue(float, given, [1, 5, 100], false)).to.equal(5);
     expect(nextValue(float, given, [1, 5], false)).to.equal(3);
     expect(nextValue(float, given, [7], false)).to.equal(7);
   });
 
-  it('refuses to average nothing', () => {
+  it('throws when given no values', () => {
     const given = setting('sync-crash', 'mean', 3, 1);
     expect(() => nextValue(float, given, [], false)).to.throw(InvariantError);
   });
 
-  it('stays in the range of the reduced multiset (P1)', () => {
+  it('stays within the range of the trimmed values with rational arithmetic', () => {
     fc.assert(
       fc.property(anySetting, values, fc.boolean(), (given, received, estimating) => {
         const result = next(given, received, estimating);
@@ -153,7 +153,7 @@ describe('nextValue', () => {
     );
   });
 
-  it('stays in that range with doubles too (P1)', () => {
+  it('stays within the range of the trimmed values with floating-point arithmetic', () => {
     const doubles = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
       minLength: 1,
       maxLength: 14,
@@ -170,7 +170,7 @@ describe('nextValue', () => {
     );
   });
 
-  it('is monotone: raising a value lowers nothing (P1)', () => {
+  it('never decreases when an input value increases', () => {
     fc.assert(
       fc.property(anySetting, values, value, fc.nat(), (given, received, rise, where) => {
         const index = where % received.length;
@@ -182,7 +182,7 @@ describe('nextValue', () => {
     );
   });
 
-  it('moves with a translation and a positive scale (P1)', () => {
+  it('commutes with translation and positive scaling', () => {
     fc.assert(
       fc.property(anySetting, values, value, value, (given, received, shift, factor) => {
         fc.pre(factor.n > 0n);
@@ -193,7 +193,7 @@ describe('nextValue', () => {
     );
   });
 
-  it('does not depend on the order of the values, to the last bit of a double (P1)', () => {
+  it('returns a bit-identical result for any order of the values', () => {
     const doubles = fc.array(
       fc.oneof(fc.double({ noNaN: true, noDefaultInfinity: true }), fc.constantFrom(0, -0)),
       { minLength: 1, maxLength: 10 },
@@ -213,7 +213,7 @@ describe('nextValue', () => {
     );
   });
 
-  it('turns k differing values into at most spread/c(m, k) (P1)', () => {
+  it('differs by at most spread / selectedCount for multisets that differ in k values under select_k', () => {
     fc.assert(
       fc.property(
         fc.constantFrom<readonly [Model, number]>(

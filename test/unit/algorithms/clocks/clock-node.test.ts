@@ -1,4 +1,4 @@
-/** Clock synchronization without a network: the rule, what is proven of it, and one node by itself. */
+/** Tests clock synchronization without a network: the midpoint rule, its proven bounds, and a single node. */
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
@@ -26,21 +26,33 @@ const [n1, n2, n3, n4] = [nodeId('n1'), nodeId('n2'), nodeId('n3'), nodeId('n4')
 
 describe('faultTolerantMidpoint', () => {
   const table: readonly { name: string; given: [number[], number]; want: number }[] = [
-    { name: 'is the middle of the extremes', given: [[9, 1, 2], 0], want: 5 },
-    { name: 'drops one on each side', given: [[0, -100, 10, 1e9], 1], want: 5 },
-    { name: 'drops two on each side', given: [[7, -9, -8, 1, 3, 99, 98], 2], want: 4 },
-    { name: 'is the only one that is left', given: [[5, -1, 8], 1], want: 5 },
-    { name: 'of equal ones is the same', given: [[2, 2, 2, 2], 1], want: 2 },
+    { name: 'returns the midpoint of the extremes when f = 0', given: [[9, 1, 2], 0], want: 5 },
+    { name: 'drops one value from each end when f = 1', given: [[0, -100, 10, 1e9], 1], want: 5 },
+    {
+      name: 'drops two values from each end when f = 2',
+      given: [[7, -9, -8, 1, 3, 99, 98], 2],
+      want: 4,
+    },
+    {
+      name: 'returns the remaining value when trimming leaves only one',
+      given: [[5, -1, 8], 1],
+      want: 5,
+    },
+    {
+      name: 'returns the common value when all values are equal',
+      given: [[2, 2, 2, 2], 1],
+      want: 2,
+    },
   ];
   for (const { name, given, want } of table) {
     it(name, () => expect(faultTolerantMidpoint(...given)).to.equal(want));
   }
 
-  it('of nothing is refused', () => {
+  it('throws when trimming leaves no values', () => {
     expect(() => faultTolerantMidpoint([1, 2], 1)).to.throw(InvariantError);
   });
 
-  // n > 3f; true values x, errors of at most 1 of the correct, anything of the others.
+  // Generates n > 3f nodes. Readings of honest clocks are off by at most 1, and Byzantine readings are arbitrary.
   const scene = fc.integer({ min: 0, max: 3 }).chain((f) => {
     const [value, error] = [
       fc.double({ min: -50, max: 50, noNaN: true }),
@@ -61,7 +73,7 @@ describe('faultTolerantMidpoint', () => {
     );
   });
 
-  it('stays within the errors of the true range, and halves it between any two nodes', () => {
+  it('stays in the honest range and halves the spread between any two nodes, up to the reading error', () => {
     fc.assert(
       fc.property(scene, ({ f, truth, views }) => {
         const [low, high] = [Math.min(...truth), Math.max(...truth)];
@@ -77,14 +89,14 @@ describe('faultTolerantMidpoint', () => {
     );
   });
 
-  it('does not halve it with n = 3f: a lie each way, and nobody moves', () => {
-    // At the node that is ahead by 10, and at the one that is behind.
+  it('makes no progress when n = 3f and a Byzantine node equivocates', () => {
+    // First the view of the node that's ahead by 10, and then the view of the node that's behind.
     expect(faultTolerantMidpoint([0, -10, 99], 1)).to.equal(0);
     expect(faultTolerantMidpoint([0, 10, -99], 1)).to.equal(0);
   });
 });
 
-describe('the bounds of clock synchronization', () => {
+describe('clock synchronization bounds', () => {
   const perfect: ClockSetting = {
     f: 1,
     periodMs: 1000,
@@ -93,7 +105,7 @@ describe('the bounds of clock synchronization', () => {
     spreadMs: 100,
   };
 
-  it('without drift halve the distance and add twice the error of a delay', () => {
+  it("halve the spread and add twice the delay uncertainty each round when clocks don't drift", () => {
     // eps = (6 - 2) / 2 = 2; beta' = beta / 2 + 4; skew = beta + eps while beta is large.
     const bounds = roundBounds(perfect, 4);
     expect(bounds.map(({ apartMs }) => apartMs)).to.deep.equal([100, 54, 31, 19.5]);
@@ -101,16 +113,16 @@ describe('the bounds of clock synchronization', () => {
     expect(bounds.map(({ rateMs }) => rateMs)).to.deep.equal([2, 2, 2, 2]);
   });
 
-  it('tend to 4 eps + 4 rho P, about', () => {
+  it('settle at about 4 * delay uncertainty + 4 * drift * period', () => {
     expect(steadyBound(perfect).apartMs).to.equal(8);
     const drifting = { ...perfect, drift: 1e-4 };
     expect(steadyBound(drifting).apartMs).to.be.closeTo(4 * 2 + 4 * 1e-4 * 1000, 0.01);
     const [first] = roundBounds({ ...drifting, spreadMs: 0 }, 1);
-    // A period before round 0 all are equal.
+    // All clocks are equal one period before round 0.
     expect(first?.apartMs).to.be.closeTo(2 * 1e-4 * 1000, 0.001);
   });
 
-  it('converge to the steady bound from both sides', () => {
+  it('converge to the steady-state bound from above and below', () => {
     for (const spreadMs of [0, 500]) {
       const setting = { ...perfect, drift: 0.001, spreadMs };
       const last = roundBounds(setting, 60).at(-1);
@@ -118,27 +130,27 @@ describe('the bounds of clock synchronization', () => {
     }
   });
 
-  it('without faults do not keep half of the distance: all trim the same', () => {
+  it('eliminate the initial spread in one round when f = 0', () => {
     const [, second] = roundBounds({ ...perfect, f: 0 }, 2);
     expect(second?.apartMs).to.equal(4);
   });
 
-  it('say how long to wait, and how long a period must be', () => {
+  it('determine the minimum wait and the minimum period', () => {
     expect(requiredWaitMs(perfect)).to.equal(106);
-    // The slowest clock begins 100 ms late, waits 106 ms, and is corrected by 102 ms at most.
+    // The slowest clock starts 100 ms late, waits 106 ms, and is corrected by at most 102 ms.
     expect(requiredPeriodMs(perfect)).to.equal(100 + 106 + 102);
     expect(requiredPeriodMs({ ...perfect, drift: 0.2 })).to.equal(Infinity);
   });
 
-  it('know what no algorithm can beat: u (1 - 1/n)', () => {
+  it('include the lower bound on skew of u(1 - 1/n) for a delay range of u', () => {
     expect(skewLowerBound(perfect, 4)).to.equal(3);
-    // What is proven is never less.
+    // The proven upper bound must not be below the lower bound.
     expect(steadyBound(perfect).apartMs).to.be.above(skewLowerBound(perfect, 1000));
   });
 });
 
 describe('parseClockMessage', () => {
-  it('takes a tick of a round, and nothing else', () => {
+  it('accepts only a tick with a valid round number', () => {
     expect(parseClockMessage({ kind: 'tick', round: 3, more: 1 })).to.deep.equal({
       kind: 'tick',
       round: 3,
@@ -166,10 +178,10 @@ const tick = (from: typeof n1, round: number) =>
   ({ kind: 'message', from, body: { kind: 'tick', round } }) as const;
 
 describe('a node that synchronizes its clock', () => {
-  // n1 is 50 ms ahead of its hardware clock; T^0 = 1100, P = 1000, delays of 4 ms in the middle, W = 100.
+  // n1 is 50 ms ahead of its hardware clock. T^0 = 1100, P = 1000, W = 100, and the delay range is centered on 4 ms.
   const plan = clocksPlan([50, 100, 0, 0]);
 
-  it('begins each round when its clock shows the time, and corrects itself by what it hears', () => {
+  it('starts each round by its logical clock, and adjusts that clock based on the ticks it receives', () => {
     const node = new ClockNode(n1, plan);
     const started = node.step({ kind: 'start' }, millis(3));
     expect(facts(started)).to.deep.equal([{ kind: 'clock', local: 3, value: 53 }]);
@@ -181,12 +193,13 @@ describe('a node that synchronizes its clock', () => {
     expect(receivers(begun)).to.deep.equal(['n2', 'n3', 'n4']);
     expect(timers(begun)).to.deep.equal([['adjust', 100]]);
 
-    // Said twice, of a round to come, and beyond the last one: none of it changes anything.
+    // A duplicate tick, an early tick, and a tick beyond the last round don't affect this round's adjustment.
     for (const event of [tick(n3, 0), tick(n3, 0), tick(n3, 1), tick(n4, 9)]) {
       node.step(event, millis(1094));
     }
     const adjusted = node.step(timer('adjust'), millis(1150));
-    // n2 came at 1054 of the logical clock instead of 1104, n3 40 ms late, n4 not at all: as if after W.
+    // n2's tick arrived at logical time 1054 instead of 1104, and n3's was 40 ms late. n4's never arrived, so it counts
+    // as arriving at the end of the wait W.
     const heard = [
       ['n1', 0],
       ['n2', 50],
@@ -200,7 +213,7 @@ describe('a node that synchronizes its clock', () => {
     expect(node.view()).to.include({ round: 1, correction: 30, duplicate: 1, beyond: 1, early: 1 });
   });
 
-  it('counts what came before its last correction by the clock as it is then', () => {
+  it('uses its corrected clock to time a tick that arrived before the last adjustment', () => {
     const node = new ClockNode(n1, { ...plan, rounds: 2 });
     node.step({ kind: 'start' }, millis(0));
     node.step(timer('round'), millis(1050));
@@ -213,7 +226,7 @@ describe('a node that synchronizes its clock', () => {
     expect(adjusted?.['heard']).to.deep.include(['n2', estimate]);
   });
 
-  it('is done when its clock shows the time of the last round', () => {
+  it('stops sending ticks and setting timers after the last round', () => {
     const node = new ClockNode(n1, { ...plan, rounds: 1 });
     node.step({ kind: 'start' }, millis(0));
     node.step(timer('round'), millis(1050));
@@ -226,9 +239,9 @@ describe('a node that synchronizes its clock', () => {
   });
 });
 
-describe('a clock with two faces', () => {
-  it('speaks early to those who are ahead and late to the others, and states no facts', () => {
-    // n4 lies; the lead is W less the longest delay: 94 ms. n2 is ahead most, then n1.
+describe('TwoFacedClock', () => {
+  it('sends ticks early to nodes that are ahead and late to the others, without emitting events', () => {
+    // n4 is Byzantine. It sends 94 ms early, which is W minus the maximum delay. n2 is furthest ahead, followed by n1.
     const plan = clocksPlan([50, 100, 0, 20], { liars: [n4] });
     const liar = new TwoFacedClock(n4, plan);
     const started = liar.step({ kind: 'start' }, millis(0));
@@ -248,7 +261,7 @@ describe('a clock with two faces', () => {
     expect(receivers(liar.step(timer('late'), millis(1174)))).to.deep.equal(['n3']);
   });
 
-  it('turns its faces as it learns who is ahead, and is silent after the last round', () => {
+  it('changes targets as it learns which nodes are ahead, and stops after the last round', () => {
     const plan = clocksPlan([50, 100, 0, 20], { liars: [n4], rounds: 1 });
     const liar = new TwoFacedClock(n4, plan);
     liar.step({ kind: 'start' }, millis(0));

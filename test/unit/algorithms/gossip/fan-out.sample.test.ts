@@ -8,7 +8,7 @@ import { samplePeers } from '../../../../pkg/algorithms/gossip/fan-out.ts';
 const idsOf = (n: number) => Array.from({ length: n }, (_, index) => nodeId(`n${index + 1}`));
 
 describe('samplePeers', () => {
-  it('draws as many as wanted or there are, all different, never itself', () => {
+  it('returns the requested number of distinct peers, or all if there are fewer, and excludes the caller', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 40 }),
@@ -29,7 +29,7 @@ describe('samplePeers', () => {
   });
 
   for (const n of [6, 60]) {
-    it(`draws each of ${n} as often as any other`, () => {
+    it(`samples uniformly in a cluster of ${n} nodes`, () => {
       const random = Random.fromSeed(7);
       const peers = idsOf(n);
       const [self = nodeId('none'), ...others] = peers;

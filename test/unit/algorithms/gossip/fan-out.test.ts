@@ -23,12 +23,12 @@ const TABLE: readonly {
 
 describe('fanOutOf', () => {
   for (const { policy, n, want } of TABLE) {
-    it(`is ${want} of ${n} nodes for ${JSON.stringify(policy)}`, () => {
+    it(`returns ${want} for ${JSON.stringify(policy)} with n = ${n}`, () => {
       expect(fanOutOf(policy, n)).to.equal(want);
     });
   }
 
-  it('misses somebody less often than wanted, by the formula', () => {
+  it('keeps the theoretical probability of missing a node within the requested limit', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 50, max: 100_000 }),

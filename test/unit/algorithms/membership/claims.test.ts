@@ -18,8 +18,8 @@ const text = (claim: MemberClaim | undefined): string =>
 const at = (words: string): MemberClaim | undefined =>
   CLAIMS.find((claim) => text(claim) === words);
 
-describe('join', () => {
-  it('is commutative, associative and idempotent: a semilattice', () => {
+describe('the join of membership claims', () => {
+  it('is commutative, associative, and idempotent', () => {
     for (const a of CLAIMS) {
       expect(joinClaims(a, a)).to.equal(a);
       for (const b of CLAIMS) {
@@ -31,7 +31,7 @@ describe('join', () => {
   });
 });
 
-describe('hear', () => {
+describe('applyClaim', () => {
   const table: readonly (readonly [
     known: string,
     heard: string,
@@ -58,13 +58,13 @@ describe('hear', () => {
     ['left@1', 'alive@2', 'alive@2', 'pass on'],
   ];
   for (const [known, heard, then, reaction] of table) {
-    it(`who knows ${known} and hears ${heard} knows ${then}; to say: ${reaction}`, () => {
+    it(`returns ${then} and the reaction "${reaction}" when a node knows ${known} and receives ${heard}`, () => {
       const after = applyClaim(at(known), at(heard)!);
       expect([text(after.known), after.reaction]).to.deep.equal([then, reaction]);
     });
   }
 
-  it('never goes back, never beyond the join, and differs from it in deaths of the living only', () => {
+  it('is monotonic, and equals the join unless a live member is reported dead', () => {
     for (const known of CLAIMS) {
       for (const heard of CLAIMS) {
         const { known: then, reaction } = applyClaim(known, heard);
@@ -77,7 +77,7 @@ describe('hear', () => {
     }
   });
 
-  it('makes no difference by hearing again, or in another order, but for deaths', () => {
+  it('is idempotent, and is independent of order except for dead claims', () => {
     for (const known of [undefined, ...CLAIMS]) {
       for (const a of CLAIMS) {
         const once = applyClaim(known, a).known;
@@ -94,7 +94,7 @@ describe('hear', () => {
 });
 
 describe('applyClaimAboutSelf', () => {
-  it('rises above every claim that it has not made itself', () => {
+  it('refutes a conflicting claim with a higher incarnation number, unless the claim is stale', () => {
     for (const own of CLAIMS.filter(({ state }) => state === 'alive')) {
       for (const heard of CLAIMS) {
         const { known } = applyClaimAboutSelf(own, heard);
@@ -107,7 +107,7 @@ describe('applyClaimAboutSelf', () => {
     }
   });
 
-  it('says nothing any more once it has left', () => {
+  it('ignores every claim after the node has left', () => {
     for (const heard of CLAIMS) {
       const own: MemberClaim = { state: 'left', incarnation: 1 };
       expect(applyClaimAboutSelf(own, heard)).to.deep.equal({ known: own, reaction: 'nothing' });

@@ -12,21 +12,21 @@ function healthOf() {
 }
 
 describe('LocalHealth', () => {
-  it('stays within 0 and 8, and tells each change', () => {
+  it('clamps the score between 0 and 8, and emits an event for each change', () => {
     const { effects, health } = healthOf();
     for (const points of [-1, 3, 20, -1, -20]) health.add(points);
     const scores = effects.take().map((effect) => effect.kind === 'emit' && effect.fact);
     expect(scores).to.deep.equal([3, 8, 7, 0].map((score) => ({ kind: 'health', score })));
   });
 
-  it('makes times (score + 1) times as long', () => {
+  it('multiplies timeouts by score + 1', () => {
     const { health } = healthOf();
     expect(health.scale(100)).to.equal(100);
     health.add(8);
     expect(health.scale(100)).to.equal(900);
   });
 
-  it('takes lateness for a sign of sickness, from a bound on, and one event for at most two points', () => {
+  it('raises the score when a timer is at least lagMs late, by at most 2 each time', () => {
     const { health } = healthOf();
     const { lagMs } = MEMBERSHIP_DEFAULTS;
     expect(health.recordLateness(lagMs - 1)).to.equal(false);

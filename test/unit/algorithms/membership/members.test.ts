@@ -21,7 +21,7 @@ const record = fc.tuple(
 );
 
 describe('MemberTable', () => {
-  it('has a checksum of those who live and their incarnations, and of nothing else', () => {
+  it('computes its checksum only from live members and their incarnations', () => {
     fc.assert(
       fc.property(fc.array(record, { maxLength: 30 }), (records) => {
         const members = new MemberTable(idOf(0), member('alive'));
@@ -40,7 +40,7 @@ describe('MemberTable', () => {
     );
   });
 
-  it('has another checksum for another incarnation, or another member', () => {
+  it('has a different checksum when a member or an incarnation differs', () => {
     const checksums = [
       [1, 1],
       [1, 2],
@@ -54,7 +54,7 @@ describe('MemberTable', () => {
     expect(new Set(checksums).size).to.equal(4);
   });
 
-  it('tells the living from those who are gone, and is neither itself', () => {
+  it('lists live and departed members separately, and excludes the local node from both', () => {
     const members = new MemberTable(idOf(0), member('alive'));
     members.put(idOf(1), member('suspect'));
     members.put(idOf(2), member('dead'));
@@ -66,7 +66,7 @@ describe('MemberTable', () => {
     expect(members.own.state).to.equal('alive');
   });
 
-  it('turns to those who have spoken to it, and to others only where these are too few', () => {
+  it('samples members that have contacted it, and uses others only when there are too few', () => {
     const members = new MemberTable(idOf(0), member('alive'));
     for (let index = 1; index <= 9; index++) members.put(idOf(index), member('alive'));
     const drawn = (count: number, except?: NodeId): ReadonlySet<NodeId> =>
@@ -86,7 +86,8 @@ describe('MemberTable', () => {
         .and.include.members([idOf(1), idOf(2)]);
     }
     expect(drawn(3, idOf(3)).size).to.equal(8);
-    // A new incarnation is the same contact; one who is gone is none, also when it comes back.
+    // A member remains a contact across incarnations. Being declared dead clears that status, even if the member
+    // returns.
     members.put(idOf(1), member('alive', 2));
     members.put(idOf(2), member('dead'));
     members.put(idOf(2), member('alive', 2));

@@ -12,7 +12,7 @@ const { directMs, probeMs, nackShare } = MEMBERSHIP_DEFAULTS;
 const PING: MessageHeader = { kind: 'ping', sequence: 3, checksum: 0 };
 
 describe('Membership', () => {
-  it('gets to know whoever is named to it, says so, and asks some of them for more', () => {
+  it('adds and reports the members given to join, and syncs with three of them', () => {
     const alone = new Alone().knows(N1, N2, N3, N4, N5);
     expect(alone.facts).to.deep.equal(['n2 alive@0', 'n3 alive@0', 'n4 alive@0', 'n5 alive@0']);
     expect(alone.sent).to.have.length(3);
@@ -20,13 +20,13 @@ describe('Membership', () => {
     expect(alone.process.members).to.deep.include({ id: N2, info: { of: 'n2' } });
   });
 
-  it('tells of another what the fact says, and nothing of how it heard of that', () => {
+  it("emits a member event with only the member's ID, state, incarnation, and info", () => {
     const { effects } = new Alone().hears(N2, { kind: 'news' });
     const facts = effects.flatMap((effect) => (effect.kind === 'emit' ? [effect.fact] : []));
     expect(facts).to.deep.equal([{ kind: 'member', id: N2, ...ME }]);
   });
 
-  it('gets to know whoever speaks to it, and answers with what it claims of itself', () => {
+  it('adds an unknown sender as a member, and includes its own state in the pong', () => {
     const alone = new Alone().hears(N2, PING);
     expect(alone.facts).to.deep.equal(['n2 alive@7']);
     expect(alone.bodies[0]).to.deep.equal({
@@ -37,7 +37,7 @@ describe('Membership', () => {
     });
   });
 
-  it('exchanges views with who pings with another checksum, once in a while, when there is no news', () => {
+  it("syncs at most once per syncMs when a ping's checksum differs and no updates are queued", () => {
     const alone = new Alone({ retransmit: 1 }).hears(N2, PING);
     const kinds = (): readonly string[] => alone.bodies.map(({ kind }) => kind);
     expect(kinds()).to.deep.equal(['pong', 'sync']);
@@ -51,7 +51,7 @@ describe('Membership', () => {
     expect(kinds()).to.deep.equal(['pong']);
   });
 
-  it('exchanges no views while there is news to tell, or a suspicion: that may be the difference', () => {
+  it("doesn't sync while queued updates or a suspicion could explain a checksum mismatch", () => {
     const alone = new Alone().hears(N2, PING);
     expect(alone.bodies.map(({ kind }) => kind)).to.deep.equal(['pong']);
     const suspicious = new Alone({ retransmit: 1 });
@@ -60,7 +60,7 @@ describe('Membership', () => {
     expect(suspicious.hears(N2, PING).bodies.map(({ kind }) => kind)).to.deep.equal(['pong']);
   });
 
-  it('asks three others and the probed again when it does not answer in time', () => {
+  it('sends three indirect probes and another ping when a direct probe times out', () => {
     const alone = new Alone();
     for (const id of [N2, N3, N4, N5]) alone.hears(id, { kind: 'news' });
     const probed = alone.probes();
@@ -72,7 +72,7 @@ describe('Membership', () => {
     expect(targets).to.deep.equal([probed, probed, probed]);
   });
 
-  it('gives who never spoke to it twice the time, as a connection has to be made first', () => {
+  it("doubles the probe timeouts for a member that it hasn't heard from, to allow time to connect", () => {
     const alone = new Alone().knows(N2);
     alone.probes();
     expect(alone.timers).to.deep.equal([`direct ${2 * directMs}`, `period ${2 * probeMs}`]);
@@ -80,7 +80,7 @@ describe('Membership', () => {
     expect(alone.timers).to.deep.equal([`direct ${directMs}`, `period ${probeMs}`]);
   });
 
-  it('turns for help to those who have spoken to it, as long as they are enough', () => {
+  it('prefers members that have contacted it as helpers for indirect probes', () => {
     const alone = new Alone().knows(N2, N3, N4, N5, idOf(6), idOf(7), idOf(8));
     for (const id of [N2, N3, N4, N5]) alone.hears(id, { kind: 'news' });
     alone.probes();
@@ -90,17 +90,17 @@ describe('Membership', () => {
     for (const text of helpers) expect(text.slice(9, 11)).to.be.oneOf([N2, N3, N4, N5]);
   });
 
-  it('accuses who has not answered by the end of the period, in the incarnation that it knows', () => {
+  it("suspects a target, at its known incarnation, if it hasn't responded by the end of the period", () => {
     const alone = new Alone().hears(N2, { kind: 'news' });
     expect(alone.probes()).to.equal(N2);
     alone.fires('direct').fires('period');
     expect(alone.facts).to.deep.equal(['health 1', 'n2 suspect@7']);
-    // It is told so at once, in the next ping.
+    // The next ping immediately tells the target that it's suspected.
     expect(alone.sent).to.deep.equal(['ping n2 [n2 suspect@7]']);
   });
 
   for (const answer of ['directly', 'late', 'to a helper'] as const) {
-    it(`accuses nobody who answers ${answer}`, () => {
+    it(`doesn't suspect a probe target that responds ${answer}`, () => {
       const alone = new Alone().knows(N2, N3, N4);
       const probed = alone.probes();
       const [ping] = alone.bodies;
@@ -116,7 +116,7 @@ describe('Membership', () => {
     });
   }
 
-  it('does not take an answer from somebody who was not asked, or to another probe', () => {
+  it('ignores a pong from the wrong member or with the wrong sequence number', () => {
     const alone = new Alone().hears(N2, { kind: 'news' });
     alone.probes();
     alone.hears(N2, { kind: 'pong', sequence: 99 }).hears(N3, { kind: 'pong', sequence: 1 });
@@ -124,7 +124,7 @@ describe('Membership', () => {
     expect(alone.facts).to.include('n2 suspect@7');
   });
 
-  it('blames itself by one for each helper when none was heard, and not when one was', () => {
+  it('raises its local health multiplier by one per indirect probe only when no helper responds', () => {
     for (const nacks of [0, 1, 3]) {
       const alone = new Alone().knows(N2, N3, N4, N5);
       const probed = alone.probes();
@@ -139,7 +139,7 @@ describe('Membership', () => {
     }
   });
 
-  it('probes a helper next of whom nothing was heard', () => {
+  it("probes a helper next if that helper didn't respond to a ping-req", () => {
     const alone = new Alone().knows(N2, N3, N4, N5);
     const probed = alone.probes();
     const [ping] = alone.bodies;
@@ -151,7 +151,7 @@ describe('Membership', () => {
     expect(alone.sent[0]).to.match(new RegExp(`^ping ${silent}`, 'u'));
   });
 
-  it('asks no suspect to help', () => {
+  it("doesn't send a ping-req to a suspected member", () => {
     const alone = new Alone().knows(N2, N3, N4, N5);
     const first = alone.probes();
     alone.fires('direct');
@@ -162,7 +162,7 @@ describe('Membership', () => {
     expect(asked.filter((sent) => sent.startsWith(`ping-req ${first}`))).to.deep.equal([]);
   });
 
-  it('asks after a suspect in every period until it answers, which refutes', () => {
+  it('pings a suspected member every period until the member refutes the suspicion', () => {
     const alone = new Alone().hears(N2, { kind: 'news' });
     alone.probes();
     alone.fires('period');
@@ -176,7 +176,7 @@ describe('Membership', () => {
     expect([alone.sent, alone.timers]).to.deep.equal([[], []]);
   });
 
-  it('pings on behalf of others, hands the answer on, and says when none has come in time', () => {
+  it('handles a ping-req by pinging the target, sending a nack on timeout, and relaying the pong', () => {
     const alone = new Alone().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
     alone.now = 50;
     alone.hears(N2, { kind: 'ping-req', sequence: 41, target: N3 });
@@ -185,19 +185,19 @@ describe('Membership', () => {
     expect(alone.timers[0]).to.equal(`nack:${ping.sequence} ${directMs * nackShare}`);
     alone.fires(`nack:${ping.sequence}`);
     expect(alone.bodies[0]).to.include({ kind: 'nack', sequence: 41 });
-    // Late is better than never.
+    // A late pong is still relayed.
     alone.hears(N3, { kind: 'pong', sequence: ping.sequence });
     expect(alone.bodies[0]).to.include({ kind: 'pong', sequence: 41 });
     expect(alone.hears(N3, { kind: 'pong', sequence: ping.sequence }).sent).to.deep.equal([]);
   });
 
-  it('says a nack at once when it does not know whom to ping', () => {
+  it('immediately sends a nack when a ping-req names an unknown target', () => {
     const alone = new Alone().hears(N2, { kind: 'news' });
     alone.hears(N2, { kind: 'ping-req', sequence: 41, target: N5 });
     expect(alone.bodies[0]).to.include({ kind: 'nack', sequence: 41 });
   });
 
-  it('gives who was probed more time, once, when it was late itself', () => {
+  it("extends a probe's deadline once when its own timer fires late", () => {
     const alone = new Alone().hears(N2, { kind: 'news' });
     alone.probes();
     alone.fires('period', 200);
@@ -207,7 +207,7 @@ describe('Membership', () => {
     expect(alone.facts).to.include('n2 suspect@7');
   });
 
-  it('gives the suspected more time, once, when it was late itself', () => {
+  it('extends a suspicion timeout once when its own timer fires late', () => {
     const alone = new Alone().hears(N2, { kind: 'news' }, [says(N3, 'suspect@1')]);
     alone.fires('suspect:n3', 400);
     expect(alone.facts).to.deep.equal(['health 2']);
@@ -216,7 +216,7 @@ describe('Membership', () => {
     expect(alone.facts).to.deep.equal(['health 4', 'n3 dead@1']);
   });
 
-  it('refutes at once what is said of it, to who says it and to those who accuse it', () => {
+  it("immediately sends a refutation to the sender and known accusers when it's suspected", () => {
     const alone = new Alone().hears(N3, { kind: 'news' });
     alone.hears(N2, { kind: 'news' }, [says(N1, 'suspect@5', [N3, N4])]);
     expect(alone.facts).to.deep.equal(['n2 alive@7', 'health 1', 'refuted 6']);
@@ -224,19 +224,19 @@ describe('Membership', () => {
     expect(alone.sent.map((text) => text.slice(0, 7))).to.deep.equal(['news n3', 'news n2']);
   });
 
-  it('rises above what it was in an earlier life, and does not blame itself for that', () => {
+  it('refutes a claim from before its restart without raising its local health multiplier', () => {
     const alone = new Alone().hears(N2, { kind: 'news' }, [says(N1, 'dead@90')]);
     expect(alone.facts).to.deep.equal(['n2 alive@7', 'refuted 91']);
   });
 
-  it('tells a process that was started anew with a lower incarnation of its earlier life', () => {
-    // What was news has been told, and is not told once more by chance.
+  it('sends a member its previous incarnation number when it restarts with a lower one', () => {
+    // With `retransmit: 1`, the update leaves the queue right away, so it can't appear in the next pong by coincidence.
     const alone = new Alone({ retransmit: 1 }).hears(N2, PING, [], { ...ME, incarnation: 70 });
     alone.hears(N2, PING, [], { ...ME, incarnation: 1 });
     expect(alone.sent[0]).to.equal('pong n2 [n2 alive@70]');
   });
 
-  it('does not take another word for a death: who is alive here becomes suspect, for the shortest time', () => {
+  it('treats a report that a live member is dead as a suspicion with the minimum timeout', () => {
     const alone = new Alone();
     alone.hears(
       N2,
@@ -248,7 +248,7 @@ describe('Membership', () => {
     expect(alone.timers).to.include('suspect:n3 1000');
   });
 
-  it('looks next after whom others suspect, if a connection to it need not be made', () => {
+  it("probes a member that others suspect next, but only if it's already connected to that member", () => {
     const first = new Set<string>();
     for (const suspect of [N3, N4, N5]) {
       const suspicion = says(suspect, 'suspect@7', [N2]);
@@ -260,13 +260,13 @@ describe('Membership', () => {
     expect(first.size).to.equal(1);
   });
 
-  it('shortens a suspicion with each accuser, and passes the first ones on', () => {
+  it('shortens the suspicion timeout with each independent confirmation', () => {
     const alone = new Alone().knows(N2, N3, N4, N5, idOf(6));
     const timers = [[N3], [N3, N4], [N5], [N1]].map((by) => {
       alone.hears(N2, { kind: 'news' }, [says(N2, 'suspect@9', by)]);
       return alone.timers.filter((text) => text.startsWith('suspect:')).at(-1);
     });
-    // min 1000, max 5000, K = 3.
+    // The timeout falls from 5,000 ms to 1,000 ms over K = 3 confirmations.
     expect(timers).to.deep.equal([
       'suspect:n2 5000',
       'suspect:n2 3000',
@@ -275,7 +275,7 @@ describe('Membership', () => {
     ]);
   });
 
-  it('checks who is hinted at with one ping, and accuses it without waiting for the period', () => {
+  it('pings a member once after a failure hint, and suspects it as soon as that ping times out', () => {
     const alone = new Alone().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
     alone.command('hint', { id: N2 });
     expect(alone.bodies.map(({ kind }) => kind)).to.deep.equal(['ping']);
@@ -286,7 +286,7 @@ describe('Membership', () => {
     expect(alone.command('hint', { id: N5 }).effects).to.deep.equal([]);
   });
 
-  it('takes itself for less well when it is told that it is late', () => {
+  it('raises its local health multiplier when the event loop lags', () => {
     const alone = new Alone();
     expect(alone.command('lag', { ms: 20 }).facts).to.deep.equal([]);
     expect(alone.command('lag', { ms: 60 }).facts).to.deep.equal(['health 1']);
@@ -295,7 +295,7 @@ describe('Membership', () => {
     expect(alone.timers).to.deep.equal([`direct ${4 * directMs}`, `period ${4 * probeMs}`]);
   });
 
-  it('says to all that it goes, does nothing by itself then, and still says so when pinged', () => {
+  it('notifies every member when it leaves, sets no more timers, and still responds to pings', () => {
     const alone = new Alone().knows(N2, N3).command('leave', {});
     expect(alone.sent.map((text) => text.slice(0, 7)).toSorted()).to.deep.equal([
       'news n2',
@@ -311,7 +311,7 @@ describe('Membership', () => {
     expect(alone.command('leave', {}).effects).to.deep.equal([]);
   });
 
-  it('records the death of somebody unknown, but not one that is long past', () => {
+  it('records that an unknown member is dead, unless the tombstone has already expired', () => {
     const alone = new Alone();
     alone.hears(N2, { kind: 'news' }, [says(N3, 'dead@4')]);
     expect(alone.facts).to.include('n3 dead@4');
@@ -321,7 +321,7 @@ describe('Membership', () => {
     expect([alone.facts, alone.sent]).to.deep.equal([[], ['news n2 [n3 dead@4, n2 alive@7]']]);
   });
 
-  it('refuses commands that it does not know, and those with the wrong arguments', () => {
+  it('rejects unknown commands and invalid arguments', () => {
     for (const [name, args, code, fact] of [
       ['sleep', {}, 'ERR_NO_COMMAND', 'sleep'],
       ['hint', {}, 'ERR_BAD_SHAPE', 'id'],

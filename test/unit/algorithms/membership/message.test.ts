@@ -28,48 +28,57 @@ const wide = Object.fromEntries(Array.from({ length: 65 }, (_, i) => [`k${i}`, i
 let deep: unknown = 1;
 for (let i = 0; i < 1000; i++) deep = { deep };
 
-/** What nobody honest sends. */
+/** Malformed messages that an honest node never sends. */
 const REFUSED: readonly (readonly [what: string, body: unknown])[] = [
-  ['nothing', undefined],
-  ['a list', []],
-  ['another kind', { ...ping, kind: 'value' }],
-  ['a sequence that is no number', { ...ping, sequence: '1' }],
+  ['an undefined body', undefined],
+  ['an array as its body', []],
+  ['an unknown kind', { ...ping, kind: 'value' }],
+  ['a non-numeric sequence number', { ...ping, sequence: '1' }],
   ['no checksum', { ...ping, checksum: undefined }],
-  ['a target that is no id', { ...MESSAGES[1], target: '../n3' }],
-  ['a sender that says it is dead', { ...ping, me: { ...ME, state: 'dead' } }],
-  ['an incarnation with a fraction', { ...ping, me: { ...ME, incarnation: 0.5 } }],
-  ['an incarnation above all', { ...ping, me: { ...ME, incarnation: INCARNATION_MAX + 1 } }],
-  ['no information', { ...ping, me: { ...ME, info: undefined } }],
-  ['a list of information', { ...ping, me: { ...ME, info: [] } }],
-  ['too much information', { ...ping, me: { ...ME, info: { text: 'x'.repeat(2100) } } }],
-  ['long names in it', { ...ping, me: { ...ME, info: { ['x'.repeat(2100)]: 1 } } }],
-  ['too many values in it', { ...ping, me: { ...ME, info: wide } }],
-  ['information without end', { ...ping, me: { ...ME, info: { deep } } }],
-  ['what is no data in it', { ...ping, me: { ...ME, info: { now: NaN } } }],
-  ['a state that there is not', { ...ping, updates: [{ ...UPDATE, state: 'ill' }] }],
-  ['an age below 0', { ...ping, updates: [{ ...UPDATE, ageMs: -1 }] }],
-  ['an age that is no number', { ...ping, updates: [{ ...UPDATE, ageMs: NaN }] }],
+  ['an invalid target ID', { ...MESSAGES[1], target: '../n3' }],
+  ['a sender that claims to be dead', { ...ping, me: { ...ME, state: 'dead' } }],
+  ['a fractional incarnation', { ...ping, me: { ...ME, incarnation: 0.5 } }],
   [
-    'many accusers',
+    'an incarnation above the maximum',
+    { ...ping, me: { ...ME, incarnation: INCARNATION_MAX + 1 } },
+  ],
+  ['no info field', { ...ping, me: { ...ME, info: undefined } }],
+  ['an array as its info field', { ...ping, me: { ...ME, info: [] } }],
+  [
+    'an oversized value in its info field',
+    { ...ping, me: { ...ME, info: { text: 'x'.repeat(2100) } } },
+  ],
+  [
+    'an oversized key in its info field',
+    { ...ping, me: { ...ME, info: { ['x'.repeat(2100)]: 1 } } },
+  ],
+  ['too many values in its info field', { ...ping, me: { ...ME, info: wide } }],
+  ['a deeply nested info field', { ...ping, me: { ...ME, info: { deep } } }],
+  ['NaN in its info field', { ...ping, me: { ...ME, info: { now: NaN } } }],
+  ['an unknown member state', { ...ping, updates: [{ ...UPDATE, state: 'ill' }] }],
+  ['a negative age', { ...ping, updates: [{ ...UPDATE, ageMs: -1 }] }],
+  ['an age of NaN', { ...ping, updates: [{ ...UPDATE, ageMs: NaN }] }],
+  [
+    'too many accusers',
     { ...ping, updates: [{ ...UPDATE, by: Array.from({ length: 17 }, () => idOf(1)) }] },
   ],
-  ['too much news', { ...ping, updates: Array.from({ length: UPDATES_MAX + 1 }, () => UPDATE) }],
+  ['too many updates', { ...ping, updates: Array.from({ length: UPDATES_MAX + 1 }, () => UPDATE) }],
 ];
 
 describe('parseMembershipMessage', () => {
   for (const message of MESSAGES) {
-    it(`gives a ${message.kind} back as it was`, () => {
+    it(`accepts a ${message.kind} message and strips unknown fields`, () => {
       expect(parseMembershipMessage({ ...message, more: 1 })).to.deep.equal(message);
     });
   }
 
   for (const [what, body] of REFUSED) {
-    it(`takes no message with ${what}`, () => {
+    it(`rejects a message with ${what}`, () => {
       expect(parseMembershipMessage(body)).to.equal(undefined);
     });
   }
 
-  it('does not throw, whatever comes', () => {
+  it("doesn't throw on arbitrary input", () => {
     const anything = fc.anything();
     const almost = fc.record({
       kind: fc.constantFrom(...MESSAGES.map(({ kind }) => kind)),

@@ -6,7 +6,7 @@ import { idOf } from '../../../support/gossip/membership.ts';
 const [A, B, C] = [idOf(1), idOf(2), idOf(3)];
 
 describe('NewsQueue', () => {
-  it('gives what was told least first, and of that the newest', () => {
+  it('returns the least transmitted updates first, breaking ties in favor of the newest', () => {
     const news = new NewsQueue();
     news.add(A);
     news.add(B);
@@ -16,7 +16,7 @@ describe('NewsQueue', () => {
     expect(news.take(3, 9)).to.deep.equal([C, B, A]);
   });
 
-  it('tells everything as often as the limit says, then drops it', () => {
+  it('drops an update once it reaches the transmit limit', () => {
     const news = new NewsQueue();
     for (const id of [A, B, C]) news.add(id);
     const told = Array.from({ length: 20 }, () => news.take(2, 4)).flat();
@@ -24,7 +24,7 @@ describe('NewsQueue', () => {
     expect(news.size).to.equal(0);
   });
 
-  it('holds one entry for a member, however much is new about it, and tells that as new', () => {
+  it('keeps one entry per member, and moves it to the front when the member is updated', () => {
     const news = new NewsQueue();
     for (const id of [A, B, C]) news.add(id);
     news.take(3, 4);

@@ -7,7 +7,7 @@ import { idOf } from '../../../support/gossip/membership.ts';
 
 const IDS = Array.from({ length: 10 }, (_, index) => idOf(index + 1));
 
-/** The lap of a node among others, ten unless said. */
+/** Creates a node's probe order, with ten peers by default. */
 function lapOf(
   seed: number,
   ids: readonly NodeId[] = IDS,
@@ -17,14 +17,14 @@ function lapOf(
 }
 
 describe('ProbeOrder', () => {
-  it('has everybody once in each round, in another order', () => {
+  it('visits every member once per round, in a different order each round', () => {
     const { lap } = lapOf(1);
     const rounds = [0, 1, 2].map(() => IDS.map(() => lap.next()));
     for (const round of rounds) expect(new Set(round)).to.deep.equal(new Set(IDS));
     expect(new Set(rounds.map(String)).size).to.equal(3);
   });
 
-  it('has ten of many at most, each as often as any other', () => {
+  it('probes at most ten members of a large cluster, each equally often', () => {
     const { lap } = lapOf(
       1,
       Array.from({ length: 99 }, (_, index) => idOf(index + 1)),
@@ -38,7 +38,7 @@ describe('ProbeOrder', () => {
     expect(Math.max(...turns.values()) - Math.min(...turns.values())).to.be.at.most(1);
   });
 
-  it('has who has come from the next round on', () => {
+  it('includes a new member starting in the next round', () => {
     const { lap, others } = lapOf(1, IDS.slice(1));
     const first = [lap.next()];
     others.add(idOf(1));
@@ -47,7 +47,7 @@ describe('ProbeOrder', () => {
     expect(new Set(IDS.map(() => lap.next()))).to.deep.equal(new Set(IDS));
   });
 
-  it('has nobody who has gone, and nobody in the end', () => {
+  it('skips removed members, and returns undefined when none remain', () => {
     const ahead = lapOf(1).lap;
     const [first, gone] = [ahead.next(), ahead.next()];
     const { lap, others } = lapOf(1);
@@ -59,7 +59,7 @@ describe('ProbeOrder', () => {
     expect(lap.next()).to.equal(undefined);
   });
 
-  it('has one next who is suspect, and only once in that round', () => {
+  it('moves a member to the front on probeNext, without repeating it later in the round', () => {
     const { lap } = lapOf(1);
     const all = IDS.map(() => lap.next());
     lap.probeNext(all[0]!);

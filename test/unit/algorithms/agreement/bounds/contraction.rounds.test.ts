@@ -20,13 +20,13 @@ const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementS
   n,
   f,
 });
-/** sync-byzantine select with t = 1 selects n - 2 values: a factor of 1/(n - 2). */
+/** With t = 1, the sync-byzantine select rule averages n - 2 values, so the contraction factor is 1/(n - 2). */
 const base = (b: number): AgreementSetting => setting('sync-byzantine', 'select', b + 2, 1);
 const rounds = (given: AgreementSetting, ratio: bigint, maxRounds = 1_000): number | undefined =>
   roundsToReach(given, fraction(ratio), ONE, maxRounds);
 
 describe('roundsToReach', () => {
-  it('is exact at every power and next to it, where logarithms are not', () => {
+  it('is exact at and around every power of the base, where floating-point logarithms fail', () => {
     let large = 0;
     let small = 0;
     for (let b = 2; b <= 20; b++) {
@@ -40,7 +40,7 @@ describe('roundsToReach', () => {
         if (byLogarithm(power + 1n) < k + 1) small += 1;
       }
     }
-    // The logarithms do fail on this range, or the test would show nothing.
+    // Confirm that logarithms do give wrong answers in this range. Otherwise, the test would be vacuous.
     expect(large).to.be.above(0);
     expect(small).to.be.above(0);
   });
@@ -52,7 +52,7 @@ describe('roundsToReach', () => {
     [7n ** 18n + 1n, 7, 19],
   ];
   for (const [ratio, b, want] of counterexamples) {
-    it(`needs ${want} rounds for a ratio of ${ratio} at 1/${b}`, () => {
+    it(`returns ${want} rounds for a spread-to-epsilon ratio of ${ratio} and a factor of 1/${b}`, () => {
       expect(rounds(base(b), ratio)).to.equal(want);
     });
   }
@@ -68,23 +68,23 @@ describe('roundsToReach', () => {
     [threeQuarters, '3/4', [9, 17, 25, 49]],
   ];
   for (const [given, text, want] of table) {
-    it(`gives the row of ${text} in the table of fixed R`, () => {
+    it(`matches the known round counts for a contraction factor of ${text}`, () => {
       const ratios = [10n, 100n, 1_000n, 1_000_000n];
       expect(ratios.map((ratio) => rounds(given, ratio))).to.deep.equal(want);
     });
   }
 
-  it('needs no round when the inputs are close enough', () => {
+  it('returns 0 when the inputs are already within epsilon', () => {
     expect(roundsToReach(half, ONE, ONE, 0)).to.equal(0);
     expect(roundsToReach(half, ZERO, ZERO, 0)).to.equal(0);
   });
 
-  it('needs one round without faults, even for exact agreement', () => {
+  it('returns 1 when f = 0, even for exact agreement', () => {
     expect(roundsToReach(setting('async-crash', 'mean', 4, 0), ONE, ZERO, 10)).to.equal(1);
     expect(roundsToReach(setting('sync-crash', 'median', 4, 0), ONE, ZERO, 10)).to.equal(1);
   });
 
-  it('gives up beyond maxRounds', () => {
+  it('returns undefined when more than maxRounds rounds are needed', () => {
     expect(rounds(half, 1_024n, 10)).to.equal(10);
     expect(rounds(half, 1_025n, 10)).to.equal(undefined);
     expect(roundsToReach(half, ONE, ZERO, 100)).to.equal(undefined);
@@ -93,13 +93,13 @@ describe('roundsToReach', () => {
     expect(roundsToReach(crash, ONE, ZERO, 3)).to.equal(undefined);
   });
 
-  it('knows no number without a proven factor or outside the model', () => {
+  it('returns undefined without a proven factor or outside the fault model', () => {
     expect(rounds(setting('sync-byzantine', 'median', 7, 2), 10n)).to.equal(undefined);
     expect(rounds(setting('async-crash', 'mean', 4, 2), 10n)).to.equal(undefined);
     expect(rounds(setting('sync-crash', 'mean', 3, 3), 10n)).to.equal(undefined);
   });
 
-  it('counts the worst distribution of crashes in sync-crash (A1)', () => {
+  it('assumes the worst distribution of crashes across rounds in sync-crash', () => {
     const crash = setting('sync-crash', 'mean', 7, 3);
     const needed = ['3/7', '2/5', '2/35', '1/18', '1/210', '1/211'].map((text) =>
       roundsToReach(crash, ONE, fromText(text)!, 100),
@@ -109,13 +109,13 @@ describe('roundsToReach', () => {
 });
 
 describe('worstCaseSpread', () => {
-  it('gives the whole run of A1: 3/7, 2/35, 1/210, 0', () => {
+  it('shrinks to 3/7, 2/35, 1/210, and then 0 for the sync-crash mean with n = 7 and f = 3', () => {
     const given = setting('sync-crash', 'mean', 7, 3);
     const run = [0, 1, 2, 3, 4, 5, 1_000_000].map((r) => toText(worstCaseSpread(given, r)!));
     expect(run).to.deep.equal(['1', '3/7', '2/35', '1/210', '0', '0', '0']);
   });
 
-  it('is 0 after f + 1 synchronous rounds, whatever the rule', () => {
+  it('reaches 0 after exactly f + 1 rounds in sync-crash, for every averaging rule', () => {
     for (const rule of AVERAGES) {
       const given = setting('sync-crash', rule, 9, 4);
       expect(toText(worstCaseSpread(given, 5)!)).to.equal('0');
@@ -123,12 +123,12 @@ describe('worstCaseSpread', () => {
     }
   });
 
-  it('is a power of the factor in the other models', () => {
+  it('is a power of the contraction factor in async-crash', () => {
     expect(toText(worstCaseSpread(setting('async-crash', 'mean', 7, 2), 3)!)).to.equal('8/125');
     expect(toText(worstCaseSpread(setting('async-crash', 'mean', 7, 0), 1)!)).to.equal('0');
   });
 
-  it('is undefined without a proven factor or outside the model', () => {
+  it('is undefined without a proven factor or outside the fault model', () => {
     expect(worstCaseSpread(setting('async-crash', 'median', 4, 1), 1)).to.equal(undefined);
     expect(worstCaseSpread(setting('async-crash', 'mean', 4, 2), 1)).to.equal(undefined);
     expect(worstCaseSpread(setting('sync-crash', 'mean', 3, 3), 1)).to.equal(undefined);
@@ -136,7 +136,7 @@ describe('worstCaseSpread', () => {
 });
 
 describe('targetSpread', () => {
-  it('lies just below epsilon in doubles, so that an exact fit takes one round more', () => {
+  it('adds a round in floating point when the bound lands exactly on epsilon', () => {
     const given = setting('sync-byzantine', 'mean', 12, 1);
     const epsilon = fraction(1n, 10n);
     expect(provenFactor(given)).to.deep.equal(epsilon);
@@ -146,7 +146,7 @@ describe('targetSpread', () => {
     expect(counted).to.deep.equal([1, 2]);
   });
 
-  it('changes nothing where theory gets below epsilon by more than a millionth', () => {
+  it('adds no round when the bound is more than one part in a million below epsilon', () => {
     const given = setting('sync-byzantine', 'mean', 12, 1);
     const epsilon = fraction(101n, 1000n);
     expect(roundsToReach(given, ONE, targetSpread('float', epsilon), 10)).to.equal(1);

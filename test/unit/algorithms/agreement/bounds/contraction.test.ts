@@ -16,20 +16,20 @@ const crashFactor = (rule: RuleName, f: number, alive: number, crashing: number)
   toText(crashRoundFactor(rule, f, alive, crashing)!);
 
 describe('provenFactor', () => {
-  it('is 0 without faults, whatever the rule', () => {
+  it('is 0 for every averaging rule when f = 0', () => {
     for (const model of PLAIN_MODELS) {
       for (const rule of AVERAGES) expect(factor(model, rule, 1, 0)).to.equal('0');
     }
   });
 
-  it('is undefined outside the model', () => {
+  it('is undefined outside the fault model', () => {
     expect(factor('sync-crash', 'mean', 3, 3)).to.equal(undefined);
     expect(factor('async-crash', 'mean', 4, 2)).to.equal(undefined);
     expect(factor('sync-byzantine', 'midpoint', 3, 1)).to.equal(undefined);
     expect(factor('async-byzantine', 'select', 5, 1)).to.equal(undefined);
   });
 
-  it('is undefined for the median, except for one differing value among an even number', () => {
+  it('is defined for the median only when nodes average an even number of values and just one can differ', () => {
     expect(factor('sync-byzantine', 'median', 4, 1)).to.equal('1/2');
     expect(factor('sync-byzantine', 'median', 5, 1)).to.equal(undefined);
     expect(factor('sync-byzantine', 'median', 8, 2)).to.equal(undefined);
@@ -38,9 +38,9 @@ describe('provenFactor', () => {
     expect(factor('async-byzantine', 'median', 7, 1)).to.equal(undefined);
   });
 
-  it('is that of the worst round of a run in sync-crash', () => {
+  it('is the factor of the worst possible round in sync-crash', () => {
     expect(factor('sync-crash', 'mean', 7, 3)).to.equal('3/7');
-    // With one survivor there is no spread, so at most two of three crash: 2 of 4, not 3 of 4.
+    // A lone survivor has no spread, so the worst case uses two of the three crashes. That gives 2/4 rather than 3/4.
     expect(factor('sync-crash', 'mean', 4, 3)).to.equal('1/2');
     expect(factor('sync-crash', 'midpoint', 7, 3)).to.equal('1/2');
     expect(factor('sync-crash', 'median', 7, 1)).to.equal('1/2');
@@ -52,7 +52,7 @@ describe('provenFactor', () => {
 });
 
 describe('crashRoundFactor', () => {
-  it('is never worse in a later round than provenFactor says', () => {
+  it('never exceeds provenFactor, even after earlier crashes', () => {
     for (const rule of AVERAGES) {
       for (let n = 2; n <= 14; n++) {
         for (let f = 1; f < n; f++) {
@@ -69,13 +69,13 @@ describe('crashRoundFactor', () => {
     }
   });
 
-  it('knows nothing about select when more than f crash', () => {
+  it('is undefined for select when more than f nodes crash', () => {
     expect(crashRoundFactor('select', 1, 7, 2)).to.equal(undefined);
     expect(crashRoundFactor('select', 0, 7, 1)).to.equal(undefined);
     expect(crashFactor('mean', 0, 7, 1)).to.equal('1/7');
   });
 
-  it('is 0 in a round without a crash and when one node survives', () => {
+  it('is 0 when no node crashes or at most one survives', () => {
     for (const rule of AVERAGES) {
       expect(crashFactor(rule, 3, 7, 0)).to.equal('0');
       expect(crashFactor(rule, 3, 4, 3)).to.equal('0');
@@ -83,13 +83,13 @@ describe('crashRoundFactor', () => {
     }
   });
 
-  it('is c/n for the mean and 1/2 for the midpoint (A1, A2)', () => {
+  it('is c/n for the mean and 1/2 for the midpoint when c of n nodes crash', () => {
     expect(crashFactor('mean', 3, 7, 2)).to.equal('2/7');
     expect(crashFactor('midpoint', 3, 7, 2)).to.equal('1/2');
   });
 
-  it('has three cases for select', () => {
-    // f = 3: s = 6 fills two groups of 3; s = 5 lacks one value for the third, s = 4 lacks two.
+  it('depends on how the survivors divide into groups of f under the select rule', () => {
+    // With f = 3, six survivors fill two groups of 3. Five survivors are one value short, and four are two short.
     expect(crashFactor('select', 3, 8, 2)).to.equal('1/3');
     expect(crashFactor('select', 3, 7, 2)).to.equal('1/2');
     expect(crashFactor('select', 3, 7, 3)).to.equal('1/2');

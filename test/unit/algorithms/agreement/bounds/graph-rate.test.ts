@@ -10,16 +10,16 @@ import type { TopologySpec } from '../../../../../pkg/algorithms/topology/spec.t
 import { wiring } from '../../../../support/graphs.ts';
 import { idsOf } from '../../../../support/agreement/plans.ts';
 
-describe('the pace on a graph', () => {
+describe('the proven convergence rate on a graph', () => {
   const table: readonly (readonly [TopologySpec, number, number, number, string, string])[] = [
-    // A complete graph of 4 with one liar: means of 2 values in IABC, of up to 4 in W-MSR.
+    // On a complete graph of 4 nodes with f = 1, IABC averages 2 values and W-MSR averages up to 4.
     [{ kind: 'complete' }, 4, 1, 1, '3/4', '7/8'],
     [{ kind: 'complete' }, 7, 2, 1, '5/6', '13/14'],
     [{ kind: 'chord', offsets: [1, 2, 3] }, 7, 1, 2, '7/8', '31/32'],
     [{ kind: 'ring' }, 7, 0, 2, '17/18', '17/18'],
   ];
   for (const [spec, n, f, rounds, iabc, wMsr] of table) {
-    it(`of ${JSON.stringify(spec)} with n = ${n} and f = ${f} is ${iabc} in ${rounds} for IABC`, () => {
+    it(`is ${iabc} per ${rounds}-round block for IABC on ${JSON.stringify(spec)} with n = ${n} and f = ${f}`, () => {
       const plan = { ids: idsOf(n), f, ...wiring(spec, n, f) };
       for (const [rule, want] of [
         ['iabc', iabc],
@@ -32,12 +32,12 @@ describe('the pace on a graph', () => {
     });
   }
 
-  it('is not claimed of a graph that does not tolerate the liars', () => {
+  it("is undefined if the graph can't tolerate f Byzantine nodes", () => {
     const plan = { ids: idsOf(8), f: 1, ...wiring({ kind: 'two-cliques' }, 8) };
     expect(provenGraphRate({ ...plan, rule: 'iabc' })).to.equal(undefined);
   });
 
-  it('gives the smallest number of blocks that is enough, or none @slow', () => {
+  it('yields the fewest rounds that reach epsilon in whole blocks, or undefined beyond maxRounds @slow', () => {
     const cases = fc.record({
       rounds: fc.integer({ min: 1, max: 4 }),
       factor: fc.constantFrom(fraction(1n, 2n), fraction(7n, 8n), fraction(99n, 100n)),

@@ -22,24 +22,24 @@ const ratios = (given: AgreementSetting): string[] =>
   [0, 1, 2, 3].map((rounds) => toText(lowerBoundRatio(given, rounds)));
 
 describe('lowerBoundRatio', () => {
-  it('is that of crashes and omissions: 1 / (3 m (2 m + 3)^(R - 1)), m = ceil(n / floor(f/R))', () => {
+  it('is 1 / (3m (2m + 3)^(R - 1)) for crashes and omissions, where m = ceil(n / floor(f/R))', () => {
     expect(ratios(setting('async-crash', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);
     expect(ratios(setting('sync-omission', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);
   });
 
-  it('is that of liars: max t_1 ... t_R / (n + f)^R (Fekete 1990)', () => {
+  it('is max t_1 ... t_R / (n + f)^R for Byzantine faults (Fekete 1990)', () => {
     const [, ...of103] = ratios(setting('sync-byzantine', 10, 3));
     expect(of103).to.deep.equal(['3/13', '2/169', '1/2197']);
   });
 
-  it('is 0 where no theorem is known, and without faults', () => {
+  it('is 0 when no lower bound is known or f = 0', () => {
     for (const model of ['async-witness', 'sync-gradecast', 'sync-crash'] as const) {
       expect(lowerBoundRatio(setting(model, 7, 2), 1), model).to.equal(ZERO);
     }
     expect(lowerBoundRatio(setting('async-crash', 7, 0), 1)).to.equal(ZERO);
   });
 
-  it('is never above what an algorithm of the lab is proven to reach @slow', () => {
+  it('never exceeds the proven upper bound of any built-in algorithm @slow', () => {
     let compared = 0;
     for (const model of MODELS) {
       for (let n = 2; n <= 16; n++) {
@@ -63,15 +63,15 @@ describe('lowerBoundRatio', () => {
 });
 
 describe('lowerBoundRounds', () => {
-  it('is what the bound leaves no choice about', () => {
+  it('returns the first round at which the lower bound is within epsilon', () => {
     const given = setting('async-crash', 7, 2);
-    // 0.8 / 357 is above 0.001, and of three rounds nothing is known.
+    // The two-round bound, 0.8 / 357, exceeds 0.001. No bound is known for three rounds.
     expect(lowerBoundRounds(given, fraction(8n, 10n), fraction(1n, 1000n))).to.equal(3);
     expect(lowerBoundRounds(given, ONE, fraction(1n, 12n))).to.equal(1);
     expect(lowerBoundRounds(given, ONE, fraction(1n, 13n))).to.equal(2);
   });
 
-  it('is never above what is enough', () => {
+  it("never exceeds the number of rounds that's proven to be sufficient", () => {
     for (let f = 1; f <= 4; f++) {
       for (let n = 2 * f + 1; n <= 16; n++) {
         const given = setting('async-crash', n, f);
@@ -82,13 +82,13 @@ describe('lowerBoundRounds', () => {
     }
   });
 
-  it('is 0 for close inputs and 1 without faults', () => {
+  it('is 0 when the inputs are within epsilon, and otherwise 1 when f = 0', () => {
     expect(lowerBoundRounds(setting('async-crash', 4, 1), ONE, ONE)).to.equal(0);
     expect(lowerBoundRounds(setting('async-crash', 4, 0), fraction(100n), ONE)).to.equal(1);
     expect(lowerBoundRounds(setting('async-crash', 4, 0), ONE, ONE)).to.equal(0);
   });
 
-  it('refuses an epsilon of 0, which no finite number of rounds reaches', () => {
+  it('rejects an epsilon of 0, which no finite number of rounds can reach', () => {
     const given = setting('async-crash', 4, 1);
     expect(() => lowerBoundRounds(given, ONE, ZERO)).to.throw(InvariantError);
   });

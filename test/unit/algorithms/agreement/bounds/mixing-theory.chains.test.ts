@@ -1,4 +1,4 @@
-/** Long chains have eigenvalues with closed forms, and they're hard on floating point. */
+/** Long chains make good test cases because their eigenvalues have closed forms but are hard to compute numerically. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
@@ -16,7 +16,7 @@ function chain(n: number, weights: readonly number[]): Float64Array[] {
 }
 
 describe('the convergence rate of a chain @slow', () => {
-  it('is the weight of the diagonal if the chain is one-way', () => {
+  it('equals the diagonal weight if the chain is one-way', () => {
     const matrix = chain(60, [1, 1, 0]);
     expect(convergenceRate(matrix, influenceOf(matrix))).to.be.closeTo(0.5, 1e-6);
   });
@@ -25,7 +25,7 @@ describe('the convergence rate of a chain @slow', () => {
     [99, 20, 1],
     [1, 20, 99],
   ]) {
-    it(`is that of a Toeplitz matrix for the weights ${weights.join(', ')}`, () => {
+    it(`matches the Toeplitz matrix formula for the weights ${weights.join(', ')}`, () => {
       const matrix = chain(200, weights);
       const influence = influenceOf(matrix);
       expect(influence.reduce((sum, share) => sum + share)).to.be.closeTo(1, 1e-12);

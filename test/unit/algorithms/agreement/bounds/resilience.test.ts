@@ -27,7 +27,7 @@ describe('resilience', () => {
     ['async-byzantine', 'local', 16, 3],
   ];
   for (const [model, stop, n, f] of edges) {
-    it(`lets ${n} nodes tolerate ${f} in ${model} with stop ${stop}, but ${n - 1} not`, () => {
+    it(`requires at least ${n} nodes for f = ${f} in ${model} with stop: ${stop}`, () => {
       expect(check(model, n, f, stop).holds).to.equal(true);
       expect(check(model, n - 1, f, stop).holds).to.equal(false);
       expect(maxTolerableFaults(model, n, stop)).to.equal(f);
@@ -41,19 +41,19 @@ describe('resilience', () => {
     }
   });
 
-  it('leaves at least one value after trimming, in round 0 of a local stop too', () => {
+  it('leaves at least one value after trimming, even in the estimation round of stop: local', () => {
     for (const model of PLAIN_MODELS) {
       for (let n = 1; n <= 30; n++) {
         const f = maxTolerableFaults(model, n, 'local');
         const setting = { model, rule: 'mean', n, f } as const;
-        // In sync-crash as few as n - f values may come.
+        // In sync-crash, a node may receive as few as n - f values.
         const fewest = model === 'sync-crash' ? n - f : quorumOf(setting);
         expect(fewest - 2 * trimOf(setting, true), `${model} ${n}`).to.be.at.least(1);
       }
     }
   });
 
-  it('says the condition with the numbers', () => {
+  it('describes the condition with its inequality, the model, n, and the largest allowed f', () => {
     const table = [
       ['async-crash', 4, 2, 'rounds', 'n > 2f', 1],
       ['sync-crash', 3, 3, 'rounds', 'n > f', 2],

@@ -15,12 +15,13 @@ interface Packet {
 const echo = (value: number): EchoVote<number> => ({ kind: 'echo', value });
 const echo2 = (value: number): EchoVote<number> => ({ kind: 'echo2', value });
 
-/** What liars may say: either of the two values, the middle, or something else. */
+/** Values that Byzantine nodes may send: either input, their midpoint, or an unrelated value. */
 const LIES = [0, 1, 0.5, 7];
 
 /**
- * One round among n - lying correct nodes with these values, while each liar says anything to anybody, in
- * any order of deliveries. @returns the next values; undefined for a node whose round does not end.
+ * Runs one round with an honest node for each value. The remaining nodes are Byzantine and send arbitrary votes.
+ * Messages are delivered in random order.
+ * @returns Each honest node's next value, or undefined if it doesn't finish the round.
  */
 function play(options: {
   readonly n: number;
@@ -42,7 +43,7 @@ function play(options: {
       for (const to of correct) if (to !== from) packets.push({ from, to, said });
     }
     const outcome = nodes.get(from)?.outcome;
-    // A node goes on with what it has as soon as it has it.
+    // A node advances with the first outcome it reaches.
     if (outcome === undefined || ends.has(from)) return;
     const heard = outcome.map(([, value]) => value);
     ends.set(from, (Math.min(...heard) + Math.max(...heard)) / 2);
@@ -70,12 +71,12 @@ const SIZES = [
   { n: 7, t: 2 },
 ] as const;
 
-/** Two of the neighbours 0, 1/2, 1 at most a half apart are left, whichever the values were. */
+/** The allowed outcomes for any inputs: one of 0, 1/2, and 1, or two adjacent values. */
 const HALVES = ['0', '0.5', '0,0.5', '0.5,1', '1'];
 
 describe('EchoRound', () => {
   for (const { n, t } of SIZES) {
-    it(`ends, halves the distance and invents nothing: n = ${n}, t = ${t}`, () => {
+    it(`terminates, halves the spread, and preserves validity with n = ${n} and t = ${t}`, () => {
       const seen = new Set<string>();
       fc.assert(
         fc.property(
@@ -91,24 +92,24 @@ describe('EchoRound', () => {
         ),
         { numRuns: 400, seed: 1 },
       );
-      // The factor 1/2 is attained, also without liars.
+      // The factor of 1/2 is tight, even without Byzantine nodes.
       expect([...seen]).to.include.members(['0,0.5', '0.5,1']);
     });
   }
 
-  it('does not tolerate n = 3t: two correct nodes keep 0 and 1, or do not end', () => {
+  it('can leave two honest nodes at 0 and 1 when n = 3t', () => {
     const kept = Array.from({ length: 300 }, (_, seed) =>
       play({ n: 3, t: 1, values: [0, 1], seed }).join(),
     );
     expect(kept).to.include('0,1');
   });
 
-  it('says ECHO at t + 1, ECHO2 once at n - t, and counts two ECHOes and one ECHO2 of a sender', () => {
+  it("sends ECHO at t + 1 votes and one ECHO2 at n - t, and ignores a sender's excess votes", () => {
     const [self, ...others] = idsOf(4);
     const [a, b, c] = others;
     if (self === undefined || a === undefined || b === undefined || c === undefined) return;
     const round = new EchoRound<number>({ self, n: 4, t: 1, key: String });
-    // Before it begins it only listens.
+    // Until the round starts, the node records votes but sends nothing.
     expect(round.receive(a, echo(1))).to.deep.equal([]);
     expect(round.receive(b, echo(1))).to.deep.equal([]);
     expect(round.start(0)).to.deep.equal([echo(0), echo(1), echo2(1)]);
@@ -116,10 +117,10 @@ describe('EchoRound', () => {
     expect(round.receive(a, echo(0))).to.deep.equal([]);
     expect(round.receive(a, echo(5))).to.equal(undefined);
     expect(round.outcome).to.equal(undefined);
-    // The second value reaches n - t: the round ends with both, and ECHO2 is not said again.
+    // A second value reaches n - t votes, so the round ends with both values. ECHO2 isn't sent again.
     expect(round.receive(c, echo(0))).to.deep.equal([]);
     expect(round.outcome?.map(([, value]) => value)).to.deep.equal([1, 1, 1, 0, 0, 0]);
-    // What comes later does not harm; n - t ECHO2 end it with one.
+    // Later votes are harmless. Once n - t ECHO2 votes arrive, the outcome has a single value.
     expect(round.receive(a, echo2(1))).to.deep.equal([]);
     expect(round.receive(a, echo2(0))).to.equal(undefined);
     expect(round.receive(b, echo2(1))).to.deep.equal([]);

@@ -27,18 +27,18 @@ import { idsOf } from '../../../../support/agreement/plans.ts';
 
 const two = fraction(2n);
 
-describe('the numbers of the paper', () => {
+describe("Delphi's parameters", () => {
   const oracle = new DelphiGrid({ rho0: 2, delta: 2000 });
   const sensors = new DelphiGrid({ rho0: 5, delta: 500 });
 
-  it('for oracles: 10 levels, and 19 to 22 rounds', () => {
+  it("match the paper's oracle experiment: 10 levels and 19 to 22 rounds", () => {
     expect(oracle.doublings).to.equal(10);
     expect([16, 64, 112, 160].map((n) => oracle.roundsOfPaper(n, two))).to.deep.equal([
       19, 21, 22, 22,
     ]);
   });
 
-  it('for sensors: 7 levels, and 16 to 18 rounds', () => {
+  it("match the paper's sensor experiment: 7 levels and 16 to 18 rounds", () => {
     expect(sensors.doublings).to.equal(7);
     const rounds = [43, 85, 127, 169].map((n) => sensors.roundsOfPaper(n, fraction(5n)));
     expect(rounds).to.deep.equal([16, 17, 18, 18]);
@@ -47,7 +47,7 @@ describe('the numbers of the paper', () => {
 
 const quarters = fc.integer({ min: -400, max: 400 }).map((count) => fraction(BigInt(count), 4n));
 
-/** Weights that agreement may end with: for each checkpoint within the range of the inputs' weights. */
+/** Generates two possible agreement results. Each checkpoint's weight is within the range of its input weights. */
 function agreed(all: readonly Weights[], random: Random, slack: Rational): readonly Weights[] {
   const checkpoints = [...new Set(all.flatMap((weights) => [...weights.keys()]))];
   const results = [new Map<string, Rational>(), new Map<string, Rational>()];
@@ -66,7 +66,7 @@ function agreed(all: readonly Weights[], random: Random, slack: Rational): reado
 describe('DelphiGrid', () => {
   const grid = new DelphiGrid({ rho0: 1, delta: 256 });
 
-  it('supports two checkpoints of each level, around the input, also below 0', () => {
+  it('supports the two checkpoints around the input on each level, even for a negative input', () => {
     const [low, high] = [
       ...new DelphiGrid({ rho0: '1/2', delta: 1 }).weightsOf(fraction(-1n, 8n)).keys(),
     ];
@@ -75,7 +75,7 @@ describe('DelphiGrid', () => {
     expect(grid.weightsOf(ZERO).size).to.equal(18);
   });
 
-  it('leaves the range of the inputs by their spread or rho_0 at most, however weights are agreed upon', () => {
+  it('keeps outputs within max(spread, rho_0) of the input range for any agreed weights', () => {
     fc.assert(
       fc.property(fc.array(quarters, { minLength: 1, maxLength: 6 }), fc.nat(), (inputs, seed) => {
         const sorted = inputs.toSorted(compare);
@@ -95,7 +95,7 @@ describe('DelphiGrid', () => {
     );
   });
 
-  it('gives outputs within epsilon after the rounds of the lab, if weights are within 2^-R', () => {
+  it('keeps outputs within epsilon of each other when weights agree to within 2^-R after R rounds', () => {
     const epsilon = fraction(1n, 16n);
     const rounds = grid.rounds(6, epsilon);
     const slack = fraction(1n, 1n << BigInt(rounds));
@@ -121,7 +121,7 @@ interface Packet {
   readonly bundle: Bundle;
 }
 
-/** One round among correct nodes, while a liar says anything of any checkpoint, in any order. */
+/** Runs one round with three honest nodes and one that sends arbitrary votes. Messages arrive in random order. */
 function play(inputs: readonly Weights[], seed: number): (Weights | undefined)[] {
   const random = Random.fromSeed(seed);
   const ids = idsOf(4);
@@ -163,7 +163,7 @@ const named = (count: number): Bundle => ({
 });
 
 describe('BundleRound', () => {
-  it('ends every checkpoint as a binary agreement of its own, those that nobody names included', () => {
+  it('runs an independent binary agreement for each checkpoint, including those no honest node supports', () => {
     const inputs = [weights('0:0', '0:1'), weights('0:1', '0:2'), weights('0:1', '0:2')];
     const seen = new Set<string>();
     for (let seed = 0; seed < 400; seed++) {
@@ -173,7 +173,7 @@ describe('BundleRound', () => {
         const all = new Set(ends.map((end) => toText(end?.get(name) ?? ZERO)));
         const text = [...all].toSorted((a, b) => a.length - b.length).join(' ');
         seen.add(`${name}: ${text}`);
-        // At most one step of a half apart, and unchanged where all begin with the same.
+        // Weights end up at most 1/2 apart, and unanimous weights don't change.
         expect(text, `seed ${seed}, ${name}`).to.match(/^(0|1|1\/2|[01] 1\/2)$/);
       }
     }
@@ -184,7 +184,7 @@ describe('BundleRound', () => {
     expect([...seen]).to.include.members(['0:0: 0', '0:0: 1/2', '0:0: 0 1/2', '0:2: 1 1/2']);
   });
 
-  it('does not hear who names more checkpoints than honest nodes could', () => {
+  it('ignores a bundle with more checkpoints than an honest node could send', () => {
     const [self, other] = idsOf(4);
     const round = new BundleRound({ self: self!, n: 4, t: 1, supported: 4 });
     expect(round.receive(other!, named(17))).to.equal(undefined);
@@ -195,7 +195,7 @@ describe('BundleRound', () => {
 describe('DELPHI_PROTOCOL.parse', () => {
   const body = { kind: 'echo', round: 2, values: [['3:-7', '1/2']], restBut: ['3:-7'] };
 
-  it('takes what has the shape, and nothing else', () => {
+  it('accepts well-formed messages and rejects malformed ones', () => {
     expect(DELPHI_PROTOCOL.parse(body)).to.deep.equal(body);
     const { restBut: _, ...bare } = body;
     expect(DELPHI_PROTOCOL.parse(bare)).to.deep.equal(bare);

@@ -1,4 +1,4 @@
-/** The gradecast engine, step by step: n1 of two nodes, its events fed by hand. */
+/** Tests the gradecast engine by feeding individual events to n1 in a two-node cluster. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { GradecastMessage } from '../../../../../pkg/algorithms/agreement/rounds/gradecast.ts';
@@ -9,7 +9,7 @@ import { planOf } from '../../../../support/agreement/plans.ts';
 
 const PLAN = planOf({ inputs: [0, 1], f: 0, rule: 'mean', model: 'sync-gradecast' });
 
-/** Starts n1, and gives it messages of n2. */
+/** Starts n1 and delivers these messages to it from n2. */
 function afterHearing(...bodies: readonly GradecastMessage[]) {
   const node = agreementProcess(nodeId('n1'), PLAN);
   node.step({ kind: 'start' }, millis(0));
@@ -24,12 +24,12 @@ const heard = (round: number): GradecastMessage => ({ kind: 'heard', round, quot
 const vote = (round: number): GradecastMessage => ({ kind: 'vote', round, quotes: [] });
 
 describe('the gradecast engine', () => {
-  it('keeps early messages of the next round', () => {
+  it('buffers messages that arrive early for the next round', () => {
     const { sent } = afterHearing(cast(0), heard(0), heard(1), vote(0), cast(1));
     expect(sent.at(-1)).to.include({ kind: 'vote', round: 1 });
   });
 
-  it('forgets the votes of a round that is over', () => {
+  it("discards a round's votes when the round ends", () => {
     const { node } = afterHearing(cast(0), heard(0), vote(0));
     expect(node.view()).to.include({ round: 1 });
     expect(JSON.stringify(node.fingerprint())).to.not.include('vote');

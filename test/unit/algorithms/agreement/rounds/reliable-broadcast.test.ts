@@ -18,7 +18,7 @@ interface Packet {
 
 const idOf = (index: number): NodeId => nodeId(`n${index + 1}`);
 
-/** Correct nodes, and liars that say anything to anybody, in any order of deliveries. */
+/** A cluster in which Byzantine nodes send arbitrary messages, and messages can be delivered in any order. */
 class Rig {
   readonly ids: readonly NodeId[];
   readonly correct: readonly NodeId[];
@@ -38,7 +38,7 @@ class Rig {
     }
   }
 
-  /** The origin begins: a correct one as it should, a lying one says what it likes to each. */
+  /** Starts a broadcast. An honest origin follows the protocol, while a Byzantine origin may equivocate. */
   begin(origin: NodeId, value: number): void {
     const node = this.#nodes.get(origin);
     if (node !== undefined) this.#follow(origin, node.start(0, value));
@@ -87,8 +87,8 @@ const setting = fc.integer({ min: 1, max: 3 }).chain((t) =>
   }),
 );
 
-describe('a reliable broadcast among n > 3t nodes', () => {
-  it('of a correct origin is delivered by all correct nodes, whatever liars say', () => {
+describe('ReliableBroadcast', () => {
+  it("delivers an honest origin's value to every honest node despite up to t Byzantine nodes", () => {
     fc.assert(
       fc.property(setting, ({ n, t, lying, seed }) => {
         const rig = new Rig(n, t, lying, seed);
@@ -99,7 +99,7 @@ describe('a reliable broadcast among n > 3t nodes', () => {
     );
   });
 
-  it('of a liar is delivered by all correct nodes with one value, or by none', () => {
+  it('delivers the same value to every honest node, or to none, when the origin is Byzantine', () => {
     let both = 0;
     fc.assert(
       fc.property(setting, ({ n, t, seed }) => {
@@ -115,7 +115,7 @@ describe('a reliable broadcast among n > 3t nodes', () => {
     expect(both, 'some are delivered, some are not').to.equal(3);
   });
 
-  it('costs (n - 1) + 2 n (n - 1) messages, or less where some come late', () => {
+  it('sends (n - 1) + 2n(n - 1) messages with in-order delivery, and no more with reordering', () => {
     for (const n of [1, 4, 7, 10]) {
       for (const order of ['as sent', 'any'] as const) {
         const rig = new Rig(n, Math.floor((n - 1) / 3), 0, 1);
@@ -128,7 +128,7 @@ describe('a reliable broadcast among n > 3t nodes', () => {
     }
   });
 
-  it('fails with n = 3t: correct nodes may deliver two values', () => {
+  it('can leave honest nodes with different outcomes when n = 3t', () => {
     const broken = Array.from({ length: 200 }, (_, seed) => {
       const rig = new Rig(3, 1, 1, seed);
       rig.begin(idOf(2), 0);

@@ -1,15 +1,15 @@
-/** The asynchronous engine, step by step: one node, its events fed by hand. */
+/** Tests the asynchronous engine by feeding individual events to one node. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../../../pkg/core/ids.ts';
 import { Bench, facts, sends, timers } from '../../../../support/bench.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
 
-/** Waits for two of three others. */
+/** Each node waits for two of its three peers. */
 const FOUR = planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 5 });
 
 describe('the asynchronous engine', () => {
-  it('sends its input to all, and moves on with the first n - f values', () => {
+  it('broadcasts its input and advances after the first n - f values', () => {
     const node = new Bench(FOUR);
     const value = { kind: 'value', round: 0, value: 0 };
     expect(sends(node.start())).to.deep.equal([
@@ -28,7 +28,7 @@ describe('the asynchronous engine', () => {
     expect(sends(steps)).to.have.length(3);
   });
 
-  it('keeps values of later rounds until their round opens: it does not hang', () => {
+  it('buffers values for future rounds and uses them when those rounds start', () => {
     const node = new Bench(FOUR);
     node.start();
     node.hear('n2', 2, 5);
@@ -41,20 +41,20 @@ describe('the asynchronous engine', () => {
     expect(node.view).to.include({ early: 4, late: 0 });
   });
 
-  it('keeps what arrives before its own start', () => {
+  it('buffers values that arrive before it starts', () => {
     const node = new Bench(FOUR);
     node.hear('n2', 0, 1);
     node.hear('n3', 0, 2);
     expect(facts(node.start()).map(({ round }) => round)).to.deep.equal([0, 1]);
   });
 
-  it('starts once', () => {
+  it('ignores a second start event', () => {
     const node = new Bench(FOUR);
     node.start();
     expect(node.start()).to.deep.equal([]);
   });
 
-  it('counts a sender once per round, with the first of its values', () => {
+  it('uses only the first value from each sender in a round', () => {
     const node = new Bench(FOUR);
     node.start();
     node.hear('n2', 0, 1);
@@ -64,7 +64,7 @@ describe('the asynchronous engine', () => {
     expect(node.view).to.include({ duplicate: 1, round: 1 });
   });
 
-  it('counts values of past rounds as late, and does not use them', () => {
+  it('ignores values from past rounds and counts them as late', () => {
     const node = new Bench(FOUR);
     node.start();
     node.hear('n2', 0, 1);
@@ -73,7 +73,7 @@ describe('the asynchronous engine', () => {
     expect(node.view).to.include({ late: 1, round: 1 });
   });
 
-  it('forgets a flood of rounds that cannot come', () => {
+  it('discards values for rounds beyond maxRounds', () => {
     const node = new Bench(FOUR);
     node.start();
     for (let round = 6; round < 2000; round++) node.hear('n4', round, 1);
@@ -81,7 +81,7 @@ describe('the asynchronous engine', () => {
     expect(node.view).to.include({ beyond: 1995, early: 0, round: 0 });
   });
 
-  it('ignores what is no number', () => {
+  it("ignores values that aren't finite numbers", () => {
     const node = new Bench(FOUR);
     node.start();
     for (const value of [Number.NaN, Infinity, -Infinity, '1/2', 'x', ''])
@@ -92,7 +92,7 @@ describe('the asynchronous engine', () => {
     expect(node.view).to.include({ malformed: 6, duplicate: 0 });
   });
 
-  it('gives up at maxRounds, and says so', () => {
+  it('stops at maxRounds and emits an exhausted event', () => {
     const node = new Bench(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 1 }));
     node.start();
     node.hear('n2', 0, 1);
@@ -102,8 +102,8 @@ describe('the asynchronous engine', () => {
     expect(node.hear('n2', 1, 1)).to.deep.equal([]);
   });
 
-  describe('told to stop by the oracle', () => {
-    it('decides the value it held in that round, also when it has gone on', () => {
+  describe('on a stop command', () => {
+    it('decides the value it held in the requested round, even if it has since advanced', () => {
       const node = new Bench(FOUR);
       node.start();
       for (const round of [0, 1]) for (const from of ['n2', 'n3']) node.hear(from, round, 3);
@@ -113,7 +113,7 @@ describe('the asynchronous engine', () => {
       expect(node.stop(1)).to.deep.equal([]);
     });
 
-    it('first goes on to that round, when it is behind', () => {
+    it('catches up to the requested round before deciding', () => {
       const node = new Bench(FOUR);
       node.start();
       expect(node.stop(1)).to.deep.equal([]);
@@ -122,7 +122,7 @@ describe('the asynchronous engine', () => {
       expect(facts(steps).at(-1)).to.deep.equal({ kind: 'decide', round: 1, value: 1 });
     });
 
-    it('decides even after it has given up', () => {
+    it('decides even after reaching maxRounds', () => {
       const node = new Bench(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 1 }));
       node.start();
       node.hear('n2', 0, 1);
@@ -130,7 +130,7 @@ describe('the asynchronous engine', () => {
       expect(facts(node.stop(0))).to.deep.equal([{ kind: 'decide', round: 0, value: 0 }]);
     });
 
-    it('ignores orders that make no sense', () => {
+    it('ignores the command if its round number is invalid', () => {
       const node = new Bench(FOUR);
       node.start();
       for (const round of ['1', null, -1, 0.5]) expect(facts(node.stop(round))).to.deep.equal([]);
@@ -140,7 +140,7 @@ describe('the asynchronous engine', () => {
   describe('on a network that loses messages', () => {
     const LOSSY = planOf({ inputs: [0, 1, 2, 3], rule: 'mean', resendMs: millis(50) });
 
-    it('asks those again whom it has not heard', () => {
+    it("requests a retransmission from peers that it hasn't heard from", () => {
       const node = new Bench(LOSSY);
       expect(timers(node.start())).to.deep.equal([50]);
       node.hear('n2', 0, 1);
@@ -153,7 +153,7 @@ describe('the asynchronous engine', () => {
       expect(timers(steps)).to.deep.equal([50]);
     });
 
-    it('repeats a value when asked, and takes that of the asker', () => {
+    it('resends its value on request, and uses the value included in the request', () => {
       const node = new Bench(LOSSY);
       node.start();
       node.hear('n2', 0, 1);
@@ -163,7 +163,7 @@ describe('the asynchronous engine', () => {
       expect(sends(node.hear('n4', 7, 2, 'again'))).to.deep.equal([]);
     });
 
-    it('answers after it has decided', () => {
+    it('responds to retransmission requests after it has decided', () => {
       const node = new Bench(LOSSY);
       node.start();
       node.stop(0);

@@ -1,4 +1,4 @@
-/** The synchronous engine, step by step: one node, its events fed by hand. */
+/** Tests the synchronous engine by feeding individual events to one node. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../../../pkg/core/ids.ts';
@@ -8,7 +8,7 @@ import { planOf } from '../../../../support/agreement/plans.ts';
 describe('the synchronous engine', () => {
   const SYNC = planOf({ inputs: [0, 1, 2, 3], rule: 'mean', model: 'sync-crash' });
 
-  it('waits for all, or for the end of the round', () => {
+  it("waits until the round's deadline when a peer's value is missing", () => {
     const node = new Bench(SYNC);
     expect(timers(node.start())).to.deep.equal([100]);
     node.hear('n2', 0, 1);
@@ -28,7 +28,7 @@ describe('the synchronous engine', () => {
     ]);
   });
 
-  it('does not wait again for who was silent, but uses what it still sends in time', () => {
+  it('stops waiting for a peer that missed a deadline, but still uses its values if they arrive in time', () => {
     const node = new Bench(SYNC);
     node.start();
     for (const from of ['n2', 'n3']) node.hear(from, 0, 1);
@@ -41,7 +41,7 @@ describe('the synchronous engine', () => {
     expect(facts(node.hear('n3', 2, 1))).to.have.length(1);
   });
 
-  it('sets deadlines from its start on, so that a slow round does not delay all others', () => {
+  it("measures deadlines from its start time, so a slow round doesn't delay later rounds", () => {
     const node = new Bench(SYNC);
     node.start();
     for (const from of ['n2', 'n3']) node.hear(from, 0, 1);
@@ -50,7 +50,7 @@ describe('the synchronous engine', () => {
     expect(timers(node.fire('deadline', 230))).to.deep.equal([70]);
   });
 
-  it('fills up with its own value in sync-byzantine', () => {
+  it('substitutes its own value for missing values in sync-byzantine', () => {
     const node = new Bench(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', model: 'sync-byzantine' }));
     node.start();
     node.hear('n2', 0, 1);
@@ -63,7 +63,7 @@ describe('the synchronous engine', () => {
     ]);
   });
 
-  it('waits for everybody in every round where messages may be lost', () => {
+  it('keeps waiting for a peer that missed a deadline when resendMs is set', () => {
     const node = new Bench({ ...SYNC, resendMs: millis(50) });
     node.start();
     for (const from of ['n2', 'n3']) node.hear(from, 0, 1);

@@ -24,7 +24,7 @@ function averaging(mode: AveragingProtocol, self = 'n1', value = 8) {
 }
 
 describe('GossipAveraging', () => {
-  it('sends half of what it has, with push-sum', () => {
+  it('sends half of its mass and weight in push-sum', () => {
     const { node, process } = averaging('push-sum');
     node.start();
     const effects = node.fire('cycle');
@@ -35,7 +35,7 @@ describe('GossipAveraging', () => {
     expect(process.view()).to.include({ mass: 5, weight: 1, sentMass: 4, receivedMass: 1 });
   });
 
-  it('brings both to the mean, with push-pull', () => {
+  it('moves both nodes to their mean in push-pull', () => {
     const [a, b] = [averaging('push-pull', 'n1', 8), averaging('push-pull', 'n2', 2)];
     a.node.start();
     const [[, offer] = []] = sendsIn(a.node.fire('cycle'));
@@ -47,7 +47,7 @@ describe('GossipAveraging', () => {
     expect(a.process.value).to.equal(5);
   });
 
-  it('keeps the sum when both offer at once', () => {
+  it('conserves the sum when two nodes start an exchange concurrently', () => {
     const [a, b] = [averaging('push-pull', 'n1', 8), averaging('push-pull', 'n2', 2)];
     const offers = [a, b].map(({ node }) => {
       node.start();
@@ -60,7 +60,7 @@ describe('GossipAveraging', () => {
     expect(a.process.value + b.process.value).to.equal(10);
   });
 
-  it('speaks in as many cycles as wanted, and then waits one before it ends', () => {
+  it('gossips for the configured number of cycles, then waits one more before finishing', () => {
     const { node } = averaging('push-pull');
     node.start();
     const turns = Array.from({ length: 5 }, () => node.fire('cycle'));
@@ -74,7 +74,7 @@ describe('GossipAveraging', () => {
     ]);
   });
 
-  it('goes on halving for ever without coming to 0 / 0', () => {
+  it("doesn't underflow to 0 / 0 after thousands of push-sum cycles without incoming messages", () => {
     const process = new GossipAveraging({
       mode: 'push-sum',
       self: nodeId('n1'),
@@ -90,7 +90,7 @@ describe('GossipAveraging', () => {
     expect(process.value).to.equal(8);
   });
 
-  it('has nobody to speak to when it is alone', () => {
+  it('sends nothing when it has no peers', () => {
     const alone = new GossipAveraging({
       mode: 'push-sum',
       self: nodeId('n1'),
@@ -106,7 +106,7 @@ describe('GossipAveraging', () => {
     expect(alone.value).to.equal(3);
   });
 
-  it('keeps apart the nodes for which it stands', () => {
+  it('keeps separate state for each node when one instance simulates several', () => {
     const cursor = { count: 3, number: 1, self: nodeId('n2'), origin: 'n2' };
     let input = 0;
     const options = { peers: [], random: Random.fromSeed(1), cycleMs: 1, cycles: 1 };
@@ -125,7 +125,7 @@ describe('GossipAveraging', () => {
 });
 
 describe('parseAveragingMessage', () => {
-  it('takes what the protocol sends, and nothing else', () => {
+  it('accepts well-formed messages and rejects malformed ones', () => {
     for (const message of [
       { kind: 'offer', value: -1.5 },
       { kind: 'mass', mass: -3, weight: 0 },

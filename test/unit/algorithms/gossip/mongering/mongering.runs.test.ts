@@ -8,14 +8,14 @@ import { GossipRig } from '../../../../support/gossip/gossip.ts';
 
 const MODES = ['push', 'pull', 'push-pull'] as const;
 
-describe('Mongering among simulated nodes', () => {
+describe('RumorMongering in a simulated cluster', () => {
   for (const mode of MODES) {
     for (const stop of [
       { kind: 'never' },
       { kind: 'counter', k: 2, feedback: true },
       { kind: 'coin', k: 2, feedback: false },
     ] as const) {
-      it(`comes to an end by itself, and delivers once: ${mode}, ${stop.kind}`, () => {
+      it(`becomes quiescent and delivers no duplicates in ${mode} mode with stop: ${stop.kind}`, () => {
         const rig = new GossipRig({
           n: 20,
           seed: 5,
@@ -26,7 +26,7 @@ describe('Mongering among simulated nodes', () => {
         });
         const rumors = rig.ids.slice(0, 5).map((id) => rig.publish(id));
         rig.runOut();
-        // Nobody does anything more than 15 rounds after the last news, and one to find out.
+        // Activity ends 15 rounds after the last delivery, plus one round for nodes to notice that they're done.
         const last = Math.max(...rig.of('deliver').map(({ at }) => at));
         expect(rig.now).below(last + 17 * 20 + 10);
         for (const id of rumors) {

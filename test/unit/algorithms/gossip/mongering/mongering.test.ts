@@ -41,8 +41,8 @@ const rumor = (id: string, hops = 1): MongeringMessage => ({
 const kinds = (sends: readonly (readonly [string, MongeringMessage])[]): string[] =>
   sends.map(([, { kind }]) => kind);
 
-describe('Mongering by push', () => {
-  it('tells what it has heard from the next round on, in at most so many rounds', () => {
+describe('RumorMongering in push mode', () => {
+  it('forwards a rumor for roundsMax rounds, starting in the round after it arrives', () => {
     const node = mongering({ roundsMax: 3 });
     expect(node.start()).to.deep.equal([]);
     node.now = 130;
@@ -60,7 +60,7 @@ describe('Mongering by push', () => {
     expect(told).to.deep.equal([['rumor 3'], ['rumor 3'], ['rumor 3'], []]);
   });
 
-  it('tells nobody in the round in which it hears', () => {
+  it('forwards a rumor that arrives mid-round in the next round, without setting another timer', () => {
     const node = mongering();
     node.hear('n2', rumor('n2:1'));
     node.now = 100;
@@ -72,7 +72,7 @@ describe('Mongering by push', () => {
     expect(ids).to.deep.equal(['n2:1', 'n3:1']);
   });
 
-  it('takes a timer that is early for the round that it was set for', () => {
+  it('runs the scheduled round when its timer fires early', () => {
     const node = mongering();
     node.hear('n2', rumor('n2:1'));
     node.now = 99.2;
@@ -81,11 +81,11 @@ describe('Mongering by push', () => {
     expect(timersIn(effects)[0]).closeTo(100.8, 1e-9);
   });
 
-  it('takes a timer that is late for the round that it was set for, whatever came before it', () => {
+  it('runs the scheduled round when its timer fires late, excluding rumors received in the meantime', () => {
     const node = mongering();
     node.hear('n2', rumor('n2:1'));
     node.now = 100;
-    // The timer is due, and others were faster: this is of the round that begins.
+    // This rumor arrives after the timer is due but before it fires, so it belongs to the new round.
     node.hear('n3', rumor('n3:1'));
     node.now = 103;
     const effects = node.fire('round');
@@ -99,8 +99,8 @@ describe('Mongering by push', () => {
   });
 });
 
-describe('Mongering by pull', () => {
-  it('asks in so many rounds after its start, and then no more', () => {
+describe('RumorMongering in pull mode', () => {
+  it('polls for roundsMax rounds, then stops until a new rumor arrives', () => {
     const node = mongering({ mode: 'pull', roundsMax: 3 });
     expect(timersIn(node.start())).to.deep.equal([100]);
     const asked: string[][] = [];
@@ -114,7 +114,7 @@ describe('Mongering by pull', () => {
     expect(timersIn(node.hear('n2', rumor('n2:1'))), 'asks on after news').to.deep.equal([100]);
   });
 
-  it('answers with what it knew at the start of the round', () => {
+  it('responds only with rumors that it knew at the start of the round', () => {
     const node = mongering({ mode: 'pull' });
     node.hear('n2', rumor('n2:1'));
     node.now = 30;
@@ -124,7 +124,7 @@ describe('Mongering by pull', () => {
     expect(sendsIn(node.hear('n3', { kind: 'ask' }))).to.deep.equal([['n3', rumor('n2:1', 2)]]);
   });
 
-  it('answers no more when the rumor has been hot for so many rounds', () => {
+  it('stops sharing a rumor after roundsMax rounds', () => {
     const node = mongering({ mode: 'pull', roundsMax: 3 });
     node.hear('n2', rumor('n2:1'));
     node.now = 399;
@@ -133,7 +133,7 @@ describe('Mongering by pull', () => {
     expect(sendsIn(node.hear('n3', { kind: 'ask' })).length).to.equal(0);
   });
 
-  it('counts a round in which all who asked knew as one strike, and forgets them after another', () => {
+  it('stops sharing a rumor after k consecutive rounds in which every requester already knew it', () => {
     const node = mongering({
       mode: 'pull',
       roundsMax: 100,
@@ -159,8 +159,8 @@ describe('Mongering by pull', () => {
   });
 });
 
-describe('Mongering by push-pull', () => {
-  it('tells and asks the same peer', () => {
+describe('RumorMongering in push-pull mode', () => {
+  it('pushes to and pulls from the same peer', () => {
     const node = mongering({ mode: 'push-pull' });
     node.start();
     node.hear('n2', rumor('n2:1'));
@@ -171,7 +171,7 @@ describe('Mongering by push-pull', () => {
   });
 });
 
-/** Tells a rumor round by round; each telling is answered as `answers` says, until there are none. */
+/** Counts the rounds in which a node pushes a rumor. `answers` says whether the rumor was new to each recipient. */
 function tellings(settings: Partial<MongeringOptions>, answers: readonly boolean[]): number {
   const node = mongering({ roundsMax: 1000, ...settings });
   node.hear('n2', rumor('n2:1'));
@@ -184,30 +184,30 @@ function tellings(settings: Partial<MongeringOptions>, answers: readonly boolean
   return answers.length;
 }
 
-/** How many answer, of those who are told. */
+/** Counts the responses that a node sends when it receives a rumor. */
 const answers = (settings: Partial<MongeringOptions>): number =>
   sendsIn(mongering(settings).hear('n2', rumor('n2:1'))).length;
 
-describe('Mongering that loses interest', () => {
+describe('RumorMongering with a stopping rule', () => {
   const [yes, no] = [true, false];
 
-  it('stops after k that knew it, with a counter and feedback', () => {
+  it('stops after k recipients already knew the rumor, using a counter with feedback', () => {
     const stop = { kind: 'counter', k: 2, feedback: true } as const;
     expect(tellings({ stop }, [yes, yes, no, yes, no, yes, yes])).to.equal(5);
     expect(tellings({ stop }, [no, no, no])).to.equal(2);
   });
 
-  it('stops after k tellings, blind', () => {
+  it('stops after k pushes, using a counter without feedback', () => {
     const stop = { kind: 'counter', k: 3, feedback: false } as const;
     expect(tellings({ stop }, [yes, yes, yes, yes])).to.equal(3);
   });
 
-  it('stops at the first that knew it, with a coin of k = 1', () => {
+  it('stops at the first recipient that already knew the rumor, using a coin with k = 1', () => {
     const stop = { kind: 'coin', k: 1, feedback: true } as const;
     expect(tellings({ stop }, [yes, yes, no, yes])).to.equal(3);
   });
 
-  it('goes on without answers for roundsMax rounds, as with messages that are lost', () => {
+  it('keeps pushing for roundsMax rounds if no feedback arrives', () => {
     const node = mongering({ roundsMax: 4, stop: { kind: 'counter', k: 1, feedback: true } });
     node.hear('n2', rumor('n2:1'));
     let told = 0;
@@ -218,7 +218,7 @@ describe('Mongering that loses interest', () => {
     expect(told).to.equal(4);
   });
 
-  it('counts an answer once, and only of those it told', () => {
+  it("ignores duplicate feedback and feedback from peers that it didn't push to", () => {
     const node = mongering({
       roundsMax: 1000,
       peers: IDS.slice(0, 2),
@@ -234,13 +234,13 @@ describe('Mongering that loses interest', () => {
     expect(sendsIn(node.fire('round')).length, 'one strike so far').to.equal(1);
   });
 
-  it('answers only where answers are asked for', () => {
+  it('responds to a rumor only when feedback is enabled', () => {
     expect(answers({ stop: { kind: 'counter', k: 1, feedback: true } })).to.equal(1);
     expect(answers({ stop: { kind: 'counter', k: 1, feedback: false } })).to.equal(0);
     expect(answers({ stop: { kind: 'never' } })).to.equal(0);
   });
 
-  it('tells its own rumor on and says who has answered', () => {
+  it('pushes its own rumor and reports each acknowledgment once', () => {
     const node = mongering({ stop: { kind: 'counter', k: 9, feedback: true } });
     const effects = node.command('publish', { payload: 'x' });
     expect(factsIn(effects)).to.deep.equal([
@@ -257,7 +257,7 @@ describe('Mongering that loses interest', () => {
 });
 
 describe('parseMongeringMessage', () => {
-  it('takes what the protocol sends, and nothing else', () => {
+  it('accepts well-formed messages and rejects malformed ones', () => {
     for (const message of [rumor('n1:1'), { kind: 'heard', id: 'n1:1', fresh: true }]) {
       expect(parseMongeringMessage(message)).to.deep.equal(message);
     }

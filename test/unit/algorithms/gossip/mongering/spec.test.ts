@@ -31,7 +31,7 @@ const rumor = (id: string, hops = 1, payload = 'news'): SpecMessage => ({
 });
 
 describe('SpecGossip', () => {
-  it('tells a rumor of its own to as many others as wanted, and says whom', () => {
+  it('publishes a rumor to fanOut peers and reports which peers it chose', () => {
     const { node, process } = spec();
     const effects = node.command('publish', { payload: [1, 2] });
     const sends = sendsIn(effects);
@@ -47,7 +47,7 @@ describe('SpecGossip', () => {
     expect(process.payloadOf('n1.7:1')).to.deep.equal([1, 2]);
   });
 
-  it('delivers what is new to it, answers, and tells it on, one hop further', () => {
+  it('delivers, acknowledges, and forwards a new rumor, incrementing its hop count', () => {
     const { node, process } = spec();
     const effects = node.hear('n2', rumor('n9:4', 3));
     expect(factsIn(effects)).to.deep.equal([{ kind: 'deliver', id: 'n9:4', from: 'n2', hops: 3 }]);
@@ -57,7 +57,7 @@ describe('SpecGossip', () => {
     expect(told.map(([, body]) => body)).to.deep.equal([rumor('n9:4', 4), rumor('n9:4', 4)]);
   });
 
-  it('answers what it has heard before, and does nothing else', () => {
+  it('acknowledges a duplicate rumor without delivering or forwarding it', () => {
     const { node } = spec();
     node.hear('n2', rumor('n9:4'));
     const effects = node.hear('n3', rumor('n9:4'));
@@ -74,7 +74,7 @@ describe('SpecGossip', () => {
     expect(sendsIn(effects).length).to.equal(1);
   });
 
-  it('reports the answers of those it told first, each once, and of nobody else', () => {
+  it('reports one acknowledgment per initial recipient and ignores all others', () => {
     const { node } = spec();
     const told = sendsIn(node.command('publish', { payload: 0 })).map(([to]) => to);
     const stranger = IDS.find((id) => id !== 'n1' && !told.includes(id))!;
@@ -97,7 +97,7 @@ describe('SpecGossip', () => {
     expect(told.toSorted()).to.deep.equal(['n5', 'n8']);
   });
 
-  it('refuses commands in another shape', () => {
+  it('rejects malformed commands', () => {
     const { node } = spec();
     expect(() => node.command('publish', {})).to.throw('publish.payload');
     expect(() => node.command('publish', 'news')).to.throw('publish');
@@ -106,7 +106,7 @@ describe('SpecGossip', () => {
 });
 
 describe('parseSpecMessage', () => {
-  it('takes what the protocol sends', () => {
+  it('accepts well-formed messages', () => {
     for (const message of [
       rumor('n1:1'),
       { kind: 'rumor', id: 'n1.7:12', hops: 0, payload: { a: [null, true, 0.5] } },
@@ -116,7 +116,7 @@ describe('parseSpecMessage', () => {
     }
   });
 
-  it('refuses malformed messages', () => {
+  it('rejects malformed messages', () => {
     let deep: unknown = 0;
     for (let level = 0; level < 10_000; level++) deep = [deep];
     for (const message of [

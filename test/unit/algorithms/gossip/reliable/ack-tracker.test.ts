@@ -7,14 +7,14 @@ const [A, B, C] = [nodeId('a'), nodeId('b'), nodeId('c')];
 const name = (counter: number) => ({ origin: 'o', counter });
 const settings = { askMs: 100, askMsMax: 800, asksMax: 2 };
 
-/** Who is asked about what, at a time. */
+/** Takes the ack requests due at `now`, and formats each as the peer followed by its rumor counters. */
 const due = (receipts: AckTracker, now: number) =>
   receipts
     .takeDueRequests(now)
     .map(({ to, names }) => [to, ...names.map(({ counter }) => counter)].join(' '));
 
 describe('AckTracker', () => {
-  it('are complete when everybody has given one, and each counts once', () => {
+  it('completes a rumor when every peer has acknowledged it, counting each peer once', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A, B], 0);
     expect(receipts.recordAck('o:1', A, 1)).to.deep.equal({ news: true, complete: false });
@@ -25,7 +25,7 @@ describe('AckTracker', () => {
     expect(receipts.size).to.equal(0);
   });
 
-  it('are asked for after a while, then after twice that, and so on up to a bound', () => {
+  it('requests a missing ack with capped exponential backoff', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A], 0);
     const asked: number[] = [];
@@ -33,7 +33,7 @@ describe('AckTracker', () => {
     expect(asked).to.deep.equal([100, 200, 400, 800, 1600, 2400]);
   });
 
-  it('are asked for soon again from a peer that has given another', () => {
+  it("resets a peer's backoff when it acknowledges another rumor", () => {
     const receipts = new AckTracker(settings);
     for (const counter of [1, 2]) receipts.expect(name(counter), [A], 0);
     for (const now of [100, 200, 400, 800]) expect(due(receipts, now)).to.deep.equal(['a 1 2']);
@@ -42,7 +42,7 @@ describe('AckTracker', () => {
     expect(due(receipts, 910)).to.deep.equal(['a 2']);
   });
 
-  it('are asked for soon again from a peer that asks for the rumor: the answer may be lost', () => {
+  it("resets a peer's backoff when the peer is marked alive", () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A], 0);
     for (const now of [100, 200, 400, 800]) expect(due(receipts, now)).to.deep.equal(['a 1']);
@@ -52,7 +52,7 @@ describe('AckTracker', () => {
     expect(due(receipts, 910)).to.deep.equal(['a 1']);
   });
 
-  it('of a rumor are left alone while new ones come', () => {
+  it('postpones requests for a rumor while its acks are still arriving', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A, B], 0);
     receipts.recordAck('o:1', A, 90);
@@ -60,19 +60,19 @@ describe('AckTracker', () => {
     expect(due(receipts, 300)).to.deep.equal(['b 1']);
   });
 
-  it('are waited for longer when they usually take long', () => {
+  it('waits longer before requesting an ack when acks are usually slow', () => {
     const receipts = new AckTracker(settings);
     for (let counter = 1; counter <= 50; counter++) {
       receipts.expect(name(counter), [A], 1000 * counter);
       receipts.recordAck(`o:${counter}`, A, 1000 * counter + 200);
     }
     receipts.expect(name(51), [A], 100_000);
-    // Three times the median, which is estimated within a step of a quarter.
+    // The wait is three times the median, which is estimated to within a factor of 1.25.
     expect(due(receipts, 100_000 + (3 * 200) / 1.25 - 1)).to.deep.equal([]);
     expect(due(receipts, 100_000 + 3 * 200 * 1.25 + 1)).to.deep.equal(['a 51']);
   });
 
-  it('that come only by asking do not make the next question later', () => {
+  it("doesn't lengthen its wait because of acks that it had to request", () => {
     const receipts = new AckTracker(settings);
     for (let counter = 1; counter <= 100; counter++) {
       const bornAt = 10_000 * counter;
@@ -82,7 +82,7 @@ describe('AckTracker', () => {
     }
   });
 
-  it('are not waited for longer because the last of many came late', () => {
+  it("doesn't lengthen its wait when only a minority of acks are slow", () => {
     const receipts = new AckTracker(settings);
     const peers = Array.from({ length: 100 }, (_, i) => nodeId(`p${i}`));
     for (let counter = 1; counter <= 10; counter++) {
@@ -96,7 +96,7 @@ describe('AckTracker', () => {
     expect(due(receipts, 10_100)).to.deep.equal(['a 11']);
   });
 
-  it('are asked of so many at a time, then of the next', () => {
+  it('sends requests to at most asksMax peers at a time', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A, B, C], 0);
     expect(due(receipts, 100)).to.deep.equal(['a 1', 'b 1']);
@@ -104,7 +104,7 @@ describe('AckTracker', () => {
     expect(due(receipts, 120)).to.deep.equal([]);
   });
 
-  it('of those who leave are not owed, of those who come they are', () => {
+  it('stops expecting acks from peers that leave, and expects them from peers that join', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A, B], 0);
     receipts.expect(name(2), [A, B], 0);
@@ -115,14 +115,14 @@ describe('AckTracker', () => {
     expect(receipts.recordAck('o:2', C, 2)).to.deep.equal({ news: true, complete: true });
   });
 
-  it('do not count as complete when somebody comes as the last one leaves', () => {
+  it('keeps a rumor pending when a peer joins just as the last outstanding peer leaves', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A], 0);
     expect(receipts.changePeers([A], [B])).to.deep.equal([]);
     expect(receipts.size).to.equal(1);
   });
 
-  it('of a rumor that is kept no more are given up', () => {
+  it('stops tracking rumors that are no longer stored', () => {
     const receipts = new AckTracker(settings);
     for (const counter of [1, 2]) receipts.expect(name(counter), [A], 0);
     receipts.giveUp((id) => id === 'o:2');

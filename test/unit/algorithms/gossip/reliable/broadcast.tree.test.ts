@@ -8,7 +8,7 @@ const FRESH = { fresh: true, now: 0 };
 const VAIN = { fresh: false, now: 0 };
 
 describe('BroadcastTree', () => {
-  it('takes on children, each once, while there is room', () => {
+  it('adds each child once, up to the limit', () => {
     const tree = new BroadcastTree([A]);
     for (const child of [A, B, C]) tree.addChild(child, 2);
     expect(tree.children).to.deep.equal([A, B]);
@@ -17,13 +17,13 @@ describe('BroadcastTree', () => {
     expect(tree.children).to.deep.equal([B, C]);
   });
 
-  it('has a peer told to stop once it has pushed so often in vain', () => {
+  it('prunes a peer when its duplicate pushes reach the threshold', () => {
     const tree = new BroadcastTree([]);
     tree.recordPush(A, FRESH, 2);
     expect([1, 2, 3].map(() => tree.recordPush(B, VAIN, 2))).to.deep.equal([false, true, false]);
   });
 
-  it('has it told again when it goes on for more than a quarter of a second', () => {
+  it("prunes a peer again if it's still pushing duplicates more than 250 ms later", () => {
     const tree = new BroadcastTree([]);
     tree.recordPush(A, FRESH, 1);
     const at = [0, 250, 251, 500, 502];
@@ -36,7 +36,7 @@ describe('BroadcastTree', () => {
     ]);
   });
 
-  it('never has its parent told to stop, who is whoever pushed something new last', () => {
+  it('never prunes its parent, the last peer to push a new rumor', () => {
     const tree = new BroadcastTree([]);
     tree.recordPush(A, FRESH, 1);
     expect([1, 2, 3].map(() => tree.recordPush(A, VAIN, 1))).to.deep.equal([false, false, false]);
@@ -45,16 +45,17 @@ describe('BroadcastTree', () => {
     expect(tree.recordPush(B, VAIN, 1)).to.equal(false);
   });
 
-  it('takes nobody for its parent whom it has told to stop', () => {
+  it("doesn't adopt a pruned peer as its parent", () => {
     const tree = new BroadcastTree([]);
     tree.recordPush(A, FRESH, 1);
     expect(tree.recordPush(B, VAIN, 1)).to.equal(true);
-    // This was on its way. Were B the parent now, A would be told to stop next, and nobody would be left.
+    // This push was already in flight. If B became the parent, A would be pruned next, and no peer would push to this
+    // node.
     tree.recordPush(B, FRESH, 1);
     expect(tree.recordPush(A, VAIN, 1)).to.equal(false);
   });
 
-  it('forgives a peer that it asks to be its parent', () => {
+  it('lets a pruned peer become its parent after resetPusher', () => {
     const tree = new BroadcastTree([]);
     tree.recordPush(A, FRESH, 1);
     tree.recordPush(B, VAIN, 1);
@@ -63,7 +64,7 @@ describe('BroadcastTree', () => {
     expect(tree.recordPush(A, VAIN, 1)).to.equal(true);
   });
 
-  it('keeps members only', () => {
+  it('forgets children and parents that are no longer members', () => {
     const tree = new BroadcastTree([A, B]);
     tree.recordPush(A, FRESH, 1);
     tree.retainPeers((id) => id !== A);

@@ -9,14 +9,14 @@ import {
 describe('DelayEstimate', () => {
   const bounds = { minMs: 50, maxMs: 2000 };
 
-  it('waits the least before anything came, and while it comes at once', () => {
+  it('uses the minimum wait when there are no samples or all delays are zero', () => {
     const estimate = new DelayEstimate(bounds);
     expect(estimate.waitMs(0)).to.equal(50);
     for (let i = 0; i < 20; i++) estimate.sample(0, 0);
     expect(estimate.waitMs(0)).to.equal(50);
   });
 
-  it('waits longer than what comes late, from the first time on', () => {
+  it('exceeds a long delay after one sample, and converges to that delay after more', () => {
     const estimate = new DelayEstimate(bounds);
     // 400 / 8 + 4 * 400 / 4.
     estimate.sample(400, 0);
@@ -25,7 +25,7 @@ describe('DelayEstimate', () => {
     expect(estimate.waitMs(0)).to.be.within(399, 410);
   });
 
-  it('comes down again, and never goes beyond the bound', () => {
+  it('caps the wait at maxMs, and lowers it again when delays shrink', () => {
     const estimate = new DelayEstimate(bounds);
     estimate.sample(1e9, 0);
     expect(estimate.waitMs(0)).to.equal(2000);
@@ -33,7 +33,7 @@ describe('DelayEstimate', () => {
     expect(estimate.waitMs(0)).to.equal(50);
   });
 
-  it('forgets half for every so many ms in which nothing came, if it is to', () => {
+  it('halves the wait for every halvedMs without a sample, if that option is set', () => {
     const [forgetful, faithful] = [{ ...bounds, halvedMs: 1000 }, bounds].map((options) => {
       const estimate = new DelayEstimate(options);
       estimate.sample(1600, 10_000);
@@ -48,7 +48,7 @@ describe('DelayEstimate', () => {
 });
 
 describe('RunningMedian', () => {
-  it('finds its way to the median, within a step or two', () => {
+  it('converges to within a factor of 1.25 of the median, on average', () => {
     const random = Random.fromSeed(1);
     const median = new RunningMedian({ min: 10, max: 10_000 });
     let sum = 0;
@@ -59,7 +59,7 @@ describe('RunningMedian', () => {
     expect(Math.exp(sum / 1900)).to.be.within(600 / 1.25, 600 * 1.25);
   });
 
-  it('is not carried away by a few samples of something else, and stays within its bounds', () => {
+  it('moves only one step per outlier and stays within its bounds', () => {
     const median = new RunningMedian({ min: 10, max: 100 });
     for (let i = 0; i < 5; i++) median.sample(1e9);
     // 10 * 1.25^5.

@@ -23,7 +23,7 @@ function setOf(some: readonly ParsedRumorId[]): SpanSet {
 }
 
 describe('SpanSet', () => {
-  it('holds what was put in and not taken out, in as few runs as there can be', () => {
+  it('stores the IDs that remain after additions and deletions in as few ranges as possible', () => {
     fc.assert(
       fc.property(names, names, (put, taken) => {
         const set = setOf(put);
@@ -35,7 +35,7 @@ describe('SpanSet', () => {
     );
   });
 
-  it('tells what it has and others lack, and the other way round', () => {
+  it('computes the set difference in both directions', () => {
     fc.assert(
       fc.property(names, names, (mine, theirs) => {
         const set = setOf(mine);
@@ -51,7 +51,7 @@ describe('SpanSet', () => {
     );
   });
 
-  it('misses nothing of what it is told in another order', () => {
+  it('finds every missing ID even when the given ranges are out of order', () => {
     const set = setOf([{ origin: 'a', counter: 5 }]);
     const lacking = set.missingFrom([{ origin: 'a', runs: [7, 8, 1, 2] }]);
     expect(idsOf(namesIn(lacking))).to.deep.equal(['a:1', 'a:2', 'a:7', 'a:8']);

@@ -18,7 +18,7 @@ const names = fc.array(
 );
 
 describe('spansOf', () => {
-  it('names the same ids, each once', () => {
+  it('covers exactly the given IDs, without duplicates', () => {
     fc.assert(
       fc.property(names, (some) => {
         const wanted = [...new Set(some.map(rumorId))].toSorted();
@@ -27,7 +27,7 @@ describe('spansOf', () => {
     );
   });
 
-  it('writes a run as its first and last counter', () => {
+  it('encodes consecutive counters as a first and last value', () => {
     const counters = [3, 1, 2, 7, 2];
     const spans = spansOf(counters.map((counter) => ({ origin: 'n1', counter })));
     expect(spans).to.deep.equal([{ origin: 'n1', runs: [1, 3, 7, 7] }]);
@@ -35,7 +35,7 @@ describe('spansOf', () => {
 });
 
 describe('spansCover', () => {
-  it('tells whether all ids of one list are in another', () => {
+  it('returns whether one list of spans contains every ID in another', () => {
     const counts = { yes: 0, no: 0 };
     fc.assert(
       fc.property(names, names, fc.boolean(), (some, others, added) => {
@@ -52,7 +52,7 @@ describe('spansCover', () => {
 });
 
 describe('asIdSpans', () => {
-  it('reads what spansOf has written', () => {
+  it('accepts the output of spansOf unchanged', () => {
     fc.assert(
       fc.property(names, (some) => {
         expect(asIdSpans(spansOf(some), 'ids')).to.deep.equal(spansOf(some));
@@ -61,24 +61,24 @@ describe('asIdSpans', () => {
   });
 
   for (const [what, value] of [
-    ['no list', {}],
+    ["a value that isn't an array", {}],
     ['an odd number of counters', [{ origin: 'n1', runs: [1] }]],
-    ['a run backwards', [{ origin: 'n1', runs: [2, 1] }]],
-    ['runs that overlap', [{ origin: 'n1', runs: [1, 3, 3, 4] }]],
-    ['counter 0', [{ origin: 'n1', runs: [0, 1] }]],
-    ['a fraction', [{ origin: 'n1', runs: [1, 1.5] }]],
-    ['an origin that is none', [{ origin: 'n 1', runs: [1, 1] }]],
-    ['a counter that no id has', [{ origin: 'n1', runs: [1e15, 1e15] }]],
-    ['more ids than a message may name', [{ origin: 'n1', runs: [1, IDS_MAX + 1] }]],
+    ['a reversed range', [{ origin: 'n1', runs: [2, 1] }]],
+    ['overlapping ranges', [{ origin: 'n1', runs: [1, 3, 3, 4] }]],
+    ['a counter of 0', [{ origin: 'n1', runs: [0, 1] }]],
+    ['a fractional counter', [{ origin: 'n1', runs: [1, 1.5] }]],
+    ['an invalid origin', [{ origin: 'n 1', runs: [1, 1] }]],
+    ["a counter that's too large", [{ origin: 'n1', runs: [1e15, 1e15] }]],
+    ['a span with more than IDS_MAX IDs', [{ origin: 'n1', runs: [1, IDS_MAX + 1] }]],
     [
-      'more ids in all',
+      'spans with more than IDS_MAX IDs in total',
       [
         { origin: 'n1', runs: [1, IDS_MAX] },
         { origin: 'n2', runs: [1, 1] },
       ],
     ],
   ] as const) {
-    it(`refuses ${what}`, () => {
+    it(`rejects ${what}`, () => {
       expect(() => asIdSpans(value, 'ids'))
         .to.throw('ids')
         .with.property('code', 'ERR_BAD_SHAPE');

@@ -34,18 +34,18 @@ const MESSAGES: readonly ReliableMessage[] = [
 
 describe('parseReliableMessage', () => {
   for (const message of MESSAGES) {
-    it(`reads \`${message.kind}\` as it was sent`, () => {
+    it(`round-trips \`${message.kind}\` messages through the codec`, () => {
       const { bytes, start, end } = encode(message);
       expect(parseReliableMessage(decode(bytes, start, end))).to.deep.equal(message);
     });
 
     for (const field of Object.keys(message)) {
-      it(`refuses \`${message.kind}\` without ${field}`, () => {
+      it(`rejects \`${message.kind}\` messages without the \`${field}\` field`, () => {
         const rest = Object.entries(message).filter(([key]) => key !== field);
         expect(parseReliableMessage(Object.fromEntries(rest))).to.equal(undefined);
       });
 
-      it(`does not throw whatever ${field} of \`${message.kind}\` is`, () => {
+      it(`doesn't throw on \`${message.kind}\` messages with an arbitrary \`${field}\` field`, () => {
         fc.assert(
           fc.property(fc.anything({ withBigInt: true, withTypedArray: true }), (value) => {
             const parsed = parseReliableMessage({ ...message, [field]: value });
@@ -56,7 +56,7 @@ describe('parseReliableMessage', () => {
     }
   }
 
-  it('does not throw, whatever comes', () => {
+  it("doesn't throw on arbitrary or deeply nested input", () => {
     fc.assert(
       fc.property(fc.anything({ withBigInt: true, withTypedArray: true }), (body) => {
         parseReliableMessage(body);
@@ -66,11 +66,11 @@ describe('parseReliableMessage', () => {
     let nested: unknown = 'deep';
     for (let i = 0; i < 200_000; i++) nested = [nested];
     const [rumor] = MESSAGES;
-    // Deeper than the readers of the codec tolerate: not a payload, and no overflow.
+    // This exceeds the codec's nesting limit, so it must be rejected without overflowing the stack.
     expect(parseReliableMessage({ ...rumor, payload: nested })).to.equal(undefined);
   });
 
-  it('refuses payloads that are no plain data', () => {
+  it("rejects payloads that aren't plain data", () => {
     const [rumor] = MESSAGES;
     for (const payload of [undefined, 1n, new Uint8Array(1), new Map(), () => 1, [undefined]]) {
       expect(parseReliableMessage({ ...rumor, payload })).to.equal(undefined);

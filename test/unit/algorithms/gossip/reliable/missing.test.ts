@@ -11,7 +11,7 @@ const offered = (by = A, slackMs = 0) => ({ by, offered: true, slackMs });
 
 const settings = { ...RELIABLE_DEFAULTS, graftMs: 100, graftAgainMs: 40, graftMsMax: 1000 };
 
-/** Who is asked for how many, at a time. */
+/** Takes the requests due at `now`, and formats each as the peer, the number of rumors, and the `adopt` flag. */
 const due = (missing: MissingRumors, now: number) =>
   Array.from(
     missing.takeDueRequests(now),
@@ -19,7 +19,7 @@ const due = (missing: MissingRumors, now: number) =>
   );
 
 describe('MissingRumors', () => {
-  it('asks the first announcer after a while, then the next, in turn', () => {
+  it('requests a rumor from its first announcer after graftMs, then rotates through the announcers', () => {
     const missing = new MissingRumors(settings);
     for (const by of [A, B, A])
       expect(missing.recordAnnouncement(name(1), announced(by), 0)).to.equal(100);
@@ -30,7 +30,7 @@ describe('MissingRumors', () => {
     expect(due(missing, 180)).to.deep.equal(['a 1 true']);
   });
 
-  it('waits twice as long after every second answer that does not come, up to 16 times', () => {
+  it('doubles the retry delay after every two unanswered requests, up to 16 times the initial delay', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(), 0);
     const waits: number[] = [];
@@ -42,7 +42,7 @@ describe('MissingRumors', () => {
     expect(waits).to.deep.equal([40, 40, 80, 80, 160, 160, 320, 320, 640, 640, 640, 640]);
   });
 
-  it('waits no longer than the bound for answers, however slow they were and often it asked', () => {
+  it('caps the retry delay at graftMsMax, even after slow responses and many retries', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(), 0);
     missing.takeDueRequests(100);
@@ -55,7 +55,7 @@ describe('MissingRumors', () => {
     }
   });
 
-  it('asks again soon when somebody else turns out to have it', () => {
+  it('resets the backoff when another peer announces the rumor', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(A), 0);
     let now = 0;
@@ -67,43 +67,43 @@ describe('MissingRumors', () => {
     expect(missing.recordAnnouncement(name(1), announced(B), now + 100)).to.equal(now + 40);
   });
 
-  it('asks at once for what was offered, and adopts nobody for it', () => {
+  it("requests an offered rumor immediately, without asking to become the peer's child", () => {
     const missing = new MissingRumors(settings);
     expect(missing.recordAnnouncement(name(1), offered(), 0)).to.be.at.most(0);
     expect(due(missing, 0)).to.deep.equal(['a 1 false']);
   });
 
-  it('asks whoever offers before those who have not answered', () => {
+  it("prefers a peer that offers the rumor to announcers that haven't responded", () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(A), 0);
     missing.takeDueRequests(100);
     missing.takeDueRequests(140);
-    // Asked at 140 and answered by 180, or not.
+    // The request sent at 140 ms doesn't time out until 180 ms.
     expect(missing.recordAnnouncement(name(1), offered(C), 141)).to.equal(180);
     expect(due(missing, 180)).to.deep.equal(['c 1 false']);
   });
 
-  it('gives a large payload the time that it takes', () => {
+  it('allows extra time for a large payload before retrying', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), offered(A, 300), 0);
     missing.takeDueRequests(0);
     expect(missing.dueAt).to.equal(340);
   });
 
-  it('asks for so many at a time only, and forgets what is beyond the horizon', () => {
+  it('limits outstanding requests to graftsMax, and forgets rumors after horizonMs', () => {
     const missing = new MissingRumors({ ...settings, graftsMax: 3, horizonMs: 500 });
     for (let i = 1; i <= 5; i++) missing.recordAnnouncement(name(i), announced(), 0);
     expect(due(missing, 100)).to.deep.equal(['a 3 true']);
     expect(due(missing, 120)).to.deep.equal([]);
     missing.recordArrival('o:1', A, 130);
     missing.recordArrival('o:2', A, 130);
-    // The third is asked for again, and two of those that wait.
+    // The third rumor is requested again, along with the two queued rumors.
     expect(due(missing, 140)).to.deep.equal(['a 3 true']);
     expect(due(missing, 501)).to.deep.equal([]);
     expect(missing.size).to.equal(0);
   });
 
-  it('remembers so many rumors and announcers only', () => {
+  it('tracks at most missingMax rumors and announcersMax announcers per rumor', () => {
     const missing = new MissingRumors({ ...settings, missingMax: 2, announcersMax: 2 });
     for (let i = 1; i <= 3; i++) missing.recordAnnouncement(name(i), announced(), 0);
     expect(missing.size).to.equal(2);
@@ -122,7 +122,7 @@ describe('MissingRumors', () => {
     expect(missing.recordAnnouncement(name(3), announced(), 2000)).to.be.within(2101, 2200);
   });
 
-  it('learns from a payload that is pushed after it was asked for', () => {
+  it('waits longer after a push arrives for a rumor that it already requested', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(), 0);
     missing.takeDueRequests(100);
@@ -131,7 +131,7 @@ describe('MissingRumors', () => {
     expect(missing.recordAnnouncement(name(2), announced(), 1000)).to.be.above(1400);
   });
 
-  it('learns how long answers take, but not from who was asked twice', () => {
+  it('adapts the retry delay to response times, ignoring responses to retried requests', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(), 0);
     missing.takeDueRequests(100);
@@ -147,7 +147,7 @@ describe('MissingRumors', () => {
     expect(missing.dueAt).to.equal(2437.5);
   });
 
-  it('asks nobody who has left', () => {
+  it("doesn't request rumors from peers that have left", () => {
     const missing = new MissingRumors(settings);
     for (const by of [A, B]) missing.recordAnnouncement(name(1), announced(by), 0);
     missing.recordAnnouncement(name(2), announced(A), 0);

@@ -15,7 +15,7 @@ import {
 import { RELIABLE_DEFAULTS } from '../../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
 describe('ReliableGossip', () => {
-  it('delivers a rumor once and passes it on to those who cannot have it', () => {
+  it('delivers a rumor once and forwards it to peers other than the sender', () => {
     const bench = new ReliableBench();
     const effects = bench.hear(B, rumor(1));
     expect(texts(effects)).to.deep.equal(['! deliver', 'c rumor']);
@@ -28,7 +28,7 @@ describe('ReliableGossip', () => {
     expect(bench.process.view()).to.include({ delivered: 1, duplicates: 1 });
   });
 
-  it('asks who pushes in vain to stop, and stops when it is asked to', () => {
+  it('prunes a peer that pushes duplicates, and stops pushing to a peer that sends a prune', () => {
     const bench = new ReliableBench();
     for (const counter of [1, 2]) bench.hear(B, rumor(counter));
     expect(texts(bench.hear(C, rumor(1)))).to.deep.equal([]);
@@ -37,14 +37,14 @@ describe('ReliableGossip', () => {
     expect(texts(bench.hear(B, rumor(3)))).to.deep.equal(['! deliver']);
   });
 
-  it('asks who pushes its own rumors to it to stop, and does not deliver them', () => {
+  it("prunes a peer that echoes this node's own rumor, and doesn't deliver the echo", () => {
     const bench = new ReliableBench();
     bench.command('publish', { payload: 'mine' });
     const echo = rumor(1, { id: 'a:1', root: A });
     expect(texts(bench.hear(B, echo))).to.deep.equal(['b prune']);
   });
 
-  it('tells the root of a rumor that it has it', () => {
+  it("sends a batched acknowledgment to the rumors' publisher", () => {
     const bench = new ReliableBench();
     bench.hear(C, rumor(1));
     bench.hear(C, rumor(2));
@@ -54,7 +54,7 @@ describe('ReliableGossip', () => {
     ]);
   });
 
-  it('says nothing to a root that it does not know and has not heard, until that asks', () => {
+  it('acknowledges a rumor from an unknown publisher only when that publisher asks', () => {
     const bench = new ReliableBench();
     const far = rumor(1, { id: 'd:1', root: D });
     bench.hear(C, far);
@@ -63,7 +63,7 @@ describe('ReliableGossip', () => {
     expect(texts(asked)).to.deep.equal(['d ack']);
   });
 
-  it('asks for nothing that may wait behind a timer that was late', () => {
+  it('postpones grafts when its timer fires late, because the rumors may already be queued', () => {
     const bench = new ReliableBench();
     bench.hear(B, { kind: 'ihave', ids: ids('b', 1, 2) });
     expect(texts(bench.timer('graft', RELIABLE_DEFAULTS.graftMs + 100))).to.deep.equal([]);
@@ -74,7 +74,7 @@ describe('ReliableGossip', () => {
     ]);
   });
 
-  it('delivers and acknowledges also without peers', () => {
+  it('delivers and acknowledges a rumor even when its peer list is empty', () => {
     const bench = new ReliableBench({ peers: [] });
     expect(texts(bench.hear(B, rumor(1)))).to.deep.equal(['! deliver']);
     expect(texts(bench.timer('ack', RELIABLE_DEFAULTS.ackMs))).to.deep.equal(['b ack']);
@@ -82,7 +82,7 @@ describe('ReliableGossip', () => {
     expect(texts(bench.timer('sync', 1000))).to.deep.equal([]);
   });
 
-  it('alone, is complete at once', () => {
+  it("completes a broadcast immediately when it's the only node", () => {
     const bench = new ReliableBench({ peers: [A] });
     expect(texts(bench.command('publish', { payload: 'x' }))).to.deep.equal([
       '! publish',
@@ -90,7 +90,7 @@ describe('ReliableGossip', () => {
     ]);
   });
 
-  it('begins a new tree of its own when all children have left', () => {
+  it('rebuilds its broadcast tree when all of its children have left', () => {
     const bench = new ReliableBench({ peers: [A, B] });
     const first = bench.command('publish', { payload: 'x' });
     expect(texts(first)).to.deep.equal(['! publish', 'b rumor']);
@@ -99,7 +99,7 @@ describe('ReliableGossip', () => {
     expect(texts(second)).to.deep.equal(['! publish', 'c rumor']);
   });
 
-  it('tells how many have it when all have acknowledged', () => {
+  it('reports completion and the node count once every peer has acknowledged', () => {
     const bench = new ReliableBench();
     bench.command('publish', { payload: 'x' });
     expect(texts(bench.hear(B, { kind: 'ack', ids: ids('a', 1, 1) }))).to.deep.equal(['! acked']);
@@ -109,19 +109,19 @@ describe('ReliableGossip', () => {
     ]);
   });
 
-  it('acknowledges what it has delivered, not what merely counts as heard', () => {
+  it("doesn't acknowledge a rumor that's marked as seen but was never delivered", () => {
     const bench = new ReliableBench();
     bench.hear(C, rumor(5));
     bench.now = RELIABLE_DEFAULTS.horizonMs + 1;
     bench.hear(C, rumor(6));
     bench.timer('ack', 10);
-    // The gap below 5 was given up: 4 counts as heard, and cannot come any more.
+    // The gap below 5 has expired, so rumor 4 counts as seen and can no longer be delivered.
     expect(texts(bench.hear(C, rumor(4)))).to.deep.equal([]);
     bench.hear(B, { kind: 'ask', ids: ids('b', 4, 4) });
     expect(texts(bench.timer('ack', 10))).to.deep.equal([]);
   });
 
-  it('keeps no more than it is told to, however much comes', () => {
+  it('stays within its storage limits under a flood of messages', () => {
     const settings = { storeMax: 50, missingMax: 40, rootsMax: 5, originsMax: 5 };
     const bench = new ReliableBench({ settings });
     for (let i = 1; i <= 500; i++) {
@@ -136,7 +136,7 @@ describe('ReliableGossip', () => {
     expect(view['pending']).to.be.at.most(50);
   });
 
-  it('throws what its program has got wrong, and takes other commands for none', () => {
+  it('throws on invalid command arguments, and ignores unknown commands and timers', () => {
     const bench = new ReliableBench();
     expect(() => bench.command('peers', { ids: 'everybody' })).to.throw('peers.ids');
     expect(() => bench.command('peers', { ids: ['n1', 'not a node'] })).to.throw('peers.ids[1]');
@@ -144,7 +144,7 @@ describe('ReliableGossip', () => {
     expect(texts(bench.timer('of another'))).to.deep.equal([]);
   });
 
-  it('never throws nor sends to itself, whatever it hears', () => {
+  it('never throws, sends to itself, or delivers a rumor twice under random event sequences', () => {
     const counters = fc.tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 3 }));
     const spans = fc.array(
       fc.record({
@@ -207,7 +207,7 @@ describe('ReliableGossip', () => {
     );
   });
 
-  it('tells of all that it has heard with a rumor of its own that goes to all', () => {
+  it('piggybacks the IDs it has received on a rumor that it sends directly to every peer', () => {
     const bench = new ReliableBench();
     for (const counter of [1, 2]) bench.hear(B, rumor(counter, { direct: true }));
     const sent = bench.command('publish', { payload: 'x' }).find(({ kind }) => kind === 'send');

@@ -10,8 +10,8 @@ import {
 } from '../../../../support/gossip/reliable-bench.ts';
 import { RELIABLE_DEFAULTS } from '../../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
-describe('Reliable, when something is lacking', () => {
-  it('sends what it is asked for, and from then on pushes if it is to', () => {
+describe('ReliableGossip repair', () => {
+  it('responds to a graft with the rumor, and pushes later rumors only if adopt is set', () => {
     const bench = new ReliableBench({ fanOut: { kind: 'fixed', peers: 0 } });
     bench.hear(B, rumor(1));
     expect(
@@ -22,7 +22,7 @@ describe('Reliable, when something is lacking', () => {
     expect(texts(bench.hear(B, rumor(3)))).to.deep.equal(['! deliver', 'c rumor']);
   });
 
-  it('sends at most so much in answer to one request', () => {
+  it('limits the number of rumors and bytes in response to one graft', () => {
     const settings = { graftsMax: 3, answerBytesMax: 25 };
     const bench = new ReliableBench({ settings });
     for (let i = 1; i <= 5; i++) bench.hear(B, rumor(i, { payload: '' }));
@@ -32,7 +32,7 @@ describe('Reliable, when something is lacking', () => {
     expect(bench.hear(C, { ...all, ids: ids('b', 6, 9) }).length).to.equal(2);
   });
 
-  it('offers a large payload, and asks at once for one that is offered', () => {
+  it('offers a large payload instead of pushing it, and immediately requests an offered payload', () => {
     const bench = new ReliableBench();
     const large = 'x'.repeat(RELIABLE_DEFAULTS.eagerBytesMax);
     expect(texts(bench.hear(B, rumor(1, { payload: large })))).to.deep.equal([
@@ -44,7 +44,7 @@ describe('Reliable, when something is lacking', () => {
     expect(texts(bench.hear(B, offer))).to.deep.equal([]);
   });
 
-  it('compares stores: silence when they are the same, else what it keeps, then what each lacks', () => {
+  it("sends a digest only when checksums differ, and uses a peer's digest to find what each side lacks", () => {
     const bench = new ReliableBench();
     bench.hear(B, rumor(1));
     bench.hear(B, rumor(3));
@@ -63,7 +63,7 @@ describe('Reliable, when something is lacking', () => {
     expect(bench.process.view()).to.include({ missing: 1 });
   });
 
-  it('takes answers for as quick as they came, though direct ones are noted later', () => {
+  it('measures graft response times at arrival, even though direct rumors are recorded later', () => {
     const { graftMs, graftAgainMs } = RELIABLE_DEFAULTS;
     const bench = new ReliableBench();
     for (let i = 1; i <= 10; i++) {

@@ -6,7 +6,7 @@ import { SeenIds, CounterSet } from '../../../../../pkg/algorithms/gossip/reliab
 const name = (counter: number, origin = 'n1') => ({ origin, counter });
 
 describe('CounterSet', () => {
-  it('holds what a plain set does, in whatever order it came', () => {
+  it('behaves like a Set for any insertion order', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 120 }), (counters) => {
         const [set, naive] = [new CounterSet(), new Set<number>()];
@@ -23,7 +23,7 @@ describe('CounterSet', () => {
     );
   });
 
-  it('needs one run for each gap, and none when there is no gap', () => {
+  it('stores one range per gap, and none once the gaps are filled', () => {
     const set = new CounterSet();
     for (const counter of [2, 4, 6, 5]) set.add(counter, 0, 1000);
     expect(set.runs).to.equal(2);
@@ -33,7 +33,7 @@ describe('CounterSet', () => {
     expect(set.has(7)).to.equal(false);
   });
 
-  it('errs towards having it: whatever was added stays, and runs are bounded', () => {
+  it('never loses an added counter while keeping the number of ranges within the limit', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 500 }), { maxLength: 200 }),
@@ -57,7 +57,7 @@ describe('CounterSet', () => {
 describe('SeenIds', () => {
   const settings = { originsMax: 3, runsMax: 100, horizonMs: 1000 };
 
-  it('reports an id as new only the first time', () => {
+  it('reports an ID as new only the first time', () => {
     const seen = new SeenIds(settings);
     expect(seen.add(name(2), 0)).to.equal(true);
     expect(seen.add(name(2), 0)).to.equal(false);
@@ -65,7 +65,7 @@ describe('SeenIds', () => {
     expect(seen.has(name(1), 0)).to.equal(false);
   });
 
-  it('gives up a gap when it is older than the horizon, and not before', () => {
+  it('treats the IDs in a gap as seen only after the gap is older than horizonMs', () => {
     const seen = new SeenIds(settings);
     seen.add(name(5), 100);
     expect(seen.has(name(4), 1100)).to.equal(false);
@@ -73,7 +73,7 @@ describe('SeenIds', () => {
     expect(seen.has(name(6), 1101)).to.equal(false);
   });
 
-  it('counts the age of a gap from when it was found, also when it is split', () => {
+  it("measures a gap's age from when it first appeared, even if it's later split", () => {
     const seen = new SeenIds(settings);
     seen.add(name(9), 0);
     seen.add(name(5), 900);
@@ -82,7 +82,7 @@ describe('SeenIds', () => {
     expect(seen.has(name(11), 1001)).to.equal(false);
   });
 
-  it('forgets the origin that was silent for longest', () => {
+  it('evicts the least recently used origin', () => {
     const seen = new SeenIds(settings);
     for (const origin of ['a', 'b', 'c']) seen.add(name(1, origin), 0);
     seen.has(name(1, 'a'), 0);

@@ -27,13 +27,13 @@ const held = (store: RumorStore) => Array.from(namesIn(store.ids.spans), ({ coun
 const sorted = (store: RumorStore) => held(store).toSorted((a, b) => a - b);
 
 describe('RumorStore', () => {
-  it('keeps the latest, bounded by number', () => {
+  it('evicts the oldest rumors when it exceeds storeMax', () => {
     const store = new RumorStore(settings);
     for (let i = 1; i <= 6; i++) store.add(rumor(i));
     expect(held(store)).to.deep.equal([3, 4, 5, 6]);
   });
 
-  it('keeps the latest, bounded by bytes, and the very latest whatever its size', () => {
+  it('evicts the oldest rumors when it exceeds storeBytesMax, but always keeps the newest', () => {
     const store = new RumorStore(settings);
     store.add(rumor(1, { bytes: 60 }));
     store.add(rumor(2, { bytes: 60 }));
@@ -44,7 +44,7 @@ describe('RumorStore', () => {
     expect(held(store)).to.deep.equal([4]);
   });
 
-  it('forgets what is beyond the horizon, wherever it stands', () => {
+  it('expires rumors older than horizonMs, regardless of insertion order', () => {
     const store = new RumorStore(settings);
     for (const [counter, bornAt] of [
       [1, 500],
@@ -59,7 +59,7 @@ describe('RumorStore', () => {
     expect(held(store)).to.deep.equal([3]);
   });
 
-  it('has the same checksum as another that holds the same, and only then', () => {
+  it('has the same checksum as another store exactly when they hold the same rumors', () => {
     const counters = fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 12 });
     fc.assert(
       fc.property(counters, counters, (some, others) => {
@@ -76,7 +76,7 @@ describe('RumorStore', () => {
     );
   });
 
-  it('has the checksum of an empty one when it is empty again', () => {
+  it('returns to the empty checksum after all rumors expire', () => {
     const store = new RumorStore(settings);
     for (let i = 1; i <= 6; i++) store.add(rumor(i));
     store.expire(2000);

@@ -1,4 +1,4 @@
-/** The expected decline of averaging on graphs, beside values that other programs have computed. */
+/** Compares the expected convergence of averaging on graphs with reference values computed by other programs. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../../../pkg/core/random.ts';
@@ -22,7 +22,7 @@ const shares = (
     random: Random.fromSeed(seed),
   });
 
-/** What is left after 10 and 30 cycles. */
+/** The fraction of the initial sum of squares that remains after 10 and 30 cycles. */
 const KNOWN: readonly (readonly [AveragingProtocol, TopologySpec, number, number, number])[] = [
   ['push-sum', { kind: 'complete' }, 100, 1.9e-4, 6.89e-12],
   ['push-sum', { kind: 'line' }, 100, 0.1683, 0.0957],
@@ -35,10 +35,10 @@ const KNOWN: readonly (readonly [AveragingProtocol, TopologySpec, number, number
 
 describe('expectedShares', () => {
   for (const [protocol, spec, n, ten, thirty] of KNOWN) {
-    it(`of ${protocol} on ${spec.kind} with ${n} nodes are as known, whatever the order of turns @slow`, () => {
+    it(`matches the reference values for ${protocol} on a ${n}-node ${spec.kind} graph across seeds @slow`, () => {
       for (const seed of [1, 2, 3]) {
         const found = shares(protocol, spec, n, seed);
-        // Turns at random times differ more than those of an order.
+        // Results vary more when nodes act at random times than when they take turns.
         const most = protocol === 'pairwise' ? 0.25 : 0.1;
         expect(Math.abs((found[10] ?? 0) / ten - 1)).to.be.below(most);
         expect(Math.abs((found[30] ?? 0) / thirty - 1)).to.be.below(2 * most);
@@ -46,7 +46,7 @@ describe('expectedShares', () => {
     });
   }
 
-  it('fall by the known factor where all speak to all @slow', () => {
+  it('decays by the known variance factor on a complete graph @slow', () => {
     for (const protocol of ['push-sum', 'push-pull'] as const) {
       const found = shares(protocol, { kind: 'complete' }, tries(80, 150));
       const factor = ((found[20] ?? 0) / (found[5] ?? 1)) ** (1 / 15);
@@ -54,7 +54,7 @@ describe('expectedShares', () => {
     }
   });
 
-  it('take the inputs into account: opposite ends take longer than neighbours', () => {
+  it('predicts slower convergence on a line for increasing inputs than for alternating inputs', () => {
     const graph = buildTopology({ kind: 'line' }, 20);
     const after = (inputs: readonly number[]): number =>
       expectedShares({
@@ -69,7 +69,7 @@ describe('expectedShares', () => {
     expect(slope).to.be.above(20 * waves);
   });
 
-  it('are given up where they would take too long @slow', () => {
+  it('stops early when computing every cycle would take too long @slow', () => {
     const graph = buildTopology({ kind: 'line' }, 1000);
     const found = expectedShares({
       protocol: 'push-sum',

@@ -8,7 +8,7 @@ import {
 } from '../../../../../pkg/algorithms/gossip/theory/distribution.ts';
 import { infectAndDieReach } from '../../../../../pkg/algorithms/gossip/theory/infect-and-die.ts';
 
-/** The distribution of the sum of so many draws, by definition. */
+/** Computes the exact distribution of the sum of `times` independent samples by convolution. */
 function sumOf(distribution: readonly number[], times: number): number[] {
   let sums = [1];
   for (let draw = 0; draw < times; draw++) {
@@ -19,13 +19,13 @@ function sumOf(distribution: readonly number[], times: number): number[] {
   return sums;
 }
 
-/** The probability of a sum that is as far from the mean, on the same side, or farther. */
+/** Returns the one-sided probability of a result at least as far from the mean as `sum`. */
 function tail(sums: readonly number[], mean: number, sum: number): number {
   return sums.reduce((total, p, i) => total + ((sum < mean ? i <= sum : i >= sum) ? p : 0), 0);
 }
 
-describe('the bound on the tail of a sum', () => {
-  it('is never below the exact probability, and not far above it', () => {
+describe('tailBound', () => {
+  it('is at least the exact tail probability and at most 100 times that probability', () => {
     const weights = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 2, maxLength: 6 });
     fc.assert(
       fc.property(weights, fc.integer({ min: 1, max: 12 }), (parts, times) => {
@@ -45,7 +45,7 @@ describe('the bound on the tail of a sum', () => {
     );
   });
 
-  it('knows the ends: all heads, and what cannot be', () => {
+  it('is exact for the largest sum, the mean, and impossible sums', () => {
     const coin = Float64Array.of(0.5, 0.5);
     expect(tailBound(coin, 20, 20)).closeTo(2 ** -20, 1e-12);
     expect(tailBound(coin, 20, 10)).closeTo(1, 1e-12);
@@ -55,7 +55,7 @@ describe('the bound on the tail of a sum', () => {
     expect(tailBound(binomial(1000, 0.5), 1000, 500_000)).closeTo(1, 1e-9);
   });
 
-  it('is near the exact probability of a skewed distribution', () => {
+  it('stays close to the exact probability for a skewed distribution', () => {
     const { nodes } = infectAndDieReach({ n: 10, fanOut: 3, loss: 0 });
     expect(tailBound(nodes, 1, 4)).within(nodes[4]!, 100 * nodes[4]!);
     expect(tailBound(nodes, 10, 40)).below(1e-30);

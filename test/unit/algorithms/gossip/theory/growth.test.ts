@@ -15,12 +15,12 @@ import { roundsToInformAll } from '../../../../../pkg/algorithms/gossip/theory/r
 
 const SPEC: SpreadingModel = { mode: 'spec', n: 300, fanOut: 6, loss: 0.1 };
 
-/** Steps that begin alike, and in which so many heard. */
+/** Creates steps that share a starting state and inform the given numbers of nodes. */
 const steps = (...heard: readonly number[]): MeasuredStep[] =>
   heard.map((number) => ({ telling: 20, lacking: 299, heard: number }));
 
-describe('the growth of a rumor, step by step', () => {
-  it('ends where the exact theory of spec does', () => {
+describe('the rumor growth model', () => {
+  it('matches the exact final coverage of infect-and-die gossip', () => {
     for (const fanOut of [4, 6, 8]) {
       const { coverage } = infectAndDieReach({ ...SPEC, fanOut });
       const growth = expectedGrowth({ ...SPEC, fanOut }, SPEC.n);
@@ -28,7 +28,7 @@ describe('the growth of a rumor, step by step', () => {
     }
   });
 
-  it('takes as many rounds as the exact theory says, to less than one @slow', () => {
+  it('predicts the number of rounds to within 1 of the exact expectation @slow', () => {
     for (const mode of ['push', 'pull', 'push-pull'] as const) {
       for (const loss of [0, 0.2]) {
         const exact = meanOf(roundsToInformAll({ mode, n: 300, loss }));
@@ -38,7 +38,7 @@ describe('the growth of a rumor, step by step', () => {
     }
   });
 
-  it('bounds the probability of a step, which with pull is binomial', () => {
+  it('bounds the binomial tail probability of a pull step', () => {
     const pull: SpreadingModel = { mode: 'pull', n: 101, fanOut: 1, loss: 0.1 };
     const step = { telling: 40, lacking: 61 };
     const chances = [...binomial(61, hearingProbability(pull, 40))];
@@ -54,14 +54,14 @@ describe('the growth of a rumor, step by step', () => {
     }
   });
 
-  it('finds it unlikely that nobody hears the first node, only as far as messages may be lost', () => {
+  it('treats a first step that reaches no one as only as likely as losing every message', () => {
     const step = { telling: 1, lacking: 299 };
     expect(stepTailBound(SPEC, step, 0)).to.be.closeTo(0.1 ** 6, 1e-7);
     expect(stepTailBound({ ...SPEC, loss: 0 }, step, 0)).to.be.below(1e-9);
     expect(stepTailBound(SPEC, step, 6)).to.be.above(0.1);
   });
 
-  it('finds many small deviations to the same side unlikely, and to both sides not', () => {
+  it("treats many small deviations as unlikely only when they're in the same direction", () => {
     const mean = 299 * hearingProbability(SPEC, 20);
     const [more, less] = [Math.round(mean + 12), Math.round(mean - 12)];
     expect(growthTailBound(SPEC, steps(more))).to.be.above(0.1);
