@@ -3,8 +3,8 @@ import { describe, it } from 'mocha';
 import { MASTER, nodeId } from '../../../pkg/core/ids.ts';
 import { isPreferredDialer } from '../../../pkg/net/dialer.ts';
 
-describe('dials', () => {
-  it('lets exactly one of two dial: the smaller id, and nodes the master', () => {
+describe('isPreferredDialer', () => {
+  it('prefers the node with the smaller ID, and any node over the master', () => {
     const [n2, n10] = [nodeId('n2'), nodeId('n10')];
     expect([
       isPreferredDialer(n2, n10),

@@ -13,12 +13,12 @@ import { TestNode, closeNodes } from '../../support/network/test-node.ts';
 
 const NOW = millis(0);
 const GARBAGE = Uint8Array.of(0, 0xc1, 0xc1);
-/** The header of a frame of 4 GiB, and the first of its bytes. */
+/** The header of a 4 GiB frame, followed by its first payload byte. */
 const GIANT = Uint8Array.of(0xff, 0xff, 0xff, 0xff, FRAME.data, 0);
 
 const portOf = (server: Server): number => (server.address() as { port: number }).port;
 
-/** Passes connections on to a port, and keeps what the callers say. */
+/** Starts a proxy that forwards connections to a port and records the bytes that clients send. */
 async function tap(to: () => number): Promise<{ server: Server; heard: Buffer[]; ends: Socket[] }> {
   const heard: Buffer[] = [];
   const ends: Socket[] = [];
@@ -32,7 +32,7 @@ async function tap(to: () => number): Promise<{ server: Server; heard: Buffer[];
   return { server, heard, ends };
 }
 
-/** Connects, says something, and hears until the end. */
+/** Connects, sends the bytes, and returns everything received before the connection closes. */
 function say(node: TestNode, bytes: Uint8Array): Promise<string> {
   return new Promise((resolve) => {
     let heard = '';
@@ -48,7 +48,7 @@ const open = async (
   limits: MeshOptions['limits'] = {},
 ): Promise<TestNode> => (await TestNode.open(id, { security: { mode }, limits })).bind();
 
-/** A node with a friend that is connected to it. */
+/** Returns a legitimate peer and the node that it's connected to. */
 const pair = async (
   mode: SecurityMode,
   limits: MeshOptions['limits'] = {},
@@ -59,7 +59,7 @@ const pair = async (
   return [friend, node];
 };
 
-/** Whatever happened, the friend is served, on the connection that it had. */
+/** Asserts that the legitimate peer can still deliver a message over its original connection. */
 const served = async (friend: TestNode, node: TestNode, before = 0): Promise<void> => {
   friend.transport.send(node.id, 'still there?', NOW);
   await node.until(() => node.received.length === before + 1, 'a message of the friend');
@@ -74,7 +74,7 @@ const CASES: readonly { mode: SecurityMode; plain: string; replayed: string; hal
       replayed: 'ERR_WRONG_SECRET',
       halfOpen: Buffer.alloc(3),
     },
-    // A record of TLS that does not end.
+    // Here, `halfOpen` is an incomplete TLS record.
     {
       mode: 'tls',
       plain: 'ERR_WRONG_MODE',
@@ -89,10 +89,10 @@ const CASES: readonly { mode: SecurityMode; plain: string; replayed: string; hal
     },
   ];
 
-describe('Mesh, when a stranger goes on greeting', () => {
+describe('Mesh, when an unauthenticated client keeps resending its hello', () => {
   afterEach(closeNodes);
 
-  it('does not keep the connection for it', async () => {
+  it('still closes the connection at the handshake timeout', async () => {
     const friend = await open('n1', 'auth');
     const node = await open('n2', 'auth', { handshakeMs: 100 });
     const { server, heard, ends } = await tap(() => node.mesh.address.port);
@@ -120,7 +120,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
   describe(`Mesh under attack, in mode ${mode}`, () => {
     afterEach(closeNodes);
 
-    it('tells a stranger why it is refused', async () => {
+    it('rejects an HTTP request with an error code and keeps serving its peer', async () => {
       const [friend, node] = await pair(mode);
       const heard = await say(node, Buffer.from('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n'));
       expect(heard.slice(5)).to.equal(
@@ -131,7 +131,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       await served(friend, node);
     });
 
-    it('refuses a handshake that was recorded', async () => {
+    it('rejects a replayed handshake', async () => {
       const [friend, node] = [await open('n1', mode), await open('n2', mode)];
       const { server, heard, ends } = await tap(() => node.mesh.address.port);
       friend.dial(node, portOf(server));
@@ -147,7 +147,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       await new Promise((resolve) => server.close(resolve));
     });
 
-    it('refuses its own handshake when a proxy reflects it', async () => {
+    it('rejects its own handshake when a proxy reflects it', async () => {
       const node = await open('n2', mode);
       const { server, ends } = await tap(() => node.mesh.address.port);
       const address = { ip: '127.0.0.1', port: portOf(server) };
@@ -158,7 +158,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       await new Promise((resolve) => server.close(resolve));
     });
 
-    it('refuses who claims the id of a peer that is connected', async () => {
+    it("rejects a client that claims a connected peer's ID", async () => {
       const [friend, node] = await pair(mode);
       const twin = new RawPeer(node, mode);
       (await twin.greet())();
@@ -167,7 +167,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       await served(friend, node);
     });
 
-    it('keeps half-open connections within their bound', async () => {
+    it('limits the number of half-open connections', async () => {
       const unauthenticatedMax = 8;
       const [friend, node] = await pair(mode, { unauthenticatedMax, handshakeMs: 300 });
       const calls = Array.from({ length: 40 }, () => say(node, halfOpen));
@@ -184,7 +184,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       expect(late).to.equal(unauthenticatedMax);
     });
 
-    it('lets an honest peer in while all places are taken, again and again', async () => {
+    it('admits a legitimate peer while a flood keeps every handshake slot full', async () => {
       const node = await open('n2', mode, { unauthenticatedMax: 32, handshakeMs: 60_000 });
       const flood = { on: true };
       const again = async (): Promise<void> => {
@@ -204,9 +204,9 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
 
     for (const [name, bytes, code] of [
       ['garbage', Buffer.concat([Buffer.of(0, 0, 0, 4, FRAME.data), GARBAGE]), 'ERR_BAD_PAYLOAD'],
-      ['the header of a giant frame', GIANT, 'ERR_FRAME_TOO_BIG'],
+      ['an oversized frame header', GIANT, 'ERR_FRAME_TOO_BIG'],
     ] as const) {
-      it(`fails a peer that sends ${name} after the handshake`, async () => {
+      it(`marks a peer as failed when it sends ${name} after the handshake`, async () => {
         const node = await open('n2', mode);
         const peer = new RawPeer(node, mode);
         (await peer.greet())();

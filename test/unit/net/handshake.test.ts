@@ -31,7 +31,7 @@ const identity = (id: ProcessIdentity['id'], other: Partial<ProcessIdentity> = {
 const accepting = (party: Party): AcceptorHandshake =>
   new AcceptorHandshake(party, (session) => session === party.session);
 
-/** Of a party that has received so many frames. */
+/** Returns a callback that gives the link position of a party that has received this many frames. */
 const standing =
   ({ session }: Party, received: number) =>
   (): LinkPosition => ({ session, received, acked: 0 });
@@ -40,7 +40,7 @@ const fieldsOf = (payload: Uint8Array): Fields =>
   JSON.parse(Buffer.from(payload).toString()) as Fields;
 const payloadOf = (fields: Fields): Uint8Array => Buffer.from(JSON.stringify(fields));
 
-/** Lets a dialer and an acceptor talk, each frame changed by what stands between them. */
+/** Runs a handshake between a dialer and an acceptor. `change` can tamper with each frame in flight. */
 function talk(
   { dialer = identity(n1), acceptor = identity(n2), to = n2 },
   change: { readonly hello?: Change; readonly welcome?: Change; readonly proof?: Change } = {},
@@ -58,11 +58,11 @@ const refused = (run: () => unknown, code: string): void => {
   expect(run).to.throw(LabError).with.property('code', code);
 };
 
-/** What the other side reads of an error for which it is refused. */
+/** Encodes a rejection and returns it as the rejected side would parse it. */
 const told = (error: LabError): object => parseRefusal(encodeRefusal(error));
 
 describe('handshake', () => {
-  it('tells both sides who the other is and how much it has received', () => {
+  it("gives each side the other's ID, session, and count of received frames", () => {
     const [dialer, acceptor] = [identity(n1), identity(n2)];
     expect(talk({ dialer, acceptor })).to.deep.equal({
       called: { id: n2, session: acceptor.session, received: 7 },
@@ -71,37 +71,50 @@ describe('handshake', () => {
   });
 
   const strangers = [
-    ['another secret', { dialer: identity(n1, { secret: 'x' }) }, 'ERR_WRONG_SECRET'],
-    ['another run', { dialer: identity(n1, { run: 'run-2' }) }, 'ERR_WRONG_RUN'],
-    ['a call for someone else', { to: n3 }, 'ERR_WRONG_PEER'],
-    ['another mode', { dialer: identity(n1, { mode: 'off' }) }, 'ERR_WRONG_MODE'],
-    ['a caller with our own id', { dialer: identity(n2) }, 'ERR_DUPLICATE_ID'],
+    [
+      'a dialer with the wrong secret',
+      { dialer: identity(n1, { secret: 'x' }) },
+      'ERR_WRONG_SECRET',
+    ],
+    ['a dialer from a different run', { dialer: identity(n1, { run: 'run-2' }) }, 'ERR_WRONG_RUN'],
+    ['a connection intended for a different node', { to: n3 }, 'ERR_WRONG_PEER'],
+    [
+      'a dialer in a different security mode',
+      { dialer: identity(n1, { mode: 'off' }) },
+      'ERR_WRONG_MODE',
+    ],
+    ["a dialer with the acceptor's own ID", { dialer: identity(n2) }, 'ERR_DUPLICATE_ID'],
   ] as const;
   for (const [name, pair, code] of strangers) {
-    it(`refuses ${name}`, () => refused(() => talk(pair), code));
+    it(`rejects ${name}`, () => refused(() => talk(pair), code));
   }
 
   const changes = [
-    ['another magic', 'hello', { magic: 'http' }, 'ERR_BAD_MAGIC'],
-    ['a hello without a mode', 'hello', { mode: 0 }, 'ERR_BAD_HELLO'],
-    ['another version', 'hello', { version: 1 }, 'ERR_BAD_VERSION'],
+    ['a hello with the wrong magic string', 'hello', { magic: 'http' }, 'ERR_BAD_MAGIC'],
+    ['a hello with an invalid mode', 'hello', { mode: 0 }, 'ERR_BAD_HELLO'],
+    ['a hello with a different protocol version', 'hello', { version: 1 }, 'ERR_BAD_VERSION'],
     ['a hello without a sender', 'hello', { from: '' }, 'ERR_BAD_HELLO'],
-    ['a sender changed on the way', 'hello', { from: 'n3' }, 'ERR_WRONG_SECRET'],
-    ['a session changed on the way', 'hello', { session: 's' }, 'ERR_WRONG_SECRET'],
-    ['a nonce changed on the way', 'hello', { nonce: 'x' }, 'ERR_WRONG_SECRET'],
-    ['an answerer changed on the way', 'welcome', { from: 'n3' }, 'ERR_WRONG_SECRET'],
-    ['a count changed in the welcome', 'welcome', { received: 8 }, 'ERR_WRONG_SECRET'],
-    ['a negative count', 'welcome', { received: -1 }, 'ERR_BAD_HELLO'],
-    ['a count changed in the proof', 'proof', { received: 8 }, 'ERR_WRONG_SECRET'],
-    ['an empty mac', 'proof', { mac: '' }, 'ERR_WRONG_SECRET'],
+    ['a hello whose sender was tampered with', 'hello', { from: 'n3' }, 'ERR_WRONG_SECRET'],
+    ['a hello whose session was tampered with', 'hello', { session: 's' }, 'ERR_WRONG_SECRET'],
+    ['a hello whose nonce was tampered with', 'hello', { nonce: 'x' }, 'ERR_WRONG_SECRET'],
+    ['a welcome whose sender was tampered with', 'welcome', { from: 'n3' }, 'ERR_WRONG_SECRET'],
+    [
+      'a welcome whose frame count was tampered with',
+      'welcome',
+      { received: 8 },
+      'ERR_WRONG_SECRET',
+    ],
+    ['a welcome with a negative frame count', 'welcome', { received: -1 }, 'ERR_BAD_HELLO'],
+    ['a proof whose frame count was tampered with', 'proof', { received: 8 }, 'ERR_WRONG_SECRET'],
+    ['a proof with an empty MAC', 'proof', { mac: '' }, 'ERR_WRONG_SECRET'],
   ] as const;
   for (const [name, frame, fields, code] of changes) {
-    it(`refuses ${name}`, () => {
+    it(`rejects ${name}`, () => {
       refused(() => talk({}, { [frame]: (sent: Fields) => ({ ...sent, ...fields }) }), code);
     });
   }
 
-  it('refuses a proof that was recorded from an earlier connection', () => {
+  it('rejects a proof replayed from an earlier connection', () => {
     const [dialer, acceptor] = [identity(n1), identity(n2)];
     let [hello, proof]: Fields[] = [{}, {}];
     talk(
@@ -113,14 +126,14 @@ describe('handshake', () => {
     refused(() => answering.admit(payloadOf(proof ?? {})), 'ERR_WRONG_SECRET');
   });
 
-  it('refuses a welcome that was recorded from an earlier connection', () => {
+  it('rejects a welcome replayed from an earlier connection', () => {
     const [dialer, acceptor] = [identity(n1), identity(n2)];
     let welcome: Fields = {};
     talk({ dialer, acceptor }, { welcome: (sent) => (welcome = sent) });
     refused(() => talk({ dialer, acceptor }, { welcome: () => welcome }), 'ERR_WRONG_SECRET');
   });
 
-  it("refuses the acceptor's own mac, reflected as a proof", () => {
+  it("rejects the acceptor's own MAC when it is reflected as a proof", () => {
     const acceptor = identity(n2);
     const answering = accepting(acceptor);
     const hello = new DialerHandshake(
@@ -133,7 +146,7 @@ describe('handshake', () => {
     refused(() => answering.admit(reflected), 'ERR_WRONG_SECRET');
   });
 
-  it('refuses a proof before the hello, and what is not JSON', () => {
+  it("rejects a proof sent before the hello, and a hello that isn't a JSON object", () => {
     refused(() => accepting(identity(n2)).admit(Buffer.from('{}')), 'ERR_BAD_HELLO');
     const acceptor = identity(n2);
     for (const text of ['', '{', '[]', 'null', '"x"', '\u0000']) {
@@ -144,21 +157,21 @@ describe('handshake', () => {
     }
   });
 
-  it('tells strangers the code alone, and those who have proved themselves also why', () => {
+  it('sends only the error code in a rejection unless the error is an ExplainedRefusal', () => {
     const why = 'your hat is on fire';
     const code = 'ERR_WRONG_RUN';
     expect(told(new LabError(code, why))).to.deep.equal({ code, why: undefined });
     expect(told(new ExplainedRefusal(code, why))).to.deep.equal({ code, why });
   });
 
-  it('takes only codes for codes, and only short plain text for a reason', () => {
+  it("discards a rejection's code or reason when it has control characters or is too long", () => {
     const evil = '\u001B[31m evil';
     const nothing = { code: 'ERR_REFUSED', why: undefined };
     expect(told(new ExplainedRefusal(evil, evil))).to.deep.equal(nothing);
     expect(told(new ExplainedRefusal(evil, 'x'.repeat(10_000)))).to.deep.equal(nothing);
   });
 
-  it('fits into its limit with the longest names', () => {
+  it('keeps every frame under 600 bytes with the longest allowed names', () => {
     const run = 'r'.repeat(128);
     const [a, b] = [nodeId('a'.repeat(32)), nodeId('b'.repeat(32))];
     const dialer = new DialerHandshake(identity(a, { run }), b, randomToken());

@@ -5,7 +5,7 @@ import { HeldFrames } from '../../../pkg/net/inbound.ts';
 const TYPE = 16;
 const payload = (channel: number, value: number): Uint8Array => Uint8Array.of(channel, value);
 
-/** Frames 1, 2, 3, ... on the channels given. */
+/** Holds one frame for each given channel, numbered from 1. */
 function held(channels: readonly number[]): HeldFrames {
   const frames = new HeldFrames();
   for (const [i, channel] of channels.entries()) frames.add(TYPE, payload(channel, i + 1), false);
@@ -29,7 +29,7 @@ describe('HeldFrames', () => {
     expect([seen, frames.count, frames.bytes]).to.deep.equal([[2, 4, 1, 3], 0, 0]);
   });
 
-  it('hands over older frames first when a receiver opens their channel', () => {
+  it('delivers older frames first when a receiver opens their channel during a release', () => {
     const frames = held([0, 1, 0]);
     const open = new Set([1]);
     const seen: number[] = [];
@@ -43,7 +43,7 @@ describe('HeldFrames', () => {
     expect(seen).to.deep.equal([2, 1, 3]);
   });
 
-  it('keeps the place of a frame that was handed over behind a held one', () => {
+  it("counts a delivered frame that follows a held frame but doesn't deliver it again", () => {
     const frames = held([0]);
     frames.add(TYPE, payload(1, 2), true);
     expect(frames.count).to.equal(2);
@@ -55,7 +55,7 @@ describe('HeldFrames', () => {
     expect([seen, frames.count]).to.deep.equal([[1], 0]);
   });
 
-  it('holds many frames over many chunks', () => {
+  it('pauses and resumes the release of 30,000 frames that span many chunks', () => {
     const frames = held(Array.from({ length: 30_000 }, () => 0));
     let seen = 0;
     let paused = false;

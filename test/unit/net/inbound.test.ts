@@ -5,7 +5,7 @@ import { FRAME } from '../../../pkg/net/frames.ts';
 import { Inbound, type InboundOptions } from '../../../pkg/net/inbound.ts';
 import { DEFAULT_LIMITS } from '../../../pkg/net/limits.ts';
 
-/** A frame of one byte on a channel. */
+/** Receives a frame with a one-byte body on the given channel. */
 const take = (inbound: Inbound, channel: number): void =>
   inbound.receiveData(FRAME.data, Uint8Array.of(channel, 7), 0, 2);
 
@@ -17,7 +17,7 @@ const OPTIONS: InboundOptions = {
 };
 
 describe('Inbound', () => {
-  it('acknowledges nothing that is held, nor what came after it', () => {
+  it("doesn't acknowledge a held frame or any later frame until the held frame is released", () => {
     let delivered = 0;
     const receiver = (open: boolean): { open: boolean; receive: () => void } => ({
       open,
@@ -33,7 +33,7 @@ describe('Inbound', () => {
     inbound.stop();
   });
 
-  it('acknowledges before the queue of the sender can be full of what has arrived', () => {
+  it("acknowledges early enough that received frames can't fill the sender's queue", () => {
     for (const [queueBytesMax, frames] of [
       [1024, 256 / 7],
       [65_536, 16_384 / 7],
@@ -44,13 +44,13 @@ describe('Inbound', () => {
       const ackDue = (): unknown => due.push(inbound.received);
       const inbound = new Inbound({ ...OPTIONS, limits, ackDue });
       for (let taken = 0; taken < DEFAULT_LIMITS.ackFrames; taken++) take(inbound, 1);
-      // With its header, a frame of `take` has 7 bytes.
+      // Each frame from `take` is 7 bytes, including its header.
       expect(due[0], `a queue of ${queueBytesMax} bytes`).to.equal(Math.ceil(frames));
       inbound.stop();
     }
   });
 
-  it('lets an acknowledgement ride once it has waited, and gives one to who asks', () => {
+  it('piggybacks an acknowledgment only after ackPiggybackMs but sends one immediately on request', () => {
     for (const [ackPiggybackMs, shouldPiggyback] of [
       [0, true],
       [60_000, false],

@@ -1,4 +1,4 @@
-/** Links whose sockets only note in which order they are written to. */
+/** These tests use fake sockets that only record the order of writes. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../pkg/core/ids.ts';
@@ -8,12 +8,12 @@ import { DEFAULT_LIMITS } from '../../../pkg/net/limits.ts';
 
 const PEERS = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 
-/** More than a first chunk of a link takes: together they fill some. */
+/** Enough data to overflow a link's first chunk and fill several chunks. */
 const WORDS = Array.from({ length: 20 }, () => 'x'.repeat(1000));
 
 /**
- * A board with a link to each peer, and the peers that were written to.
- * @param takes What the sockets answer: whether they take more.
+ * Creates a link table with a link to each peer, and a log of the peers that were written to.
+ * @param takes The return value of each socket write: whether the socket can accept more data.
  */
 function board(takes = true): { readonly board: LinkTable; readonly written: string[] } {
   const made = new LinkTable(DEFAULT_LIMITS, { failed() {}, stallChanged() {} });
@@ -29,14 +29,14 @@ function board(takes = true): { readonly board: LinkTable; readonly written: str
 }
 
 describe('LinkTable', () => {
-  it('writes link by link in the order in which they were first used', () => {
+  it('flushes links in the order they were first used', () => {
     const { board: made, written } = board();
     for (const peer of ['n2', 'n3', 'n2']) made.linkTo(nodeId(peer))?.send(0, 0, 'word');
     made.flush();
     expect(written).to.deep.equal(['n2', 'n3']);
   });
 
-  it('writes to the peer that is first before it writes to others', () => {
+  it('flushes the priority peer before the others', () => {
     const { board: made, written } = board();
     made.priorityPeer = nodeId('n3');
     for (const peer of ['n2', 'n3', 'n1']) made.linkTo(nodeId(peer))?.send(0, 0, 'word');
@@ -44,7 +44,7 @@ describe('LinkTable', () => {
     expect(written).to.deep.equal(['n3', 'n2', 'n1']);
   });
 
-  it('writes full chunks at once, and the rest with the others', () => {
+  it('writes full chunks immediately and the remainder at the next flush', () => {
     const { board: made, written } = board();
     const link = made.linkTo(nodeId('n2'));
     made.linkTo(nodeId('n1'))?.send(0, 0, 'word');
@@ -55,14 +55,14 @@ describe('LinkTable', () => {
     expect(written).to.deep.equal(['n1', 'n2']);
   });
 
-  it('writes nothing at once where one peer is first', () => {
+  it("doesn't write full chunks early when a priority peer is set", () => {
     const { board: made, written } = board();
     made.priorityPeer = nodeId('n3');
     for (const word of WORDS) made.linkTo(nodeId('n2'))?.send(0, 0, word);
     expect(written).to.deep.equal([]);
   });
 
-  it('writes one piece to a socket that is full then, and goes on when it is not', () => {
+  it('stops writing when a socket is full and resumes when it drains', () => {
     const { board: made, written } = board(false);
     const link = made.linkTo(nodeId('n2'));
     for (const word of WORDS) link?.send(0, 0, word);

@@ -1,4 +1,4 @@
-/** Hosts on real links that are all congested at once. */
+/** Tests hosts over real TCP links that are all congested at the same time. */
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import type { Effect, Process } from '../../../pkg/core/process.ts';
@@ -19,7 +19,7 @@ const TOKENS = 50;
 const HOPS = 30;
 const LIMITS = { congestedBytes: 10_000, stallMs: 3000 };
 
-/** Sends some 50 KB to the next node at once, and passes on what it gets. */
+/** Sends a burst of about 50 KB to the next node at startup, then forwards the tokens it receives. */
 class Runner implements Process<Token> {
   readonly #next: NodeId;
   readonly #arrived: () => void;
@@ -57,7 +57,10 @@ function parse(body: unknown): Token {
 
 const nothing = (): void => {};
 
-/** Lets three nodes pass tokens round. Resolves once all have gone all their way; rejects when a link fails. */
+/**
+ * Passes tokens around a ring of three nodes. Resolves when every token has made all its hops, and rejects if a link
+ * fails.
+ */
 async function passTokens(): Promise<readonly Host<Token>[]> {
   let [arrived, done] = [0, nothing];
   let failed: (error: Error) => void = nothing;
@@ -90,7 +93,7 @@ async function passTokens(): Promise<readonly Host<Token>[]> {
 describe('a ring of nodes', () => {
   afterEach(closeNodes);
 
-  it('makes progress while each is congested towards the next', async () => {
+  it("makes progress when every node's outgoing link is congested", async () => {
     const received = (await passTokens()).map((host) => host.counts().received);
     expect(received).to.deep.equal(received.map(() => TOKENS * HOPS));
   });

@@ -20,7 +20,7 @@ const turns = async (count: number): Promise<void> => {
 };
 const numbers = Array.from({ length: MESSAGES }, (_, i) => i);
 
-/** Sends all numbers, in portions, with a few turns between them. */
+/** Sends all the numbers in batches, with a few event loop turns between batches. */
 async function sendAll(from: TestNode, to: TestNode, random: Random): Promise<void> {
   for (const i of numbers) {
     from.transport.send(to.id, i, NOW);
@@ -28,7 +28,7 @@ async function sendAll(from: TestNode, to: TestNode, random: Random): Promise<vo
   }
 }
 
-/** Ends of connections in this process, once it is as said; otherwise what it is in the end. */
+/** Waits until this process has the expected number of TCP sockets or the deadline passes, and returns the count. */
 async function sockets(expected: number): Promise<number> {
   const deadline = performance.now() + PATIENCE_MS;
   for (;;) {
@@ -46,7 +46,7 @@ const pair = async (): Promise<[TestNode, TestNode]> => [
 describe('Mesh, when both sides dial', () => {
   afterEach(closeNodes);
 
-  it('ends with one connection, whichever side is first, and loses nothing', async () => {
+  it('settles on one connection without losing messages, whichever side dials first', async () => {
     for (let seed = 1; seed <= 60; seed++) {
       const random = Random.fromSeed(seed);
       const [a, b] = await pair();
@@ -65,7 +65,7 @@ describe('Mesh, when both sides dial', () => {
     }
   });
 
-  it('loses and doubles nothing when what both say lags and is cut anywhere @slow', async () => {
+  it('delivers every message exactly once when connections are delayed and cut at random @slow', async () => {
     let cuts = 0;
     for (let seed = 1; seed <= 60; seed++) {
       const random = Random.fromSeed(seed);
@@ -88,7 +88,7 @@ describe('Mesh, when both sides dial', () => {
       await a.until(() => a.received.length >= MESSAGES, `all of n2, seed=${seed}`);
       await b.until(() => b.received.length >= MESSAGES, `all of n1, seed=${seed}`);
       expect([a.bodies, b.bodies], `seed=${seed}`).to.deep.equal([numbers, numbers]);
-      // One connection through a proxy has four ends.
+      // One proxied connection uses four sockets.
       expect(await sockets(4), `seed=${seed}`).to.equal(4);
       cuts += atA.proxy.cuts + atB.proxy.cuts;
       await closeNodes();
@@ -97,14 +97,14 @@ describe('Mesh, when both sides dial', () => {
     expect(cuts).to.be.at.least(300);
   });
 
-  it('takes the call of a side that should not dial while its own attempts are in vain', async () => {
+  it('accepts a connection from the nonpreferred dialer while its own attempts are failing', async () => {
     const [a, b] = await pair();
     a.mesh.addPeer({ id: b.id, dial: true, ip: '127.0.0.1', port: await freePort() });
     b.mesh.addPeer({ id: a.id, dial: true, ...a.mesh.address });
     await Promise.all([a.untilEvent('up n2'), b.untilEvent('up n1')]);
   });
 
-  it('lets a side dial that was only dialled before, when the other does no more', async () => {
+  it('lets the accepting side become the dialer after the other side stops dialing', async () => {
     const [a, b] = await pair();
     a.mesh.addPeer({ id: b.id, dial: true, ...b.mesh.address });
     await b.untilEvent('up n1');
@@ -113,7 +113,7 @@ describe('Mesh, when both sides dial', () => {
     a.mesh.removePeer(b.id);
     a.mesh.addPeer({ id: b.id, dial: false });
     await b.untilEvent('down n1');
-    // To n2, n1 begins anew, and n2 was not told to take that.
+    // n2 would see n1 as a new session, which it isn't configured to accept, so it has to remove n1 first.
     b.mesh.removePeer(a.id);
     b.mesh.addPeer({ id: a.id, dial: true, ...a.mesh.address });
     b.transport.send(a.id, 'after', NOW);
@@ -121,7 +121,7 @@ describe('Mesh, when both sides dial', () => {
     expect(a.bodies).to.deep.equal(['before', 'after']);
   });
 
-  it('redials from the side that did not make the connection that is lost', async () => {
+  it('redials from the accepting side when the connection is lost', async () => {
     const [a, b] = await pair();
     const { proxy, port } = await CuttingProxy.listen({
       targetPort: b.mesh.address.port,
@@ -138,7 +138,7 @@ describe('Mesh, when both sides dial', () => {
     await a.until(() => a.received.length === 1, 'the message');
   });
 
-  it('refuses a call that crosses its own, and takes it when its own has failed', async () => {
+  it('rejects an incoming connection while its own dial is pending and accepts one after that fails', async () => {
     const held: Socket[] = [];
     const silent = createServer((socket) => held.push(socket.on('error', () => {})));
     const node = (await TestNode.open('n0')).bind();

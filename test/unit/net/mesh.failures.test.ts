@@ -7,10 +7,10 @@ import { expectTold } from '../../support/facts.ts';
 const NOW = millis(0);
 const count = (to: number): number[] => Array.from({ length: to }, (_, i) => i);
 
-describe('Mesh, when a peer is not what it should be', () => {
+describe('Mesh, when a peer misbehaves', () => {
   afterEach(closeNodes);
 
-  it('fails a peer that takes nothing for too long', async () => {
+  it('marks a peer as failed when it stops reading for longer than stallMs', async () => {
     const [a, b] = await connectedPair({ congestedBytes: 1000, stallMs: 50 });
     b.transport.pause(true);
     while (!a.transport.congested()) a.transport.send(b.id, 'x'.repeat(100), NOW);
@@ -20,7 +20,7 @@ describe('Mesh, when a peer is not what it should be', () => {
     await b.untilEvent('down n1');
   });
 
-  it('fails a peer for which more waits than the limit, without calling back at once', async () => {
+  it('reports a peer as failed asynchronously when its send queue overflows', async () => {
     const [a, b] = await connectedPair({ queueBytesMax: 10_000 });
     b.transport.pause(true);
     for (const i of count(200)) a.transport.send(b.id, [i, 'x'.repeat(100)], NOW);
@@ -28,7 +28,7 @@ describe('Mesh, when a peer is not what it should be', () => {
     await a.untilEvent('failed n2 ERR_QUEUE_FULL');
   });
 
-  it('fails a peer that sends on while it is not listened to', async () => {
+  it('marks a peer as failed when it floods a paused channel', async () => {
     const a = (await TestNode.open('n1')).bind();
     const b = (await TestNode.open('n2', { limits: { queueBytesMax: 10_000 } })).bind();
     a.dial(b);
@@ -38,7 +38,7 @@ describe('Mesh, when a peer is not what it should be', () => {
     await a.untilEvent('failed n2 ERR_PEER_FLOODS');
   });
 
-  it('fails a peer whose message is not understood, for good, and lives on', async () => {
+  it("marks a peer as failed when its message can't be parsed and keeps serving other peers", async () => {
     const a = (await TestNode.open('n1')).bind();
     const c = (await TestNode.open('n3')).bind();
     const b = (await TestNode.open('n2')).bind((body) => {
@@ -55,9 +55,9 @@ describe('Mesh, when a peer is not what it should be', () => {
     await b.until(() => b.received.length === 2, 'n3 is still heard');
   });
 
-  it('refuses a second process with the id of a peer, and tells it where the first one is', async () => {
+  it("rejects a second process with a peer's ID and gives it the first process's address", async () => {
     const [a, b] = await connectedPair();
-    // What the first one has sent must not be held against the second.
+    // The first process's frame count must not affect the error that the second one gets.
     a.transport.send(b.id, 1, NOW);
     await b.until(() => b.received.length === 1, 'the message');
     const twin = (await TestNode.open('n1')).bind();
@@ -73,10 +73,10 @@ describe('Mesh, when a peer is not what it should be', () => {
   });
 
   for (const [name, options, code] of [
-    ['another secret', { secret: 'guessed' }, 'ERR_WRONG_SECRET'],
-    ['another run', { run: 'yesterday' }, 'ERR_WRONG_RUN'],
+    ['a different secret', { secret: 'guessed' }, 'ERR_WRONG_SECRET'],
+    ['a different run ID', { run: 'yesterday' }, 'ERR_WRONG_RUN'],
   ] as const) {
-    it(`gives up on a peer with ${name}, and is not let in by it`, async () => {
+    it(`fails the handshake on both sides when the peer has ${name}`, async () => {
       const a = (await TestNode.open('n1', options)).bind();
       const b = (await TestNode.open('n2')).bind();
       a.dial(b);

@@ -14,7 +14,7 @@ const countOf = (count: number): Buffer => {
   return payload;
 };
 
-describe('Mesh, with a peer of any manners', () => {
+describe('Mesh, with a peer that sends raw frames', () => {
   let node: TestNode;
   const connected = async (): Promise<RawPeer> => {
     const peer = new RawPeer(node);
@@ -27,20 +27,20 @@ describe('Mesh, with a peer of any manners', () => {
   });
   afterEach(closeNodes);
 
-  it('acknowledges what it handed over, and again on the next connection', async () => {
+  it('acknowledges delivered frames and repeats the acknowledgment after a reconnect', async () => {
     const first = await connected();
     first.send(FRAME.data, FIVE);
     first.send(FRAME.data, FIVE);
     expect(await first.ack()).to.equal(2);
     first.cut();
     await node.untilEvent('down n1');
-    // The acknowledgement might have been lost: without another one these two were kept for ever.
+    // The first acknowledgment could have been lost. Without another, the sender would keep both frames forever.
     const second = new RawPeer(node);
     (await second.greet())();
     expect(await second.ack()).to.equal(2);
   });
 
-  it('refuses a proof when more was received since the welcome, and takes the next', async () => {
+  it('rejects a proof as stale when more frames arrived after the welcome, then accepts a retry', async () => {
     const first = await connected();
     const second = new RawPeer(node);
     const prove = await second.greet();
@@ -54,7 +54,7 @@ describe('Mesh, with a peer of any manners', () => {
     expect(await third.ack()).to.equal(1);
   });
 
-  it('refuses a proof when the peer was removed and added again since the welcome', async () => {
+  it('rejects a proof as stale when the peer was removed and added again after the welcome', async () => {
     const first = await connected();
     const second = new RawPeer(node);
     const prove = await second.greet();
@@ -63,11 +63,11 @@ describe('Mesh, with a peer of any manners', () => {
     prove();
     expect(await second.refusal()).to.equal('ERR_STALE');
     await node.until(() => node.turnedAway.includes('ERR_STALE'), 'it is turned away');
-    // It calls again by itself: nobody need be warned.
+    // The peer redials automatically, so there's no need for a warning.
     expect(node.log.find(({ event }) => event === 'turned-away')?.level).to.equal('debug');
   });
 
-  it('prefers a new connection of the same process to the old one', async () => {
+  it('replaces the old connection when the same process connects again', async () => {
     await connected();
     const second = new RawPeer(node);
     (await second.greet())();
@@ -77,24 +77,24 @@ describe('Mesh, with a peer of any manners', () => {
   });
 
   const offences = [
-    ['garbage', FRAME.data, Uint8Array.of(0, 0xc1, 0xc1), 'ERR_BAD_PAYLOAD'],
-    ['no body', FRAME.data, Uint8Array.of(0), 'ERR_BAD_PAYLOAD'],
-    ['nothing at all', FRAME.data, new Uint8Array(0), 'ERR_BAD_FRAME'],
-    ['an unknown channel', FRAME.data, Uint8Array.of(200, 5), 'ERR_BAD_FRAME'],
-    ['half of a hold', FRAME.heldData, Uint8Array.of(0, 1, 2), 'ERR_BAD_FRAME'],
+    ['an undecodable payload', FRAME.data, Uint8Array.of(0, 0xc1, 0xc1), 'ERR_BAD_PAYLOAD'],
+    ['a data frame with no body', FRAME.data, Uint8Array.of(0), 'ERR_BAD_PAYLOAD'],
+    ['an empty data frame', FRAME.data, new Uint8Array(0), 'ERR_BAD_FRAME'],
+    ['a frame on an unknown channel', FRAME.data, Uint8Array.of(200, 5), 'ERR_BAD_FRAME'],
+    ['a truncated hold time', FRAME.heldData, Uint8Array.of(0, 1, 2), 'ERR_BAD_FRAME'],
     [
-      'a negative hold',
+      'a negative hold time',
       FRAME.heldData,
       Buffer.concat([FIVE.subarray(0, 1), countOf(-1), FIVE.subarray(1)]),
       'ERR_BAD_FRAME',
     ],
     ['a second hello', FRAME.hello, new Uint8Array(0), 'ERR_BAD_FRAME'],
-    ['an ack of what was never sent', FRAME.ack, countOf(1), 'ERR_BAD_ACK'],
-    ['an ack that is no number', FRAME.ack, countOf(NaN), 'ERR_BAD_ACK'],
-    ['an ack of a wrong size', FRAME.ack, new Uint8Array(3), 'ERR_BAD_FRAME'],
+    ['an ack for a frame that was never sent', FRAME.ack, countOf(1), 'ERR_BAD_ACK'],
+    ['an ack with a count of NaN', FRAME.ack, countOf(NaN), 'ERR_BAD_ACK'],
+    ['an ack of the wrong size', FRAME.ack, new Uint8Array(3), 'ERR_BAD_FRAME'],
   ] as const;
   for (const [name, type, payload, code] of offences) {
-    it(`fails a peer that sends ${name}`, async () => {
+    it(`marks the peer as failed when it sends ${name}`, async () => {
       const peer = await connected();
       peer.send(FRAME.data, FIVE);
       peer.send(type, payload);
@@ -107,7 +107,7 @@ describe('Mesh, with a peer of any manners', () => {
     });
   }
 
-  it('fails a peer that claims more than was sent when it comes back, or less than it had', async () => {
+  it('marks the peer as failed when it reconnects claiming fewer frames than it acknowledged', async () => {
     const first = await connected();
     for (const body of ['a', 'b', 'c']) node.transport.send(first.id, body, millis(0));
     for (let i = 0; i < 3; i++) expect((await first.next()).type).to.equal(FRAME.data);
@@ -121,7 +121,7 @@ describe('Mesh, with a peer of any manners', () => {
     await node.untilEvent('failed n1 ERR_BAD_RESUME');
   });
 
-  it('sends again exactly what the peer says it has not received', async () => {
+  it('retransmits only the frames that the peer reports missing after a reconnect', async () => {
     const first = await connected();
     for (const body of ['a', 'b', 'c']) node.transport.send(first.id, body, millis(0));
     await first.next();

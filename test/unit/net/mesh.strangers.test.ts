@@ -14,7 +14,7 @@ const frame = (type: number, text: string): Buffer => {
   return bytes;
 };
 
-/** A raw client, and the promise of its end. */
+/** Sends bytes from a raw client. `over` resolves with the response when the connection closes. */
 function call(node: TestNode, bytes: Uint8Array): { socket: Socket; over: Promise<string> } {
   const socket = connect(node.mesh.address.port, '127.0.0.1', () => socket.write(bytes));
   let heard = '';
@@ -28,7 +28,7 @@ function call(node: TestNode, bytes: Uint8Array): { socket: Socket; over: Promis
   return { socket, over };
 }
 
-describe('Mesh, when strangers call', () => {
+describe('Mesh, when an unauthenticated client connects', () => {
   let node: TestNode;
   let friend: TestNode;
   beforeEach(async () => {
@@ -40,7 +40,7 @@ describe('Mesh, when strangers call', () => {
     await friend.untilEvent('up n2');
   });
   afterEach(async () => {
-    // Whatever the stranger did, a peer is served as before.
+    // The legitimate peer must still be able to send, regardless of what the other client did.
     friend.transport.send(node.id, 'still there?', millis(0));
     await node.until(() => node.received.length === 1, 'a message of the peer');
     await closeNodes();
@@ -48,23 +48,39 @@ describe('Mesh, when strangers call', () => {
 
   const http = 'GET / HTTP/1.1\r\nHost: localhost\r\n\r\n';
   const cases = [
-    { name: 'HTTP', bytes: Buffer.from(http), code: 'ERR_FRAME_TOO_BIG' },
-    { name: 'a huge length', bytes: Buffer.alloc(9, 0xff), code: 'ERR_FRAME_TOO_BIG' },
-    { name: 'a length of 0', bytes: Buffer.alloc(4), code: 'ERR_BAD_FRAME' },
+    { name: 'an HTTP request', bytes: Buffer.from(http), code: 'ERR_FRAME_TOO_BIG' },
+    { name: 'an oversized frame length', bytes: Buffer.alloc(9, 0xff), code: 'ERR_FRAME_TOO_BIG' },
+    { name: 'a frame length of 0', bytes: Buffer.alloc(4), code: 'ERR_BAD_FRAME' },
     {
-      name: 'a handshake above 1 KiB',
+      name: 'a handshake frame larger than 1 KiB',
       bytes: frame(FRAME.hello, 'x'.repeat(1024)),
       code: 'ERR_FRAME_TOO_BIG',
     },
-    { name: 'data before proof', bytes: frame(FRAME.data, '\0x'), code: 'ERR_BAD_FRAME' },
-    { name: 'an ack before proof', bytes: frame(FRAME.ack, '12345678'), code: 'ERR_BAD_FRAME' },
-    { name: 'an unknown type', bytes: frame(99, ''), code: 'ERR_BAD_FRAME' },
-    { name: 'a hello of garbage', bytes: frame(FRAME.hello, '\0{]'), code: 'ERR_BAD_HELLO' },
-    { name: 'a proof at once', bytes: frame(FRAME.proof, '{}'), code: 'ERR_BAD_HELLO' },
-    { name: 'another magic', bytes: frame(FRAME.hello, '{"magic":"x"}'), code: 'ERR_BAD_MAGIC' },
+    {
+      name: 'data sent before authentication',
+      bytes: frame(FRAME.data, '\0x'),
+      code: 'ERR_BAD_FRAME',
+    },
+    {
+      name: 'an ack sent before authentication',
+      bytes: frame(FRAME.ack, '12345678'),
+      code: 'ERR_BAD_FRAME',
+    },
+    { name: 'an unknown frame type', bytes: frame(99, ''), code: 'ERR_BAD_FRAME' },
+    { name: 'a malformed hello', bytes: frame(FRAME.hello, '\0{]'), code: 'ERR_BAD_HELLO' },
+    {
+      name: 'a proof sent before the hello',
+      bytes: frame(FRAME.proof, '{}'),
+      code: 'ERR_BAD_HELLO',
+    },
+    {
+      name: 'the wrong magic string',
+      bytes: frame(FRAME.hello, '{"magic":"x"}'),
+      code: 'ERR_BAD_MAGIC',
+    },
   ];
   for (const { name, bytes, code } of cases) {
-    it(`turns away ${name}, and says why`, async () => {
+    it(`rejects ${name} and responds with an error code`, async () => {
       const heard = await call(node, bytes).over;
       await node.until(() => node.turnedAway.length === 1, 'the log entry');
       expect(node.turnedAway).to.deep.equal([code]);
@@ -72,13 +88,13 @@ describe('Mesh, when strangers call', () => {
     });
   }
 
-  it('turns away who says nothing, in time', async () => {
+  it('rejects a connection that sends no handshake before the timeout', async () => {
     await call(node, new Uint8Array(0)).over;
     await node.until(() => node.turnedAway.length === 1, 'the log entry');
     expect(node.turnedAway).to.deep.equal(['ERR_HANDSHAKE_TIMEOUT']);
   });
 
-  it('copes with half of a frame and then nothing more to say', async () => {
+  it('logs ERR_NO_HANDSHAKE when the client disconnects without sending a complete frame', async () => {
     const { socket, over } = call(node, frame(FRAME.hello, '{"magic"').subarray(0, 7));
     socket.end();
     await over;
@@ -86,16 +102,16 @@ describe('Mesh, when strangers call', () => {
     expect(node.turnedAway).to.deep.equal(['ERR_NO_HANDSHAKE']);
   });
 
-  it('copes with a reset', async () => {
+  it('logs a connection reset during the handshake and keeps running', async () => {
     const { socket, over } = call(node, frame(FRAME.hello, '{"magic"').subarray(0, 7));
     socket.once('connect', () => socket.resetAndDestroy());
     await over;
     await node.until(() => node.turnedAway.length === 1, 'the log entry');
-    // The kernel may report the reset or only the end.
+    // The kernel may report either a reset or a normal close.
     expect(node.turnedAway[0]).to.be.oneOf(['ECONNRESET', 'ERR_NO_HANDSHAKE']);
   });
 
-  it('refuses more strangers than its limit', async () => {
+  it('rejects connections beyond unauthenticatedMax with ERR_BUSY', async () => {
     const calls = [1, 2, 3, 4, 5].map(() => call(node, new Uint8Array(0)));
     await Promise.all(calls.map(({ over }) => over));
     await node.until(() => node.turnedAway.length === 5, 'five log entries');

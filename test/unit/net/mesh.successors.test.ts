@@ -12,18 +12,18 @@ const ACCEPT = { successors: 'accept', limits: { redialMs: 1, redialMsMax: 4 } }
 const open = async (id: string, options: Partial<MeshOptions> = ACCEPT): Promise<TestNode> =>
   (await TestNode.open(id, options)).bind();
 
-/** The next process at the same address. */
+/** Starts a replacement node with the same ID and address. */
 const successor = (of: TestNode): Promise<TestNode> =>
   open(of.id, { ...ACCEPT, port: of.mesh.address.port });
 
-describe('Mesh, when another process takes the place of a peer', () => {
+describe('Mesh, when a new process replaces a peer', () => {
   afterEach(closeNodes);
 
   for (const [name, weDial] of [
-    ['that it dials', true],
-    ['that dials it', false],
+    ['it dials the new process', true],
+    ['the new process dials it', false],
   ] as const) {
-    it(`begins anew with a process ${name}, and drops what waited for the old one`, async () => {
+    it(`starts a new session and drops messages queued for the old process when ${name}`, async () => {
       const node = await open('n2');
       const old = await open('n1');
       const join = (peer: TestNode): void => {
@@ -55,7 +55,7 @@ describe('Mesh, when another process takes the place of a peer', () => {
     });
   }
 
-  it('refuses a second process while the first is connected, and takes it afterwards', async () => {
+  it('rejects the new process until the old one disconnects', async () => {
     const node = await open('n2');
     const first = await open('n1');
     first.dial(node);
@@ -71,7 +71,7 @@ describe('Mesh, when another process takes the place of a peer', () => {
     await node.until(() => node.received.length === 1, 'a message of the second');
   });
 
-  it('takes a successor of a process whose link had failed', async () => {
+  it('accepts the new process after the link to the old one has failed', async () => {
     const node = (await TestNode.open('n2', ACCEPT)).bind((body) => {
       if (body === 'nonsense') throw new TypeError('not understood');
       return body;
@@ -87,7 +87,7 @@ describe('Mesh, when another process takes the place of a peer', () => {
     await node.until(() => node.received.length === 1, 'a message');
   });
 
-  it('refuses a successor by default', async () => {
+  it('rejects the new process by default', async () => {
     const node = await open('n2', {});
     const old = await open('n1', {});
     old.dial(node);
@@ -103,7 +103,7 @@ describe('Mesh, when another process takes the place of a peer', () => {
 describe('Mesh, when a peer is removed and added again', () => {
   afterEach(closeNodes);
 
-  it('begins anew on both sides, whatever had been exchanged', async () => {
+  it('starts a new session on both sides, regardless of earlier traffic', async () => {
     const [a, b] = [await open('n1'), await open('n2')];
     a.dial(b);
     for (const i of [1, 2, 3]) {
@@ -126,7 +126,7 @@ describe('Mesh, when a peer is removed and added again', () => {
     expect(b.events.filter((event) => event === 'replaced n1').length).to.equal(3);
   });
 
-  it('refuses the peer only while it is removed, by name', async () => {
+  it('rejects the peer with ERR_PEER_REMOVED only until it is added again', async () => {
     const [a, b] = [await open('n1'), await open('n2')];
     a.dial(b);
     a.transport.send(b.id, 1, NOW);
@@ -141,7 +141,7 @@ describe('Mesh, when a peer is removed and added again', () => {
     await b.until(() => b.received.length === 2, 'another message');
   });
 
-  it('tells of a failure only for the link that failed, not for the one after it', async () => {
+  it("doesn't report the old link's failure against the new link", async () => {
     const [a, b] = [await open('n1', { limits: { queueBytesMax: 100 } }), await open('n2')];
     a.dial(b);
     await a.untilEvent('up n2');
@@ -157,7 +157,7 @@ describe('Mesh, when a peer is removed and added again', () => {
 describe('Mesh, when a peer cannot be reached', () => {
   afterEach(closeNodes);
 
-  it('tells of every attempt that fails, until the peer is removed', async () => {
+  it('reports repeated failed attempts and connects once the peer is added at a working address', async () => {
     const node = await open('n2');
     node.mesh.addPeer({ id: nodeId('n1'), dial: true, ip: '127.0.0.1', port: await freePort() });
     const missed = (): number => node.events.filter((e) => e === 'missed n1 ECONNREFUSED').length;
@@ -168,7 +168,7 @@ describe('Mesh, when a peer cannot be reached', () => {
     await node.untilEvent('up n1');
   });
 
-  it('tells of a machine that does not answer in time', async () => {
+  it("reports a handshake timeout when the remote host doesn't respond", async () => {
     const node = await open('n2', { limits: { dialMs: 30 } });
     const silent = createServer((socket) => socket.on('error', () => {}).resume());
     const port = await new Promise<number>((resolve) => {
@@ -180,7 +180,7 @@ describe('Mesh, when a peer cannot be reached', () => {
     await new Promise((resolve) => silent.close(resolve));
   });
 
-  it('does not tell of a peer that only asks for patience', async () => {
+  it('retries without reporting a failed attempt when the rejection is temporary', async () => {
     const node = await open('n2');
     const first = await open('n1');
     first.dial(node);
@@ -195,10 +195,10 @@ describe('Mesh, when a peer cannot be reached', () => {
   });
 });
 
-describe('Mesh, when its id follows from its address', () => {
+describe('Mesh, when its ID is derived from its address', () => {
   afterEach(closeNodes);
 
-  it('knows its id once it listens', async () => {
+  it('computes its ID from the bound port and identifies itself with it', async () => {
     const byPort = { id: ({ port }: { port: number }) => nodeId(`p${port}`) };
     const a = await open('a', byPort);
     const b = await open('b', byPort);
@@ -209,7 +209,7 @@ describe('Mesh, when its id follows from its address', () => {
     expect(b.received[0]?.from).to.equal(a.mesh.id);
   });
 
-  it('stops listening when no id can be made', async () => {
+  it('releases the port when the ID function throws', async () => {
     let port = 0;
     const id = (address: { port: number }): never => {
       ({ port } = address);

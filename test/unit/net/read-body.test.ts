@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { readBody } from '../../../pkg/net/read-body.ts';
 import { decode, encode } from '../../../pkg/wire/codec.ts';
 
-/** A body in the middle of other bytes, as in a chunk full of frames. */
+/** Encodes a body and surrounds it with other bytes, as in a chunk that holds many frames. */
 function inChunk(body: unknown, before: number): readonly [Buffer, start: number, end: number] {
   const { bytes, start, end } = encode(body);
   const chunk = Buffer.alloc(before + end - start + 9, 0xc1);
@@ -20,8 +20,8 @@ const outcome = (run: () => unknown): unknown => {
   }
 };
 
-describe('The body of a frame', () => {
-  it('is read as the codec reads it, texts of all lengths in all buffers', () => {
+describe('readBody', () => {
+  it('matches the codec on valid bodies, including strings of any length in a Buffer or Uint8Array', () => {
     const lengths = [0, 1, 31, 32, 84, 85, 255, 256, 21_845, 65_535, 65_536, 200_000];
     for (const length of lengths) {
       for (const letter of ['x', 'é', '€', '𝄞']) {
@@ -40,10 +40,10 @@ describe('The body of a frame', () => {
     );
   });
 
-  it('is refused, or read, as the codec does it when it is anything else', () => {
+  it('gives the same result or error as the codec for random bytes after a string header', () => {
     const text = fc.uint8Array({ minLength: 1, maxLength: 60 }).map((rest) => {
       const bytes = Uint8Array.of(0xd9 + ((rest[0] ?? 0) % 3), ...rest);
-      // The right length, or a wrong one.
+      // Set a matching length byte in about half of the cases, and leave it random in the rest.
       if (bytes.length % 2 === 0) bytes[1] = bytes.length - 2;
       return bytes;
     });

@@ -1,4 +1,4 @@
-/** Where the sockets of each mode connect to. */
+/** Tests which address a socket connects to in each security mode. */
 import dns from 'node:dns';
 import { once } from 'node:events';
 import { expect } from 'chai';
@@ -15,7 +15,7 @@ describe('sockets', () => {
   afterEach(() => Object.assign(dns, { lookup }));
 
   for (const mode of ['auth', 'tls'] as const) {
-    it(`reach a server on localhost where the system knows that name only as ::1: ${mode}`, async () => {
+    it(`connect to localhost over IPv4 in ${mode} mode even when DNS returns only ::1`, async () => {
       const { server, address } = await openServer({ ip: 'localhost', port: 0 });
       server.on('connection', (accepted) => accepted.on('error', () => undefined).resume());
       Object.assign(dns, { lookup: onlyIpv6 });

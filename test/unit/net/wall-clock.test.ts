@@ -5,7 +5,7 @@ import { WallClock } from '../../../pkg/net/wall-clock.ts';
 
 const DAY_MS = 86_400_000;
 
-/** The longest delay that Node's timers take. */
+/** The longest delay that Node's timers accept. */
 const LONGEST_MS = 2 ** 31 - 1;
 
 const never = (): void => expect.fail('it was cancelled');
@@ -35,7 +35,7 @@ describe('WallClock', () => {
     Object.assign(globalThis, { setTimeout: realSet, clearTimeout: realClear });
   });
 
-  it('waits for longer than a timer of Node can', () => {
+  it("supports delays longer than Node's maximum timer delay", () => {
     let called = 0;
     new WallClock().after(millis(60 * DAY_MS), () => {
       called += 1;
@@ -56,7 +56,7 @@ describe('WallClock', () => {
     expect(timers.map(({ ms }) => ms)).to.deep.equal([0.5]);
   });
 
-  it('cancels such a wait at any time', () => {
+  it('cancels a long delay both before and after its first underlying timer fires', () => {
     const clock = new WallClock();
     clock.after(millis(60 * DAY_MS), never)();
     expect(timers).to.deep.equal([]);

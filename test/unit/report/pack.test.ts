@@ -15,7 +15,7 @@ function pageWith(messages: MessageColumns): Page {
   };
 }
 
-/** One message. `pause` is the time since the previous send and `took` the latency, in hundredths of a ms. */
+/** One message. `pause` is the time since the previous send and `took` is the latency, both in units of 0.01 ms. */
 const message = fc.record({
   from: fc.nat(300),
   to: fc.nat(300),
@@ -26,7 +26,7 @@ const message = fc.record({
 });
 
 describe('a packed page', () => {
-  it('is the same when it is unpacked, whatever its messages are', () => {
+  it('unpacks to the original page for arbitrary messages', () => {
     fc.assert(
       fc.property(fc.array(message), (all) => {
         let now = 0;
@@ -48,7 +48,7 @@ describe('a packed page', () => {
     );
   });
 
-  it('keeps letters of all languages', () => {
+  it('preserves non-ASCII text and markup', () => {
     const page = { ...examplePage(), summary: '「合意」 </script> ε 🐦' };
     expect(unpackPage(packPage(page)).summary).to.equal(page.summary);
   });

@@ -1,11 +1,11 @@
-/** What a node of the services layer says of its settings before it listens. */
+/** Tests the configuration warnings that a services node logs before it starts listening. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { createDistribution } from '../../../pkg/runtime/distribution.ts';
 import { expectTold } from '../../support/facts.ts';
 
 describe('createDistribution', () => {
-  it('warns of a secret that can be guessed, and takes it', () => {
+  it('accepts a secret shorter than 16 characters but logs a warning', () => {
     const heard: unknown[] = [];
     const log = (...line: unknown[]): void => void heard.push(line);
     createDistribution({ ip: '127.0.0.1', port: 0, secret: 'sixteen letters!', log });

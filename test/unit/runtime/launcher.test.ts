@@ -6,10 +6,10 @@ import { readLastError } from '../../../pkg/runtime/launcher.ts';
 import { expectTold } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('the last words of a process', () => {
+describe('readLastError', () => {
   const folder = temporaryFolders();
 
-  it('are the error at the end of its log, which stays as it is', () => {
+  it('returns the error at the end of the log without modifying the log', () => {
     const log = join(folder(), 'n1.log');
     const text = '{"level":"error","event":"leaving","why":"no master"}\n';
     writeFileSync(log, text);
@@ -17,19 +17,19 @@ describe('the last words of a process', () => {
     expect(readFileSync(log, 'utf8')).to.equal(text);
   });
 
-  it('are not asked for when it has done its work, or was killed', () => {
+  it('returns nothing when the process exited successfully or was killed', () => {
     const log = join(folder(), 'n1.log');
     writeFileSync(log, '');
     for (const code of [0, null]) expect(readLastError(log, code)).to.equal('');
     expect(readFileSync(log, 'utf8')).to.equal('');
   });
 
-  it('say so when nobody can write into its log', () => {
-    // A folder in place of the log can be opened by nobody, not even by the superuser.
+  it("reports the file system error when the log isn't writable", () => {
+    // Use a folder as the log path, because even root can't open a folder for writing.
     expectTold(readLastError(folder(), 1), 'EISDIR');
   });
 
-  it('are noted in its log when it had none, and are not taken for those of the next process', () => {
+  it("logs the exit code when the process logged no error, and doesn't report it for a later clean exit", () => {
     const log = join(folder(), 'n1.log');
     writeFileSync(log, '');
     expect(readLastError(log, 70)).to.equal('');

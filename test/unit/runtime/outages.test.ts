@@ -1,4 +1,4 @@
-/** Nodes over TCP whose connections are reset, left half open, or read slowly. */
+/** Tests nodes whose TCP connections are reset, left half-open, or read slowly. */
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
@@ -62,7 +62,7 @@ describe('a node behind an unreliable connection', () => {
     return relay;
   }
 
-  it('completes a call although seven connections in a row are reset @slow', async () => {
+  it('completes a call even when seven connections in a row are reset @slow', async () => {
     const [far, here] = [await start(), await start()];
     const relay = await relayTo(far.port);
     const work = (done: (error: null, value: string) => void): void => {
@@ -90,7 +90,7 @@ describe('a node behind an unreliable connection', () => {
     const relay = await relayTo(server.port);
     const remote = { ...STATUS, node: relay.node };
     await sensor.local.comm.send(['port'], remote);
-    // The rebooted machine says nothing, but resets the connection when data arrives on it.
+    // The rebooted machine sends nothing on the old connection, but resets it when data arrives.
     const { near, far } = relay.pairs.at(-1)!;
     near.unpipe(far).destroy();
     far
@@ -123,7 +123,7 @@ describe('a node behind an unreliable connection', () => {
     );
   });
 
-  it("isn't given up because Node abandoned one of its addresses", () => {
+  it("isn't considered gone when Node abandons the connection attempt to one of its addresses", () => {
     expect(hasAbandonedAttempt(errorOf('ETIMEDOUT', 'ECONNREFUSED'))).to.equal(true);
     expect(hasAbandonedAttempt(errorOf('ECONNREFUSED', 'ECONNREFUSED'))).to.equal(false);
   });

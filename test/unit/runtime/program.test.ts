@@ -1,24 +1,24 @@
-/** What a node loads: a lab starts many at once, and each of them pays for it. */
+/** Tests what a node loads at startup. An experiment starts many nodes at once, and each one pays that cost. */
 import { expect } from 'chai';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { NODE_PROGRAM } from '../../../pkg/runtime/program.ts';
 
-describe('lab: the program of nodes', () => {
-  // What starts it is only a loader.
+describe('the bundled node program', () => {
+  // `NODE_PROGRAM` is only a loader, so read the bundle next to it.
   const text = readFileSync(join(dirname(NODE_PROGRAM), 'program.cjs'), 'utf8');
 
-  it('is that of a node', () => {
+  it('contains the node command', () => {
     expect(text).to.include('cmd/node.js');
   });
 
-  // With its schemas, the bundle would be twice as large, and cost a node as much as Node's own start.
+  // Including the schemas would double the bundle's size and add as much startup time as Node.js itself takes.
   for (const [name, word] of [
     ['zod', '$ZodError'],
     ['yaml', 'YAMLParseError'],
     ['yargs', 'YError'],
   ] as const) {
-    it(`holds no ${name}: what a node is handed was validated by the master`, () => {
+    it(`excludes ${name}, because the master has already validated the node's configuration`, () => {
       expect(text).to.not.include(word);
     });
   }

@@ -53,7 +53,7 @@ describe('TcpNode', () => {
     return node;
   }
 
-  it('judges each message that leaves by the rules of its link', async () => {
+  it("applies the link's rules to every outgoing message", async () => {
     const asked: NodeId[] = [];
     let judged = 0;
     const counting: LinkRule = {
@@ -75,10 +75,10 @@ describe('TcpNode', () => {
   });
 
   for (const [what, text, name] of [
-    ['a call', 'x'.repeat(5000), 'echo'],
-    ['an answer', '', 'large'],
+    ['a request', 'x'.repeat(5000), 'echo'],
+    ['a response', '', 'large'],
   ] as const) {
-    it(`tells who waits that ${what} is too large, and lives on`, async () => {
+    it(`fails the call with ERR_FRAME_TOO_BIG and keeps working when ${what} is too large`, async () => {
       const [from, to] = [await started(undefined, 4096), await started(undefined, 4096)];
       const methods = {
         echo: (said: string, done: (error: null, value: string) => void) => done(null, said),
@@ -97,7 +97,7 @@ describe('TcpNode', () => {
     });
   }
 
-  it('answers no call whose answer a rule drops', async () => {
+  it('times out a call when a link rule drops the response', async () => {
     const mute = await started(() => [{ apply: () => [] }]);
     const node = { ip: IP, port: await portOf(mute) };
     const remote = { node, service: 'status', method: 'get', timeoutMs: 100 };
@@ -109,7 +109,7 @@ describe('TcpNode', () => {
     expect(error).to.have.property('code', 'ERR_TIMEOUT');
   });
 
-  it('has freed its port when it answers that it stops', async () => {
+  it('releases its port before responding to a stop request', async () => {
     const [from, to] = [await started(), await started()];
     const port = await portOf(to);
     const node = { ip: IP, port };
@@ -121,7 +121,7 @@ describe('TcpNode', () => {
     );
   });
 
-  it('can try again when its port was taken, and then starts only once', async () => {
+  it('can retry listening after its port was in use but rejects a second concurrent start', async () => {
     const taken = await occupyPort();
     const refused = await listening({ port: taken.port }).catch((why: unknown) => why);
     await taken.close();
@@ -134,7 +134,7 @@ describe('TcpNode', () => {
     expect(await (await started()).comm.send(['port'], remote)).to.equal(taken.port);
   });
 
-  it('is the same node by the name localhost', async () => {
+  it('treats localhost and 127.0.0.1 as the same node', async () => {
     const [from, to] = [await started(), await started()];
     const port = await portOf(to);
     const [named, numbered] = [
@@ -147,10 +147,10 @@ describe('TcpNode', () => {
     expect(await from.groups.add('crew', numbered)).to.deep.equal({ changed: false });
   });
 
-  describe('that is called by another address than its own', () => {
+  describe('when addressed by an alias', () => {
     const askFor = { service: 'status', method: 'get' };
 
-    it('answers, whichever address was used first', async () => {
+    it('responds to interleaved calls to its alias and its own address', async () => {
       const [from, to] = [await started(), await started()];
       const port = await portOf(to);
       const calls = [alias(port), { ip: IP, port }, alias(port), { ip: IP, port }];
@@ -160,7 +160,7 @@ describe('TcpNode', () => {
       expect(later).to.equal(5);
     });
 
-    it('answers itself', async () => {
+    it('responds to its own calls', async () => {
       const node = await started();
       const port = await portOf(node);
       const remote = { node: alias(port), ...askFor };
@@ -169,7 +169,7 @@ describe('TcpNode', () => {
     });
 
     for (const mode of ['reliable', 'spec'] as const) {
-      it(`hears gossip in the mode ${mode}`, async () => {
+      it(`receives gossip in ${mode} mode`, async () => {
         const [from, to] = [await listening(), await listening()];
         const [near, far] = [
           asLocalServices(from.services.local),
@@ -193,7 +193,7 @@ describe('TcpNode', () => {
       });
     }
 
-    it('is one member of each group @slow', async () => {
+    it('appears only once in a group and is removed when it stops @slow', async () => {
       const events = new EventEmitter();
       const to = await listening({ membership: true });
       const from = await listening({ membership: true, onMember: () => events.emit('news') });
@@ -213,7 +213,7 @@ describe('TcpNode', () => {
     });
   });
 
-  it('logs an error that its program does not wait for, and no other', async () => {
+  it('logs an error only when the caller neither awaits the result nor passes a callback', async () => {
     const logged: unknown[] = [];
     const node = await listening({ log: (...line) => logged.push(line) });
     const { groups } = asLocalServices(node.services.local);
@@ -230,7 +230,7 @@ describe('TcpNode', () => {
     expect(logged).to.deep.equal([['warn', 'unheard-error', { code, message }]]);
   });
 
-  it('warns of a host on which it cannot start a node', async () => {
+  it("warns that it is ignoring the host option when it can't spawn a node on that host", async () => {
     const logged: unknown[] = [];
     const node = await listening({ log: (...line) => logged.push(line.slice(0, 2)) });
     const { status } = asLocalServices(node.services.local);
@@ -239,7 +239,7 @@ describe('TcpNode', () => {
     expect(logged[0]).to.deep.equal(['warn', 'host-ignored']);
   });
 
-  it('takes nodes with names of their own whose addresses have the same short id', async () => {
+  it('accepts nodes with explicit IDs even when their addresses have the same short ID', async () => {
     const { groups } = (await listening({ supervised: true })).services;
     const known = new Map<string, NodeInfo>();
     const ports: Awaited<ReturnType<typeof occupyPort>>[] = [];
@@ -258,7 +258,7 @@ describe('TcpNode', () => {
     await Promise.all(ports.map((port) => port.close()));
   });
 
-  it('keeps no function that nobody was given to call', async () => {
+  it('lets an RPC function be garbage collected if its stub was never shared', async () => {
     setFlagsFromString('--expose-gc');
     const collect = runInNewContext('gc') as () => void;
     const { rpc } = (await listening()).services;
@@ -268,14 +268,14 @@ describe('TcpNode', () => {
       return new WeakRef(fn);
     };
     const fn = made(1);
-    // What a WeakRef was made of stays until the end of the turn.
+    // A WeakRef keeps its target alive until the end of the current event loop turn.
     await turn();
     collect();
     expect(fn.deref()).to.equal(undefined);
   });
 });
 
-/** Another address of this machine. */
+/** Returns the IPv4-mapped IPv6 form of the loopback address. */
 function alias(port: number): NodeInfo {
   return { ip: `::ffff:${IP}`, port };
 }

@@ -5,7 +5,7 @@ import { CallDeadlines } from '../../../pkg/services/call-deadlines.ts';
 import { PendingCalls } from '../../../pkg/services/pending-calls.ts';
 import { Timers } from '../../../pkg/services/timers.ts';
 
-/** When two calls with a timeout of 1 s end, if every timer is so late. */
+/** Returns when two calls with a 1 s timeout expire if every timer fires `lateMs` late. */
 function endsOfCalls(lateMs: number): ReadonlyMap<string, number> {
   let now = 0;
   let pending: { timer: string; at: number } | undefined;
@@ -35,13 +35,13 @@ function endsOfCalls(lateMs: number): ReadonlyMap<string, number> {
 }
 
 describe('CallDeadlines, in a node whose timers are always late', () => {
-  it('ends a call to a silent peer in time, and waits a minute for one whose answers still arrive', () => {
+  it('expires a call to a silent peer on schedule but allows an extra minute while a peer is responding', () => {
     const endedAt = endsOfCalls(20);
     expect(endedAt.get('silent')).to.be.within(1000, 1100);
     expect(endedAt.get('answering')).to.be.within(61_000, 61_100);
   });
 
-  it('grants a silent peer at most a second, however late the timer is', () => {
+  it("extends a silent peer's deadline by at most one second, however late the timer fires", () => {
     expect(endsOfCalls(5000).get('silent')).to.equal(1000 + 5000 + 1000 + 5000);
   });
 });

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import type { Reply } from '../../../pkg/services/method.ts';
 import { callUserFunction } from '../../../pkg/services/user-functions.ts';
 
-/** Each method responds with 42 to the arguments `[21]`. */
+/** Each method responds with 42 when called with the arguments `[21]`. */
 const METHODS = [
   '(x, factor = 2) => x * factor',
   'async (x, factor = 2) => x * factor',

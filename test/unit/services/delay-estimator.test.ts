@@ -5,11 +5,11 @@ import { DelayEstimator } from '../../../pkg/services/delay-estimator.ts';
 
 const [ANNA, BEN] = [nodeId('anna'), nodeId('ben')];
 
-/** Anna's clock began 5 s after that of this node. */
+/** Anna's clock started 5 s after this node's clock. */
 const AHEAD_MS = 5000;
 
-describe('the time that messages have waited', () => {
-  it('is what they took longer than the fastest one, whatever the clocks say', () => {
+describe('DelayEstimator', () => {
+  it('measures delay relative to the fastest message, regardless of clock offset', () => {
     const waits = new DelayEstimator();
     const arrive = (sentAt: number, tookMs: number): number =>
       waits.estimate(ANNA, sentAt, millis(sentAt + AHEAD_MS + tookMs));
@@ -19,14 +19,14 @@ describe('the time that messages have waited', () => {
     expect(arrive(9000, 1)).to.equal(0);
   });
 
-  it('follows clocks that drift apart', () => {
+  it("doesn't mistake gradual clock drift for delay", () => {
     const waits = new DelayEstimator();
     const hours = [0, 1, 2, 3, 4].map((hour) => hour * 3_600_000);
     const found = hours.map((at) => waits.estimate(ANNA, at, millis(at * 1.00005)));
     expect(found).to.deep.equal([0, 0, 0, 0, 0]);
   });
 
-  it('begins anew with a new process, and is that of one peer', () => {
+  it('keeps a separate baseline for each peer and resets it on forget()', () => {
     const waits = new DelayEstimator();
     waits.estimate(ANNA, 9000, millis(9000));
     expect(waits.estimate(BEN, 0, millis(9000))).to.equal(0);

@@ -7,8 +7,8 @@ import { nodeId } from '../../../pkg/core/ids.ts';
 const WINDOW = 1024;
 const PEER = nodeId('n1');
 
-describe('calls that were taken', () => {
-  it('takes each once, in any order and with any duplicates within the window', () => {
+describe('duplicate call filtering', () => {
+  it('accepts each ID exactly once despite reordering and duplicates within the window', () => {
     const arrivals = fc.integer({ min: 1, max: 300 }).chain((count) => {
       const ids = Array.from({ length: count }, (_, i) => i + 1);
       const more = fc.array(fc.constantFrom(...ids), { maxLength: 300 });
@@ -25,7 +25,7 @@ describe('calls that were taken', () => {
     );
   });
 
-  it('takes each at most once, whatever numbers come', () => {
+  it('accepts each ID at most once for any sequence of IDs', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(5000), { maxLength: 500 }), (ids) => {
         const served = new CallWindow();
@@ -35,7 +35,7 @@ describe('calls that were taken', () => {
     );
   });
 
-  it('takes what comes late by less than the window, and refuses what is older', () => {
+  it('accepts a late ID within the window and rejects older IDs', () => {
     for (const late of [1, 2, WINDOW - 1]) {
       const served = new CallWindow();
       expect(served.accept(WINDOW + 500)).to.equal(true);
@@ -48,7 +48,7 @@ describe('calls that were taken', () => {
     }
   });
 
-  it('agrees with a memory without bound as long as nothing is older than the window', () => {
+  it('behaves like an unbounded set when all IDs are within the window', () => {
     const hops = fc.array(fc.record({ ahead: fc.nat(40), back: fc.nat(WINDOW - 1) }), {
       maxLength: 400,
     });
@@ -68,12 +68,12 @@ describe('calls that were taken', () => {
     );
   });
 
-  it('refuses 0 and less', () => {
+  it('rejects zero and negative IDs', () => {
     const served = new CallWindow();
     expect([0, -1, -Infinity].map((id) => served.accept(id))).to.deep.equal([false, false, false]);
   });
 
-  it('takes each once although frames of a process that is gone come late', () => {
+  it("accepts each call once when calls from a peer's previous epoch arrive late", () => {
     const served = new DuplicateFilter();
     const calls = [
       [11, 1],
@@ -95,7 +95,7 @@ describe('calls that were taken', () => {
     ]);
   });
 
-  it('forgets processes of long ago, and no others', () => {
+  it("remembers only a peer's eight most recent epochs", () => {
     const served = new DuplicateFilter();
     for (let epoch = 1; epoch <= 9; epoch++) served.accept(PEER, epoch, 1);
     expect(served.accept(PEER, 2, 1), 'the eighth before').to.equal(false);

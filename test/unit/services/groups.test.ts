@@ -6,7 +6,7 @@ import { expectTold } from '../../support/facts.ts';
 import { failure } from '../../support/values.ts';
 import { addressText } from '../../../pkg/core/ip.ts';
 
-/** The last digit of the port: short ids that collide at will. */
+/** Uses the port's last digit as the short ID, so that tests can easily cause collisions. */
 const sidOf = ({ port }: NodeInfo): string => String(port % 10);
 
 const [SELF, A, B, A2] = [1, 2, 3, 12].map((port) => ({ ip: '10.0.0.1', port })) as [
@@ -27,12 +27,12 @@ describe('groups', () => {
   beforeEach(() => {
     groups = new Groups({ self: SELF, sidOf, keyOf: addressText });
   });
-  it('begin with this node in "local" and in "all"', () => {
+  it('start with this node in "local" and "all"', () => {
     expect(groups.names).to.deep.equal([LOCAL, ALL]);
     expect([groups.get(LOCAL), groups.get(ALL)]).to.deep.equal([{ 1: SELF }, { 1: SELF }]);
   });
 
-  it('refuse a second node of the same short id: in add, in put, and within one put', () => {
+  it('reject a short ID collision in add or put, including between two nodes in the same put', () => {
     groups.put('g', { 2: A });
     collides(() => groups.add('g', A2));
     collides(() => groups.put('h', { 2: A2 }));
@@ -46,13 +46,13 @@ describe('groups', () => {
     expect(groups.add('g', A2), 'once the other is gone').to.equal('2');
   });
 
-  it('take the latest of what rides along with a node', () => {
+  it("update a node's metadata when it is added again", () => {
     groups.put('g', { 2: A });
     expect(groups.add('g', { ...A, color: 'red' })).to.equal(undefined);
     expect(groups.get('g')['2']).to.deep.equal({ ...A, color: 'red' });
   });
 
-  it('demand members of a group that is to be told something', () => {
+  it("throw from getNonEmpty when the group is empty or doesn't exist", () => {
     groups.put('g', {});
     const empty = failure(() => groups.getNonEmpty('g'));
     expect(empty.code).to.equal('ERR_EMPTY_GROUP');
@@ -64,7 +64,7 @@ describe('groups', () => {
     expect(groups.getNonEmpty('g')).to.deep.equal({ 2: A });
   });
 
-  it('keep the keys that put was given, and add no node a second time under its own', () => {
+  it("keep custom keys from put and don't add the same node again under its short ID", () => {
     groups.put('g', { boss: A });
     expect(groups.add('g', A)).to.equal(undefined);
     expect(groups.get('g')).to.deep.equal({ boss: A });
@@ -72,7 +72,7 @@ describe('groups', () => {
     expect(groups.add('g', A)).to.equal('2');
   });
 
-  it('let a node that is not known any more be known again', () => {
+  it('add a removed node back to "all" when it is put in another group', () => {
     groups.put('g', { 2: A, 3: B });
     expect(groups.rem(ALL, '2')).to.equal(A);
     expect(groups.get('g'), 'each group for itself').to.deep.equal({ 2: A, 3: B });
@@ -80,7 +80,7 @@ describe('groups', () => {
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 2: A, 3: B });
   });
 
-  it('lose a node and regain it: with its key, with what rode along, and in no group besides', () => {
+  it('restore a lost node to only its original groups, with its key and metadata', () => {
     const rich = { ...A, color: 'red' };
     groups.put('g', { boss: rich, 3: B });
     groups.put('h', { 3: B });
@@ -98,7 +98,7 @@ describe('groups', () => {
     expect(changed).to.deep.equal([ALL, 'g', ALL, 'g']);
   });
 
-  it('regain no node that the user does not want there any more', () => {
+  it("don't restore a node to a group that the user removed it from", () => {
     for (const unwant of [
       () => groups.rem('g', '2'),
       () => groups.put('g', { 3: B }),
@@ -126,7 +126,7 @@ describe('groups', () => {
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 3: B });
   });
 
-  it('regain no node whose short id another has by now', () => {
+  it('reject restoring a node whose short ID now belongs to another node', () => {
     groups.put('g', { 2: A });
     groups.markLost(A);
     groups.put('g', { 2: A2 });
@@ -135,14 +135,14 @@ describe('groups', () => {
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 2: A2 });
   });
 
-  it('keep nothing of what they are given, and give nothing of what they keep', () => {
+  it('copy the member maps that they accept and return', () => {
     const given: Record<string, NodeInfo> = { 2: A };
     const put = groups.put('g', given) as Record<string, NodeInfo>;
     for (const one of [given, put, groups.get('g') as Record<string, NodeInfo>]) delete one['2'];
     expect(groups.get('g')).to.deep.equal({ 2: A });
   });
 
-  it('may be "all" itself', () => {
+  it('allow "all" to be replaced or extended but not deleted', () => {
     groups.put(ALL, { 2: A });
     expect(groups.get(ALL)).to.deep.equal({ 2: A });
     expect(groups.add(ALL, B)).to.equal('3');

@@ -4,7 +4,7 @@ import { readServiceMessage, writeServiceMessage } from '../../../pkg/services/m
 
 const ME = { state: 'alive', incarnation: 1, info: {} };
 
-/** Messages as they are sent. */
+/** Valid messages in their wire format. */
 const GOOD: readonly object[] = [
   { kind: 'answer', id: 1, answer: [null] },
   {
@@ -50,12 +50,12 @@ const BAD: readonly unknown[] = [
   { kind: 'other' },
 ];
 
-describe('a message of the services', () => {
-  it('is parsed as it was sent', () => {
+describe('a service message', () => {
+  it('parses unchanged when it is valid', () => {
     for (const message of GOOD) expect(readServiceMessage(message)).to.deep.equal(message);
   });
 
-  it('travels as it is or as a text, whichever was written before', () => {
+  it('encodes the same way each time and survives a round trip', () => {
     const messages = [...GOOD, ...GOOD].map((message) => readServiceMessage(message));
     for (const message of messages) {
       const body = writeServiceMessage(message);
@@ -64,14 +64,14 @@ describe('a message of the services', () => {
     }
   });
 
-  it('is refused when it is no text of JSON, and however deep that is @slow', () => {
+  it("is rejected when it is invalid JSON, isn't an object, or is nested a million levels deep @slow", () => {
     const deep = '['.repeat(1_000_000) + ']'.repeat(1_000_000);
     for (const bad of [undefined, 7, '', '{', 'null', '[]', deep, `{"kind":${deep}}`]) {
       expect(() => readServiceMessage(bad)).to.throw();
     }
   });
 
-  it('is refused in any other shape, also where its protocol would not understand it', () => {
+  it("is rejected when its envelope is malformed or its body doesn't match its protocol", () => {
     for (const bad of BAD) {
       expect(() => readServiceMessage(bad), JSON.stringify(bad))
         .to.throw()

@@ -45,9 +45,9 @@ const object = {
   },
 };
 
-/** A function, and what it answers when it is called without arguments; undefined: nothing. */
+/** Each row has a label, a function, and its response when called with no arguments (undefined means no response). */
 const TABLE: readonly [string, unknown, unknown][] = [
-  ['an arrow without parameters', () => 'arrow', 'arrow'],
+  ['an arrow function without parameters', () => 'arrow', 'arrow'],
   [
     'a function without parameters',
     function named() {
@@ -63,46 +63,78 @@ const TABLE: readonly [string, unknown, unknown][] = [
     'anonymous',
   ],
   [
-    'comments for parameters',
+    'a function with only a comment in its parameter list',
     new Function('return function /* a */ (/* none */) { return "c"; }')(),
     'c',
   ],
-  ['a method in the short form', object.short, 'short'],
+  ['a shorthand method', object.short, 'short'],
   ['a method with a quoted name', object['quoted name'], 'quoted'],
-  ['a method with a symbol for a name', object[Symbol.iterator], 'symbol'],
-  ['a method with a dollar', object.$dollar_1, 'dollar'],
-  ['a method with a name that is not ASCII', object.größe, 'unicode'],
-  ['a method of a class', Service.prototype.none, 'class'],
+  ['a symbol-keyed method', object[Symbol.iterator], 'symbol'],
+  ['a method with a dollar sign in its name', object.$dollar_1, 'dollar'],
+  ['a method with a non-ASCII name', object.größe, 'unicode'],
+  ['a class method', Service.prototype.none, 'class'],
   ['a method with a computed name', Service.prototype['computed name'], 'class'],
   ['a static method', Service.fixed, 'static'],
-  ['an async arrow', async () => 'async', 'async'],
-  ['an async function that takes a callback', async (_x: unknown) => 'async', 'async'],
+  ['an async arrow function', async () => 'async', 'async'],
+  ['an async function with an unused parameter', async (_x: unknown) => 'async', 'async'],
   ['an async method', Service.prototype.later, 'class'],
-  ['a thenable', (_x: unknown) => ({ then: (done: Callable) => done('then') }), 'then'],
-  ['a parameter that is not used', (_x: unknown) => 'x', 'x'],
-  ['a default', (_x = 1) => 'x', 'x'],
-  ['a default that is a callback', (_x = () => undefined) => 'x', 'x'],
-  ['a rest', (..._x: unknown[]) => 'x', 'x'],
-  ['a pattern', ({ a }: { a?: 1 } = {}) => a ?? 'x', 'x'],
-  ['a parameter without parentheses', new Function('return x => "x"')(), 'x'],
-  ['an async default', new Function('return function f(a = 1) { return "x" }')(), 'x'],
-  ['a method with a parameter', Service.prototype.one, 'class'],
-  ['a method with a rest', Service.prototype.rest, 'class'],
-  ['a rest whose body calls something()', new Function('return (...a) => String()')(), ''],
-  ['a parameter, and nothing returned', (_x: unknown) => undefined, undefined],
-  ['a callback that is kept', (done: unknown) => [].concat(done as never).length, undefined],
-  ['a callback by default', (done = () => undefined) => typeof done, undefined],
-  ['a callback in a template', new Function('return x => `//${false && x()}`')(), undefined],
-  ['a callback among the rest', (...all: unknown[]) => typeof all.at(-1), undefined],
-  ['a rest that is only counted', (...all: unknown[]) => all.length, 0],
   [
-    'a callback among the arguments',
+    'a function that returns a thenable',
+    (_x: unknown) => ({ then: (done: Callable) => done('then') }),
+    'then',
+  ],
+  ['a function with an unused parameter', (_x: unknown) => 'x', 'x'],
+  ['an arrow function with a default parameter', (_x = 1) => 'x', 'x'],
+  [
+    'a function with an unused parameter that defaults to a function',
+    (_x = () => undefined) => 'x',
+    'x',
+  ],
+  ['a function with an unused rest parameter', (..._x: unknown[]) => 'x', 'x'],
+  ['a function with a destructured parameter', ({ a }: { a?: 1 } = {}) => a ?? 'x', 'x'],
+  ['an arrow function without parentheses', new Function('return x => "x"')(), 'x'],
+  [
+    'a named function with a default parameter',
+    new Function('return function f(a = 1) { return "x" }')(),
+    'x',
+  ],
+  ['a method with a parameter', Service.prototype.one, 'class'],
+  ['a method with a rest parameter', Service.prototype.rest, 'class'],
+  [
+    'a variadic function that calls an unrelated function',
+    new Function('return (...a) => String()')(),
+    '',
+  ],
+  ['a function that has a parameter and returns nothing', (_x: unknown) => undefined, undefined],
+  [
+    'a function that stores its callback',
+    (done: unknown) => [].concat(done as never).length,
+    undefined,
+  ],
+  [
+    'a function that uses a callback parameter with a default',
+    (done = () => undefined) => typeof done,
+    undefined,
+  ],
+  [
+    'a function that uses its callback in a template literal',
+    new Function('return x => `//${false && x()}`')(),
+    undefined,
+  ],
+  [
+    'a function that reads its last rest argument',
+    (...all: unknown[]) => typeof all.at(-1),
+    undefined,
+  ],
+  ['a function that only counts its rest arguments', (...all: unknown[]) => all.length, 0],
+  [
+    'a function that only reads arguments.length',
     new Function('return function () { return arguments.length }')(),
     1,
   ],
 ];
 
-describe('a function that is called by the convention of callbacks', () => {
+describe('callUserFunction', () => {
   const self = new Service();
   const answersOf = async (fn: unknown): Promise<unknown[]> => {
     const answers: unknown[] = [];
@@ -115,13 +147,14 @@ describe('a function that is called by the convention of callbacks', () => {
   };
 
   for (const [name, fn, expected] of TABLE) {
-    const what = expected === undefined ? 'waits for its callback' : 'is done when it returns';
-    it(`${what}: ${name}`, async () => {
+    const what =
+      expected === undefined ? 'waits for a callback from' : 'responds with the result of';
+    it(`${what} ${name}`, async () => {
       expect(await answersOf(fn)).to.deep.equal(expected === undefined ? [] : [expected]);
     });
   }
 
-  it('has answered when it returns a value and has no parameter for a callback', () => {
+  it('responds synchronously with the return value when the function has no callback parameter', () => {
     const answers: unknown[] = [];
     const hear = (text: unknown) => text;
     const add = ({ a }: { a: number }, b: number) => a + b;
@@ -134,7 +167,7 @@ describe('a function that is called by the convention of callbacks', () => {
     ]);
   });
 
-  it('has no error when it calls back with something falsy in its place', () => {
+  it('treats any falsy error argument to the callback as success', () => {
     for (const nothing of [null, undefined, false, 0, '']) {
       const answers: unknown[] = [];
       const fn = (done: Callable) => done(nothing, 'fine');
@@ -146,7 +179,7 @@ describe('a function that is called by the convention of callbacks', () => {
     }
   });
 
-  it('gives an Error with what the object has that it throws', () => {
+  it('converts a thrown object to an Error with the same properties', () => {
     const answers: unknown[] = [];
     const fn = () => {
       // oxlint-disable-next-line no-throw-literal, typescript/only-throw-error
@@ -157,7 +190,7 @@ describe('a function that is called by the convention of callbacks', () => {
     expect(answers[0]).to.include({ status: 404, message: 'no such page' });
   });
 
-  it('is answered once: callback, then promise, then exception', async () => {
+  it('ignores a returned promise or an exception after the callback has been called', async () => {
     const back = (done: Callable): unknown => done(null, 'first');
     expect(
       await answersOf((done: Callable) => (back(done), Promise.resolve('second'))),
@@ -169,7 +202,7 @@ describe('a function that is called by the convention of callbacks', () => {
     expect(await answersOf(throws)).to.deep.equal(['first']);
   });
 
-  it('gives an Error for whatever it throws or rejects with', async () => {
+  it('responds with an Error when the function throws or rejects with any other kind of value', async () => {
     const thrown: readonly unknown[] = ['text', undefined, null, { a: 1 }];
     for (const what of thrown) {
       const [sync] = await answersOf((_x: unknown) => {
@@ -184,7 +217,7 @@ describe('a function that is called by the convention of callbacks', () => {
 });
 
 describe('callbacks', () => {
-  it('are the last argument, if it is a function', () => {
+  it('are taken from the last argument if it is a function', () => {
     const method = Object.assign(() => undefined, { fixedArguments: 0 });
     const done = (): void => undefined;
     expect(splitCallback(method, ['a', done])).to.deep.equal([['a'], done]);
@@ -193,14 +226,14 @@ describe('callbacks', () => {
     expect(splitCallback(method, [done, 'a'])).to.deep.equal([[done, 'a'], undefined]);
   });
 
-  it('are not taken from the arguments that a method needs', () => {
+  it("are never taken from a method's required arguments", () => {
     const method = Object.assign(() => undefined, { fixedArguments: 2 });
     const [fn, done] = [(): number => 1, (): number => 2];
     expect(splitCallback(method, [5, fn])).to.deep.equal([[5, fn], undefined]);
     expect(splitCallback(method, [5, fn, done])).to.deep.equal([[5, fn], done]);
   });
 
-  it('are called once', () => {
+  it('are called only once when wrapped with replyOnce', () => {
     const answers: unknown[] = [];
     const reply = replyOnce((...answer) => answers.push(answer));
     reply(null, 1);
@@ -208,7 +241,7 @@ describe('callbacks', () => {
     expect(answers).to.deep.equal([[null, 1]]);
   });
 
-  it('get what a method throws', () => {
+  it('receive the error that a method throws', () => {
     const answers: unknown[] = [];
     const method = (): void => {
       throw new RangeError('bad');

@@ -12,7 +12,7 @@ const CALL = {
   timeoutMs: millis(7),
 };
 
-describe('calls under way', () => {
+describe('PendingCalls', () => {
   let calls: PendingCalls;
   let answers: unknown[][];
   const open = (to: typeof N1, deadline: number): number => {
@@ -28,11 +28,11 @@ describe('calls under way', () => {
     answers = [];
   });
 
-  it('are numbered from 1 for each peer', () => {
+  it('numbers calls from 1 for each peer', () => {
     expect([calls.nextId(N1), calls.nextId(N1), calls.nextId(N2)]).to.deep.equal([1, 2, 1]);
   });
 
-  it('are settled once, by their own peer only', () => {
+  it('settles a call only once, and only with a response from the peer that was called', () => {
     const id = open(N1, 10);
     expect(calls.settle(N2, id, [null, 'stranger'])).to.equal(false);
     expect(calls.settle(N1, id + 1, [null, 'other'])).to.equal(false);
@@ -42,7 +42,7 @@ describe('calls under way', () => {
     expect(calls.size).to.equal(0);
   });
 
-  it('fail at their deadlines, and the next one is known', () => {
+  it('fails each call at its deadline and tracks the next deadline', () => {
     open(N1, 30);
     open(N2, 20);
     expect(calls.nextDeadline).to.equal(20);
@@ -59,7 +59,7 @@ describe('calls under way', () => {
     expect(answers.map((list) => list.length)).to.deep.equal([1, 1]);
   });
 
-  it('to a lost peer fail, and those to others go on', () => {
+  it('fails calls to a lost peer without affecting other calls', () => {
     open(N1, 30);
     open(N1, 40);
     const other = open(N2, 20);
@@ -74,7 +74,7 @@ describe('calls under way', () => {
     expect(calls.nextId(N1), 'numbers are never used again').to.equal(3);
   });
 
-  it('all fail when their node stops', () => {
+  it('fails all calls when the node stops', () => {
     open(N1, 30);
     open(N2, 20);
     calls.failAll();
@@ -82,7 +82,7 @@ describe('calls under way', () => {
     expect(calls.size).to.equal(0);
   });
 
-  it('may make calls when they are answered', () => {
+  it('lets a reply callback start a new call', () => {
     const id = calls.nextId(N1);
     const reply = (): void => void open(N1, 50);
     calls.open(N1, id, { ...CALL, deadline: millis(1), reply });

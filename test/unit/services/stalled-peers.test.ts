@@ -24,7 +24,7 @@ const callOf = (fields: Partial<CallMessage>, id: number): CallMessage => ({
 });
 
 describe('StalledPeers', () => {
-  it('keeps of the calls that have timed out only what a peer needs to catch up', () => {
+  it('drops timed-out calls except those that the peer needs to catch up', () => {
     const stalled = new StalledPeers({
       now: () => millis(0),
       isPending: () => false,
@@ -44,7 +44,7 @@ describe('StalledPeers', () => {
     expect(stalled.end(PEER)).to.deep.equal([calls[2], calls[3], calls[5]]);
   });
 
-  it('has room again when a call has timed out', () => {
+  it('frees queue space when a call times out', () => {
     const refused: number[] = [];
     let sweep: (() => void) | undefined;
     const stalled = new StalledPeers({

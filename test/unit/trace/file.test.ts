@@ -8,7 +8,10 @@ import { Trace } from '../../support/experiments/records.ts';
 import { until } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** As the master hears it: in order for each node and at each time, in any order between others. */
+/**
+ * Records in the order that the master receives them. Only records from the same node or with the same timestamp are in
+ * causal order.
+ */
 const HEARD = new Trace()
   .add('n10', 'round', { round: 0 }, 3)
   .add('n2', 'round', { round: 0 }, 3)
@@ -33,7 +36,7 @@ function lines(file: string): TraceRecord[] {
 describe('TraceFile', () => {
   const folder = temporaryFolders();
 
-  it('orders by time, and keeps causes before effects, with the run first and the end last', async () => {
+  it('sorts records by time and causal order, with the run record first and the end record last', async () => {
     const file = join(folder(), 'trace.jsonl');
     const trace = new TraceFile(file);
     for (const record of HEARD) trace.add(record);
@@ -45,7 +48,7 @@ describe('TraceFile', () => {
     expect(readdirSync(join(file, '..'))).to.deep.equal(['trace.jsonl']);
   });
 
-  it('keeps records of the same time in the order in which they came', async () => {
+  it('keeps records with the same timestamp in arrival order', async () => {
     const trace = new TraceFile(undefined);
     const same = new Trace();
     for (let i = 0; i < 12; i++) same.add(i % 2 === 0 ? 'n2' : 'n1', 'round', {}, 1);
@@ -53,7 +56,7 @@ describe('TraceFile', () => {
     expect(await trace.finish()).to.deep.equal(same.records);
   });
 
-  it('appends as it goes, in order of arrival', async () => {
+  it('appends records in arrival order while the run is in progress', async () => {
     const file = join(folder(), 'trace.jsonl');
     const trace = new TraceFile(file);
     for (const record of HEARD) trace.add(record);
@@ -62,7 +65,7 @@ describe('TraceFile', () => {
     await trace.finish();
   });
 
-  it('keeps the records, and writes nothing, without a path', async () => {
+  it('keeps and sorts records in memory when it has no path', async () => {
     const trace = new TraceFile(undefined);
     for (const record of HEARD) trace.add(record);
     expect((await trace.finish()).map(name)).to.deep.equal(SORTED);
@@ -74,7 +77,7 @@ describe('TraceFile', () => {
     expect(readFileSync(file, 'utf8')).to.equal('');
   });
 
-  it('writes a journal of any length, piece by piece', async () => {
+  it('writes every record of a trace that spans several chunks', async () => {
     const file = join(folder(), 'trace.jsonl');
     const trace = new TraceFile(file);
     const long = new Trace();
@@ -84,7 +87,7 @@ describe('TraceFile', () => {
     expect(lines(file).map(({ seq }) => seq)).to.deep.equal([...Array(40).keys()]);
   });
 
-  it('has all records in the file when only the first attempt failed', async () => {
+  it('writes the complete sorted file even if appending failed during the run', async () => {
     const file = join(folder(), 'trace.jsonl');
     // Writing through the link fails, but the sorted file replaces the link itself.
     symlinkSync(join('missing', 'trace.jsonl'), file);
@@ -95,9 +98,13 @@ describe('TraceFile', () => {
   });
 
   const UNWRITABLE: readonly { name: string; path: (folder: string) => string; code: string }[] = [
-    { name: 'a folder that is missing', path: (f) => join(f, 'none', 't.jsonl'), code: 'ENOENT' },
     {
-      name: 'a folder in its place',
+      name: 'the parent folder is missing',
+      path: (f) => join(f, 'none', 't.jsonl'),
+      code: 'ENOENT',
+    },
+    {
+      name: 'the path is a folder',
       path: (f) => {
         mkdirSync(join(f, 't.jsonl', 'x'), { recursive: true });
         return join(f, 't.jsonl');
@@ -106,10 +113,10 @@ describe('TraceFile', () => {
     },
   ];
   for (const { name: what, path, code } of UNWRITABLE) {
-    it(`goes on with ${what}, and reports it at the end`, async () => {
+    it(`keeps recording and reports the error from finish() when ${what}`, async () => {
       const trace = new TraceFile(path(folder()));
       for (const record of HEARD) trace.add(record);
-      // Records come before and after the stream has found out.
+      // Add records both before and after the stream detects the error.
       await new Promise((resolve) => {
         setImmediate(() => setImmediate(resolve));
       });

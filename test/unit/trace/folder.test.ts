@@ -5,13 +5,13 @@ import { describe, it } from 'mocha';
 import { linkFolder } from '../../../pkg/trace/folder.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** A file name may have 255 bytes, so there is room for the folder, but not for the link to it that is made first. */
+/** File names are limited to 255 bytes, so this folder name fits, but the name of its temporary link doesn't. */
 const LONGEST = 'x'.repeat(250);
 
 describe('linkFolder', () => {
   const folder = temporaryFolders();
 
-  it('leaves no link where none can be made, also not the one to an earlier folder', () => {
+  it("removes the old link when the new one can't be created", () => {
     const top = folder();
     const link = join(top, 'latest');
     for (const name of ['first', LONGEST]) mkdirSync(join(top, name));

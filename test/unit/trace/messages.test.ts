@@ -9,7 +9,7 @@ const [A, B] = [
   { kind: 'value', value: 2 },
 ];
 
-/** `n1>n2 1..4 received`, in the order in which fates became known. */
+/** Formats each message like `n1>n2 1..4 received`, in the order that their outcomes became known. */
 function messagesOf(records: readonly TraceRecord[]): string[] {
   const found: string[] = [];
   const reader = new MessageReader(({ from, to, sentMs, receivedMs, fate }) => {
@@ -21,7 +21,7 @@ function messagesOf(records: readonly TraceRecord[]): string[] {
 }
 
 describe('MessageReader', () => {
-  it('pairs sendings with receipts by their ids, each copy by itself', () => {
+  it('matches sends to receives by ID, treating each duplicate separately', () => {
     const { records } = new Trace()
       .add('n1', 'send', { to: 'n2', id: 1, copies: 2, body: A }, 1)
       .add('n1', 'send', { to: 'n2', id: 3, body: A }, 2)
@@ -35,14 +35,14 @@ describe('MessageReader', () => {
     ]);
   });
 
-  it('pairs a receipt that stands before its sending', () => {
+  it('matches a receive that appears before its send in the trace', () => {
     const { records } = new Trace()
       .add('n2', 'receive', { from: 'n1', id: 1, body: A }, 1)
       .add('n1', 'send', { to: 'n2', id: 1, body: A }, 1.1);
     expect(messagesOf(records)).to.deep.equal(['n1>n2 1.1..1 received']);
   });
 
-  it('tells what became of messages that nobody handled', () => {
+  it('classifies unhandled messages as dropped, lost, or open', () => {
     const { records } = new Trace()
       .add('n1', 'drop', { to: 'n2', body: A }, 1)
       .add('n1', 'send', { to: 'n2', id: 1, body: A }, 2)
@@ -58,7 +58,7 @@ describe('MessageReader', () => {
     ]);
   });
 
-  it('pairs by content where there are no ids, as in older traces', () => {
+  it('matches messages by content in older traces that have no IDs', () => {
     const { records } = new Trace()
       .add('n1', 'send', { to: 'n2', body: A }, 1)
       .add('n1', 'send', { to: 'n2', body: B }, 2)

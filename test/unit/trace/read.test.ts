@@ -19,7 +19,7 @@ describe('readTrace', () => {
     return file;
   }
 
-  it('gives all records in order, also those that are longer than a piece of the file', () => {
+  it('returns all records in order, including those larger than a read chunk', () => {
     const trace = new Trace();
     for (let i = 0; i < 30; i++) {
       trace.add('n1', 'round', { text: 'é'.repeat(i % 10 === 0 ? 700_000 : 100) }, i);
@@ -27,7 +27,7 @@ describe('readTrace', () => {
     expect([...readTrace(written(textOf(trace)))]).to.deep.equal(trace.records);
   });
 
-  it('leaves out a last line that was not written to its end', () => {
+  it('skips a truncated last line', () => {
     const trace = new Trace().add('n1', 'round').add('n1', 'decide');
     const text = textOf(trace);
     const [first] = trace.records;
@@ -35,7 +35,7 @@ describe('readTrace', () => {
     expect([...readTrace(written(text.trimEnd()))]).to.deep.equal(trace.records);
   });
 
-  it('names the line that is no record', () => {
+  it('reports the line number and text of an invalid record', () => {
     const text = `${textOf(new Trace().add('n1', 'round'))}{"node":"n1","kind":"x"}\n`;
     const file = written(text);
     const read = (): unknown => [...readTrace(file)];

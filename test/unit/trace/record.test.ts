@@ -4,7 +4,7 @@ import { nodeId } from '../../../pkg/core/ids.ts';
 import { sortRecords } from '../../../pkg/trace/record.ts';
 
 describe('sortRecords', () => {
-  it('keeps the order of a node whose next process has a clock that is behind', () => {
+  it("preserves a node's record order when its clock goes backward after a restart", () => {
     const records = [
       { node: nodeId('n1'), seq: 0, at: 2800, kind: 'save' },
       { node: nodeId('n2'), seq: 0, at: 100, kind: 'save' },

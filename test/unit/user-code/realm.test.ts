@@ -1,4 +1,4 @@
-/** A rejection in user code must fail only that protocol, so its promises have to be told from those of the lab. */
+/** A rejection in user code must fail only that protocol, so we have to distinguish its promises from Murmuration's. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Realm } from '../../../pkg/user-code/realm.ts';
@@ -7,18 +7,18 @@ import { isUserPromise } from '../../../pkg/user-code/rejections.ts';
 const CODE = 'exports.default = Promise.resolve();';
 
 describe('a realm', () => {
-  it('owns its promises when it is fresh', () => {
+  it('has its promises recognized as user promises when it is newly created', () => {
     expect(isUserPromise(Realm.fresh(CODE).load())).to.equal(true);
   });
 
-  it('owns its promises when it is no longer shared', () => {
+  it('has its promises recognized as user promises after it is evicted from the cache', () => {
     const realm = Realm.of(CODE);
     for (let i = 0; i < 20; i++) Realm.of(`${CODE} // ${i}`);
     expect(Realm.of(CODE)).to.not.equal(realm);
     expect(isUserPromise(realm.load())).to.equal(true);
   });
 
-  it('owns the promises of a subclass', () => {
+  it('has instances of its Promise subclasses recognized as user promises', () => {
     const code = 'exports.default = (class extends Promise {}).resolve();';
     expect(isUserPromise(Realm.of(code).load())).to.equal(true);
   });
@@ -30,7 +30,7 @@ describe('a realm', () => {
     expect(lines.join()).to.match(/1n.*Circular.* \[2\]$/);
   });
 
-  it('owns no promise of the lab', () => {
+  it("doesn't treat Murmuration's own promises as user promises", () => {
     expect(isUserPromise(Promise.resolve())).to.equal(false);
   });
 });

@@ -8,7 +8,7 @@ const index = fc.nat(5);
 const leaf = fc.constantFrom(0, -0, 1, 'a', null, undefined, Infinity, Number.NaN, 1n);
 const edit = fc.record({ target: index, key: fc.nat(2), source: index, leaf, kind: fc.nat(2) });
 
-/** Six containers that the edits link to each other in any way, including cycles. */
+/** Creates six containers that the edits can link together arbitrarily, including in cycles. */
 function containers(): any[] {
   return [{}, {}, [], [], new Set(), new Map()];
 }
@@ -40,7 +40,7 @@ describe('StateRecorder', () => {
     );
   });
 
-  it('sees no change when a part is replaced by an equal copy', () => {
+  it('returns the previous record when the state is replaced by an equal copy', () => {
     const recorder = new StateRecorder();
     const first = recorder.record({ log: [{ term: 1 }] });
     expect(recorder.record({ log: [{ term: 1 }] })).to.equal(first);

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { LabError, errorCode } from '../../../pkg/core/errors.ts';
 import { decode, encode } from '../../../pkg/wire/codec.ts';
 
-/** Encodes into the middle of other bytes, as in a chunk full of frames, and decodes. */
+/** Encodes a value, surrounds it with other bytes as in a chunk that holds many frames, and decodes it. */
 function roundTrip(value: unknown, before = 3): unknown {
   const { bytes, start, end } = encode(value);
   const chunk = new Uint8Array(before + end - start + 300).fill(0xc1);
@@ -23,7 +23,7 @@ const tryDecode = (bytes: Uint8Array): unknown => {
 };
 
 describe('codec', () => {
-  it('keeps every bit of every number', () => {
+  it('round-trips numbers exactly, including -0, NaN, and infinities', () => {
     const numbers = [
       [0, -0, 1, -1, 0.1, -0.1, 127, 128, 255, 256, 65535, 65536, -32, -33, -128, -129, -32769],
       [2 ** 31, -(2 ** 31), 2 ** 32, 2 ** 32 - 1, 2 ** 53, -(2 ** 53), 2 ** 64, 1e300],
@@ -37,7 +37,7 @@ describe('codec', () => {
     fc.assert(fc.property(fc.double(), (number) => Object.is(roundTrip(number), number)));
   });
 
-  it('keeps every BigInt', () => {
+  it('round-trips BigInts of any size', () => {
     const bigs = [0n, 2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), 2n ** 64n];
     const huge = [-(2n ** 63n) - 1n, 10n ** 400n, -(10n ** 400n), 7n ** 9000n];
     for (const big of [...bigs, ...huge]) expect(roundTrip(big)).to.equal(big);
@@ -45,7 +45,7 @@ describe('codec', () => {
     fc.assert(fc.property(fc.bigInt(), (big) => roundTrip(big) === big));
   });
 
-  it('keeps a U+FEFF wherever it stands in a text', () => {
+  it('preserves U+FEFF at the start or end of a string', () => {
     for (const length of [0, 1, 30, 100, 70_000]) {
       for (const text of [`\uFEFF${'ä'.repeat(length)}`, `${'a'.repeat(length)}\uFEFF`]) {
         expect(roundTrip(text)).to.equal(text);
@@ -54,7 +54,7 @@ describe('codec', () => {
     }
   });
 
-  it('gives back any plain value, short and long, wherever it lies', () => {
+  it('round-trips arbitrary plain values at any buffer offset', () => {
     const value = fc.letrec((tie) => ({
       tree: fc.oneof(
         { depthSize: 'small' },
@@ -78,13 +78,13 @@ describe('codec', () => {
     );
   });
 
-  it('does not change what it encodes', () => {
+  it("doesn't modify the value that it encodes", () => {
     const body = Object.freeze({ zeros: Object.freeze([-0, 0]), value: -0 });
     expect(roundTrip(body)).to.deep.equal({ zeros: [-0, 0], value: -0 });
     expect(Object.is(body.value, -0)).to.equal(true);
   });
 
-  it('encodes texts of every length after a body that its buffer was given back for', () => {
+  it('encodes strings correctly after a large body causes it to release its buffer', () => {
     for (const length of [63, 64, 200, 5000, 100_000]) {
       expect(roundTrip('x'.repeat(2_000_000))).to.have.length(2_000_000);
       const text = 'ä'.repeat(length);
@@ -92,7 +92,7 @@ describe('codec', () => {
     }
   });
 
-  it('encodes a constant body once when it is sent to many in turn', () => {
+  it('reuses the cached encoding when the same frozen body is encoded twice in a row', () => {
     const body = Object.freeze({ kind: 'value', round: 3, value: 0.5 });
     const { bytes, start } = encode(body);
     const first = bytes[start];
@@ -103,7 +103,7 @@ describe('codec', () => {
     expect(roundTrip({ ...body })).to.deep.equal(body);
   });
 
-  it('encodes again whatever can have changed', () => {
+  it('encodes a body again if any part of it is mutable', () => {
     const open = { n: 1 };
     expect(roundTrip(open)).to.deep.equal({ n: 1 });
     open.n = 2;
@@ -118,21 +118,21 @@ describe('codec', () => {
     expect(roundTrip(list)).to.deep.equal([{ n: 2 }]);
   });
 
-  it('forgets a constant body when the next one cannot be encoded', () => {
+  it('invalidates the cached encoding when the next body fails to encode', () => {
     const body = Object.freeze({ n: 1 });
     expect(roundTrip(body)).to.deep.equal({ n: 1 });
     expect(() => encode({ n: 1, bad: Symbol('x') })).to.throw(LabError);
     expect(roundTrip(body)).to.deep.equal({ n: 1 });
   });
 
-  it('copies bytes out of the buffer that it decodes', () => {
+  it('copies decoded byte arrays out of the input buffer', () => {
     for (const length of [3, 400]) {
       const bytes = new Uint8Array(length).fill(5);
       expect([...(roundTrip({ bytes }) as { bytes: Uint8Array }).bytes]).to.deep.equal([...bytes]);
     }
   });
 
-  it('refuses what is not exactly one value', () => {
+  it("rejects input that isn't exactly one complete value", () => {
     const two = Uint8Array.of(1, 2);
     const truncated = Uint8Array.of(0xcb, 0, 0);
     const lyingArray = Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff, 1);
@@ -145,7 +145,7 @@ describe('codec', () => {
     }
   });
 
-  it('refuses types that no message holds and msgpackr would build', () => {
+  it('rejects msgpackr extension types that messages never use', () => {
     const types = {
       expression: [0xd4, 0x78, 0, 0x92, 0xa1, 0x61, 0xa0],
       error: [0xd4, 0x65, 0, 0x93, 0xa0, 0xa0, 0xc0],
@@ -159,7 +159,7 @@ describe('codec', () => {
     }
   });
 
-  it('sets no prototype from outside', () => {
+  it("doesn't let a __proto__ key set the decoded object's prototype", () => {
     const { bytes, start, end } = encode({ ['__proto_x']: { polluted: 1 } });
     const text = Buffer.from(bytes.slice(start, end)).toString('latin1');
     const evil = Buffer.from(text.replace('__proto_x', '__proto__'), 'latin1');
@@ -168,7 +168,7 @@ describe('codec', () => {
     expect('polluted' in decoded).to.equal(false);
   });
 
-  it('never throws anything but ERR_BAD_PAYLOAD on garbage, and still works afterwards', () => {
+  it('throws only ERR_BAD_PAYLOAD on random bytes and still works afterward', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), (garbage) => {
         const result = tryDecode(garbage);
@@ -179,7 +179,7 @@ describe('codec', () => {
     );
   });
 
-  it('says that a symbol or a cycle cannot be encoded, and still works afterwards', () => {
+  it('throws ERR_UNENCODABLE for a symbol or a cycle and still works afterward', () => {
     const cycle: unknown[] = [];
     cycle.push(cycle);
     for (const value of [Symbol('x'), cycle]) {
@@ -190,7 +190,7 @@ describe('codec', () => {
     }
   });
 
-  it('encodes bodies beyond the size of its buffers', () => {
+  it('encodes bodies that are larger than its buffers', () => {
     const long = { text: 'x'.repeat(3_000_000), end: -0 };
     expect(roundTrip(long)).to.deep.equal(long);
     expect(roundTrip(1)).to.equal(1);

@@ -26,7 +26,9 @@ function written(frames: readonly Frame[]): Uint8Array {
   );
 }
 
-/** Copies every frame at once, as its memory is used again, and spoils the chunk afterwards. */
+/**
+ * Decodes the chunks and overwrites each one afterward. Frames are copied immediately because their memory is reused.
+ */
 function read(chunks: readonly Uint8Array[], decoder = new FrameDecoder(LIMIT)): Frame[] {
   const frames: Frame[] = [];
   for (const chunk of chunks) {
@@ -50,7 +52,7 @@ function cut(bytes: Uint8Array, lengths: readonly number[]): Uint8Array[] {
 }
 
 describe('FrameDecoder', () => {
-  it('gives back any frames from any chunks', () => {
+  it('decodes arbitrary frames regardless of chunk boundaries', () => {
     const property = fc.property(
       fc.array(arbitraryFrame, { maxLength: 20 }),
       fc.array(fc.integer({ min: 0, max: 400 }), { maxLength: 40 }),
@@ -61,7 +63,7 @@ describe('FrameDecoder', () => {
     fc.assert(property, { numRuns: 300 });
   });
 
-  it('gives back a frame that is split at every byte', () => {
+  it('decodes frames that are split at any byte', () => {
     const frames: Frame[] = [
       { type: 7, payload: [1, 2, 3, 4, 5] },
       { type: 0, payload: [] },
@@ -74,7 +76,7 @@ describe('FrameDecoder', () => {
     expect(read([...bytes].map((byte) => Uint8Array.of(byte)))).to.deep.equal(frames);
   });
 
-  it('gives back thousands of frames from one chunk, in place', () => {
+  it('decodes thousands of frames from one chunk without copying', () => {
     const frames = Array.from({ length: 5000 }, (_, i) => ({ type: i % 256, payload: [i % 256] }));
     const chunk = written(frames);
     let count = 0;
@@ -85,7 +87,7 @@ describe('FrameDecoder', () => {
     expect(count).to.equal(5000);
   });
 
-  it('refuses an empty frame and one above the limit, and is dead then', () => {
+  it('rejects an empty or oversized frame and ignores all later input', () => {
     const cases = [
       { length: 0, code: 'ERR_BAD_FRAME' },
       { length: LIMIT + 1, code: 'ERR_FRAME_TOO_BIG' },
@@ -104,23 +106,23 @@ describe('FrameDecoder', () => {
     }
   });
 
-  it('accepts a frame of exactly the limit', () => {
+  it('accepts a frame that is exactly at the size limit', () => {
     const frames = [{ type: 1, payload: Array.from({ length: LIMIT - 1 }, () => 5) }];
     expect(read(cut(written(frames), [100, 1]))).to.deep.equal(frames);
   });
 
-  it('takes memory for what came, not for what is announced', () => {
+  it('allocates memory for the bytes received, not for the declared frame length', () => {
     const announced = 1 << 30;
     const decoders = Array.from({ length: 50 }, () => new FrameDecoder(announced));
     const before = process.memoryUsage().arrayBuffers;
     const bytes = new Uint8Array(10);
     new DataView(bytes.buffer).setUint32(0, announced);
     for (const decoder of decoders) read([bytes], decoder);
-    // 50 GiB are announced; 50 tails of 256 bytes and some garbage are well below 1 MiB.
+    // The headers declare 50 GiB in total, but 50 buffers of 256 bytes plus temporary allocations are well below 1 MiB.
     expect(process.memoryUsage().arrayBuffers - before).to.be.below(1_048_576);
   });
 
-  it('delivers nothing more once it is stopped, or the handler threw, in mid-chunk', () => {
+  it('delivers no more frames after the handler stops it or throws in the middle of a chunk', () => {
     const chunk = written([
       { type: 1, payload: [] },
       { type: 2, payload: [] },
@@ -147,7 +149,7 @@ describe('FrameDecoder', () => {
     expect(seen).to.deep.equal([1]);
   });
 
-  it('applies a limit that the handler changes from the next frame on', () => {
+  it('applies a new size limit to the next frame when the handler changes it', () => {
     const decoder = new FrameDecoder(1);
     const big = { type: 2, payload: [1, 2, 3] };
     const types: number[] = [];

@@ -4,45 +4,45 @@ import * as shape from '../../../pkg/wire/schema.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { failure } from '../../support/values.ts';
 
-describe('shape', () => {
+describe('shape validation', () => {
   const refused: { name: string; parse: () => unknown; tells: Fact[] }[] = [
     {
-      name: 'a list for an object',
+      name: 'an array where an object is expected',
       parse: () => shape.asRecord([1, 2], 'body'),
       tells: ['body', 2],
     },
     {
-      name: 'null for an object',
+      name: 'null where an object is expected',
       parse: () => shape.asRecord(null, 'body'),
       tells: ['body', 'null'],
     },
     {
-      name: 'a number for a text',
+      name: 'a number where a string is expected',
       parse: () => shape.asString(5, 'body.kind'),
       tells: ['body.kind', 4096, 5],
     },
     {
-      name: 'a text that is too long, and shortens it',
+      name: 'a string that is too long',
       parse: () => shape.asString('x'.repeat(100), 'name', 10),
       tells: ['name', 10, 'x'.repeat(59)],
     },
     {
-      name: 'a fraction for a whole number',
+      name: 'a fraction where an integer is expected',
       parse: () => shape.asInteger(1.5, 'round', { max: 9 }),
       tells: ['round', 0, 9, 1.5],
     },
     {
-      name: 'a number beyond its range',
+      name: 'an out-of-range integer',
       parse: () => shape.asInteger(-1, 'round', { min: 0, max: 9 }),
       tells: ['round', 0, 9, -1],
     },
     {
-      name: 'a text for a number',
+      name: 'a string where a number is expected',
       parse: () => shape.asNumber('1', 'body.value'),
       tells: ['body.value', '"1"'],
     },
     {
-      name: 'a list that is too long',
+      name: 'an array that is too long',
       parse: () => shape.asArray([1, 2, 3], 'ids', 2),
       tells: ['ids', 2, 3],
     },
@@ -52,25 +52,25 @@ describe('shape', () => {
       tells: ['kind', 'ping', 'push', 'pull'],
     },
     {
-      name: 'a bad id',
+      name: 'an invalid node ID',
       parse: () => shape.asNodeId('1n', 'body.from'),
       tells: ['body.from', '1n'],
     },
     {
-      name: 'a number for a truth value',
+      name: 'a number where a boolean is expected',
       parse: () => shape.asBoolean(1, 'dial'),
       tells: ['dial', 'true', 'false', 1],
     },
   ];
   for (const { name, parse, tells } of refused) {
-    it(`refuses ${name}`, () => {
+    it(`rejects ${name}`, () => {
       const error = failure(parse);
       expect(error.code).to.equal('ERR_BAD_SHAPE');
       expectTold(error.message, ...tells);
     });
   }
 
-  it('accepts what fits, as it is', () => {
+  it('returns valid values unchanged', () => {
     const record = { a: 1 };
     expect(shape.asRecord(record, '')).to.equal(record);
     expect(shape.asString('x', '')).to.equal('x');

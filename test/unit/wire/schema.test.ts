@@ -44,7 +44,7 @@ describe('a schema', () => {
     for (const given of valid) expect(message(given, 'm')).to.deep.equal(given);
   });
 
-  it('drops unknown fields and puts the others in its own order', () => {
+  it('drops unknown fields and returns the rest in schema order', () => {
     const parsed = message({ data: 0, more: 1, entries: [], key: '', kind: 'put' }, 'm');
     expect(Object.keys(parsed)).to.deep.equal(['kind', 'key', 'entries', 'data']);
   });
@@ -53,19 +53,19 @@ describe('a schema', () => {
     ['an unknown kind', { kind: 'get' }, 'kind'],
     ['an inherited property as the kind', { kind: 'constructor' }, 'kind'],
     ['a missing field', { key: undefined }, 'key'],
-    ['a long string', { key: 'abcd' }, 'key'],
-    ['a long list', { entries: [0, 0, 0] }, 'entries'],
-    ['a short pair', { entries: [['a']] }, 'entries[0]'],
-    ['a long pair', { entries: [['a', 1, 1]] }, 'entries[0]'],
+    ['a string that is too long', { key: 'abcd' }, 'key'],
+    ['a list that is too long', { entries: [0, 0, 0] }, 'entries'],
+    ['a pair with one element', { entries: [['a']] }, 'entries[0]'],
+    ['a pair with three elements', { entries: [['a', 1, 1]] }, 'entries[0]'],
     ['an unknown choice', { entries: [['c', 1]] }, 'entries[0][0]'],
-    ['a small number', { entries: [['a', 0]] }, 'entries[0][1]'],
-    ['a large number', { entries: [['a', 10]] }, 'entries[0][1]'],
+    ['a number below the minimum', { entries: [['a', 0]] }, 'entries[0][1]'],
+    ['a number above the maximum', { entries: [['a', 10]] }, 'entries[0][1]'],
     ['null for an optional field', { options: null }, 'options'],
-    ['a list for an object', { options: [] }, 'options'],
+    ['a list in place of an object', { options: [] }, 'options'],
     ['a value that fails a guard', { options: { force: 1 } }, 'options.force'],
   ];
   for (const [name, change, path] of table) {
-    it(`refuses ${name} and names its path`, () => {
+    it(`rejects ${name} and reports its path`, () => {
       const paths = ['m', ''].map((root) => {
         const error = expectRefused(() => message({ ...PUT, ...change }, root), 'ERR_BAD_SHAPE');
         return error.message.split(':')[0];
@@ -75,14 +75,14 @@ describe('a schema', () => {
   }
 });
 
-describe('attempt', () => {
+describe('tryParse', () => {
   it('returns undefined for malformed data only', () => {
     const parse = tryParse(message);
     expect(parse(PUT)).to.deep.equal(PUT);
     fc.assert(fc.property(fc.anything(), (value) => parse(value) === undefined));
   });
 
-  it('does not hide bugs', () => {
+  it("rethrows errors that aren't validation errors", () => {
     const parse = tryParse(() => {
       throw new TypeError('a bug');
     });

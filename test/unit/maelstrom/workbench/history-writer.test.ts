@@ -6,22 +6,22 @@ import { describe, it } from 'mocha';
 import { opToJson } from '../../../../pkg/maelstrom/workbench/checkers/values.ts';
 import { HistoryWriter } from '../../../../pkg/maelstrom/workbench/history-writer.ts';
 
-/** Bytes, after everything has been collected that can be. */
+/** Returns the heap usage in bytes after a full garbage collection. */
 function heapUsed(): number {
   setFlagsFromString('--expose-gc');
   runInNewContext('gc')();
   return process.memoryUsage().heapUsed;
 }
 
-describe('a history', () => {
-  it('gives back what was written, whatever nodes answered before and after', () => {
+describe('HistoryWriter', () => {
+  it('preserves each list that was read, whether or not it extends the previous read', () => {
     const element = fc.oneof(
       fc.integer({ min: 0, max: 9 }),
       fc.constant(2 ** 32),
       fc.string(),
       fc.constant(null),
     );
-    // A read goes on from the read before it, or is something else; the lists are long enough to be packed.
+    // Each read either extends the previous list or starts a new one. The lists are long enough to be packed.
     const read = fc.record({
       node: fc.constantFrom('n0', 'n1'),
       fresh: fc.boolean(),
@@ -42,7 +42,7 @@ describe('a history', () => {
     );
   });
 
-  it('takes little more room for many reads of a growing list than for the list', () => {
+  it('stores 3,000 reads of a growing list in under 5 MB', () => {
     const writer = new HistoryWriter();
     const list: number[] = [];
     const before = heapUsed();
@@ -50,12 +50,12 @@ describe('a history', () => {
       list.push(i);
       writer.add({ process: 0, type: 'ok', f: 'read', node: 'n0', value: [...list] }, i);
     }
-    // One by one they would take 36 MB.
+    // Stored separately, the reads would take 36 MB.
     expect(heapUsed() - before).to.be.below(5e6);
     expect(writer.history.map(({ value }) => (value as number[]).length)).to.include(3000);
   });
 
-  it('numbers operations, and counts those of clients', () => {
+  it('numbers all operations but counts only client operations', () => {
     const writer = new HistoryWriter();
     writer.add({ process: 'nemesis', type: 'info', f: 'start-partition', value: null }, 0.5);
     writer.add({ process: 0, type: 'invoke', f: 'read', value: null }, 1.25);

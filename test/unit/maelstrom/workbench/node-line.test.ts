@@ -5,7 +5,7 @@ import { expectTold } from '../../../support/facts.ts';
 
 const PARTS = ['src', 'dest', 'body'];
 
-describe('a line of a node', () => {
+describe('parseNodeLine', () => {
   for (const line of [
     '{"src":"n1","dest":"c2","body":{"type":"ok","msg_id":1,"in_reply_to":2,"any":[{}]}}',
     '{"id":7,"src":"n1","dest":"c2","body":{"type":"ok"}}',
@@ -13,7 +13,7 @@ describe('a line of a node', () => {
     '{"src":"n1","dest":"c2","body":{"type":7,"in_reply_to":"2"}}',
     '{"src":"n1","dest":"c2","body":{}}',
   ]) {
-    it(`is a message: ${line}`, () => {
+    it(`accepts ${line}`, () => {
       const { src, dest, body } = JSON.parse(line);
       const parsed = parseNodeLine(line);
       expect(parsed).to.deep.include({ kind: 'message', message: { src, dest, body } });
@@ -22,7 +22,7 @@ describe('a line of a node', () => {
 
   for (const [line, told, quoted = line] of [
     ['hello', ['JSON', 'stderr']],
-    // What a node prints does not reach the terminal as commands.
+    // Control characters in a node's output must be escaped before they reach the terminal.
     ['\u001b[2Jboo\0', ['JSON', 'stderr'], String.raw`\x1b[2Jboo\x00`],
     ['{"src":"n1"', ['JSON', 'stderr']],
     ['[1]', PARTS],
@@ -33,7 +33,7 @@ describe('a line of a node', () => {
     [`{"${'x'.repeat(LINE_MAX)}`, [33_554_432], `{"${'x'.repeat(118)}`],
     [`"${'x'.repeat(200)}"`, PARTS, `"${'x'.repeat(119)}`],
   ] as const) {
-    it(`is malformed: ${JSON.stringify(line.slice(0, 60))}`, () => {
+    it(`reports ${JSON.stringify(line.slice(0, 60))} as malformed`, () => {
       const parsed = parseNodeLine(line);
       if (parsed.kind !== 'malformed') throw new Error('it is taken for a message');
       expect(parsed.reason.slice(0, quoted.length)).to.equal(quoted);

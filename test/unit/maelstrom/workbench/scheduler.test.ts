@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { TaskScheduler } from '../../../../pkg/maelstrom/workbench/scheduler.ts';
 
-describe('a scheduler', () => {
-  it('does what is due in order, each at its time', () => {
+describe('TaskScheduler', () => {
+  it('runs due tasks in order at their scheduled times and skips canceled tasks', () => {
     const scheduler = new TaskScheduler();
     const done: unknown[] = [];
     scheduler.after(5, () => done.push(['b', scheduler.now]));
@@ -24,7 +24,7 @@ describe('a scheduler', () => {
     expect([scheduler.now, scheduler.nextAt]).to.deep.equal([6, 9]);
   });
 
-  it('does not pretend that what a standstill delayed was in time', () => {
+  it("limits how far an overdue task's time is backdated after a stall", () => {
     const scheduler = new TaskScheduler();
     const times: number[] = [];
     for (const at of [100, 200, 995]) scheduler.at(at, () => times.push(scheduler.now));

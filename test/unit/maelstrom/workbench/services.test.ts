@@ -21,7 +21,7 @@ const cas = (key: BigJson, from: BigJson, to: BigJson, more = {}): Body => ({
   ...more,
 });
 
-/** What one client is told by a service whose answers do not depend on chance yet. */
+/** Requests from a single client, each with its expected reply or error code. None depends on the seed. */
 const TABLE: readonly (readonly [Body, BigJson])[] = [
   [read('x'), 20],
   [cas('x', 1, 2), 20],
@@ -29,7 +29,7 @@ const TABLE: readonly (readonly [Body, BigJson])[] = [
   [read('x'), { type: 'read_ok', value: 1 }],
   [cas('x', 2, 3), 22],
   [cas('x', 1, { b: [1], a: null }), { type: 'cas_ok' }],
-  // Equal whatever the order of keys.
+  // Objects are equal regardless of key order.
   [cas('x', { a: null, b: [1] }, 5), { type: 'cas_ok' }],
   [read('x'), { type: 'read_ok', value: 5 }],
   [write([1, 'k'], null), { type: 'write_ok' }],
@@ -47,16 +47,16 @@ function told(reply: Body): BigJson {
 
 for (const name of ['lin-kv', 'seq-kv']) {
   describe(name, () => {
-    it('answers one client as a single map would', () => {
+    it('behaves like a plain map for a single client', () => {
       for (let seed = 0; seed < 50; seed++) {
         const kv = service(name, seed);
-        // Each client sees its own writes, so chance has no say here.
+        // A client always sees its own writes, so the replies are the same for every seed.
         const answers = TABLE.map(([request]) => told(kv('n0', request)));
         expect(answers).to.deep.equal(TABLE.map(([, answer]) => answer));
       }
     });
 
-    it('creates a key by cas when asked to', () => {
+    it('creates a missing key on cas when create_if_not_exists is set', () => {
       const kv = service(name);
       const create = { create_if_not_exists: true };
       expect(told(kv('n0', cas('x', 0, 7, create)))).to.deep.equal({ type: 'cas_ok' });
@@ -66,7 +66,7 @@ for (const name of ['lin-kv', 'seq-kv']) {
   });
 }
 
-/** The values that a second client may read after 0..99 were written by the first, in one run. */
+/** Has one client write 0 to 99, and returns what a second client reads after each write. */
 function readsOfAnother(name: string, seed: number): number[] {
   const kv = service(name, seed);
   const values: number[] = [];
@@ -79,13 +79,13 @@ function readsOfAnother(name: string, seed: number): number[] {
 }
 
 describe('lin-kv', () => {
-  it('shows every write to everybody at once', () => {
+  it('makes each write immediately visible to other clients', () => {
     expect(readsOfAnother('lin-kv', 1)).to.deep.equal(Array.from({ length: 100 }, (_, i) => i));
   });
 });
 
 describe('seq-kv', () => {
-  it('may be late for others, by at most 31 states, but never goes back', () => {
+  it('gives other clients monotonic reads that are at most 31 versions stale', () => {
     let latest = 0;
     for (let seed = 0; seed < 100; seed++) {
       const values = readsOfAnother('seq-kv', seed);
@@ -97,12 +97,12 @@ describe('seq-kv', () => {
     expect(latest).to.be.greaterThan(5);
   });
 
-  it('lets a request that changes something take place on the newest state', () => {
+  it('rejects a cas that matches only a stale value', () => {
     for (let seed = 0; seed < 50; seed++) {
       const kv = service('seq-kv', seed);
       kv('n0', write('x', 1));
       kv('n0', write('x', 2));
-      // On an old state this would have been possible: it is tried there and then decided here.
+      // This cas could succeed on a stale state, but a request that changes the state is rerun on the latest one.
       const reply = told(kv('n1', cas('x', 1, 9)));
       expect(reply).to.be.oneOf([20, 22]);
       expect(told(kv('n0', read('x')))).to.deep.equal({ type: 'read_ok', value: 2 });
@@ -111,7 +111,7 @@ describe('seq-kv', () => {
 });
 
 describe('lww-kv', () => {
-  it('forgets and remembers, and the last write wins in the end', () => {
+  it('can return stale reads but eventually converges on one value', () => {
     let stale = 0;
     for (let seed = 0; seed < 50; seed++) {
       const kv = service('lww-kv', seed);
@@ -120,7 +120,7 @@ describe('lww-kv', () => {
         const reply = kv('n0', read('x'));
         if (reply['value'] !== i) stale++;
       }
-      // Requests are what makes replicas meet.
+      // Replicas merge only while handling requests.
       for (let i = 0; i < 100; i++) kv('n1', read('y'));
       const first = kv('n0', read('x'));
       const rest = Array.from({ length: 20 }, () => kv('n0', read('x')));
@@ -129,14 +129,14 @@ describe('lww-kv', () => {
     expect(stale).to.be.greaterThan(50);
   });
 
-  it('does not create keys by cas', () => {
+  it('ignores create_if_not_exists on cas', () => {
     const create = { create_if_not_exists: true };
     expect(told(service('lww-kv')('n0', cas('x', 0, 7, create)))).to.equal(20);
   });
 });
 
 describe('lin-tso', () => {
-  it('gives rising timestamps across clients', () => {
+  it('issues increasing timestamps across clients', () => {
     const oracle = service('lin-tso');
     const asked = ['n0', 'n1', 'n0'].map((src) => oracle(src, { type: 'ts' }));
     expect(asked).to.deep.equal([0, 1, 2].map((ts) => ({ type: 'ts_ok', ts })));

@@ -26,7 +26,7 @@ const EFFICIENCY = {
   latency: { mean: 100, distribution: 'constant' },
 } as const;
 
-/** Demands that the run was broken off, for a reason that tells these facts. */
+/** Asserts that the run was aborted and that the reason mentions the given details. */
 function expectBroken(
   { outcome }: ReturnType<typeof simulate>['session'],
   ...told: readonly Fact[]
@@ -35,7 +35,7 @@ function expectBroken(
   expectTold(outcome.reason, ...told);
 }
 
-/** A run in which everything happens that chance has a say in. */
+/** Simulates a run with every source of randomness enabled. */
 function stormy(seed: number) {
   const { session, results } = simulate(floodNode, {
     ...EFFICIENCY,
@@ -49,27 +49,27 @@ function stormy(seed: number) {
   return { history: session.history.history, results };
 }
 
-/** A workload's figures, from results whose shape the test relies on. */
+/** Casts the results to the shape of the statistics that these tests read. */
 function numbers(results: unknown): Numbers {
   return results as Numbers;
 }
 
-describe('a session', () => {
-  it('is a function of its seed', () => {
+describe('a Maelstrom session', () => {
+  it('produces the same run for the same seed and a different run for another seed', () => {
     expect(stormy(3)).to.deep.equal(stormy(3));
     expect(stormy(3)).not.to.deep.equal(stormy(4));
   });
 
-  it('works at its rate, and each worker with its own node', () => {
+  it('issues operations at the configured rate and pins each worker to one node', () => {
     const { session, results } = simulate(echoNode, { rate: 100, concurrency: 10 });
     const calls = callsOf(session.history.history);
-    // Mean 2,000, standard deviation 26: differences are uniform in [0, 20 ms].
+    // Gaps between calls are uniform in [0, 20 ms], so the count has a mean of 2,000 and a standard deviation of 26.
     expect(calls.length).to.be.within(1900, 2100);
     for (const { invoke } of calls) expect(invoke.node).to.equal(`n${Number(invoke.process) % 5}`);
     expect(results['valid?']).to.equal(true);
   });
 
-  it('names clients in the order in which they come: init, setup, then workers', () => {
+  it('numbers clients in creation order: init, setup, then workers', () => {
     const { session } = simulate(echoNode, { timeLimitMs: 1000 });
     const sent = session.recorder.journal().filter(({ kind }) => kind === 'send');
     const srcs = sent.map(({ message: { src } }) => src).filter((src) => src.startsWith('c'));
@@ -84,11 +84,11 @@ describe('a session', () => {
     ['total', 290.6, 100],
     ['tree4', 11.99, 600],
   ] as const) {
-    it(`counts the messages of a flood on ${topology} as the reference does`, () => {
+    it(`matches Maelstrom's message count for flooding on the ${topology} topology`, () => {
       const { results } = simulate(floodNode, { ...EFFICIENCY, topology, timeLimitMs: 3000 });
       const { net, workload } = numbers(results);
       const sent = operationsOf(results);
-      // The reference is measured with as many broadcasts as reads; the mix of one run varies.
+      // The reference figures assume equal numbers of broadcasts and reads, but the mix varies between runs.
       const broadcasts = workload['attempt-count'];
       const normalized = (net.servers['msgs-per-op'] * sent) / (2 * broadcasts);
       expect(normalized / perOperation).to.be.closeTo(1, 0.05);
@@ -108,7 +108,7 @@ describe('a session', () => {
     expect((finals[0]?.time ?? 0) - (last?.time ?? 0)).to.be.at.least(10_000 * 1e6);
   });
 
-  it('sends restarted nodes their init and topology again', () => {
+  it('resends the topology to restarted nodes', () => {
     const { session, results } = simulate(floodNode, {
       workload: 'broadcast',
       nemesis: ['kill'],
@@ -122,11 +122,11 @@ describe('a session', () => {
       .filter(({ kind, message }) => kind === 'recv' && message.body.type === 'topology');
     expect(inits.length).to.be.greaterThan(5);
     expect(session.outcome).to.deep.equal({ kind: 'completed' });
-    // Nodes that forget when they are killed lose values.
+    // These nodes don't persist their state, so killing them loses values.
     expect(numbers(results).workload['lost-count']).to.be.greaterThan(0);
   });
 
-  it('breaks off when a node ends by itself, and quotes it', () => {
+  it('aborts with the exit reason when a node exits unexpectedly', () => {
     let messages = 0;
     const { session, results } = simulate((node) => (message) => {
       messages++;
@@ -142,7 +142,7 @@ describe('a session', () => {
     expect(results['valid?']).to.equal(false);
   });
 
-  it('says which node does not answer init', () => {
+  it("aborts and names the node that doesn't respond to init within 10 seconds", () => {
     const { session } = simulate((node) => {
       if (node.id === 'n3') node.reply = () => undefined;
       return () => undefined;
@@ -151,7 +151,7 @@ describe('a session', () => {
     expect(session.scheduler.now).to.equal(10_000);
   });
 
-  it('goes on when a node prints garbage, and says where', () => {
+  it('continues when a node prints malformed output and reports the line number', () => {
     const { session, results } = simulate((node) => {
       let lines = 0;
       return (message) => {
@@ -160,13 +160,13 @@ describe('a session', () => {
       };
     });
     expect(results['valid?']).to.equal(true);
-    // Its first line answered init, three more answered requests.
+    // The malformed line is line 5, after the reply to init and three replies to requests.
     expect(session.oddities.summary()['n2']?.['malformed']).to.have.property('count', 1);
     expect(results).to.have.nested.property('nodes.n2.malformed.first').with.length(1);
     expectTold(JSON.stringify(results['nodes']), 5, 'debug: hello', 'JSON');
   });
 
-  it('tells of second, late, unasked and foreign messages by line', () => {
+  it('reports duplicate replies, unsolicited replies, wrong sources, and unknown destinations', () => {
     const { session } = simulate(
       (node) => (message) => {
         if (node.id === 'n0') {
@@ -193,7 +193,7 @@ describe('a session', () => {
     });
   });
 
-  it('ends when messages pile up', () => {
+  it('aborts when the message backlog grows too large', () => {
     const { session } = simulate(
       (node) => (message) => {
         for (let i = 0; i < 300_000; i++) node.send('n1', { type: 'spam' });
@@ -205,7 +205,7 @@ describe('a session', () => {
   });
 });
 
-/** Operations of a run: what its messages an operation were divided by. */
+/** Returns the run's operation count, which is the denominator of `msgs-per-op`. */
 function operationsOf(results: unknown): number {
   const { stats } = results as { readonly stats: { readonly count: number } };
   return stats.count;

@@ -22,7 +22,7 @@ function refused(out: string, ...told: readonly Fact[]): void {
   expectRefused(() => createStoreFolder('echo', out, NOW), 'ERR_RUN_FOLDER', ...told);
 }
 
-describe('the folder of a run of the workbench', () => {
+describe('createStoreFolder', () => {
   const home = process.cwd();
   let top: string;
 
@@ -36,7 +36,7 @@ describe('the folder of a run of the workbench', () => {
     rmSync(top, { recursive: true });
   });
 
-  it('is a fresh one of the store, also within one millisecond', () => {
+  it('creates a new folder for each run, even within the same millisecond', () => {
     const first = createStoreFolder('echo', undefined, NOW);
     const second = createStoreFolder('echo', undefined, NOW);
     expect(first.path).to.equal(join(top, 'store', 'echo', NAME));
@@ -44,7 +44,7 @@ describe('the folder of a run of the workbench', () => {
     expect(readdirSync(first.path)).to.deep.equal(['node-logs']);
   });
 
-  it('is what `current` leads to, and `latest` once it is written', () => {
+  it('links `current` immediately and `latest` only when linkLatest is called', () => {
     const folder = createStoreFolder('echo', undefined, NOW);
     expect(readlinkSync('store/current')).to.equal(join('echo', NAME));
     expect(existsSync('store/latest')).to.equal(false);
@@ -53,14 +53,14 @@ describe('the folder of a run of the workbench', () => {
     expect(readlinkSync('store/echo/latest')).to.equal(NAME);
   });
 
-  it('is where the user wants it, which is in no store', () => {
+  it('uses an explicit output path without creating a store', () => {
     const folder = createStoreFolder('echo', 'a/b', NOW);
     folder.linkLatest();
     expect(folder.logs).to.equal(join(top, 'a', 'b', 'node-logs'));
     expect(readdirSync('.')).to.deep.equal(['a']);
   });
 
-  it('is refused when it is not empty, or a file', () => {
+  it('rejects an output path that is a file or a nonempty folder', () => {
     mkdirSync('full');
     writeFileSync('full/mine', '');
     refused('full', join(top, 'full'));
@@ -69,7 +69,7 @@ describe('the folder of a run of the workbench', () => {
   });
 
   if (existsSync('/proc/self')) {
-    it('is refused where the system makes no folders', () => {
+    it("rejects an output path where a folder can't be created", () => {
       refused('/proc/x/y', '/proc/x/y', 'ENOENT');
     });
   }

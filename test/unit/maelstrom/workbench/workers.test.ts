@@ -7,13 +7,13 @@ import { nodeNames, simulate, type NodeProgram } from '../../../support/maelstro
 
 const MS = 1e6;
 
-/** One worker on one node, for so many operations as come in 2 s. */
+/** Runs one worker against one node, for 2 s by default, and returns the history. */
 function alone(workload: string, program: NodeProgram, timeLimitMs = 2000): readonly Op[] {
   const settings = { workload, nodes: nodeNames(1), concurrency: 1, recoveryMs: 0, timeLimitMs };
   return simulate(program, settings).session.history.history;
 }
 
-/** Answers the setup of broadcast, and everything else as told. */
+/** Acknowledges `topology` and uses `body` to reply to every other request. */
 function answering(body: (type: string) => Body): NodeProgram {
   return (node) => (message) => {
     const { type } = message.body;
@@ -26,7 +26,7 @@ const silent: NodeProgram = (node) => (message) => {
   if (message.body.type === 'topology') node.reply(message, { type: 'topology_ok' });
 };
 
-/** How operations of each kind ended. */
+/** Returns the distinct outcomes for each kind of operation. */
 function endings(history: readonly Op[]): Record<string, string[]> {
   const byF: Record<string, Set<string>> = {};
   for (const { f, type } of history) if (type !== 'invoke') (byF[f] ??= new Set()).add(type);
@@ -35,23 +35,38 @@ function endings(history: readonly Op[]): Record<string, string[]> {
 
 describe('a worker', () => {
   for (const [what, workload, program, expected] of [
-    ['definite errors', 'broadcast', error(11), { broadcast: ['fail'], read: ['fail'] }],
-    ['indefinite errors', 'broadcast', error(13), { broadcast: ['info'], read: ['fail'] }],
-    ['unknown errors', 'broadcast', error(1234), { broadcast: ['info'], read: ['fail'] }],
-    ['errors that are not looked at', 'g-set', error(11), { add: ['info'], read: ['info'] }],
+    ['a definite error as fail', 'broadcast', error(11), { broadcast: ['fail'], read: ['fail'] }],
     [
-      'wrong replies',
+      'an indefinite error as info for a write and fail for a read',
+      'broadcast',
+      error(13),
+      { broadcast: ['info'], read: ['fail'] },
+    ],
+    [
+      'an unknown error code as info for a write and fail for a read',
+      'broadcast',
+      error(1234),
+      { broadcast: ['info'], read: ['fail'] },
+    ],
+    [
+      'a definite error as info when the workload ignores error codes',
+      'g-set',
+      error(11),
+      { add: ['info'], read: ['info'] },
+    ],
+    [
+      'a malformed reply as info',
       'g-set',
       answering(() => ({ type: 'nonsense' })),
       { add: ['info'], read: ['info'] },
     ],
   ] as const) {
-    it(`ends operations by ${what}`, () => {
+    it(`records ${what}`, () => {
       expect(endings(alone(workload, program))).to.deep.equal(expected);
     });
   }
 
-  it('gives up a request after five seconds, and goes on as another process with another client', () => {
+  it('times out a request after five seconds and continues as a new process with a new client', () => {
     const { session } = simulate(silent, {
       workload: 'g-set',
       nodes: nodeNames(2),
@@ -64,7 +79,7 @@ describe('a worker', () => {
     expect(first.map(({ type }) => type)).to.deep.equal(['invoke', 'info']);
     expect((first[1]?.time ?? 0) - (first[0]?.time ?? 0)).to.equal(5000 * MS);
     expect(first[1]?.error).to.deep.equal(['timeout']);
-    // Worker 1 of 3 goes on as 4, 7, ... and speaks to n1 all the time.
+    // With three workers, process 1 continues as process 4, 7, and so on, and always talks to n1.
     const own = history.filter(({ process }) => Number(process) % 3 === 1);
     expect(new Set(own.map(({ node }) => node))).to.deep.equal(new Set(['n1']));
     expect([...new Set(own.map(({ process }) => process))]).to.deep.equal([1, 4, 7, 10]);
@@ -75,7 +90,7 @@ describe('a worker', () => {
     expect(new Set(clients).size).to.equal(history.filter(({ type }) => type === 'invoke').length);
   });
 
-  it('keeps the client of a workload that can be gone on with', () => {
+  it('keeps its client after a timeout when the workload allows client reuse', () => {
     const { session } = simulate(silent, {
       workload: 'unique-ids',
       nodes: nodeNames(1),
@@ -89,7 +104,7 @@ describe('a worker', () => {
     expect(requests.map(({ message }) => message.body.msg_id)).to.deep.equal([1, 2, 3]);
   });
 
-  it('quotes a wrong reply with its line, and what was expected', () => {
+  it('records a malformed-reply error that shows the expected format', () => {
     const extra = answering((type) => ({ type: `${type}_ok`, extra: 1 }));
     const history = alone('unique-ids', extra, 500);
     const [kind, told] = (history[1]?.error ?? []) as readonly string[];
@@ -97,8 +112,8 @@ describe('a worker', () => {
     expectTold(told ?? '', 'generate_ok', 'id', '{"type": "generate_ok", "id": any}');
   });
 
-  it('does not make up for lost time by a burst', () => {
-    // The only worker hangs for 5 s at first; 100 operations a second would be 500 by then.
+  it("doesn't send a burst of requests to catch up after a stall", () => {
+    // The only worker is blocked for the first 5 s. At 100 operations per second, it falls 500 behind.
     let held = false;
     const { session } = simulate(
       (node) => (message) => {
@@ -118,7 +133,7 @@ describe('a worker', () => {
     expect(after).to.be.within(70, 130);
   });
 
-  it('does nothing at rate 0, for as long as it was told', () => {
+  it('stays idle until the time limit when the rate is 0', () => {
     const { session } = simulate(silent, { rate: 0, timeLimitMs: 3000 });
     expect(session.history.history).to.deep.equal([]);
     expect(session.scheduler.now).to.equal(3000);

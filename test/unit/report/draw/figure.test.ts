@@ -24,14 +24,14 @@ function exampleFigure<K extends ChartFigure['kind']>(kind: K): Extract<ChartFig
   return figure;
 }
 
-/** Excerpts of the SVG that contain NaN, Infinity or undefined. */
+/** Returns excerpts of the SVG that contain NaN, Infinity, or undefined. */
 function flawsOf(svg: string): readonly string[] {
   return svg.match(/.{0,30}(?:NaN|Infinity|undefined).{0,10}/g) ?? [];
 }
 
 describe('a figure', () => {
   for (const figure of charts) {
-    it(`can be drawn in any width: ${figure.kind}`, () => {
+    it(`renders at narrow, medium, and wide sizes (${figure.kind})`, () => {
       for (const width of WIDTHS) {
         const svg = figureSvg(figure, width);
         expect(flawsOf(svg)).to.deep.equal([]);
@@ -39,14 +39,14 @@ describe('a figure', () => {
       }
     });
 
-    it(`is a file by itself: ${figure.kind}`, () => {
+    it(`exports as a standalone SVG file (${figure.kind})`, () => {
       const svg = figureFile(figure);
       expect(svg).to.include('xmlns="http://www.w3.org/2000/svg"').and.not.include('var(');
       expect(svg).to.include(`<title>${figure.title}</title>`);
     });
   }
 
-  it('has its numbers as tables', () => {
+  it('provides its data as tables with a value for every column', () => {
     for (const figure of examplePage().figures) {
       const tables = dataTablesOf(figure);
       const all = tables.flatMap((table) => table.rows);
@@ -66,10 +66,10 @@ const points = fc.array(fc.tuple(fc.nat(50), fc.option(number)), { maxLength: 8 
 
 const axis = fc.constantFrom<Axis>({ name: 'value' }, { name: 'value', logarithmic: true });
 
-describe('curves', () => {
+describe('a line chart', () => {
   const figure = exampleFigure('lines');
 
-  it('can be drawn whatever their values are @slow', () => {
+  it('renders arbitrary values without NaN or Infinity in the SVG @slow', () => {
     fc.assert(
       fc.property(fc.array(points, { maxLength: 4 }), axis, axis, (all, x, y) => {
         const series = all.map((own, variant): Series => {
@@ -88,14 +88,14 @@ describe('curves', () => {
     );
   });
 
-  it('keep their scale when a mark lies far away, which then stands at the edge', () => {
+  it('shows an outlying marker without stretching the axis', () => {
     const { body } = linesDrawing(figure, 700);
     const ticks = [...body.matchAll(/>(-?[\d.]+)<\/text>/g)].map(([, text]) => Number(text));
     expect(Math.max(...ticks)).to.be.at.most(2);
     expect(body).to.include('n3 told n1 90');
   });
 
-  it('have bars beside each other, inside of the plot and before the names', () => {
+  it('keeps error bars inside the plot and to the left of the series labels', () => {
     const series = [0, 1, 2, 3, 4, 5].map((variant): Series => {
       const intervals = [8, 512].map((n) => [n, variant, variant + 2] as const);
       const own = intervals.map(([n]) => [n, variant + 1] as const);
@@ -119,7 +119,7 @@ describe('curves', () => {
     }
   });
 
-  it('write names that do not cover each other', () => {
+  it("spaces labels so that they don't overlap", () => {
     const wanted = fc.array(fc.double({ noNaN: true, min: 0, max: 300 }), { maxLength: 15 });
     fc.assert(
       fc.property(wanted, (places) => {
@@ -132,16 +132,16 @@ describe('curves', () => {
   });
 });
 
-/** The row labels, tick labels and legend labels. */
+/** Returns the row, tick, and legend labels. */
 const textsOf = (figure: MessagesFigure): readonly string[] =>
   [...messagesDrawing(figure, 700).body.matchAll(/<text[^>]*>([^<]*\w[^<]*)</g)].map(
     ([, text = '']) => text,
   );
 
-describe('the diagram of messages', () => {
+describe('the message diagram', () => {
   const figure = exampleFigure('messages');
 
-  it('explains what was dropped and what violates a check where there is such a thing', () => {
+  it('shows legend entries for dropped messages and violations only when they occur', () => {
     const { messages, events } = figure;
     const fate = messages.fate.map(() => 'received' as const);
     const others: readonly MessagesFigure[] = [
@@ -154,11 +154,11 @@ describe('the diagram of messages', () => {
     }
   });
 
-  it('marks liars', () => {
+  it('marks Byzantine nodes', () => {
     expect(textsOf(figure)).to.include.members(['n1', '◆ n3']);
   });
 
-  it('shows what is in view', () => {
+  it('filters messages by time, node, kind, and whether they were lost', () => {
     const all = { fromMs: 0, untilMs: 12 };
     expect(layOutMessages(figure, 700, all).inView).to.equal(3);
     expect(layOutMessages(figure, 700, { ...all, node: 1 }).inView).to.equal(2);
@@ -168,7 +168,7 @@ describe('the diagram of messages', () => {
     expect(layOutMessages(figure, 700, { fromMs: 6, untilMs: 8 }).inView).to.equal(0);
   });
 
-  it('draws a selection of very many, and all that mattered among them', () => {
+  it('draws a sample of 100,000 messages that includes every message marked as important', () => {
     const count = 100_000;
     const column = <T>(value: (i: number) => T): T[] =>
       Array.from({ length: count }, (_, i) => value(i));
@@ -193,14 +193,14 @@ describe('the diagram of messages', () => {
 });
 
 describe('numbers in figures', () => {
-  it('have the digits that say something', () => {
+  it('are rounded to a readable number of significant digits', () => {
     const texts = [0, 0.44321, 1.4e-4, 15_145.3, 2e10, -0.5, 1 / 3].map((value) =>
       numberText(value),
     );
     expect(texts).to.deep.equal(['0', '0.4432', '1.4e-4', '15,145', '2e10', '-0.5', '0.3333']);
   });
 
-  it('have as many as it takes to tell the ticks of an axis apart', () => {
+  it('have enough digits to distinguish the ticks on an axis', () => {
     for (const [from, size] of [
       [1.7e9, 0.03],
       [1.7e9, 6e7],

@@ -22,7 +22,7 @@ const figure: LinesFigure = {
 
 type Place = readonly [x: number, y: number];
 
-/** The positions of the tick labels of an axis. */
+/** Returns the position of each tick label on an axis. */
 function ticksOf(body: string, axis: 'x' | 'y'): ReadonlyMap<string, number> {
   const anchor = { x: 'middle', y: 'end' }[axis];
   const texts = body.matchAll(/<text x="([\d.]+)" y="([\d.]+)" text-anchor="(\w+)">([\d.,]+)</g);
@@ -33,13 +33,13 @@ function ticksOf(body: string, axis: 'x' | 'y'): ReadonlyMap<string, number> {
   );
 }
 
-/** The corners of the first curve. */
+/** Returns the vertices of the first curve. */
 function cornersOf(body: string): readonly Place[] {
   const path = /<title>[^<]*<\/title><path d="([^"]+)"/.exec(body)?.[1] ?? '';
   return [...path.matchAll(/[ML]([\d.]+) ([\d.]+)/g)].map(([, x, y]) => [Number(x), Number(y)]);
 }
 
-/** The bars of the first curve, each as a path. */
+/** Returns the SVG path of each error bar on the first curve. */
 function barsOf(body: string): readonly string[] {
   const path = /<path d="([^"]+)"[^>]*stroke-width="1.3"/.exec(body)?.[1] ?? '';
   return path.split(/(?=M)/);
@@ -51,7 +51,7 @@ function between(ticks: ReadonlyMap<string, number>, from: string, until: string
 }
 
 describe('a figure with two logarithmic axes', () => {
-  it('shows a power law as a straight line, whose slope is the exponent', () => {
+  it('shows a power law as a straight line whose slope is the exponent', () => {
     const { body } = linesDrawing(figure, 900);
     const xPowerPx = between(ticksOf(body, 'x'), '64', '4,096') / Math.log10(64);
     const yPowerPx = between(ticksOf(body, 'y'), '100', '10,000') / 2;
@@ -71,7 +71,7 @@ describe('a figure with two logarithmic axes', () => {
     [1e8, 400, ['1', '1,000', '1,000,000']],
   ];
   for (const [greatest, width, want] of ticks) {
-    it(`has round numbers from 1 to ${greatest}, ${width} pixels wide`, () => {
+    it(`uses round tick values for a range of 1 to ${greatest} at a width of ${width} pixels`, () => {
       const series = [{ ...scaling, points: [1, greatest].map((n) => [n, n] as const) }];
       const x = { name: 'n', logarithmic: true } as const;
       const { body } = linesDrawing({ ...figure, x, series }, width);
@@ -79,13 +79,13 @@ describe('a figure with two logarithmic axes', () => {
     });
   }
 
-  it('leaves out given numbers that would touch others', () => {
+  it('omits requested ticks whose labels would overlap', () => {
     const x = { ...figure.x, ticks: [64, 65, 66, 4096] };
     const { body } = linesDrawing({ ...figure, x }, 900);
     expect([...ticksOf(body, 'x').keys()]).to.deep.equal(['64', '4,096']);
   });
 
-  it('clips intervals that reach to 0 or near it: they go on beyond the edge', () => {
+  it("clips an error bar at the plot's edge when its lower bound is negative, zero, or tiny", () => {
     const lows = [-5, 0, 1e-9, 1000];
     const intervals = SIZES.map((n, i) => [n, lows[i] ?? 0, 2000] as const);
     const { body } = linesDrawing({ ...figure, series: [{ ...scaling, intervals }] }, 900);

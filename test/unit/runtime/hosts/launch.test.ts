@@ -13,12 +13,12 @@ describe('a launch command', () => {
     [`x='a b'c`, ['x=a bc']],
   ];
   for (const [text, words] of cases) {
-    it(`is split as a shell does: ${text}`, () => {
+    it(`is split into words using shell rules: ${text}`, () => {
       expect(parseLaunch(text)).to.deep.equal(words);
     });
   }
 
-  it('is refused when it is empty, or a quote is not closed', () => {
+  it('is rejected when it is empty or has an unclosed quote', () => {
     for (const text of ['', '  ', "''", "ssh 'x"]) {
       const error = failure(() => parseLaunch(text));
       expect(error.code, text).to.equal('ERR_LAUNCH');
@@ -26,7 +26,7 @@ describe('a launch command', () => {
     }
   });
 
-  it('gets the name of the host as it is, within one word', () => {
+  it('substitutes the hostname for {host}, even within a word', () => {
     expect(launchCommandFor('me@a', ['ssh', '-l{host}', '{host}'])).to.deep.equal([
       'ssh',
       '-lme@a',
@@ -34,7 +34,7 @@ describe('a launch command', () => {
     ]);
   });
 
-  it('gets no name that could be an option or shell text', () => {
+  it('rejects a hostname that could be parsed as an option or as shell syntax', () => {
     for (const host of ['-oX=y', '', 'a b', 'a;b', '$(a)', 'a\nb']) {
       expect(failure(() => launchCommandFor(host, ['ssh', '{host}'])).code, host).to.equal(
         'ERR_LAUNCH',

@@ -4,7 +4,7 @@ import { nodeId } from '../../../../pkg/core/ids.ts';
 import { MemberChannel } from '../../../../pkg/services/agreement/channel.ts';
 
 describe('MemberChannel', () => {
-  it('ignores the bodies of a restarted member, which may contradict its earlier ones', () => {
+  it('ignores messages from a restarted member, because they may contradict its earlier ones', () => {
     const member = {
       sid: 'b',
       node: { ip: '127.0.0.1', port: 1 },

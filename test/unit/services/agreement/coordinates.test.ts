@@ -5,7 +5,7 @@ import { CoordinateRounds } from '../../../../pkg/services/agreement/coordinates
 import { asAgreeSettings } from '../../../../pkg/services/agreement/settings.ts';
 
 describe('CoordinateRounds', () => {
-  it('ends within epsilon in the worst order of messages, where each round only halves the spread', () => {
+  it('converges within epsilon under a worst-case schedule where each round only halves the spread', () => {
     const ids = ['n1', 'n2', 'n3'].map(nodeId);
     const settings = asAgreeSettings({ f: 1, epsilon: 0.01, range: [0, 100] }, 3, millis(1));
     const inFlight: { from: NodeId; to: NodeId; body: unknown }[] = [];
@@ -15,7 +15,7 @@ describe('CoordinateRounds', () => {
         new CoordinateRounds(
           { self, ids, settings, input: [self === 'n1' ? 0 : 100] },
           {
-            // Nobody hears n1 in time, so it alone moves.
+            // n1's messages never arrive in time, so it's the only node whose value changes.
             send: (to, body) => void (self !== 'n1' && inFlight.push({ from: self, to, body })),
             decide: (value) => decisions.push(...value),
           },

@@ -1,4 +1,4 @@
-/** The quorums of an agreement, each in the order of messages that is worst for it. */
+/** Tests each quorum in the agreement service under its worst-case message order. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorCode } from '../../../../pkg/core/errors.ts';
@@ -20,7 +20,7 @@ const idOf = (place: number) => nodeId(`m${place}`);
 const places = (from: number, count: number): number[] =>
   Array.from({ length: count }, (_, i) => from + i);
 
-/** A member whose timer and messages wait until the test delivers them. Its input is its place. */
+/** A member whose timer and message delivery are controlled by the test. Its input is its index. */
 class Member {
   readonly outbox: { readonly to: string; readonly entry: InstanceEntry }[] = [];
   readonly #instance: Instance;
@@ -69,7 +69,10 @@ class Member {
     this.#instance.flush();
   }
 
-  /** Lets the timer fire. @returns the members that it asks for their messages. */
+  /**
+   * Fires the timer.
+   * @returns The members that this one asks to retransmit their messages.
+   */
   askAgain(): string[] {
     this.outbox.length = 0;
     this.#fireTimer();
@@ -77,7 +80,7 @@ class Member {
     return this.outbox.filter(({ entry }) => entry.want !== undefined).map(({ to }) => to);
   }
 
-  /** Whether a member that begins only now would still get the messages of the algorithm. */
+  /** Whether this member would still send its round messages to a member that starts late. */
   servesRoundsTo(late: number): boolean {
     this.outbox.length = 0;
     this.hear(late, { want: 0 });
@@ -85,7 +88,10 @@ class Member {
   }
 }
 
-/** Only the first `count` members take part. @returns their decisions when no message is left. */
+/**
+ * Runs only the first `count` members.
+ * @returns Their decisions once no messages are in flight.
+ */
 function decisionsAmong(count: number, options: Options): number[] {
   const members = places(0, count).map((place) => new Member(place, options));
   while (members.some(({ outbox }) => outbox.length > 0)) {
@@ -95,8 +101,8 @@ function decisionsAmong(count: number, options: Options): number[] {
   return members.flatMap(({ decision }) => decision ?? []);
 }
 
-describe('the quorums of an agreement', () => {
-  // Each algorithm with the fewest members that it takes.
+describe('an agreement instance', () => {
+  // Each algorithm at its minimum group size.
   const range = [0, 16] as const;
   const smallest = [1, 2].flatMap((f): Options[] => [
     { n: 2 * f + 1, f, tolerate: 'crashes', range },
@@ -110,24 +116,24 @@ describe('the quorums of an agreement', () => {
   ];
   for (const options of [...smallest, ...others]) {
     const { n, f } = options;
-    it(`n - f members decide alone, and one fewer never do: ${JSON.stringify(options)}`, () => {
+    it(`decides with n - f active members but not with one fewer: ${JSON.stringify(options)}`, () => {
       const decisions = decisionsAmong(n - f, options);
       expect(decisions).to.have.length(n - f);
       expect(Math.max(...decisions) - Math.min(...decisions)).to.be.at.most(0.5);
-      // The others may be alive behind a partition, and decide something else.
+      // The missing members could be running on the other side of a partition and decide on a different value.
       expect(decisionsAmong(n - f - 1, options)).to.deep.equal([]);
     });
   }
 
   for (const options of smallest) {
-    it(`one member fewer is refused: ${JSON.stringify(options)}`, () => {
+    it(`rejects a group that is one member below the minimum size: ${JSON.stringify(options)}`, () => {
       expect(() => new Member(0, { ...options, n: options.n - 1 }))
         .to.throw()
         .with.property('code', 'ERR_TOO_FEW');
     });
   }
 
-  it('with crashes, the only survivor that has decided is enough for a late member, and leaves the rounds', () => {
+  it("adopts a single peer's decision and stops sending round messages under the crash model", () => {
     const late = new Member(0, { n: 7, f: 2, tolerate: 'crashes' });
     expect(late.servesRoundsTo(6)).to.equal(true);
     late.hear(1, { decision: [3] });
@@ -135,7 +141,7 @@ describe('the quorums of an agreement', () => {
     expect(late.servesRoundsTo(6)).to.equal(false);
   });
 
-  it('with crashes, a member leaves the rounds with its own decision', () => {
+  it('stops sending round messages once it decides under the crash model', () => {
     const options = { n: 3, f: 1, tolerate: 'crashes', range: [0, 0.5] } as const;
     const member = new Member(0, options);
     for (let round = 0; round < 2 && member.decision === undefined; round++)
@@ -152,7 +158,7 @@ describe('the quorums of an agreement', () => {
     const liars = places(1, f);
 
     for (const lie of [-1000, 1000]) {
-      it(`${f} liars that come first, and repeat ${lie}, are outvoted by f + 1 honest decisions`, () => {
+      it(`waits for f + 1 honest decisions when Byzantine members repeatedly send ${lie} first (f = ${f})`, () => {
         const late = new Member(0, options);
         for (const liar of [...liars, ...liars]) late.hear(liar, { decision: [lie] });
         for (const honest of places(f + 1, f + 1)) {
@@ -163,7 +169,7 @@ describe('the quorums of an agreement', () => {
       });
     }
 
-    it(`a member leaves the rounds as soon as a late one can adopt, though ${f} liars are silent to that`, () => {
+    it(`sends round messages until a late member can adopt a decision from honest members alone (f = ${f})`, () => {
       const [early, late] = [new Member(0, options), new Member(5 * f, options)];
       for (const liar of liars) early.hear(liar, { decision: [5] });
       for (const honest of places(f + 1, 2 * f)) {
@@ -175,7 +181,7 @@ describe('the quorums of an agreement', () => {
       expect(late.decision).to.equal(5);
     });
 
-    it(`a member bears ${f} others with other options, and gives up at one more`, () => {
+    it(`fails with ERR_MISMATCH only when more than f members have different options (f = ${f})`, () => {
       const member = new Member(0, options);
       for (const other of liars) member.hear(other, {}, 'other');
       expect(member.error).to.equal(null);
@@ -184,8 +190,9 @@ describe('the quorums of an agreement', () => {
     });
   }
 
-  // With lies and a range, values travel by reliable broadcast, and a round ends with n - f witnesses.
-  it('with f = 2 of 7, a member vouches, reports and decides with the last message that it needs', () => {
+  // With Byzantine faults and a known range, values are sent by reliable broadcast, and a round ends once there are n -
+  // f witnesses.
+  it('sends ready, reports, and decides exactly when each quorum is reached (n = 7, f = 2)', () => {
     const member = new Member(0, { n: 7, f: 2, tolerate: 'lies', range: [0, 0.25] });
     const heard = places(0, 7).fill(0);
     const tell = (from: number, body: object): void =>
@@ -198,28 +205,28 @@ describe('the quorums of an agreement', () => {
       }
       expect(isDone(), JSON.stringify(body)).to.equal(true);
     };
-    // More than (n + f)/2 echoes, or f + 1 members that are ready.
+    // Sending `ready` takes more than (n + f)/2 echoes or f + 1 `ready` messages.
     needsAll(5, { kind: 'echo', origin: 'n2' }, () => said('"ready","origin":"n2"'));
     needsAll(3, { kind: 'ready', origin: 'n3' }, () => said('"ready","origin":"n3"'));
     const ids = ['n2', 'n3', 'n4', 'n5', 'n6'];
     for (const origin of ids.slice(0, 4))
       for (const from of places(1, 4)) tell(from, { kind: 'ready', origin });
-    // It delivers the last of n - f values when 2f + 1 are ready, itself included.
+    // The member delivers the last of its n - f values after 2f + 1 `ready` messages, including its own.
     needsAll(4, { kind: 'ready', origin: 'n6' }, () => said('"report"'));
-    // Neither a short report makes a witness, nor one of a value that has not come.
+    // A sender doesn't count as a witness if its report is too short or lists a value that hasn't been delivered.
     tell(5, { kind: 'report', ids: ids.slice(1) });
     tell(6, { kind: 'report', ids: [...ids.slice(1), 'n7'] });
     needsAll(4, { kind: 'report', ids }, () => member.decision !== undefined);
   });
 
-  it('a decision with another number of coordinates does not count', () => {
+  it('ignores a decision with the wrong number of coordinates', () => {
     const member = new Member(0, { n: 4, f: 1, tolerate: 'crashes' });
     member.hear(1, { decision: [2, 2] });
     member.hear(2, { decision: [3] });
     expect(member.decision).to.equal(3);
   });
 
-  it('a member asks those that have decided for lost messages, until it leaves the rounds', () => {
+  it('requests retransmissions from members that have decided only while it is still running rounds', () => {
     const member = new Member(0, { n: 6, f: 1, tolerate: 'lies' });
     member.hear(1, { decision: [2] });
     expect(member.askAgain()).to.deep.equal(places(1, 5).map(idOf));
@@ -227,7 +234,7 @@ describe('the quorums of an agreement', () => {
     expect(member.askAgain()).to.deep.equal([4, 5].map(idOf));
   });
 
-  it('a member stays until the last one has decided', () => {
+  it('stays open until every member has decided', () => {
     const member = new Member(0, { n: 4, f: 1, tolerate: 'crashes' });
     for (const other of places(1, 3)) {
       expect(member.isClosed).to.equal(false);

@@ -4,8 +4,8 @@ import { digest } from '../../../../pkg/runtime/digest.ts';
 import { GroupParticipant } from '../../../../pkg/services/agreement/peers.ts';
 import { PeerIds } from '../../../../pkg/services/peer-ids.ts';
 
-describe('a participant in agreement', () => {
-  it('follows each new alias of its address', () => {
+describe('GroupParticipant', () => {
+  it('updates its peer ID each time its address gets a new alias', () => {
     const ids = new PeerIds(digest, false);
     const node = { ip: 'alpha', port: 1 };
     const participant = new GroupParticipant('sid', node, {

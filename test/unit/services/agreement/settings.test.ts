@@ -8,7 +8,7 @@ import {
 } from '../../../../pkg/services/agreement/settings.ts';
 
 describe('releaseQuorum', () => {
-  it('leaves enough honest decisions for a late member to adopt, if all liars are silent to it', () => {
+  it('leaves enough honest decisions for a late member to adopt even if Byzantine members send it nothing', () => {
     for (const f of [1, 2, 3]) {
       const settings = asAgreeSettings({ f, epsilon: 1, tolerate: 'lies' }, 5 * f + 1, millis(1));
       expect(releaseQuorum(settings) - f).to.be.at.least(adoptionQuorum(settings));

@@ -11,7 +11,7 @@ const [A, B, C] = [nodeId('a'), nodeId('b'), nodeId('c')];
 
 interface Collected {
   readonly answers: ResponseCollector;
-  /** Errors by short id, as codes; and values. */
+  /** Each reply's error codes and values, keyed by short ID. */
   readonly replies: [errors: Record<string, unknown>, values: unknown][];
 }
 
@@ -33,8 +33,8 @@ function pendingRumor(gid: string, direct: Collected, all?: Collected): PendingR
   return { gid, direct: direct.answers, all: all?.answers };
 }
 
-describe('answers of several nodes', () => {
-  it('are given once all have come, and at once where nobody is asked', () => {
+describe('ResponseCollector', () => {
+  it('replies once when all responses have arrived, or immediately if none are expected', () => {
     expect(answersOf([]).replies).to.deep.equal([[{}, {}]]);
     const { answers, replies } = answersOf([A, B]);
     answers.accept(A, 1);
@@ -47,7 +47,7 @@ describe('answers of several nodes', () => {
     expect([answers.settled, answers.deadline]).to.deep.equal([true, Infinity]);
   });
 
-  it('count when they come after all', () => {
+  it('accepts a late response from a node that was marked as failed', () => {
     const { answers, replies } = answersOf([A, B, C]);
     answers.fail(A, 'ERR_X', 'gone');
     answers.fail(C, 'ERR_X', 'gone');
@@ -56,7 +56,7 @@ describe('answers of several nodes', () => {
     expect(replies).to.deep.equal([[{ sc: 'ERR_X' }, { sa: 1, sb: 2 }]]);
   });
 
-  it('are waited for until their time, and of those that come in addition', () => {
+  it('waits until the deadline for a node that was added after collection started', () => {
     const { answers, replies } = answersOf([A]);
     answers.expect(B, 'sb');
     answers.accept(A, 1);
@@ -67,8 +67,8 @@ describe('answers of several nodes', () => {
   });
 });
 
-describe('rumors whose senders wait', () => {
-  it('tell both answers apart: who is out of reach may yet get it from others', () => {
+describe('PendingRumors', () => {
+  it('fails the direct send to a lost peer but still waits for indirect delivery unless isFinal is set', () => {
     const pending = new PendingRumors();
     const [direct, all] = [answersOf([A]), answersOf([A, B])];
     pending.add('x:1', pendingRumor('g', direct, all));
@@ -85,7 +85,7 @@ describe('rumors whose senders wait', () => {
     expect(others.replies).to.deep.equal([[{ sa: 'ERR_UNREACHABLE' }, { sb: true }]]);
   });
 
-  it('follow the nodes of their own group', () => {
+  it('applies joins and leaves only to rumors in the affected group', () => {
     const pending = new PendingRumors();
     const [one, other] = [answersOf([A, B]), answersOf([A, B])];
     pending.add('x:1', pendingRumor('g', answersOf([]), one));
@@ -100,7 +100,7 @@ describe('rumors whose senders wait', () => {
     expect(other.replies).to.deep.equal([[{}, { sa: true, sb: true }]]);
   });
 
-  it('end with the node, and in time', () => {
+  it('fails a pending rumor at its deadline or when the node stops', () => {
     const pending = new PendingRumors();
     const [direct, all] = [answersOf([A], 10), answersOf([A], 20)];
     pending.add('x:1', pendingRumor('g', direct, all));
@@ -113,7 +113,7 @@ describe('rumors whose senders wait', () => {
     expect(pending.nextDeadline).to.equal(Infinity);
   });
 
-  it('are at most 4,096: the one that has waited longest is told', () => {
+  it('times out the oldest rumor when more than 4,096 are pending', () => {
     const pending = new PendingRumors();
     const collected = Array.from({ length: 4097 }, () => answersOf([A]));
     for (const [i, all] of collected.entries())

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { StateGraph } from '../../../../pkg/sim/explore/traps.ts';
 
 describe('StateGraph', () => {
-  it('finds the states that can be reached again from wherever they lead', () => {
+  it('finds the cyclic strongly connected components that have no outgoing edges', () => {
     // State 7 was never expanded.
     const graphs = fc.array(fc.array(fc.nat(7), { maxLength: 2 }), { minLength: 7, maxLength: 7 });
     fc.assert(

@@ -13,12 +13,12 @@ function crashCounterOf(text: string): Control | undefined {
 
 describe('the playground @slow', () => {
   for (const { name, text } of STARTERS) {
-    it(`begins with experiments that end as they say: ${name}`, async () => {
+    it(`gives the expected verdict for the starter experiment "${name}"`, async () => {
       const { result } = await simulate(text);
       expect(result.verdict).to.equal(name.includes('too early') ? 'unknown' : 'pass');
     });
 
-    it(`does what is chosen, or says why the lab refuses it: ${name}`, () => {
+    it(`applies each control choice or rejects it with a ConfigError in "${name}"`, () => {
       let refused = 0;
       let done = 0;
       for (const { field, value, choices } of controlsOf(playgroundConfigOf(text))) {
@@ -42,7 +42,7 @@ describe('the playground @slow', () => {
   for (const { name, text } of STARTERS) {
     const counter = crashCounterOf(text);
     if (counter === undefined) continue;
-    it(`crashes one more node with each press: ${name}`, async () => {
+    it(`crashes one more node each time the crash counter is incremented in "${name}"`, async () => {
       const first = Number(counter.value) + 1;
       let changed = text;
       for (let crashes = first; crashes < first + tries(3, 4); crashes++) {
@@ -56,13 +56,13 @@ describe('the playground @slow', () => {
     });
   }
 
-  it('names only the nodes that did crash', async () => {
+  it('names only the nodes that actually crashed', async () => {
     const text = (STARTERS[1]?.text ?? '').replace('afterSends: 9', 'afterSends: 9000');
     const { proven } = playSceneOf(playgroundConfigOf(text), await simulate(text));
     expect(proven.join(' ')).to.include('n7').and.not.include('n6');
   });
 
-  it('changes from every algorithm to others', () => {
+  it('can switch from each agreement algorithm to other algorithms', () => {
     const [first] = STARTERS;
     const text = first?.text ?? '';
     const models = controlsOf(playgroundConfigOf(text))[0]?.choices ?? [];
@@ -78,7 +78,7 @@ describe('the playground @slow', () => {
     }
   });
 
-  it('lets agreement fail with one liar more than it was built for', async () => {
+  it('shows agreement failing with one more Byzantine node than it tolerates', async () => {
     const text = applyChoice(STARTERS[0]?.text ?? '', 'faults.liars.nodes', '3');
     const { result } = await simulate(text);
     expect(result.verdict).to.equal('fail');

@@ -21,8 +21,8 @@ async function simulateGraph(text: string) {
   return { ...run, graph, nodesAt };
 }
 
-describe('the picture of a graph', () => {
-  it('shows who has stopped and who has crashed, from then on', async () => {
+describe('graphDrawing', () => {
+  it('marks nodes as stopped or crashed only after they stop or crash', async () => {
     const { records, stage, nodesAt } = await simulateGraph(
       `${GRID}faults: { schedule: [{ fault: crash, nodes: [n49], atMs: 200 }] }`,
     );
@@ -33,7 +33,7 @@ describe('the picture of a graph', () => {
     expect([...nodesAt(100, 'stopped'), ...nodesAt(100, 'crashed')]).to.deep.equal([]);
   });
 
-  it('shows that nodes of a line decide far below and far above the mean @slow', async () => {
+  it('colors the ends of a line topology to show decisions far below and far above the mean @slow', async () => {
     const { graph, stage, nodesAt } = await simulateGraph(LINE);
     expect(graph.inputs).to.deep.equal({ low: 1, mean: 13, high: 25 });
     const decided = nodesAt(stage.endMs, 'decided');
@@ -41,7 +41,7 @@ describe('the picture of a graph', () => {
     expect(decided.at(-1)).to.match(/--faulty\) [5-9]\d%/);
   });
 
-  it('has the random graph on which the messages went', async () => {
+  it('uses the same random topology that the messages were sent over', async () => {
     const { graph, page } = await simulateGraph(
       applyChoice(GRID, 'gossip.topology', 'imperfect-grid'),
     );

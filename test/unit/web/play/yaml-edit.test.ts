@@ -23,7 +23,7 @@ describe('setYamlValue', () => {
     to: string,
   ])[] = [
     ['replaces a value', ['agreement', 'f'], 3, 'f:  2   #', 'f:  3   #'],
-    ['replaces one in braces', ['nodes', 'count'], 8, '{ count: 7 }', '{ count: 8 }'],
+    ['replaces a value in a flow mapping', ['nodes', 'count'], 8, '{ count: 7 }', '{ count: 8 }'],
     [
       'adds a line to a section',
       ['agreement', 'epsilon'],
@@ -31,7 +31,13 @@ describe('setYamlValue', () => {
       'select\n',
       'select\n    epsilon: 0.1\n',
     ],
-    ['adds to braces', ['nodes', 'inputs'], [1, 2], 'count: 7 }', 'count: 7, inputs: [1, 2] }'],
+    [
+      'adds a key to a flow mapping',
+      ['nodes', 'inputs'],
+      [1, 2],
+      'count: 7 }',
+      'count: 7, inputs: [1, 2] }',
+    ],
     [
       'adds a section',
       ['network', 'loss'],
@@ -39,22 +45,22 @@ describe('setYamlValue', () => {
       'faults: {}\n',
       'faults: {}\nnetwork: { loss: 0.5 }\n',
     ],
-    ['takes out a line', ['agreement', 'rule'], undefined, '    rule: select\n', ''],
+    ['removes a line', ['agreement', 'rule'], undefined, '    rule: select\n', ''],
   ];
   for (const [what, path, value, from, to] of cases) {
-    it(`${what} and leaves the rest as it was typed`, () => {
+    it(`${what} and preserves the rest of the text`, () => {
       expect(TEXT).to.include(from);
       expect(setYamlValue(TEXT, path, value)).to.equal(TEXT.replace(from, to));
     });
   }
 
-  it('adds to a section that is empty', () => {
+  it('adds a nested key to an empty section', () => {
     const text = setYamlValue(TEXT, ['faults', 'liars', 'nodes'], 2);
     expect(parse(text)).to.deep.include({ faults: { liars: { nodes: 2 } } });
     expect(text).to.include('# built for so many');
   });
 
-  it('says what was asked for, wherever a value stands @slow', () => {
+  it('sets or removes values in every starter experiment and preserves top-level comments @slow', () => {
     for (const { text } of STARTERS) {
       for (const path of [['seed'], ['nodes', 'count'], ['faults', 'liars'], ['network', 'loss']]) {
         for (const value of [7, { a: [1, 'two'] }, undefined]) {

@@ -22,14 +22,14 @@ function tied(): unknown {
   return value;
 }
 
-describe('the canonical text', () => {
-  it('of a node is that of its fields in the order ip, port', () => {
+describe('canonicalText', () => {
+  it("writes a node's ip before its port, regardless of key order", () => {
     const text = '{"ip":"127.0.0.1","port":8080}';
     expect(canonicalText({ ip: '127.0.0.1', port: 8080 })).to.equal(text);
     expect(canonicalText({ port: 8080, ip: '127.0.0.1' })).to.equal(text);
   });
 
-  it('is one for equal values', () => {
+  it('returns the same string for structurally equal values', () => {
     const x = { b: 1, a: [2] };
     const pairs: [unknown, unknown][] = [
       [
@@ -65,7 +65,7 @@ describe('the canonical text', () => {
     for (const [left, right] of pairs) expect(canonicalText(left)).to.equal(canonicalText(right));
   });
 
-  it('differs for different values', () => {
+  it('returns different strings for different values', () => {
     const values: unknown[] = [
       [0, -0, '0', 0n, NaN, null, undefined, false, '', [], {}, [[]], [{}], [undefined]],
       [{ a: undefined }, { a: null }, { $: 'undefined' }, new Map(), new Set(), new Date(0)],
@@ -76,7 +76,7 @@ describe('the canonical text', () => {
     expect(new Set(values.map(canonicalText)).size).to.equal(values.length);
   });
 
-  it('writes a circular reference as a step up', () => {
+  it('encodes a circular reference as the number of levels up to its target', () => {
     expect(canonicalText(tied())).to.equal(canonicalText(tied()));
     expect(canonicalText(tied())).to.equal(
       '{"list":[{"$":"up","v":2}],"name":"a","self":{"$":"up","v":1}}',
@@ -84,7 +84,7 @@ describe('the canonical text', () => {
     expect(canonicalText(deserialize(serialize(tied())))).to.equal(canonicalText(tied()));
   });
 
-  it('refuses what has no text, and what would have a huge one @slow', () => {
+  it('rejects symbols, functions, and values that are too deep or expand exponentially @slow', () => {
     let deep: unknown = 1;
     for (let level = 0; level < 10_000; level++) deep = [deep];
     let doubling: unknown = 'ha';
@@ -95,7 +95,7 @@ describe('the canonical text', () => {
     expect(codeOf(() => canonicalText({ f: () => 1 }))).to.equal('ERR_CODE_REFUSED');
   });
 
-  it('survives a journey, and tells apart what deepStrictEqual does @slow', () => {
+  it('is stable across serialization and agrees with isDeepStrictEqual @slow', () => {
     const anything = fc.anything({
       values: [fc.nat(2), fc.constantFrom('a', '$', null, undefined, -0, 1n)],
       key: fc.constantFrom('a', 'b', '$'),

@@ -1,4 +1,4 @@
-/** What is packed is a copy, and every property is read once. */
+/** Tests that `packCopy` takes a snapshot of a value and reads each property only once. */
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
@@ -7,11 +7,11 @@ import { packCopy } from '../../../../pkg/wire/values/pack.ts';
 import { unpack } from '../../../../pkg/wire/values/unpack.ts';
 import { sent } from '../../../support/values.ts';
 
-/** Plain and rich values, with objects that occur in several places. */
+/** Arbitrary values, including dates, maps, sets, and BigInts. */
 const ANYTHING = fc.anything({ withDate: true, withMap: true, withSet: true, withBigInt: true });
 
 describe('packCopy', () => {
-  it('shares nothing with the value', () => {
+  it('shares no objects with the original value', () => {
     const property = fc.property(fc.array(ANYTHING), (items) => {
       const value = { items, again: items };
       const objects = new Set(objectsIn(value));
@@ -22,7 +22,7 @@ describe('packCopy', () => {
     fc.assert(property, { seed: 1 });
   });
 
-  it('reads a property once, whatever stands beside it', () => {
+  it('invokes a getter exactly once, regardless of the surrounding values', () => {
     const beside = [1, undefined, new Map(), Symbol.iterator.toString(), NaN];
     for (const other of beside) {
       let times = 0;
@@ -46,7 +46,7 @@ describe('packCopy', () => {
     }
   });
 
-  it('keeps a byte order mark at the beginning of a key, however long it is', () => {
+  it('preserves a byte order mark at the start of a key of any length', () => {
     for (const length of [0, 1, 39, 40, 41, 64, 300]) {
       const key = `\uFEFF${'k'.repeat(length)}`;
       expect(Object.keys(Object(sent({ [key]: 1 })))).to.deep.equal([key]);

@@ -10,8 +10,8 @@ function copyOf(error: Error): Error {
   return copy;
 }
 
-describe('errors as values', () => {
-  it('keep name, message and stack, out of sight as ever', () => {
+describe('error serialization', () => {
+  it('preserves name, message, and stack as non-enumerable properties', () => {
     const error = new Error('broken ä\ud800');
     const copy = copyOf(error);
     assert.deepStrictEqual(copy, error);
@@ -21,7 +21,7 @@ describe('errors as values', () => {
     expect(Object.hasOwn(copy, 'cause')).to.equal(false);
   });
 
-  it('stay of their class when it is built in', () => {
+  it('preserves built-in error classes', () => {
     const classes = [TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError];
     for (const BuiltIn of classes) {
       const copy = copyOf(new BuiltIn('m'));
@@ -30,14 +30,14 @@ describe('errors as values', () => {
     }
   });
 
-  it('become an Error with the name when it is not', () => {
+  it('converts a custom error to a plain Error with the same name and code', () => {
     const copy = copyOf(new LabError('ERR_X', 'm'));
     expect(Object.getPrototypeOf(copy)).to.equal(Error.prototype);
     expect(copy).to.include({ name: 'LabError', code: 'ERR_X', message: 'm' });
     expect(String(copy)).to.equal('LabError: m');
   });
 
-  it('keep their own data and their causes, of any kind', () => {
+  it('preserves own properties and causes of any type', () => {
     const refused = Object.assign(new Error('connect'), { errno: -111, code: 'ECONNREFUSED' });
     const error = Object.assign(new Error('outer', { cause: refused }), { tried: new Set([1]) });
     const copy = copyOf(error);
@@ -47,7 +47,7 @@ describe('errors as values', () => {
     expect(copyOf(new Error('x', { cause: 'a text' })).cause).to.equal('a text');
   });
 
-  it('keep the errors of an AggregateError', () => {
+  it('preserves the errors in an AggregateError', () => {
     const copy = copyOf(new AggregateError([new TypeError('a'), 'b'], 'all'));
     assert.ok(copy instanceof AggregateError);
     expect(copy.message).to.equal('all');
@@ -56,7 +56,7 @@ describe('errors as values', () => {
     expect(Object.keys(copy)).to.deep.equal([]);
   });
 
-  it('have texts for name and message, whatever somebody put there', () => {
+  it('converts a non-string name or message to a string', () => {
     const error = new Error('x');
     Object.assign(error, { name: 5, message: { a: 1 } });
     expect(copyOf(error)).to.include({ name: '5', message: '[object Object]' });

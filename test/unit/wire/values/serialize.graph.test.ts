@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { deserialize, serialize } from '../../../../pkg/wire/values/serialize.ts';
 import { assertSameGraph, copyOf, sent } from '../../../support/values.ts';
 
-/** Containers of the chosen kinds, tied to each other by the links. */
+/** Builds containers of the given kinds, connects them according to `links`, and returns the first. */
 function graphOf(kinds: readonly number[], links: readonly (readonly [number, number])[]): unknown {
   const made = kinds.map((kind): { value: object; put: (inner: object, i: number) => void } => {
     const [list, set, map, error]: [unknown[], Set<unknown>, Map<unknown, unknown>, Error] = [
@@ -27,8 +27,8 @@ function graphOf(kinds: readonly number[], links: readonly (readonly [number, nu
   return made[0]?.value;
 }
 
-describe('values that are graphs', () => {
-  it('keep identity within one value', () => {
+describe('object graph serialization', () => {
+  it('preserves shared references within a value', () => {
     const shared = { x: 1 };
     const key = { k: 1 };
     const values: unknown[] = [
@@ -48,7 +48,7 @@ describe('values that are graphs', () => {
     }
   });
 
-  it('may go in circles', () => {
+  it('preserves circular references', () => {
     const self: unknown[] = [];
     self.push(self);
     const left: Record<string, unknown> = { name: 'left' };
@@ -64,8 +64,8 @@ describe('values that are graphs', () => {
     }
   });
 
-  it('may be 10,000 levels deep @slow', () => {
-    // Node takes its time over the stacks of errors.
+  it('handles values nested 10,000 levels deep @slow', () => {
+    // Errors get fewer levels because capturing stack traces is slow.
     const wrappers: [number, (inner: unknown) => unknown][] = [
       [10_000, (inner) => [inner]],
       [10_000, (inner) => ({ inner, other: 1 })],
@@ -82,7 +82,7 @@ describe('values that are graphs', () => {
     }
   });
 
-  it('keep their graph, whatever it is', () => {
+  it('preserves the structure of arbitrary graphs', () => {
     const edges = fc.array(fc.tuple(fc.nat(9), fc.nat(9)), { maxLength: 30 });
     const kinds = fc.array(fc.nat(4), { minLength: 10, maxLength: 10 });
     fc.assert(

@@ -7,7 +7,7 @@ import { unpack } from '../../../../pkg/wire/values/unpack.ts';
 import { copyOf, failure, sent, pack } from '../../../support/values.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 
-/** Both ways, and equal to the last bit. */
+/** Asserts that the value survives a round trip exactly, both as JSON text and in a binary frame. */
 function survives(value: unknown): void {
   assert.deepStrictEqual(copyOf(value), value);
   assert.deepStrictEqual(sent(value), value);
@@ -22,7 +22,7 @@ const odd = 'half a pair: \ud83d';
 const KINDS: Readonly<Record<string, readonly unknown[]>> = {
   numbers: [0, -0, 1.5, -1e300, NaN, Infinity, -Infinity, Number.MIN_VALUE, 2 ** 53],
   texts: ['', 'x', 'ä😀', '\0\u2028', odd, '__proto__', '$', 'x'.repeat(100_000)],
-  'booleans, null, undefined': [true, false, null, undefined],
+  'booleans, null, and undefined': [true, false, null, undefined],
   bigints: [0n, 1n, -1n, 2n ** 64n, -(10n ** 400n)],
   dates: [new Date(0), new Date(-1), new Date(8.64e15)],
   regexps: [
@@ -34,7 +34,7 @@ const KINDS: Readonly<Record<string, readonly unknown[]>> = {
   ],
   arrays: [[], [undefined], [[], [null, -0]], [undefined, odd, 1n]],
   objects: [{}, { a: undefined }, { a: { b: NaN } }, { '': 1 }, { [odd]: 1 }, { 1: 'a', b: 2 }],
-  'objects with hard keys': [
+  'objects with reserved keys': [
     { $: 1 },
     { $: 'number', v: 'NaN' },
     { $: { $: 'undefined' }, v: undefined },
@@ -44,7 +44,7 @@ const KINDS: Readonly<Record<string, readonly unknown[]>> = {
     withKey('__proto__', { polluted: true }),
     { a: withKey('__proto__', undefined) },
   ],
-  'objects without prototype': [bare({}), bare({ a: bare({ b: 1 }), $: 2 })],
+  'objects without a prototype': [bare({}), bare({ a: bare({ b: 1 }), $: 2 })],
   maps: [
     new Map(),
     new Map<unknown, unknown>([
@@ -74,9 +74,9 @@ const KINDS: Readonly<Record<string, readonly unknown[]>> = {
   ],
 };
 
-describe('values', () => {
+describe('value serialization', () => {
   for (const [kind, values] of Object.entries(KINDS)) {
-    it(`carry ${kind}, alone and inside others`, () => {
+    it(`round-trips ${kind}, both alone and nested in other values`, () => {
       for (const value of values) {
         survives(value);
         survives([value]);
@@ -89,13 +89,13 @@ describe('values', () => {
     });
   }
 
-  it('carry invalid dates', () => {
+  it('round-trips invalid dates', () => {
     for (const copy of [copyOf(new Date(NaN)), sent(new Date(NaN))]) {
       assert.ok(copy instanceof Date && Number.isNaN(copy.getTime()));
     }
   });
 
-  it('need a marker only where JSON would lose something', () => {
+  it('adds a type marker only where JSON would lose information', () => {
     const texts: [unknown, string][] = [
       [{ a: [1, 'x', null, true] }, '{"a":[1,"x",null,true]}'],
       [{ a: undefined }, '{"a":{"$":"undefined"}}'],
@@ -117,7 +117,7 @@ describe('values', () => {
     );
   });
 
-  it('are not copied when they are plain already', () => {
+  it('packs and unpacks plain data without copying it', () => {
     const plain = [{ a: 1, b: 'x', c: [1, 2, 3], d: { e: null } }];
     expect(pack(plain)).to.equal(plain);
     expect(unpack(plain)).to.equal(plain);
@@ -126,7 +126,7 @@ describe('values', () => {
     expect(pack([...many, many[3]])).to.have.property('$', 'graph');
   });
 
-  it('never share memory with what they were made from', () => {
+  it('produces copies that are unaffected by later changes to the original', () => {
     const value = { list: [1], bytes: new Uint8Array([1, 2]), map: new Map([['a', [1]]]) };
     const expected = structuredClone(value);
     const text = serialize(value);
@@ -137,7 +137,7 @@ describe('values', () => {
     assert.notEqual(deserialize(text), deserialize(text));
   });
 
-  it('keep of a view the bytes that it shows', () => {
+  it("copies only a view's own bytes, not its whole underlying buffer", () => {
     const memory = new Uint8Array(1000).fill(7).buffer;
     const copy = copyOf([new Uint16Array(memory, 10, 2), new DataView(memory, 3, 1)]);
     assert.deepStrictEqual(copy, [
@@ -148,7 +148,7 @@ describe('values', () => {
     assert.ok(Buffer.isBuffer(pooled) && pooled.buffer.byteLength === 3);
   });
 
-  it('fill holes with undefined and evaluate getters', () => {
+  it('fills array holes with undefined and evaluates getters', () => {
     const holes: unknown[] = [1];
     holes[3] = 2;
     assert.deepStrictEqual(copyOf(holes), [1, undefined, undefined, 2]);
@@ -164,7 +164,7 @@ describe('values', () => {
     expect(copy.has('x')).to.equal(true);
   });
 
-  it('take class instances for data of what they own and show', () => {
+  it('reduces a class instance to its own enumerable properties', () => {
     class Point {
       x = 1;
       #hidden = 2;
@@ -183,7 +183,7 @@ describe('values', () => {
     assert.deepStrictEqual(copyOf(Items.of(1, 2)), [1, 2]);
   });
 
-  it('are refused where nobody could read them', () => {
+  it('rejects unsupported values, such as symbols and promises, and reports their path', () => {
     const refused: [unknown, ...Fact[]][] = [
       [Symbol('s'), 'value'],
       [{ a: [1, Symbol('s')] }, 'value.a[1]'],
@@ -201,7 +201,7 @@ describe('values', () => {
     }
   });
 
-  it('do not pollute prototypes', () => {
+  it("doesn't let a __proto__ key pollute prototypes", () => {
     for (const text of [
       '{"__proto__":{"polluted":1}}',
       '{"a":{"$":"undefined"},"__proto__":{"polluted":1}}',
@@ -239,7 +239,7 @@ describe('values', () => {
     withNullPrototype: true,
   });
 
-  it('survive text and frames, whatever they are @slow', () => {
+  it('round-trips arbitrary values through both JSON text and binary frames @slow', () => {
     fc.assert(fc.property(anything, survives), { numRuns: 1000 });
   });
 });

@@ -10,7 +10,7 @@ import { tries } from '../../../support/effort.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { pack } from '../../../support/values.ts';
 
-/** Allows everything and can do nothing. */
+/** Allows functions, but fails every attempt to resolve or compile one. */
 const HELPLESS: FunctionPort = {
   referenceOf: () => 'stub',
   resolve: () => {
@@ -36,12 +36,25 @@ const nest = (open: string, close: string, levels = 200_000): string =>
 
 const marker = (kind: unknown, content?: unknown): unknown => ({ $: kind, v: content });
 
-/** In ten arrays each, with the one below it ten times over: 10^10 items if they were copied. */
+/** A billion laughs payload: ten arrays that each reference the next ten times, or 10^10 items if expanded. */
 const laughs = Array.from({ length: 10 }, (_, i) => Array(10).fill(marker('same', i + 1)));
 
 const MALFORMED: Readonly<Record<string, readonly unknown[]>> = {
-  'what is not plain data': [undefined, () => 1, Symbol('s'), 1n, new Map(), new Uint8Array(1)],
-  'unknown kinds': [marker('nothing'), marker(5), marker(null), marker('__proto__'), marker({})],
+  'values other than plain data': [
+    undefined,
+    () => 1,
+    Symbol('s'),
+    1n,
+    new Map(),
+    new Uint8Array(1),
+  ],
+  'unknown type markers': [
+    marker('nothing'),
+    marker(5),
+    marker(null),
+    marker('__proto__'),
+    marker({}),
+  ],
   numbers: [marker('number'), marker('number', 'Inf'), marker('number', 5), marker('number', '0')],
   bigints: ['', '-', '0x1', 'g', '1n', ' 1', '--1', 5, null, [1]].map((v) => marker('bigint', v)),
   texts: ['', 'x', '5', '{}', '"', 5].map((v) => marker('text', v)),
@@ -66,11 +79,11 @@ const MALFORMED: Readonly<Record<string, readonly unknown[]>> = {
   pairs: ['map', 'object', 'bare', 'error'].flatMap((kind) =>
     [[1], ['ab'], [[]], [['a']], [['a', 1, 2]], [{ 0: 'a', 1: 1 }]].map((v) => marker(kind, v)),
   ),
-  'keys that are no texts': ['object', 'bare', 'error'].flatMap((kind) =>
+  'non-string keys': ['object', 'bare', 'error'].flatMap((kind) =>
     [5, null, [], marker('undefined')].map((key) => marker(kind, [[key, 1]])),
   ),
   errors: ['name', 'message', 'stack'].map((key) => marker('error', [[key, { a: 1 }]])),
-  'references to nothing': [
+  'dangling references': [
     marker('same', 0),
     ...[1, -1, 0.5, '0', 'length', null, [0]].map((v) => marker('graph', [[marker('same', v)]])),
     marker('graph', [marker('same', 0)]),
@@ -79,9 +92,9 @@ const MALFORMED: Readonly<Record<string, readonly unknown[]>> = {
   tables: [marker('graph'), marker('graph', []), marker('graph', {}), [marker('graph', [1])]],
 };
 
-describe('values from hostile hands', () => {
+describe('deserialization of untrusted input', () => {
   for (const [kind, inputs] of Object.entries(MALFORMED)) {
-    it(`are refused: ${kind}`, () => {
+    it(`rejects malformed input (${kind})`, () => {
       for (const [i, input] of inputs.entries()) {
         for (const wrapped of [input, [input], { a: { b: input } }, marker('set', [input])]) {
           const error = outcome(() => unpack(wrapped, { functions: HELPLESS }));
@@ -92,18 +105,18 @@ describe('values from hostile hands', () => {
     });
   }
 
-  it('are refused with the path', () => {
+  it('reports the path to a malformed value', () => {
     const error = outcome(() => unpack({ a: [1, { 'b c': marker('date', 'x') }] }));
     expectTold(String(error?.message), 'value.a[1]["b c"]');
   });
 
-  it('are refused when they are not JSON', () => {
+  it('rejects invalid JSON', () => {
     for (const text of ['', '{', 'undefined', '[1,]', "{'a':1}"]) {
       expect(outcome(() => deserialize(text))?.code).to.equal('ERR_BAD_VALUE');
     }
   });
 
-  it('overflow no stack @slow', () => {
+  it('rejects deeply nested input without overflowing the stack @slow', () => {
     for (const text of [
       nest('[', ']'),
       nest('{"a":', '}'),
@@ -122,14 +135,14 @@ describe('values from hostile hands', () => {
     }
   });
 
-  it('take no more memory than they bring', () => {
+  it("doesn't expand the shared references in a billion laughs payload", () => {
     const before = process.memoryUsage().heapUsed;
     const value = unpack(marker('graph', [...laughs, ['ha']]));
     expect(value).to.have.length(10);
     expect(process.memoryUsage().heapUsed - before).to.be.below(20_000_000);
   });
 
-  it('are read quickly even if a number has millions of digits', () => {
+  it('parses a BigInt with four million digits before the test times out', () => {
     const digits = 'f'.repeat(4_000_000);
     expect(unpack(marker('bigint', digits))).to.equal(BigInt(`0x${digits}`));
   });
@@ -160,7 +173,7 @@ describe('values from hostile hands', () => {
   }));
   const table = fc.record({ $: fc.constant('graph'), v: fc.array(tree, { minLength: 1 }) });
 
-  it('throw nothing but a LabError, and what they give can be packed again @slow', () => {
+  it('either throws a LabError or returns a serializable value for random input @slow', () => {
     let accepted = 0;
     const property = fc.property(fc.oneof(tree, table), (input) => {
       const text = JSON.stringify(input);
@@ -179,7 +192,7 @@ describe('values from hostile hands', () => {
     expect(accepted).to.be.within(numRuns / 10, 0.9 * numRuns);
   });
 
-  it('throw nothing but a LabError when one spot of honest data is changed', () => {
+  it('throws only LabErrors when one value in a valid payload is replaced', () => {
     const shared = { x: [1] };
     const honest = {
       list: [shared, shared, undefined, -0, 7n, new Date(5), /a/g, Buffer.from('abcd')],

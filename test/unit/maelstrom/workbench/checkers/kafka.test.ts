@@ -6,7 +6,7 @@ import { Random } from '../../../../../pkg/core/random.ts';
 import { checkKafka } from '../../../../../pkg/maelstrom/workbench/checkers/kafka.ts';
 import { historyOf, sequence, type Step } from '../../../../support/maelstrom/histories.ts';
 
-/** Each an operation of its own; `process send key message offset` or `process poll key offset:message ...`. */
+/** Parses one operation per string: `process send key message offset` or `process poll key offset:message ...`. */
 function steps(...texts: readonly string[]): readonly Step[] {
   return texts.flatMap((text) => {
     const [process = '', f = '', key = '', ...rest] = text.split(' ');
@@ -22,39 +22,39 @@ function steps(...texts: readonly string[]): readonly Step[] {
   });
 }
 
-describe('kafka', () => {
+describe('checkKafka', () => {
   const cases: readonly (readonly [
     name: string,
     steps: readonly Step[],
     types: readonly string[],
   ])[] = [
     [
-      'takes logs that are read in order',
+      'accepts a log that is read in order',
       steps('0 send k 1 0', '0 send k 2 1', '1 poll k 0:1 1:2'),
       [],
     ],
     [
-      'takes gaps between offsets',
+      'accepts gaps between offsets',
       steps('0 send k 1 10', '0 send k 2 20', '1 poll k 10:1 20:2'),
       [],
     ],
     [
-      'sees a lost write',
+      'detects a lost write',
       steps('0 send k 1 0', '0 send k 2 1', '1 poll k 1:2'),
       ['lost-write', 'unseen'],
     ],
     [
-      'sees two messages at one offset',
+      'detects two messages at the same offset',
       steps('0 send k 1 0', '1 send k 2 0', '0 poll k 0:1', '1 poll k 0:2'),
       ['inconsistent-offsets'],
     ],
     [
-      'sees one message at two offsets',
+      'detects the same message at two offsets',
       steps('0 send k 1 0', '0 poll k 0:1 1:1'),
       ['duplicate', 'int-nonmonotonic-poll'],
     ],
     [
-      'sees a poll that leaves something out',
+      'detects a skipped message within a single poll',
       steps(
         '0 send k 1 0',
         '0 send k 2 1',
@@ -65,12 +65,12 @@ describe('kafka', () => {
       ['int-poll-skip'],
     ],
     [
-      'sees a poll that goes back',
+      'detects decreasing offsets within a single poll',
       steps('0 send k 1 0', '0 send k 2 1', '1 poll k 0:1 1:2', '2 poll k 1:2 0:1'),
       ['int-nonmonotonic-poll'],
     ],
     [
-      'sees a client that leaves something out',
+      "detects a message skipped between a client's consecutive polls",
       steps(
         '0 send k 1 0',
         '0 send k 2 1',
@@ -82,12 +82,12 @@ describe('kafka', () => {
       ['poll-skip'],
     ],
     [
-      'sees a client that goes back',
+      "detects a repeated offset in a client's consecutive polls",
       steps('0 send k 1 0', '0 send k 2 1', '1 poll k 0:1 1:2', '1 poll k 1:2'),
       ['nonmonotonic-poll'],
     ],
     [
-      'lets a client begin anew after another assignment',
+      'lets a client reread a key after it is unassigned and assigned again',
       steps(
         '0 send k 1 0',
         '0 send k 2 1',
@@ -99,19 +99,19 @@ describe('kafka', () => {
       [],
     ],
     [
-      'keeps the place in a key that stays assigned',
+      'detects a repeated offset after an assignment that keeps the same key',
       steps('0 send k 1 0', '1 poll k 0:1', '1 assign k', '1 poll k 0:1'),
       ['nonmonotonic-poll'],
     ],
     [
-      'sees sends that go back',
+      "detects decreasing offsets in a client's consecutive sends",
       steps('0 send k 1 5', '0 send k 2 3', '1 poll k 3:2 5:1'),
       ['nonmonotonic-send'],
     ],
-    ['sees what nobody polled', steps('0 send k 1 0'), ['unseen']],
-    ['sees what nobody sent', steps('1 poll k 0:9'), ['garbage-read']],
+    ['detects an acknowledged message that was never polled', steps('0 send k 1 0'), ['unseen']],
+    ['detects a polled message that was never sent', steps('1 poll k 0:9'), ['garbage-read']],
     [
-      'sees a message whose send failed',
+      'detects a polled message whose send failed (G1a)',
       [
         { process: 0, type: 'invoke', f: 'send', value: ['k', 1] },
         { process: 0, type: 'fail', f: 'send', value: ['k', 1] },
@@ -120,7 +120,7 @@ describe('kafka', () => {
       ['G1a'],
     ],
     [
-      'takes a message in doubt, seen or not',
+      'accepts an indeterminate send whose message is never polled',
       [
         { process: 0, type: 'invoke', f: 'send', value: ['k', 1] },
         { process: 0, type: 'info', f: 'send', value: ['k', 1] },
@@ -137,7 +137,7 @@ describe('kafka', () => {
     });
   }
 
-  it('quotes who lost what, and the poll that was already behind it', () => {
+  it('reports a lost write with its send and the poll that read past it', () => {
     const result = checkKafka(historyOf(steps('0 send k 1 0', '0 send k 2 1', '1 poll k 1:2')));
     const [lost] = (result['lost-write'] as unknown as { errs: readonly BigJsonObject[] }).errs;
     expect(lost).to.deep.include({ key: 'k', value: 1, index: 0, 'max-read-index': 1 });
@@ -145,7 +145,7 @@ describe('kafka', () => {
     expect(lost?.['max-read']).to.deep.include({ value: { k: [[1, 2]] } });
   });
 
-  it('measures how far a poll was behind', () => {
+  it('measures the worst real-time lag of any poll', () => {
     const history = historyOf([
       ...sequence([[1, 'assign', ['k']]]),
       { process: 0, type: 'invoke', f: 'send', value: ['k', 1], ms: 10 },
@@ -162,7 +162,7 @@ describe('kafka', () => {
     });
   });
 
-  it('finds nothing wrong with a right log, and something with one that was broken on purpose', () => {
+  it('accepts random valid histories and rejects them when polled entries are dropped or swapped', () => {
     assert(
       property(integer(), (seed) => {
         const random = Random.fromSeed(seed);
@@ -175,7 +175,7 @@ describe('kafka', () => {
   });
 });
 
-/** Two producers and two followers of one log, which read to the end. */
+/** Generates a valid history of one log, with two producers and two consumers that read to the end. */
 function rightLog(random: Random): readonly Step[] {
   const log: BigJson[] = [];
   const place = [0, 0];
@@ -196,7 +196,7 @@ function rightLog(random: Random): readonly Step[] {
   return [...all, ...sequence([[9, 'poll', null, { k: log.map((message, i) => [i, message]) }]])];
 }
 
-/** One entry is taken out of a poll, or two change places; undefined if there is nothing to break. */
+/** Removes one entry from a poll or swaps two. Returns undefined if no poll is long enough. */
 function mutate(history: readonly Step[], random: Random): readonly Step[] | undefined {
   const at = history.findLastIndex(
     ({ f, type, value }) => f === 'poll' && type === 'ok' && entriesOf(value).length > 2,

@@ -4,10 +4,10 @@ import type { BigJsonObject } from '../../../../../pkg/maelstrom/json.ts';
 import { checkLinearizable } from '../../../../../pkg/maelstrom/workbench/checkers/linearizable.ts';
 import { historyOf, sequence, type Step } from '../../../../support/maelstrom/histories.ts';
 
-describe('linearizable', () => {
+describe('checkLinearizable', () => {
   const cases: readonly { name: string; steps: readonly Step[]; valid: boolean }[] = [
     {
-      name: 'takes a read of what was written',
+      name: 'accepts a read of the last written value',
       steps: sequence([
         [0, 'write', [0, 3]],
         [1, 'read', [0, null], [0, 3]],
@@ -15,7 +15,7 @@ describe('linearizable', () => {
       valid: true,
     },
     {
-      name: 'sees a stale read',
+      name: 'detects a stale read',
       steps: sequence([
         [0, 'write', [0, 1]],
         [0, 'write', [0, 2]],
@@ -24,7 +24,7 @@ describe('linearizable', () => {
       valid: false,
     },
     {
-      name: 'keeps keys apart',
+      name: 'checks each key independently',
       steps: sequence([
         [0, 'write', [0, 1]],
         [0, 'write', [1, 2]],
@@ -33,7 +33,7 @@ describe('linearizable', () => {
       valid: true,
     },
     {
-      name: 'begins with nil',
+      name: "treats a register's initial value as null",
       steps: sequence([
         [1, 'read', [0, null], [0, null]],
         [0, 'cas', [0, [null, 2]]],
@@ -42,7 +42,7 @@ describe('linearizable', () => {
       valid: true,
     },
     {
-      name: 'sees a cas that succeeded on another value',
+      name: 'detects a compare-and-set that succeeded despite a mismatched value',
       steps: sequence([
         [0, 'write', [0, 1]],
         [0, 'cas', [0, [2, 3]]],
@@ -50,7 +50,7 @@ describe('linearizable', () => {
       valid: false,
     },
     {
-      name: 'lets a doubtful write happen late, or never',
+      name: 'allows an indeterminate write to take effect after a later write',
       steps: [
         { process: 0, type: 'invoke', f: 'write', value: [0, 1] },
         { process: 0, type: 'info', f: 'write', value: [0, 1], error: ['timeout'] },
@@ -62,7 +62,7 @@ describe('linearizable', () => {
       valid: true,
     },
     {
-      name: 'takes a failed write for one that did not happen',
+      name: 'rejects a read of a value whose write failed',
       steps: [
         { process: 0, type: 'invoke', f: 'write', value: [0, 1] },
         { process: 0, type: 'fail', f: 'write', value: [0, 1] },
@@ -77,7 +77,7 @@ describe('linearizable', () => {
     });
   }
 
-  it('names the operation that cannot be placed, and what the register could hold then', () => {
+  it("reports the operation that can't be linearized and the register's possible values at that point", () => {
     const history = historyOf([
       ...sequence([[0, 'write', ['k', 1]]]),
       { process: 2, type: 'invoke', f: 'write', value: ['k', 4] },

@@ -21,40 +21,45 @@ function at(...texts: readonly string[]): OperationHistory {
   return concurrent(texts.map(listOps));
 }
 
-describe('list-append', () => {
+describe('checkListAppend', () => {
   const cases: readonly (readonly [
     name: string,
     history: OperationHistory,
     model: string,
     types: readonly string[],
   ])[] = [
-    ['takes reads of one list', at('a x 1', 'r x 1; a x 2', 'r x 1,2'), 'strict-serializable', []],
     [
-      'sees G0: two keys written in opposite orders',
+      'accepts consistent reads of a growing list',
+      at('a x 1', 'r x 1; a x 2', 'r x 1,2'),
+      'strict-serializable',
+      [],
+    ],
+    [
+      'detects G0 when two keys are written in opposite orders',
       at('a x 1; a y 1', 'a x 2; a y 2', 'r x 1,2; r y 2,1'),
       'read-uncommitted',
       ['G0'],
     ],
     [
-      'sees G1c: each read what the other wrote',
+      "detects G1c when two transactions read each other's writes",
       at('a x 1; r y 1', 'a y 1; r x 1'),
       'read-committed',
       ['G1c'],
     ],
     [
-      'does not mind G1c where it is allowed',
+      'allows G1c under read uncommitted',
       at('a x 1; r y 1', 'a y 1; r x 1'),
       'read-uncommitted',
       [],
     ],
     [
-      'sees G-single: a read skew',
+      'detects read skew (G-single)',
       at('a x 1; a y 1', 'r x 1; r y _'),
       'snapshot-isolation',
       ['G-single'],
     ],
     [
-      'sees G2-item: a write skew',
+      'detects write skew (G2-item)',
       at('r x _; a y 1', 'r y _; a x 1', 'r x 1; r y 1'),
       'serializable',
       ['G2-item'],
@@ -66,47 +71,62 @@ describe('list-append', () => {
       [],
     ],
     [
-      'sees G-nonadjacent: a long fork',
+      'detects a long fork (G-nonadjacent)',
       at('a x 1', 'a y 1', 'r x 1; r y _', 'r x _; r y 1'),
       'snapshot-isolation',
       ['G-nonadjacent'],
     ],
     [
-      'sees a lost update',
+      'detects a lost update',
       at('r x _; a x 1', 'r x _; a x 2', 'r x 1'),
       'cursor-stability',
       ['lost-update'],
     ],
-    ['sees G1b: a state in the middle', at('a x 1; a x 2', 'r x 1'), 'read-committed', ['G1b']],
-    ['sees an internal contradiction', at('a x 1; r x _'), 'read-atomic', ['internal']],
+    ['detects an intermediate read (G1b)', at('a x 1; a x 2', 'r x 1'), 'read-committed', ['G1b']],
     [
-      'sees incompatible orders',
+      "detects a transaction that doesn't see its own append",
+      at('a x 1; r x _'),
+      'read-atomic',
+      ['internal'],
+    ],
+    [
+      'detects reads that disagree on the order of elements',
       at('a x 1', 'a x 2', 'r x 1,2', 'r x 2,1'),
       'read-committed',
       ['incompatible-order'],
     ],
     [
-      'sees duplicate elements',
+      'detects duplicate elements',
       at('a x 1', 'a x 2', 'r x 1,2,1'),
       'read-uncommitted',
       ['duplicate-elements'],
     ],
-    ['sees what nobody appended', at('a x 1', 'r x 1,7'), 'read-uncommitted', ['garbage-read']],
-    ['sees a read of the future', at('r x 1; a x 1'), 'read-atomic', ['future-read']],
     [
-      'sees a stale read across real time',
+      'detects a read of an element that was never appended',
+      at('a x 1', 'r x 1,7'),
+      'read-uncommitted',
+      ['garbage-read'],
+    ],
+    [
+      'detects a transaction that reads an element before appending it',
+      at('r x 1; a x 1'),
+      'read-atomic',
+      ['future-read'],
+    ],
+    [
+      'detects a stale read under strict serializability',
       oneByOne(['a x 1', 'a x 2', 'r x 1', 'r x 1,2'].map(listOps)),
       'strict-serializable',
       ['G-single-realtime'],
     ],
     [
-      'allows a stale read without real time',
+      'allows a stale read under plain serializability',
       oneByOne(['a x 1', 'a x 2', 'r x 1', 'r x 1,2'].map(listOps)),
       'serializable',
       [],
     ],
     [
-      'sees a process that goes back',
+      'detects nonmonotonic reads by one process under strong session serializability',
       oneByOne(['a x 1', 'r x 1', 'r x _'].map(listOps), () => 0),
       'strong-session-serializable',
       ['G-single-process'],
@@ -118,18 +138,18 @@ describe('list-append', () => {
     });
   }
 
-  it('sees G1a and a dirty update of a transaction that failed', () => {
+  it("detects G1a and a dirty update when a failed transaction's append is visible", () => {
     const history = concurrent(['a x 1', 'a x 2', 'r x 1,2'].map(listOps), ['fail']);
     expect(anomaliesOf(history, 'read-committed')).to.deep.equal(['G1a', 'dirty-update']);
   });
 
-  it('takes what a transaction in doubt appended, seen or not', () => {
+  it('accepts an indeterminate transaction whether or not its append is visible', () => {
     const seen = concurrent(['a x 1', 'r x 1'].map(listOps), ['info']);
     const unseen = concurrent(['a x 1', 'r x _'].map(listOps), ['info']);
     expect([anomaliesOf(seen), anomaliesOf(unseen)]).to.deep.equal([[], []]);
   });
 
-  it('tells a cycle in words', () => {
+  it('explains each step of a dependency cycle', () => {
     const { anomalies } = checkListAppend(at('a x 1; r y 1', 'a y 1; r x 1'), {
       consistencyModels: ['read-committed'],
     });
@@ -138,7 +158,7 @@ describe('list-append', () => {
     >;
     const told = G1c?.[0]?.explanation ?? '';
     expectTold(told, 1);
-    // One step after the other, each with its transactions and its key.
+    // The steps appear in order, and each names its transactions and its key.
     expect(told).to.match(/^T2\b.*\bT3\b.*"x".*\bT3\b.*\bT2\b.*"y"/);
   });
 
@@ -148,7 +168,7 @@ describe('list-append', () => {
     ['read-committed', 'read-committed'],
   ];
   for (const [isolation, model] of promises) {
-    it(`finds nothing against ${model} in what such a store answers`, () => {
+    it(`finds no ${model} violations in histories from a store with that isolation level`, () => {
       assert(
         property(integer(), (seed) => {
           const history = simulate(isolation, Random.fromSeed(seed), {
@@ -162,13 +182,13 @@ describe('list-append', () => {
     });
   }
 
-  it('finds in weaker stores what stronger models forbid', () => {
+  it("finds anomalies when the store's isolation level is weaker than the model", () => {
     expect(convicted('snapshot-isolation', 'serializable')).to.be.greaterThan(3);
     expect(convicted('read-committed', 'snapshot-isolation')).to.be.greaterThan(10);
   });
 });
 
-/** Of 20 histories of a store, those in which something was found against the model. */
+/** Counts how many of 20 simulated histories violate the model. */
 function convicted(isolation: Isolation, model: string): number {
   const histories = Array.from({ length: 20 }, (_, seed) =>
     simulate(isolation, Random.fromSeed(seed), { write: 'append', count: 30 }),

@@ -11,7 +11,7 @@ function event(kind: 'send' | 'recv', id: number, src: string, dest: string): Jo
   return { kind, id, time: id, message: { src, dest, body: { type: 'read' } } };
 }
 
-describe('net statistics', () => {
+describe('NetCounter', () => {
   const history = historyOf(
     sequence([
       [0, 'read', null, []],
@@ -19,7 +19,7 @@ describe('net statistics', () => {
     ]),
   );
 
-  it('count sends, receipts and messages by class, and divide by what clients began', () => {
+  it('counts client and server messages separately and computes messages per operation', () => {
     const journal: readonly JournalEvent[] = [
       event('send', 0, 'c0', 'n0'),
       event('recv', 0, 'c0', 'n0'),
@@ -39,7 +39,7 @@ describe('net statistics', () => {
     });
   });
 
-  it('give no messages an operation without operations', () => {
+  it('omits msgs-per-op when there are no operations', () => {
     expect(netStats([], [])).to.deep.include({
       servers: { 'send-count': 0, 'recv-count': 0, 'msg-count': 0 },
     });

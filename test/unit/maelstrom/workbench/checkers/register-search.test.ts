@@ -6,7 +6,10 @@ import {
   type RegisterCall,
 } from '../../../../../pkg/maelstrom/workbench/checkers/register-search.ts';
 
-/** Every order that respects real time, with every choice of doubtful calls: the definition. */
+/**
+ * Checks linearizability by brute force, trying every order that respects real time with every subset of the
+ * indeterminate calls.
+ */
 function linearizable(calls: readonly RegisterCall[], value: number): boolean {
   if (calls.every(({ returned }) => returned === undefined)) return true;
   const firstReturn = Math.min(...calls.map(({ returned }) => returned ?? Infinity));
@@ -18,7 +21,7 @@ function linearizable(calls: readonly RegisterCall[], value: number): boolean {
   });
 }
 
-/** Calls from random starts and ends on one line of time. */
+/** Calls with random start and end times on a shared timeline. */
 const histories = array(
   record({
     kind: constantFrom('read', 'write', 'cas'),
@@ -40,8 +43,8 @@ const histories = array(
     .toSorted((x, y) => x.invoked - y.invoked),
 );
 
-describe('the search for a linearization', () => {
-  it('agrees with the definition on small histories', () => {
+describe('searchRegister', () => {
+  it('agrees with a brute-force linearizability check on small histories', () => {
     let possible = 0;
     let impossible = 0;
     assert(
@@ -56,7 +59,7 @@ describe('the search for a linearization', () => {
     expect(Math.min(possible, impossible)).to.be.greaterThan(200);
   });
 
-  it('is fast when twenty doubtful writes stay open for ever', () => {
+  it('linearizes 2,000 calls within its step limit when 20 indeterminate writes never return', () => {
     const doubtful = Array.from({ length: 20 }, (_, i): RegisterCall => ({
       from: undefined,
       to: i % 5,
@@ -72,7 +75,7 @@ describe('the search for a linearization', () => {
     expect(searchRegister([...doubtful, ...certain], 0)).to.deep.equal({ kind: 'linearizable' });
   });
 
-  it('gives up after so many steps, and says so', () => {
+  it('returns gave-up when it reaches the step limit', () => {
     const writes = Array.from({ length: 12 }, (_, i): RegisterCall => ({
       from: undefined,
       to: i,

@@ -29,19 +29,19 @@ const lostBy = (...reads: readonly (readonly number[])[]) => {
   return checkSetFull(history, BROADCAST)['lost'];
 };
 
-describe('set-full', () => {
+describe('checkSetFull', () => {
   const cases: readonly {
     readonly name: string;
     readonly steps: readonly Step[];
     readonly expected: Readonly<Record<string, unknown>>;
   }[] = [
     {
-      name: 'is unknown when nothing was added',
+      name: 'returns unknown when nothing was added',
       steps: sequence([[0, 'read', null, []]]),
       expected: { 'valid?': 'unknown', 'attempt-count': 0, 'stable-count': 0 },
     },
     {
-      name: 'is valid when a read after the add has the element',
+      name: 'passes when an added element appears in a later read',
       steps: sequence([
         [0, 'broadcast', 7],
         [1, 'read', null, [7]],
@@ -49,7 +49,7 @@ describe('set-full', () => {
       expected: { 'valid?': true, 'stable-count': 1, 'stable-latencies': flat(0), stale: [] },
     },
     {
-      name: 'is false when a later read lacks it',
+      name: 'reports an element as lost when it disappears from a later read',
       steps: sequence([
         [0, 'broadcast', 7],
         [1, 'read', null, [7]],
@@ -58,7 +58,7 @@ describe('set-full', () => {
       expected: { 'valid?': false, 'lost-count': 1, lost: [7], 'lost-latencies': flat(1) },
     },
     {
-      name: 'is false when it was acknowledged and no read has it',
+      name: 'reports an acknowledged element as lost when no read contains it',
       steps: sequence([
         [0, 'broadcast', 7],
         [1, 'read', null, []],
@@ -66,7 +66,7 @@ describe('set-full', () => {
       expected: { 'valid?': false, lost: [7], 'lost-latencies': flat(0) },
     },
     {
-      name: 'says stale when it came late, which is allowed',
+      name: 'passes but reports an element as stale when it appears late',
       steps: sequence([
         [0, 'broadcast', 7],
         [1, 'read', null, []],
@@ -76,7 +76,7 @@ describe('set-full', () => {
       expected: { 'valid?': true, 'stale-count': 1, stale: [7], 'stable-latencies': flat(3) },
     },
     {
-      name: 'says never read when the only read without it began before the add ended',
+      name: 'reports an element as never-read when it is missing only from a read concurrent with the add',
       steps: [
         { process: 0, type: 'invoke', f: 'broadcast', value: 7 },
         { process: 1, type: 'invoke', f: 'read' },
@@ -86,7 +86,7 @@ describe('set-full', () => {
       expected: { 'valid?': 'unknown', 'never-read': [7], 'never-read-count': 1 },
     },
     {
-      name: 'does not ask for an element whose add was never acknowledged nor seen',
+      name: "doesn't report an element as lost when it was never acknowledged or read",
       steps: [
         { process: 0, type: 'invoke', f: 'broadcast', value: 7 },
         { process: 0, type: 'info', f: 'broadcast', value: 7 },
@@ -96,7 +96,7 @@ describe('set-full', () => {
       expected: { 'valid?': 'unknown', 'never-read': [7], lost: [] },
     },
     {
-      name: 'does not see duplicates, as Jepsen',
+      name: 'ignores duplicates in a read, as Jepsen does',
       steps: sequence([
         [0, 'broadcast', 7],
         [1, 'read', null, [7, 7]],
@@ -110,11 +110,11 @@ describe('set-full', () => {
     });
   }
 
-  it('requires an element in every final read, whichever comes last', () => {
+  it('requires an element to appear in every final read, regardless of their order', () => {
     expect([lostBy([7], []), lostBy([], [7]), lostBy([7], [7])]).to.deep.equal([[7], [7], []]);
   });
 
-  it('quotes the eight stalest, the worst first', () => {
+  it('lists the eight stalest elements, worst first', () => {
     const adds = sequence(Array.from({ length: 10 }, (_, i) => [0, 'broadcast', i] as const));
     const reads = sequence([
       [1, 'read', null, []],
@@ -125,7 +125,7 @@ describe('set-full', () => {
     expect(elements).to.deep.equal([0, 1, 2, 3, 4, 5, 6, 7]);
   });
 
-  it('agrees with the definition on random histories, concurrent and with failures', () => {
+  it('agrees with a reference implementation on random concurrent histories with failures', () => {
     assert(
       property(randomHistories(), (history) => {
         const slow = setFullByDefinition(history, 'broadcast');
@@ -153,7 +153,7 @@ describe('set-full', () => {
     );
   });
 
-  it('is not slowed down by what reads lack: 10,000 elements, 10,000 reads @slow', () => {
+  it('handles 10,000 elements and 10,000 reads when each read is missing most elements @slow', () => {
     const steps: Step[] = [];
     for (let i = 0; i < 10_000; i += 1) {
       const seen = i % 25 === 0 ? Math.min(i + 1, 2000) : 1;
@@ -169,7 +169,10 @@ function flat(ms: number): Readonly<Record<string, number>> {
   return { '0': ms, '0.5': ms, '0.95': ms, '0.99': ms, '1': ms };
 }
 
-/** Three processes; adds of 0, 1, ... and reads of subsets of what was begun, that end in any way. */
+/**
+ * Generates histories in which three processes add 0, 1, ... and read subsets of the elements attempted so far. An
+ * operation can end in ok, info, or fail.
+ */
 function randomHistories(): Arbitrary<OperationHistory> {
   const choice = record({
     process: nat({ max: 2 }),

@@ -12,19 +12,19 @@ import { checkUniqueIds } from '../../../../../pkg/maelstrom/workbench/checkers/
 import type { Op } from '../../../../../pkg/maelstrom/workbench/history.ts';
 import { historyOf, sequence } from '../../../../support/maelstrom/histories.ts';
 
-describe('echo', () => {
-  it('is valid when every reply holds what was sent', () => {
+describe('checkEcho', () => {
+  it('passes when every reply matches its request', () => {
     const reply = { type: 'echo_ok', echo: 'Please echo 3', in_reply_to: 1 };
     const history = historyOf(sequence([[0, 'echo', 'Please echo 3', reply]]));
     expect(checkEcho(history)).to.deep.equal({ 'valid?': true, errors: [] });
   });
 
-  it('is false when a reply holds something else', () => {
+  it("fails when a reply doesn't match its request", () => {
     const history = historyOf(sequence([[0, 'echo', 'a', { type: 'echo_ok', echo: 'b' }]]));
     expect(checkEcho(history)['valid?']).to.equal(false);
   });
 
-  it('counts a call without an answer, and one that the end of the run cut off', () => {
+  it('counts timed-out and unfinished calls as errors', () => {
     const history = historyOf([
       { process: 0, type: 'invoke', f: 'echo', value: 'a' },
       { process: 0, type: 'info', f: 'echo', value: 'a', error: ['timeout'] },
@@ -34,8 +34,8 @@ describe('echo', () => {
   });
 });
 
-describe('unique-ids', () => {
-  it('is valid when all differ, and tells the range', () => {
+describe('checkUniqueIds', () => {
+  it('passes and reports the range when all IDs are distinct', () => {
     const history = historyOf(
       sequence([
         [0, 'generate', null, 3],
@@ -53,7 +53,7 @@ describe('unique-ids', () => {
     });
   });
 
-  it('takes objects for the same id whatever the order of their keys', () => {
+  it('treats objects that differ only in key order as the same ID', () => {
     const history = historyOf(
       sequence([
         [0, 'generate', null, { node: 'n0', at: 1 }],
@@ -63,7 +63,7 @@ describe('unique-ids', () => {
     expect(checkUniqueIds(history)['valid?']).to.equal(false);
   });
 
-  it('is false when one came twice; attempts without an answer count as attempts only', () => {
+  it('fails on a duplicate ID and counts an unfinished call only as an attempt', () => {
     const history = historyOf([
       ...sequence([
         [0, 'generate', null, ['n0', 1]],
@@ -82,8 +82,8 @@ describe('unique-ids', () => {
   });
 });
 
-describe('stats', () => {
-  it('counts by function and leaves out the nemesis', () => {
+describe('checkStats', () => {
+  it('counts operations by function, excluding nemesis operations', () => {
     const history = historyOf([
       ...sequence([[0, 'read', null, []]]),
       { process: 'nemesis', type: 'info', f: 'start-partition' },
@@ -103,7 +103,7 @@ describe('stats', () => {
     });
   });
 
-  it('does not ask that a crash succeeds', () => {
+  it("doesn't require any crash operation to succeed", () => {
     const steps = [
       { process: 0, type: 'invoke', f: 'crash' },
       { process: 0, type: 'info', f: 'crash' },
@@ -112,7 +112,7 @@ describe('stats', () => {
   });
 });
 
-describe('availability', () => {
+describe('checkAvailability', () => {
   const twoOfThree = historyOf([
     ...sequence([
       [0, 'read', null, 1],
@@ -128,13 +128,13 @@ describe('availability', () => {
     { required: undefined, valid: true },
   ] as const;
   for (const { required, valid } of cases) {
-    it(`of 2 of 3 is ${valid ? 'enough' : 'too little'} for ${required ?? 'nothing'}`, () => {
+    it(`${valid ? 'passes' : 'fails'} when 2 of 3 operations succeed and the requirement is ${required ?? 'unset'}`, () => {
       const result = checkAvailability(twoOfThree, required);
       expect(result).to.deep.equal({ 'valid?': valid, 'ok-fraction': 0.6666667 });
     });
   }
 
-  it('is total when nothing was asked', () => {
+  it('reports total availability for an empty history', () => {
     expect(checkAvailability([], 'total')).to.deep.equal({ 'valid?': true, 'ok-fraction': 1 });
   });
 });
@@ -143,8 +143,8 @@ function doubt(name: string): Op {
   return { index: 0, process: 0, type: 'info', f: 'add', value: 1, time: 0, error: [name] };
 }
 
-describe('exceptions', () => {
-  it('list what is in doubt by cause, the most frequent first', () => {
+describe('checkExceptions', () => {
+  it('groups indeterminate operations by cause, most frequent first', () => {
     const result = checkExceptions([doubt('crash'), doubt('timeout'), doubt('timeout')]);
     const classes = (
       result['exceptions'] as unknown as readonly { class: string; count: number }[]
@@ -152,20 +152,20 @@ describe('exceptions', () => {
     expect(classes).to.deep.equal(['2 timeout', '1 crash']);
   });
 
-  it('are silent when there are none', () => {
+  it('omits the list when there are no exceptions', () => {
     expect(checkExceptions([])).to.deep.equal({ 'valid?': true });
   });
 });
 
-describe('numbers', () => {
-  it('are printed in single precision, as Maelstrom does', () => {
+describe('numeric helpers for checkers', () => {
+  it('round to single precision, as Maelstrom does', () => {
     expect(float32(24.222738)).to.equal(24.222738);
     expect([float32(2 / 3), float32(1), float32(0.1), float32(0)]).to.deep.equal([
       0.6666667, 1, 0.1, 0,
     ]);
   });
 
-  it('have quantiles without interpolation', () => {
+  it('compute quantiles without interpolation', () => {
     const values = Array.from({ length: 100 }, (_, i) => 99 - i);
     expect(quantiles(values)).to.deep.equal({ '0': 0, '0.5': 50, '0.95': 95, '0.99': 99, '1': 99 });
     expect(quantiles([])).to.equal(undefined);

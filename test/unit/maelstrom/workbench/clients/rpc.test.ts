@@ -21,7 +21,7 @@ const poll: RpcDefinition = {
   reply: { msgs: mapField(listField(tupleField(integerField, anyField))), name: textField },
 };
 
-describe('a reply', () => {
+describe('validateReply', () => {
   const good = {
     type: 'poll_ok',
     in_reply_to: 1,
@@ -35,7 +35,7 @@ describe('a reply', () => {
     },
   };
 
-  it('may have a msg_id, and all that was asked for', () => {
+  it('accepts a reply that has all required fields, with or without a msg_id', () => {
     expect(validateReply(poll, good)).to.equal(undefined);
     expect(validateReply(poll, { ...good, msg_id: 7 })).to.equal(undefined);
   });
@@ -69,16 +69,16 @@ describe('a reply', () => {
       '"3"',
     ],
   ] as const) {
-    it(`is wrong with ${JSON.stringify(change)}`, () => {
+    it(`rejects a reply that contains ${JSON.stringify(change)}`, () => {
       expectTold(validateReply(poll, { ...good, ...change }) ?? '', ...told);
     });
   }
 
-  it('is wrong without a field', () => {
+  it('rejects a reply with a missing field and names the field', () => {
     const { name: _, ...rest } = good;
     const complaint = validateReply(poll, rest) ?? '';
     expectTold(complaint, 'poll_ok');
-    // All fields are named as expected, and the missing one before that.
+    // The message names the missing field first, and then lists all the expected fields.
     expect(complaint.match(/\b(name|msgs)\b/g)).to.deep.equal(['name', 'msgs', 'name']);
   });
 });

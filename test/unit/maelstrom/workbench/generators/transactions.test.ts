@@ -8,25 +8,25 @@ import {
   transactionSource,
 } from '../../../../../pkg/maelstrom/workbench/generators/transactions.ts';
 
-describe('keys in use', () => {
-  it('are chosen twice as often from one to the next', () => {
+describe('ActiveKeys', () => {
+  it('chooses each key twice as often as the previous key', () => {
     const keys = new ActiveKeys(4, Infinity, Random.fromSeed(1));
     const counts = [0, 0, 0, 0];
     for (let i = 0; i < 15_000; i++) {
       const key = keys.draw();
       counts[key] = (counts[key] ?? 0) + 1;
     }
-    // 1, 2, 4 and 8 of 15; 4 standard deviations are at most 250.
+    // The expected shares are 1/15, 2/15, 4/15, and 8/15. Four standard deviations come to at most 250.
     for (const [i, count] of counts.entries()) {
       expect(count).to.be.within(1000 * 2 ** i - 250, 1000 * 2 ** i + 250);
     }
   });
 
-  it('are replaced when they have been written often enough, and never given a value twice', () => {
+  it('replaces a key at its write limit and never writes the same value to a key twice', () => {
     const keys = new ActiveKeys(3, 16, Random.fromSeed(2));
     const steps = Array.from({ length: 2000 }, () => keys.drawStep());
     const writes = steps.flatMap(({ key, value }) => (value === undefined ? [] : [{ key, value }]));
-    // 16 of 17 drawn writes are made: 970 of 2000 steps, with a standard deviation of 22.
+    // 16 of every 17 generated writes are kept, so we expect 970 in 2,000 steps, with a standard deviation of 22.
     expect(writes.length).to.be.within(880, 1060);
     expect(new Set(writes.map(({ key, value }) => `${key}=${value}`)).size).to.equal(writes.length);
     expect(Math.max(...writes.map(({ value }) => value))).to.equal(16);
@@ -36,8 +36,8 @@ describe('keys in use', () => {
   });
 });
 
-describe('transactions', () => {
-  it('have 1 to 4 steps, half of them reads', () => {
+describe('transactionSource', () => {
+  it('generates transactions of 1 to 4 steps, about half of which are reads', () => {
     const options = {
       keyCount: 10,
       maxTxnLength: 4,
@@ -60,8 +60,8 @@ describe('transactions', () => {
   });
 });
 
-describe('operations on registers', () => {
-  it('give each group of twice the nodes a key, half of it reading', () => {
+describe('registerGenerator', () => {
+  it('assigns one key to each group of 2n workers, half of which only read', () => {
     const generator = registerGenerator(2, Random.fromSeed(4));
     const next = (index: number, process = index) => generator.next({ index, process, nowMs: 0 });
     const keys = Array.from({ length: 8 }, (_, index) => {
@@ -77,7 +77,7 @@ describe('operations on registers', () => {
     expect(kinds(2)).to.deep.equal(new Set(['write', 'cas']));
   });
 
-  it('take the next key after 20 processes', () => {
+  it('moves to the next key after every 20 processes', () => {
     const generator = registerGenerator(1, Random.fromSeed(5));
     const keys = Array.from({ length: 50 }, (_, i) => {
       const next = generator.next({ index: 0, process: 2 * i, nowMs: 0 });

@@ -13,7 +13,7 @@ import {
 } from '../../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
 import { nodeNames } from '../../../../support/maelstrom/session.ts';
 
-/** How many nodes each node still hears, itself included, ascending. */
+/** Returns how many nodes each node can still receive from, including itself, in ascending order. */
 function heard(grudges: Grudges, nodes: readonly string[]): number[] {
   return nodes
     .map((node) => nodes.length - (grudges.get(node)?.size ?? 0))
@@ -22,7 +22,7 @@ function heard(grudges: Grudges, nodes: readonly string[]): number[] {
 
 const anyCluster = { n: fc.integer({ min: 1, max: 30 }), seed: fc.integer() };
 
-describe('a partition', () => {
+describe('a nemesis partition', () => {
   for (const [kind, n, expected] of [
     ['one', 5, [1, 4, 4, 4, 4]],
     ['minority-third', 3, [3, 3, 3]],
@@ -31,7 +31,7 @@ describe('a partition', () => {
     ['majorities-ring', 5, [3, 3, 3, 3, 3]],
     ['majorities-ring', 3, [2, 2, 2]],
   ] as const) {
-    it(`of kind ${kind} leaves ${n} nodes hearing ${expected.join(', ')}`, () => {
+    it(`leaves ${n} nodes able to receive from ${expected.join(', ')} nodes when its kind is ${kind}`, () => {
       for (let seed = 0; seed < 50; seed++) {
         const nodes = nodeNames(n);
         expect(heard(partitionGrudges(kind, nodes, Random.fromSeed(seed)), nodes)).to.deep.equal(
@@ -41,7 +41,7 @@ describe('a partition', () => {
     });
   }
 
-  it('cuts both ways between components', () => {
+  it('cuts links between components in both directions', () => {
     fc.assert(
       fc.property(
         fc.record(anyCluster),
@@ -57,7 +57,7 @@ describe('a partition', () => {
     );
   });
 
-  it('in a ring of majorities lets every node hear itself and a majority, by links of both ways', () => {
+  it('gives every node two-way links to a majority when its kind is majorities-ring', () => {
     fc.assert(
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 6, max: 30 }) }),
@@ -74,7 +74,7 @@ describe('a partition', () => {
     );
   });
 
-  it('in one direction leaves the other open', () => {
+  it('leaves the reverse direction open when it is one-way', () => {
     fc.assert(
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 2, max: 30 }) }),
@@ -91,15 +91,15 @@ describe('a partition', () => {
   });
 });
 
-/** How many nodes each target but the first hits. */
+/** Returns how many nodes each target selects, skipping the first target (`some`). */
 function sizes(n: number): number[] {
   return NEMESIS_TARGETS.slice(1).map(
     (target) => chooseTargets(target, nodeNames(n), Random.fromSeed(3)).length,
   );
 }
 
-describe('the targets of a fault', () => {
-  it('are never none, and as many as their name says', () => {
+describe('chooseTargets', () => {
+  it("selects as many nodes as the target's name implies, and always at least one", () => {
     // one, minority-third, minority, majority, all
     expect(sizes(1)).to.deep.equal([1, 1, 1, 1, 1]);
     expect(sizes(5)).to.deep.equal([1, 1, 2, 3, 5]);

@@ -5,7 +5,7 @@ import { echoNode, simulate } from '../../../../support/maelstrom/session.ts';
 
 const SECONDS = 1e9;
 
-/** The actions of the nemesis in a run of 100 s with an interval of 2 s. */
+/** Returns the nemesis operations from a 100 s run with a 2 s interval. */
 function actions(seed: number) {
   const { session } = simulate(echoNode, {
     nemesis: FAULTS,
@@ -17,7 +17,7 @@ function actions(seed: number) {
   return session.history.history.filter(({ process }) => process === 'nemesis');
 }
 
-/** Answers whatever is not asked by workers. */
+/** Responds to everything except the workers' echo requests. */
 const silent: typeof echoNode = (node) => {
   const answer = echoNode(node);
   return (message) => {
@@ -32,7 +32,7 @@ function partitions(nemesis: readonly FaultName[]) {
 }
 
 describe('the nemesis', () => {
-  it('begins and ends each fault in turn, on average once an interval, and ends all at last', () => {
+  it('toggles each fault once per interval on average and stops all faults at the end', () => {
     const gaps: number[] = [];
     for (let seed = 0; seed < 10; seed++) {
       const all = actions(seed);
@@ -47,12 +47,12 @@ describe('the nemesis', () => {
       }
     }
     expect(Math.max(...gaps)).to.be.at.most(4 * SECONDS);
-    // About 3,000 gaps, uniform in [0, 4 s]: 4 standard errors are 0.09.
+    // There are about 3,000 gaps, uniform in [0, 4 s], so four standard errors come to 0.09 s.
     const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length / SECONDS;
     expect(mean).to.be.closeTo(2, 0.1);
   });
 
-  it('begins with the first operation, so that nodes do not meet first', () => {
+  it('starts every fault at the same time as the first client operation', () => {
     const { history } = simulate(echoNode, { nemesis: FAULTS }).session.history;
     const first = history.find(({ process }) => process !== 'nemesis');
     for (const fault of FAULTS) {
@@ -61,7 +61,7 @@ describe('the nemesis', () => {
     }
   });
 
-  it('does nothing between the time limit and the end of what is still waited for', () => {
+  it('stays idle after the time limit until pending operations finish', () => {
     const { session } = simulate(silent, {
       nemesis: ['loss'],
       nemesisIntervalMs: 200,
@@ -76,7 +76,7 @@ describe('the nemesis', () => {
     expect(last?.time).to.be.above(4 * SECONDS);
   });
 
-  it('does not change one fault when another is added', () => {
+  it('keeps the same partition schedule when other faults are enabled', () => {
     expect(partitions(FAULTS)).to.deep.equal(partitions(['partition']));
   });
 });

@@ -17,7 +17,7 @@ import { textOrJson } from '../../../../../pkg/maelstrom/workbench/checkers/valu
 
 const CONSTANT: Latency = { mean: 100, distribution: 'constant' };
 
-/** A network of n0, n1, c0 and lin-kv that notes what arrives as `time dest text`. */
+/** Creates a network of n0, n1, c0, and lin-kv that logs each delivery as `time dest text`. */
 function rig({ latency = CONSTANT, seed = 1 }: { latency?: Latency; seed?: number } = {}) {
   const scheduler = new TaskScheduler();
   const recorder = new MessageRecorder(() => {});
@@ -35,8 +35,8 @@ function rig({ latency = CONSTANT, seed = 1 }: { latency?: Latency; seed?: numbe
   return { scheduler, recorder, network, arrived, send };
 }
 
-describe('the latency of a message', () => {
-  it('is 0 when a client is at either end, and drawn for services', () => {
+describe('message latency', () => {
+  it('applies to messages to services but not to messages to or from clients', () => {
     const { scheduler, arrived, send } = rig();
     send('c0', 'n0', 'request');
     send('n1', 'c0', 'reply');
@@ -50,13 +50,13 @@ describe('the latency of a message', () => {
     ['uniform', 99],
     ['exponential', Infinity],
   ] as const) {
-    it(`has its mean when it is ${distribution}, in whole milliseconds`, () => {
+    it(`has the configured mean, in integer milliseconds, when the distribution is ${distribution}`, () => {
       const random = Random.fromSeed(7);
       const latency = { mean: 50, distribution };
       const drawn = Array.from({ length: 20_000 }, () =>
         sampleLatency(latency, 'n0', 'n1', random),
       );
-      // Cutting off the fraction takes half a millisecond; 4 standard errors of the mean are 1.4.
+      // Rounding down lowers the mean by 0.5 ms. Four standard errors come to 1.4 ms.
       const mean = drawn.reduce((sum, ms) => sum + ms, 0) / drawn.length;
       expect(mean).to.be.closeTo(distribution === 'constant' ? 50 : 49.5, 1.4);
       expect(drawn.every((ms) => Number.isInteger(ms) && ms >= 0 && ms <= max)).to.equal(true);
@@ -65,15 +65,15 @@ describe('the latency of a message', () => {
   }
 });
 
-describe('the network', () => {
-  it('drops what is taken from the queue during a partition, not what is sent during one', () => {
+describe('the Maelstrom network', () => {
+  it('applies a partition when a message is dequeued, not when it is sent', () => {
     const { scheduler, network, arrived, send, recorder } = rig();
     send('n0', 'n1', 'in-hand');
     send('n0', 'n1', 'queued');
     network.cut('partition', new Map([['n1', new Set(['n0'])]]));
     send('n1', 'n0', 'other-way');
     scheduler.advance(150);
-    // The first was in the recipient's hand; the second was taken while the link was cut.
+    // The first message was dequeued before the link was cut, and the second one after.
     expect(arrived).to.deep.equal(['100 n1 in-hand', '100 n0 other-way']);
     send('n0', 'n1', 'dropped-at-once');
     network.heal('partition');
@@ -87,7 +87,7 @@ describe('the network', () => {
     ]);
   });
 
-  it('delivers what waited behind another message until the link was healed', () => {
+  it('delivers a message that stays queued behind another until the partition heals', () => {
     const { scheduler, network, arrived, send } = rig();
     send('lin-kv', 'n1', 'in-hand');
     network.cut('partition', new Map([['n1', new Set(['n0'])]]));
@@ -98,7 +98,7 @@ describe('the network', () => {
     expect(arrived).to.deep.equal(['100 n1 in-hand', '100 n1 waiting']);
   });
 
-  it('lets a client wait for the message that a node has in hand, as the original does', () => {
+  it('delays a client request behind a message that is already dequeued, as Maelstrom does', () => {
     const { scheduler, arrived, send } = rig();
     send('n0', 'n1', 'in-hand');
     scheduler.advance(20);
@@ -107,7 +107,7 @@ describe('the network', () => {
     expect(arrived).to.deep.equal(['100 n1 in-hand', '100 n1 request']);
   });
 
-  it('is not first in, first out', () => {
+  it('can reorder messages on the same link', () => {
     const latency = { mean: 100, distribution: 'uniform' } as const;
     const orders = new Set(
       Array.from({ length: 20 }, (_, seed) => {
@@ -122,7 +122,7 @@ describe('the network', () => {
     expect([...orders].toSorted()).to.deep.equal(['hand a b', 'hand b a']);
   });
 
-  it('keeps cuts of several faults apart', () => {
+  it('keeps a link cut until every fault that cut it has healed', () => {
     const { scheduler, network, arrived, send } = rig();
     network.cut('partition', new Map([['n1', new Set(['n0'])]]));
     network.cut('one-way', new Map([['n1', new Set(['n0'])]]));
@@ -134,7 +134,7 @@ describe('the network', () => {
     expect(arrived).to.deep.equal(['100 n1 through']);
   });
 
-  it('loses and doubles messages between nodes only', () => {
+  it('drops and duplicates only messages between nodes', () => {
     const { scheduler, network, arrived, send, recorder } = rig();
     network.loss = 1;
     send('n0', 'n1', 'lost');
@@ -155,7 +155,7 @@ describe('the network', () => {
     expect(recorder.statistics(1)).to.deep.include({ dropped: { partition: 0, loss: 1, dead: 0 } });
   });
 
-  it('drops what is sent to the dead, and what was on its way when they died', () => {
+  it('drops messages to a crashed node, including those in flight when it crashed', () => {
     const { scheduler, network, arrived, send, recorder } = rig();
     send('n0', 'n1', 'hand');
     send('n0', 'n1', 'queue');
@@ -171,9 +171,9 @@ describe('the network', () => {
   });
 });
 
-describe('the recorder', () => {
-  it('counts everything, and keeps the first and the last events', () => {
-    // A page has room for one event, as three bytes are kept for a character.
+describe('MessageRecorder', () => {
+  it('counts all messages but keeps only the first and last events when the journal is full', () => {
+    // A page fits only one event, because the recorder reserves three bytes per character.
     const recorder = new MessageRecorder(() => {}, { pageBytes: 256, first: 2, last: 3 });
     for (let id = 0; id < 10; id++) {
       const message = { src: 'n0', dest: 'n1', body: { type: 'x' } };
@@ -187,7 +187,7 @@ describe('the recorder', () => {
     });
   });
 
-  it('gives back every event as it was, in order', () => {
+  it('returns every event unchanged and in order', () => {
     const text = fc.string({ unit: 'binary', maxLength: 20 });
     const body = fc.record({ type: text, value: fc.jsonValue() });
     const message = fc.record({ src: text, dest: text, body });
@@ -208,7 +208,7 @@ describe('the recorder', () => {
     );
   });
 
-  it('cuts long lists, with clients sooner than between servers, and what is still too long', () => {
+  it('truncates long lists and strings, with a lower list limit for client messages', () => {
     const recorder = new MessageRecorder(() => {});
     const list = Array.from({ length: 1100 }, (_, i) => i);
     const message = (src: string) => ({ src, dest: 'n1', body: { type: 'x', list, n: 1 } });

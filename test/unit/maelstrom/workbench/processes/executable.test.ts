@@ -16,8 +16,8 @@ function program(name: string, text: string, mode = 0o755): string {
   return path;
 }
 
-describe('the program of the nodes', () => {
-  it('is found by its canonical path, from the current folder', () => {
+describe('findExecutable', () => {
+  it('resolves relative paths and symlinks to a canonical path', () => {
     const path = program('node.js', '#!/usr/bin/env node\n');
     const link = join(folder(), 'link');
     symlinkSync(path, link);
@@ -26,7 +26,7 @@ describe('the program of the nodes', () => {
     expect(findExecutable(binary)).to.equal(realpathSync(binary));
   });
 
-  it('can be made executable with the suggested command', () => {
+  it("suggests a working chmod command when the file isn't executable", () => {
     const path = join(awkwardFolderIn(folder()), 'node');
     writeFileSync(path, '#!/bin/sh\n');
     runSuggestedCommand(expectRefused(() => findExecutable(path), 'ERR_BIN', 'chmod').message);
@@ -34,7 +34,7 @@ describe('the program of the nodes', () => {
   });
 
   for (const [what, path, ...told] of [
-    ['is not there', () => join(folder(), 'nothing'), 'nothing', '--bin'],
+    ["doesn't exist", () => join(folder(), 'nothing'), 'nothing', '--bin'],
     [
       'is a folder',
       () => {
@@ -45,27 +45,23 @@ describe('the program of the nodes', () => {
       'x',
     ],
     ['is not executable', () => program('a', '#!/bin/sh\n', 0o644), 'chmod +x'],
+    ['is JavaScript without a shebang', () => program('a.mjs', 'let x'), '#!/usr/bin/env node'],
+    ['is Python without a shebang', () => program('a.py', 'x = 1'), '#!/usr/bin/env python3'],
     [
-      'is JavaScript without an interpreter',
-      () => program('a.mjs', 'let x'),
-      '#!/usr/bin/env node',
-    ],
-    ['is Python without an interpreter', () => program('a.py', 'x = 1'), '#!/usr/bin/env python3'],
-    [
-      'has a first line of Windows',
+      'has a shebang with a Windows line ending',
       () => program('a.py', '#!/usr/bin/env python3\r\nx = 1'),
       'a.py',
     ],
   ] as const) {
-    it(`is refused with a remedy when it ${what}`, () => {
+    it(`throws a descriptive ERR_BIN error when the program ${what}`, () => {
       const given = path();
       expectRefused(() => findExecutable(given), 'ERR_BIN', ...told);
     });
   }
 });
 
-describe('a stream of lines', () => {
-  it('is cut at line ends, wherever the chunks end', () => {
+describe('outputSplitter', () => {
+  it('splits output into lines regardless of chunk boundaries', () => {
     const text = 'a\n\nbc\r\n d \nrest';
     for (let size = 1; size <= text.length; size++) {
       const lines: string[] = [];
@@ -77,11 +73,11 @@ describe('a stream of lines', () => {
     }
   });
 
-  it('is of bounded length', () => {
+  it('truncates a line that exceeds the length limit', () => {
     const lines: string[] = [];
     const splitter = outputSplitter((line) => lines.push(line), 4);
     for (const chunk of ['123', '456']) splitter.push(chunk);
-    // Who writes without an end is heard of all the same.
+    // The line is emitted at the limit, so output appears even if the node never writes a newline.
     expect(lines).to.deep.equal(['1234']);
     for (const chunk of ['7\n8', '\n']) splitter.push(chunk);
     expect(lines).to.deep.equal(['1234', '8']);

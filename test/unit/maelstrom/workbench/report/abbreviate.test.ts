@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import type { BigJson } from '../../../../../pkg/maelstrom/json.ts';
 import { abbreviateJson } from '../../../../../pkg/maelstrom/workbench/report/abbreviate.ts';
 
-describe('a brief value', () => {
+describe('abbreviateJson', () => {
   const cases: readonly (readonly [value: BigJson, max: number, text: string])[] = [
     [null, 10, 'null'],
     [{ a: [1, 'x'], b: true }, 40, '{"a":[1,"x"],"b":true}'],
@@ -20,12 +20,12 @@ describe('a brief value', () => {
     [[], 10, '[]'],
   ];
   for (const [value, max, text] of cases) {
-    it(`of at most ${max} characters is ${text}`, () => {
+    it(`returns ${text} with a limit of ${max} characters`, () => {
       expect(abbreviateJson(value, max)).to.equal(text);
     });
   }
 
-  it('does not look at what it does not show', () => {
+  it('stops reading properties once it reaches the length limit', () => {
     let read = 0;
     const value = Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`key ${i}`, 1]));
     const watched = new Proxy(value, {

@@ -38,17 +38,17 @@ function explain(history: OperationHistory, messages: readonly Sent[]): readonly
   });
 }
 
-describe('blame of a lost value', () => {
+describe('the explanation of a lost broadcast value', () => {
   const history = broadcastOf17([]);
   const given = message(100, 'c9', 'n0', { type: 'broadcast', message: 17, msg_id: 1 });
   const BROADCAST = '{"message":17}';
 
-  it('names the value, who acknowledged it and when, and who lacks it', () => {
+  it('names the value, the node that acknowledged it and when, and the node that is missing it', () => {
     const [sentence = ''] = linesFor('broadcast', { history, messages: [given] });
     expectTold(sentence.slice(0, sentence.indexOf(storyOf(sentence))), 17, 'n0', 0.102, 'n1');
   });
 
-  it('names the message that was lost and never sent again', () => {
+  it('names the message that was dropped and never retransmitted', () => {
     const lost = message(101, 'n0', 'n1', { type: 'broadcast', message: 17 }, { lost: 105 });
     const [sentence, ...evidence] = explain(history, [given, lost]);
     expectTold(storyOf(sentence), 'n0', 'n1', 'broadcast', BROADCAST);
@@ -94,14 +94,14 @@ describe('blame of a lost value', () => {
     expect(text).to.include('n1').and.not.include('n2');
   });
 
-  it('says that nobody sent it', () => {
+  it('lists the nodes that had the value when none of them sent it to the node that is missing it', () => {
     const other = message(101, 'n0', 'n2', { type: 'gossip', values: [3, 17] });
     const [sentence] = explain(history, [given, other]);
     expectTold(storyOf(sentence), 'n1', 'n0', 'n2');
     expect(storyOf(sentence)).to.not.include(BROADCAST);
   });
 
-  it('looks first at the node to which a message was lost', () => {
+  it('focuses on the recipient of a dropped message when several nodes are missing the value', () => {
     const three = historyOf([
       ...call('n0', 'broadcast', [100, 102], [17, 17]),
       ...call('n1', 'read', [910, 911], [null, []], { final: true }),
@@ -114,7 +114,7 @@ describe('blame of a lost value', () => {
     expect(tells(storyOf(sentence), 'n1')).to.equal(false);
   });
 
-  it('says that the node which was given it did not keep it, before it asks who passed it on', () => {
+  it('blames the node that acknowledged the value when that node is also missing it', () => {
     const dropped = historyOf([
       ...call('n1', 'broadcast', [100, 102], [17, 17]),
       ...call('n0', 'read', [910, 911], [null, []], { final: true }),
@@ -126,20 +126,20 @@ describe('blame of a lost value', () => {
     expect(tells(storyOf(sentence), 'n0')).to.equal(false);
   });
 
-  it('says that the node was told and did not keep it, and is not fooled by message ids', () => {
+  it("blames a node that received the value but didn't keep it, ignoring a msg_id that equals the value", () => {
     const told = message(200, 'n2', 'n1', { type: 'gossip', values: [17], msg_id: 5 });
     const id = message(150, 'n0', 'n1', { type: 'gossip', values: [4], msg_id: 17 });
     const [sentence] = explain(history, [given, id, told]);
     expectTold(storyOf(sentence), 'n1', 'n2', 0.201);
   });
 
-  it('does not blame a node for a value that came after its last read had begun', () => {
+  it("points out when the value arrived after the node's last read started", () => {
     const late = message(915, 'n2', 'n1', { type: 'gossip', values: [17] });
     const [sentence] = explain(history, [given, late]);
     expectTold(storyOf(sentence), 'n1', 'n2', 0.916, 0.91);
   });
 
-  it('says that a node had it and forgot it', () => {
+  it('reports when a node last returned the value before losing it, and any crash in between', () => {
     const before = historyOf([
       ...call('n0', 'broadcast', [100, 102], [17, 17]),
       ...call('n1', 'read', [300, 301], [null, [17]]),

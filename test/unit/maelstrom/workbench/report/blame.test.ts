@@ -16,11 +16,11 @@ const SOUND = historyOf([
 const isSentence = (line: string): boolean => !line.startsWith(' ');
 
 describe('blame', () => {
-  it('says nothing of a run in which nothing went wrong', () => {
+  it('reports nothing for a valid run', () => {
     expect(linesFor('broadcast', { history: SOUND })).to.deep.equal([]);
   });
 
-  it('of a duplicated id quotes both answers', () => {
+  it('quotes both replies when an ID is duplicated', () => {
     const history = historyOf([
       ...call('n0', 'generate', [10, 12], [null, 7]),
       ...call('n1', 'generate', [20, 22], [null, 7]),
@@ -38,7 +38,7 @@ describe('blame', () => {
     expectLines(answers, [0.011, 'n0', 'c0', answer, 0.012], [0.021, 'n1', 'c1', answer, 0.022]);
   });
 
-  it('of a wrong echo says what was sent and what came back', () => {
+  it('quotes the sent and returned values when an echo is wrong', () => {
     const history = historyOf(
       call('n0', 'echo', [1, 2], ['hello', { type: 'echo_ok', echo: 'hullo' }]),
     );
@@ -46,7 +46,7 @@ describe('blame', () => {
     expectTold(sentence ?? '', 'n0', '"hello"', '"hullo"');
   });
 
-  describe('of a wrong sum', () => {
+  describe('with an incorrect counter total', () => {
     const history = historyOf([
       ...call('n0', 'add', [10, 20], [3, 3]),
       ...call('n1', 'add', [11, 21], [5, 5]),
@@ -54,7 +54,7 @@ describe('blame', () => {
       ...call('n1', 'read', [900, 901], [null, 5], { final: true }),
     ]);
 
-    it('shows the write over what had not been read', () => {
+    it("shows the write that overwrote another node's update without reading it", () => {
       const [sentence, ...evidence] = linesFor('g-counter', {
         history,
         messages: [
@@ -72,7 +72,7 @@ describe('blame', () => {
       expectEvidence(evidence, 'n0', 'seq-kv', 'write', write);
     });
 
-    it('says whose adds are missing, and blames no single one', () => {
+    it('names the node whose adds are missing without blaming a specific add', () => {
       const [sentence, ...evidence] = linesFor('g-counter', { history });
       expectTold(storyOf(sentence), 'n0');
       expect(tells(storyOf(sentence), 'n1')).to.equal(false);
@@ -80,7 +80,7 @@ describe('blame', () => {
     });
   });
 
-  it('of a stale read names the write that it contradicts', () => {
+  it('names the write that a stale read contradicts', () => {
     const history = historyOf([
       ...call(
         'n0',
@@ -118,7 +118,7 @@ describe('blame', () => {
     expectEvidence(evidence, 'n1', 'write', '["k",2]');
   });
 
-  it('of a read of what only a failed cas would have written says so', () => {
+  it('names the failed compare-and-set whose value a read returned', () => {
     const write = ['k', 0];
     const cas = ['k', [3, 4]];
     const history = historyOf([
@@ -139,14 +139,14 @@ describe('blame', () => {
     expectTold(storyOf(sentence), 'cas', '[3,4]', 4, 'n1');
   });
 
-  it('of an anomaly tells the cycle and quotes its transactions', () => {
+  it("describes an anomaly's dependency cycle and quotes its transactions", () => {
     const history = concurrent(['a x 1; r y 1', 'a y 1; r x 1'].map(listOps));
     const [sentence = '', ...evidence] = linesFor('txn-list-append', { history });
     expectTold(sentence, 'G1c', 'T2', 'T3', 1, '"x"', '"y"');
     expect(evidence.filter((line) => /^ {2}T[23]: /.test(line))).to.have.length(2);
   });
 
-  it('of a log names the message that was lost and who read past it', () => {
+  it('names a lost Kafka message and the poll that read past it', () => {
     const history = historyOf([
       ...call(
         'n0',
@@ -177,7 +177,7 @@ describe('blame', () => {
     );
   });
 
-  it('of a request without an answer says whether it had arrived', () => {
+  it('reports whether a timed-out request reached the node', () => {
     const steps: readonly Step[] = [
       { process: 0, node: 'n0', type: 'invoke', f: 'broadcast', value: 3, ms: 10 },
       {
@@ -192,7 +192,7 @@ describe('blame', () => {
     ];
     const request = { type: 'broadcast', message: 3, msg_id: 1 };
     const next = message(12, 'n0', 'n1', { type: 'broadcast', message: 3 });
-    // Sent in the same instant in which the request arrives.
+    // This unrelated reply is sent at the same instant that the request arrives.
     const same = message(11, 'n0', 'c9', { type: 'init_ok', in_reply_to: 1 });
     const linesWith = (asked: Sent): readonly string[] =>
       linesFor('broadcast', { history: historyOf(steps), messages: [same, asked, next] });
@@ -233,7 +233,7 @@ describe('blame', () => {
     });
   }
 
-  it('of a node that ended quotes the run and its last messages, first of all', () => {
+  it("starts with the error and the node's last messages when a node crashes", () => {
     const messages = [message(10, 'c0', 'n1', { type: 'read', msg_id: 1 })];
     const more = {
       error: 'n1 crashed with exit status 3\nTypeError: x is not a function',

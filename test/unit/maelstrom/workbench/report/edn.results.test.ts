@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { printResults } from '../../../../../pkg/maelstrom/workbench/report/edn.ts';
 import { echoNode, floodNode, nodeNames, simulate } from '../../../../support/maelstrom/session.ts';
 
-/** Lines without their numbers. */
+/** Splits the text into lines and replaces each number with `#`. */
 function linesOf(text: string): string[] {
   return text.split('\n').map((line) => line.replaceAll(/\b\d+(?:\.\d+)?\b/g, '#'));
 }
@@ -22,8 +22,8 @@ const BEGIN = [
 ];
 
 describe('results.edn', () => {
-  // In Maelstrom's own output of such runs, each figure is on the same line.
-  it('has the lines of Maelstrom for an echo', () => {
+  // Each statistic appears on the same line as it does in Maelstrom's output for the same workload.
+  it("matches Maelstrom's line layout for the echo workload", () => {
     const { results } = simulate(echoNode, { nodes: nodeNames(1), concurrency: 1, rate: 5 });
     expect(linesOf(printResults({ ...results, seed: 7 }))).to.deep.equal([
       ...BEGIN,
@@ -48,7 +48,7 @@ describe('results.edn', () => {
     ]);
   });
 
-  it('has the lines of Maelstrom for a broadcast, with the latencies in the fifth from the end', () => {
+  it("matches Maelstrom's line layout for broadcast, with latencies on the fifth line from the end", () => {
     const { results } = simulate(floodNode, { workload: 'broadcast', rate: 5 });
     const lines = linesOf(printResults(results));
     expect(lines.slice(0, BEGIN.length)).to.deep.equal(BEGIN);

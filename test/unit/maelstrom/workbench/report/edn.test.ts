@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { printEdn, printEdnLine } from '../../../../../pkg/maelstrom/workbench/report/edn.ts';
 import type { BigJson } from '../../../../../pkg/maelstrom/json.ts';
 
-describe('EDN', () => {
+describe('the EDN printer', () => {
   const lines: readonly (readonly [value: BigJson, text: string])[] = [
     [null, 'nil'],
     [{ 'valid?': true, lost: [1, 2] }, '{:valid? true, :lost (1 2)}'],
@@ -23,7 +23,7 @@ describe('EDN', () => {
     });
   }
 
-  it('breaks what is too wide, one entry a line, so that it can be searched by line', () => {
+  it('prints one entry per line when a map is too wide', () => {
     const counts = { 'send-count': 99_026, 'recv-count': 99_026, 'msg-count': 99_026 };
     const text = printEdn({
       net: { all: { ...counts, 'msgs-per-op': 55.789295 }, 'valid?': true },
@@ -39,7 +39,7 @@ describe('EDN', () => {
     ]);
   });
 
-  it('gives each entry of a long list a line, or fills lines with them', () => {
+  it('prints a long list one item per line in "lines" mode and wraps it in "filled" mode', () => {
     const lost = Array.from({ length: 60 }, (_, i) => i);
     const single = printEdn({ lost }, 'lines').split('\n');
     expect(single).to.deep.equal([

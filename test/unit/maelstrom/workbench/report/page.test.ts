@@ -19,7 +19,7 @@ const journal = journalOf([
   message(2, 'n1', 'seq-kv', { type: 'read' }, 'under way'),
 ]);
 
-describe('the page of a run against a program', () => {
+describe('the HTML report for a Maelstrom run', () => {
   const workload = checkSetFull(history, { add: 'broadcast' });
   const run = {
     workload: 'broadcast',
@@ -36,7 +36,7 @@ describe('the page of a run against a program', () => {
     seed: 5,
   });
 
-  it('has the verdict, and what went wrong at the check that found it', () => {
+  it('shows the verdict and attaches the explanation to the failed check', () => {
     expect(page.verdict).to.equal('fail');
     const failed = page.checks.filter(({ verdict }) => verdict !== 'pass');
     expect(failed.map(({ name, detail }) => [name, detail])).to.deep.equal([
@@ -44,7 +44,7 @@ describe('the page of a run against a program', () => {
     ]);
   });
 
-  it('shows each message but init, and the nodes that were cut off', () => {
+  it('shows every message except init and marks the partitioned nodes', () => {
     const figure = page.figures.find(({ kind }) => kind === 'messages');
     expect(figure)
       .to.have.nested.property('messages.fate')

@@ -4,7 +4,7 @@ import { HistoryWriter } from '../../../../../pkg/maelstrom/workbench/history-wr
 import { lowRateWarning } from '../../../../../pkg/maelstrom/workbench/report/rate-warning.ts';
 import { expectTold } from '../../../../support/facts.ts';
 
-/** Echoes at a steady pace for 10 s, and final reads long after. */
+/** Builds a history of echo operations at a steady rate for 10 s, followed much later by a final read. */
 function historyOf(perSecond: number) {
   const writer = new HistoryWriter();
   for (let i = 0; i <= 10 * perSecond; i++) {
@@ -16,14 +16,14 @@ function historyOf(perSecond: number) {
   return writer.history;
 }
 
-describe('the pace of a run', () => {
-  it('is told of when fewer operations began than were asked for', () => {
+describe('lowRateWarning', () => {
+  it('suggests higher concurrency when the actual rate is well below the requested rate', () => {
     const settings = { rate: 500, concurrency: 25 };
     expectTold(lowRateWarning(historyOf(300), settings) ?? '', 300, 500, 25, '--concurrency 50');
     expect(lowRateWarning(historyOf(460), settings)).to.equal(undefined);
   });
 
-  it('is not judged by few operations, or none', () => {
+  it("doesn't warn when there are too few operations to judge the rate", () => {
     expect(lowRateWarning(historyOf(20), { rate: 50, concurrency: 5 })).to.equal(undefined);
     expect(lowRateWarning([], { rate: 1000, concurrency: 5 })).to.equal(undefined);
   });

@@ -13,7 +13,7 @@ const SETTINGS = {
   timeLimitMs: 20_000,
 };
 
-/** Logs that answer some requests with an error, after they have done what was asked. */
+/** A log server that applies every request but responds to some with an error. */
 function refusing(errorFor: (body: Body, request: number) => number | undefined): NodeProgram {
   const program = logs();
   let requests = 0;
@@ -27,8 +27,8 @@ function refusing(errorFor: (body: Body, request: number) => number | undefined)
     });
 }
 
-describe('a client of logs @slow', () => {
-  it('counts a definite error as a failure, and goes on', () => {
+describe('the Kafka workload @slow', () => {
+  it('records a definite error as a failure and continues with the same process', () => {
     const { results, session } = simulate(
       refusing(() => 10),
       SETTINGS,
@@ -44,14 +44,14 @@ describe('a client of logs @slow', () => {
     expect(processes.size).to.be.at.most(SETTINGS.concurrency + crashes.length);
   });
 
-  it('finds a message that was refused for good and is there all the same', () => {
+  it('reports G1a when a message appears in the log after its send definitely failed', () => {
     const program = refusing(({ type }, i) => (type === 'send' && i % 7 === 0 ? 14 : undefined));
     const { results } = simulate(program, SETTINGS);
     expect(results['workload']).to.have.nested.property('G1a.count').that.is.above(10);
     expect(results['valid?']).to.equal(false);
   });
 
-  it('polls the same messages again when their offsets could not be committed', () => {
+  it('records a poll as failed when its offset commit fails, without reporting an anomaly', () => {
     const program = refusing(({ type }, i) =>
       type === 'commit_offsets' && i % 5 === 0 ? [11, 13][i % 2] : undefined,
     );
@@ -61,18 +61,18 @@ describe('a client of logs @slow', () => {
     expect(results['workload'], printEdn(results)).to.include({ 'valid?': true });
   });
 
-  it('assigns one log at a time, and those with unseen messages now and then', () => {
+  it('assigns a single log in about two-thirds of its assign operations', () => {
     const { session } = simulate(logs(), { ...SETTINGS, rate: 1000 });
     const assigned = session.history.history
       .filter(({ f, type, final }) => f === 'assign' && type === 'invoke' && !final)
       .map(({ value }) => (value as readonly string[]).length);
-    // One of 64 operations. Two thirds of them have one log, with a standard deviation of 0.03.
+    // One in 64 operations is an assign. Two-thirds of those name a single log, with a standard deviation of 0.03.
     expect(assigned.length).to.be.within(230, 400);
     const single = assigned.filter((length) => length === 1).length / assigned.length;
     expect(single).to.be.within(0.55, 0.8);
   });
 
-  it('begins to read a log at offset 0, whatever was committed', () => {
+  it("starts each client's first poll of a log at offset 0, regardless of committed offsets", () => {
     const { session } = simulate(logs(), SETTINGS);
     const polled = new Map<string, unknown>();
     for (const { kind, message } of session.recorder.journal()) {

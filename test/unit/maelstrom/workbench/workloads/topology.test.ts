@@ -18,7 +18,7 @@ import {
 
 const hundredth = (i: number): boolean => i % 100 === 50;
 
-/** A right program and a wrong one for each workload, and how the wrong one is found out. */
+/** For each workload: a correct program, a buggy one, and a pattern that the buggy program's results must match. */
 const TABLE: readonly (readonly [
   workload: string,
   right: () => NodeProgram,
@@ -41,25 +41,25 @@ const TABLE: readonly (readonly [
   ['kafka', () => logs(), () => logs(hundredth), /"garbage-read"/],
 ];
 
-describe('the workload', () => {
+describe('the Maelstrom workbench', () => {
   for (const [workload, right, wrong, evidence] of TABLE) {
     const settings = { workload, nodes: nodeNames(3), concurrency: 6, rate: 100 };
 
-    it(`${workload} finds nothing in a right program`, () => {
+    it(`passes a correct program on the ${workload} workload`, () => {
       const { results, session } = simulate(right(), { ...settings, timeLimitMs: 10_000 });
       expect(results['valid?'], JSON.stringify(results['workload'])).to.equal(true);
       expect(results).not.to.have.property('nodes');
       expect(session.history.invoked).to.be.greaterThan(800);
     });
 
-    it(`${workload} finds out a wrong program`, () => {
+    it(`fails a buggy program on the ${workload} workload`, () => {
       const { results } = simulate(wrong(), { ...settings, timeLimitMs: 10_000 });
       expect(results['valid?']).to.equal(false);
       expect(JSON.stringify(results['workload'])).to.match(evidence);
     });
   }
 
-  it('kafka goes on through partitions, crashes of clients and restarts of nodes', () => {
+  it('keeps the kafka workload running through client crashes, node restarts, and pauses', () => {
     const { session } = simulate(logs(), {
       workload: 'kafka',
       nodes: nodeNames(2),
@@ -71,7 +71,7 @@ describe('the workload', () => {
     });
     const count = (wanted: string): number =>
       session.history.history.filter(({ f, type }) => f === wanted && type === 'invoke').length;
-    // Four clients crash about every 30 s for 60 s.
+    // Each of the four clients crashes about once every 30 s during the 60 s run.
     expect(count('crash')).to.be.within(3, 20);
     expect(count('assign')).to.be.greaterThan(count('crash'));
     expect(count('send') / count('poll')).to.be.within(0.8, 1.2);
@@ -80,8 +80,8 @@ describe('the workload', () => {
   });
 });
 
-describe('a topology', () => {
-  it('names neighbours in the order of the reference', () => {
+describe('namedTopology', () => {
+  it('lists neighbors in the same order as Maelstrom', () => {
     expect(namedTopology('grid', nodeNames(5))).to.deep.equal({
       n0: ['n3', 'n1'],
       n1: ['n4', 'n2', 'n0'],
@@ -96,7 +96,7 @@ describe('a topology', () => {
     });
   });
 
-  it('does not mention the only node of a line', () => {
+  it('omits a lone node from a line topology but not from a grid', () => {
     expect(namedTopology('line', ['n0'])).to.deep.equal({});
     expect(namedTopology('grid', ['n0'])).to.deep.equal({ n0: [] });
   });

@@ -19,7 +19,7 @@ function graphOf(edges: readonly Edge[]): DependencyGraph {
   return graph;
 }
 
-/** The kind of a cycle by its relations in turn, as Elle's explainer names it. */
+/** Classifies a cycle by its sequence of relations, using the same names as Elle's explainer. */
 function kindOf(relations: readonly Relation[]): CycleAnomaly | undefined {
   const has = (relation: Relation): boolean => relations.includes(relation);
   const rw = relations.filter((relation) => relation === 'rw').length;
@@ -31,7 +31,7 @@ function kindOf(relations: readonly Relation[]): CycleAnomaly | undefined {
   return has('wr') ? `G1c${order}` : `G0${order}`;
 }
 
-/** Kinds of all simple cycles, by trying all ways, with the least length of each. */
+/** Finds all simple cycles by brute force, and returns the shortest length for each anomaly type. */
 function kindsByDefinition(edges: readonly Edge[]): ReadonlyMap<CycleAnomaly, number> {
   const found = new Map<CycleAnomaly, number>();
   const walk = (path: readonly Edge[], visited: readonly number[]): void => {
@@ -56,8 +56,8 @@ const graphs = array(tuple(nat({ max: NODES - 1 }), nat({ max: NODES - 1 }), rel
   maxLength: 9,
 }).map((edges) => edges.filter(([from, to]) => from !== to));
 
-describe('cycles of dependencies', () => {
-  it('are found when there are any, and called by their right name', () => {
+describe('dependency cycle search', () => {
+  it('finds a cycle exactly when one exists and classifies it correctly', () => {
     const seen = new Map<string, number>();
     assert(
       property(graphs, (edges) => {
@@ -72,7 +72,7 @@ describe('cycles of dependencies', () => {
         }
         expect(cycles.length > 0).to.equal(expected.size > 0);
       }),
-      // Of one seed, as every name is to come up; the tests below draw others.
+      // The seed is fixed because every anomaly type must occur. The tests below use random seeds.
       { numRuns: 1000, seed: 1 },
     );
     const names = [...seen.keys()].map((name) => name.replace('-realtime', ''));
@@ -80,7 +80,7 @@ describe('cycles of dependencies', () => {
   });
 
   for (const kind of ['G0', 'G1c', 'G-single', 'G-single-realtime'] as const) {
-    it(`of kind ${kind} are as short as can be`, () => {
+    it(`finds the shortest ${kind} cycle`, () => {
       assert(
         property(graphs, (edges) => {
           const { cycles } = findCycles(graphOf(edges), (type) => type === kind);
@@ -94,7 +94,7 @@ describe('cycles of dependencies', () => {
     });
   }
 
-  it('are found in components of many nodes without a deep stack', () => {
+  it('handles a component of 20,000 nodes without overflowing the stack', () => {
     const size = 20_000;
     const ring = cyclicComponents(size, (node) => [(node + 1) % size]);
     expect(ring.map((component) => component.length)).to.deep.equal([size]);

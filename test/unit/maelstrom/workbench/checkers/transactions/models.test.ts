@@ -36,13 +36,13 @@ describe('consistency models', () => {
     ['PL-SS', ['G2-item-realtime'], []],
   ];
   for (const [model, forbids, allows] of table) {
-    it(`${model} forbids ${forbids.join(', ')}, and not ${allows.join(', ') || 'less'}`, () => {
+    it(`define ${model} to forbid ${forbids.join(', ')} and allow ${allows.join(', ') || 'no anomalies'}`, () => {
       expect(forbids.filter((anomaly) => !isForbidden(anomaly, [model]))).to.deep.equal([]);
       expect(allows.filter((anomaly) => isForbidden(anomaly, [model]))).to.deep.equal([]);
     });
   }
 
-  it('are ruled out from the weakest on', () => {
+  it('are split into the weakest models that an anomaly violates and the stronger ones', () => {
     expect(violatedModels(['G2-item']).not).to.deep.equal(['repeatable-read']);
     expect(violatedModels(['G1a']).not).to.have.members(['read-committed']);
     expect(violatedModels(['G1a']).alsoNot).to.include.members([
@@ -52,7 +52,7 @@ describe('consistency models', () => {
     expect(violatedModels([])).to.deep.equal({ not: [], alsoNot: [] });
   });
 
-  it('forbid something under each of their names', () => {
+  it('all forbid G0', () => {
     const lax = CONSISTENCY_MODELS.filter((model) => !isForbidden('G0', [model]));
     expect(lax).to.deep.equal([]);
   });
