@@ -1,6 +1,7 @@
 /**
- * Draws experiments of every kind from a seed: valid ones, within what their protocols tolerate, so that the
- * verdict `fail` is always wrong. Agreement is drawn by the search of the lab (`search/swarm.ts`).
+ * Generates random experiments of every kind from a seed. They're valid and stay within their protocols' fault
+ * tolerance, so a `fail` verdict always indicates a bug. Agreement experiments come from the swarm testing generator
+ * (`search/swarm.ts`).
  */
 import { Random, pick } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
@@ -19,15 +20,17 @@ export const KINDS = [
 ] as const;
 export type Kind = (typeof KINDS)[number];
 
-/** Kinds that an engine carries: processes on one machine share its clock, so clocks differ in a simulation only. */
+/**
+ * The kinds that an engine supports. Processes on one machine share a clock, so clock experiments need the simulator.
+ */
 export function kindsOn(engine: ExperimentConfig['engine']): readonly Kind[] {
   return KINDS.filter((kind) => engine === 'sim' || kind !== 'clocks');
 }
 
-/** Draws until an experiment is valid; most are. */
+/** The maximum number of attempts to generate a valid experiment. Most attempts succeed. */
 const ATTEMPTS_MAX = 200;
 
-/** Fields of an experiment, as in a file. The same kind and seed give the same ones. */
+/** Generates the fields of an experiment file. The same kind and seed always give the same fields. */
 export function drawExperiment(
   kind: Kind,
   seed: number,
@@ -69,7 +72,7 @@ const BASE = experimentOf({
 });
 
 function drawAgreement(seed: number, engine: ExperimentConfig['engine'], random: Random): object {
-  // The search thinks in virtual time; over TCP an hour is too long to wait for what does not come.
+  // The generator's one-hour timeout is meant for virtual time, and is too long to wait for a stuck TCP run.
   const { master, ...drawn } = swarm(BASE, seed + random.integer(1000) * 1_000_000);
   return { ...drawn, master: { ...master, ...(engine === 'tcp' && { runMs: 60_000 }) } };
 }
@@ -150,7 +153,7 @@ function drawBroadcast(random: Random): object {
     experiment: 'broadcast',
     nodes: { count: 2 + random.integer(12) },
     broadcast: {
-      // The other variants promise nothing when messages are lost.
+      // The other variants make no guarantees under message loss.
       variant: pick(['direct', 'batched', 'star', 'tree', 'topology'], random),
       topology: pick(['grid', 'line', 'total'], random),
       rate: pick([10, 100], random),
@@ -161,7 +164,7 @@ function drawBroadcast(random: Random): object {
   };
 }
 
-/** Ordinary ones, all equal, huge, tiny, or such as cancel each other. */
+/** Generates numbers that are ordinary, all equal, huge, tiny, or prone to catastrophic cancellation. */
 function drawNumbers(count: number, random: Random): number[] {
   const base = random.uniform(-10, 10);
   const scale = pick([1, 1, 1e-12, 1e12], random);
@@ -192,7 +195,7 @@ interface Entry {
   readonly fault: string;
 }
 
-/** Up to four faults of any kind, which may concern the same node one after another. */
+/** Generates up to four faults of any kind. Several of them may hit the same node. */
 function drawSchedule(random: Random): readonly Entry[] {
   const length = random.chance(0.4) ? 0 : 1 + random.integer(4);
   return Array.from({ length }, () => {

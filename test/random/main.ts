@@ -1,16 +1,18 @@
 /**
- * `npm run random -- --runs 2000`: draws experiments of all kinds, runs each as a user would, and counts what
- * went wrong: violations where theory promises none, runs that do not end, processes that are left behind,
- * and simulated runs that are not repeated byte for byte from their folder. In the simulator it also tests the
- * relations of `relations.ts` on as many small experiments, and has as many with protocols of users judged by
- * `protocols/judge.ts`, one in 19 also as a search and a sweep. Exit code 1 if anything went wrong.
+ * `npm run random -- --runs 2000` generates experiments of every kind, runs each as a user would, and counts these
+ * problems: violations of proven guarantees, runs that hang, leaked processes, and simulated runs that don't replay
+ * byte for byte from their folder. It exits with 1 if it finds any.
  *
- *   --engine tcp|sim    what carries them (default: sim)
- *   --first 1           the first seed; each kind takes the next ones in turn
- *   --kind averaging    only this kind, or `protocol`
- *   --relations         only the relations
- *   --pairs             only small experiments in both engines, which must agree: see `pairs.ts`
- *   --lanes 2           so many at a time; over TCP they mostly wait, so more fit beside each other
+ * In the simulator, it also tests the relations in `relations.ts` on the same number of small experiments, and checks
+ * the same number of custom protocol experiments with `protocols/judge.ts`. One in 19 of those also runs as a
+ * simulation test and as a sweep.
+ *
+ * --engine tcp|sim    the engine to use (default: sim)
+ * --first 1           the first seed; each kind counts up from it
+ * --kind averaging    run only this kind, or `protocol`
+ * --relations         test only the relations
+ * --pairs             only compare the two engines on small experiments (see `pairs.ts`)
+ * --lanes 2           the number of concurrent runs; TCP runs mostly wait, so you can use more
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -131,7 +133,7 @@ async function countProtocols(): Promise<void> {
   const tally = new Map<string, number>();
   for (let seed = first; seed < first + Number(values.runs); seed++) {
     const drawn = drawProtocolExperiment(seed);
-    // 19 is prime to the number of protocols, so that each gets its turn.
+    // 19 is coprime with the number of protocols, so every protocol gets a turn.
     const attempts =
       seed % 19 === 0 ? { run: tryRun, 'search and sweep': tryMany } : { run: tryRun };
     for (const [name, attempt] of Object.entries(attempts)) {

@@ -1,6 +1,6 @@
 /**
- * Runs a small experiment in both engines. TCP must give the simulator's verdict wherever timing cannot matter, that
- * is, where the simulator gives the same one for other seeds, later faults and slower restarts.
+ * Runs a small experiment in both engines. TCP must match the simulator's verdict whenever timing doesn't matter,
+ * meaning that the simulator's verdict stays the same with other seeds, shifted faults, and slower restarts.
  */
 import { Random } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
@@ -12,7 +12,7 @@ import { Draw, drawSmallExperiment, type Fields, type SmallKind } from './small-
 
 const VARIANTS = 12;
 
-/** Makes faults very short, early, late or simultaneous. */
+/** Generates a small TCP experiment, and makes some of its faults very short, early, late, or simultaneous. */
 export function drawPair(kind: SmallKind, seed: number): Fields {
   const draw = new Draw(Random.fromSeed(seed).fork(`pair:${kind}`));
   for (let attempt = 0; attempt < 200; attempt++) {
@@ -24,7 +24,7 @@ export function drawPair(kind: SmallKind, seed: number): Fields {
       entry.atMs = draw.oneOf(entry.atMs, entry.atMs, 0, late, (schedule[0]?.atMs ?? 0) + 1);
       if (entry.forMs !== undefined) entry.forMs = draw.oneOf(entry.forMs, entry.forMs, 1, 5);
     }
-    // A busy machine misses a tight deadline.
+    // Relax the deadline, because a busy machine would miss a tight one.
     if (fields.protocol?.answerMs !== undefined) fields.protocol.answerMs = 2000;
     const drawn = { ...fields, engine: 'tcp', trace: { level: 'facts' } };
     if (validate(drawn).problems.length === 0) return drawn;
@@ -34,7 +34,7 @@ export function drawPair(kind: SmallKind, seed: number): Fields {
 
 export interface Pair {
   readonly tcp: string;
-  /** The verdicts of the simulator: more than one if timing matters. */
+  /** The simulator's distinct verdicts. There's more than one if timing matters. */
   readonly sim: readonly string[];
   readonly faults: readonly Fault[];
 }
@@ -48,7 +48,7 @@ export async function runPair(fields: Fields, hasFixedPorts: boolean): Promise<P
     'tcp',
   );
   const found = faults.filter(({ name }) => name !== 'wrong verdict');
-  // Over TCP, a late or missing answer is never a failure.
+  // Over TCP, a late or missing response never counts as a failure.
   if (sim.has('fail') && fields.protocol?.['load'] !== undefined) sim.add('unknown');
   if (sim.size === 1 && !sim.has(verdict)) {
     found.push({ name: 'other verdict', detail: `simulator: ${[...sim].join()}; TCP: ${said}` });

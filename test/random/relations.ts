@@ -1,5 +1,5 @@
 /**
- * Metamorphic relations: changes of an experiment, or of its trace, that must not change the outcome, or must change it
+ * Metamorphic relations: changes to an experiment or its trace that must either leave the outcome the same or change it
  * in a known way.
  */
 import { isDeepStrictEqual as same } from 'node:util';
@@ -16,7 +16,7 @@ import { simulateResult } from '../support/experiments/simulate-result.ts';
 import { compareSentences } from './sentences.ts';
 import { Draw, type Entry, type Fields } from './small-experiments.ts';
 
-/** Notes whether a relation held, and what was seen. */
+/** Records whether a relation held, along with the observed values. */
 export type Demand = (relation: string, holds: boolean, seen: unknown) => void;
 
 interface Run {
@@ -52,7 +52,7 @@ export async function testRelations(fields: Fields, demand: Demand): Promise<voi
 }
 
 const verdicts = ({ checks }: Pick<Result, 'checks'>) =>
-  // A fault that never begins leaves the checks alone, but has not been tested.
+  // Ignore the `faults` check, which is the only one affected by a fault that never starts.
   checks.filter(({ name }) => name !== 'faults').map(({ name, verdict }) => `${name} ${verdict}`);
 const outcome = (result: Result): unknown =>
   JSON.parse(JSON.stringify({ ...result, config: undefined, name: undefined }));
@@ -60,7 +60,7 @@ const outcome = (result: Result): unknown =>
 interface Variant {
   readonly relation: string;
   readonly change: (fields: Fields) => unknown;
-  /** What must be equal. */
+  /** Selects the part of the result that must stay the same. */
   readonly view?: (result: Result) => unknown;
   readonly applies?: (run: Run) => boolean;
 }
@@ -92,7 +92,7 @@ function damageTrace({ result, records, plan, draw, demand }: Subject): void {
   );
   const index = draw.random.integer(records.length);
   const record = records[index]!;
-  // The last records of a node that died may be lost in any run.
+  // Any run can lose a crashed node's last records, so don't remove a node's last record.
   const isLast = !records.slice(index + 1).some(({ node }) => node === record.node);
   if (!isLast) {
     const damaged = records.toSpliced(index, 1);
@@ -186,7 +186,7 @@ async function addHarmlessFaults(subject: Subject): Promise<void> {
     ...(first.ms !== undefined && { ms: 0 }),
   };
   await add('a fault inside the same fault', { ...first, ...weak, atMs: first.atMs + 1, forMs: 1 });
-  // A restart ends a pause, but not its second half.
+  // A restart ends a pause, but the second half of a split pause would pause the node again.
   if (schedule.some(({ fault }) => fault === 'restart')) return;
   const half = Math.floor(first.forMs / 2);
   const halves = [
@@ -196,7 +196,7 @@ async function addHarmlessFaults(subject: Subject): Promise<void> {
   await compare(subject, {
     relation: 'a fault in two halves',
     change: (f) => (f.faults.schedule = [...halves, ...schedule.slice(1)]),
-    // Overlapping losses draw their random numbers in the order in which they began.
+    // Overlapping loss faults consume random numbers in the order they started, so splitting one can change the run.
     applies: (run) => first.fault !== 'loss' || isSameRun(run),
   });
 }

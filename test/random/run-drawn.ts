@@ -1,9 +1,9 @@
-/** Runs one drawn experiment as a user would, and says what was wrong with it. */
+/** Runs one generated experiment as a user would, and reports any problems. */
 import { existsSync, readFileSync } from 'node:fs';
 import { EXIT } from '../../pkg/cli/exit-codes.ts';
 import { Bench, running } from '../support/processes/lab-process.ts';
 
-/** Far more than any of them takes, even where others compute. */
+/** Far longer than any generated experiment takes, even on a busy machine. */
 const HANG_MS = 180_000;
 
 export interface Fault {

@@ -1,11 +1,11 @@
-/** Compares the sentences of a result, and the titles of its figures, with the numbers beside them. */
+/** Checks that a result's messages and figure titles are consistent with its data. */
 import { numberOf } from '../../pkg/core/rounding.ts';
 import type { Result } from '../../pkg/experiment/experiment.ts';
 import type { Figure } from '../../pkg/report/page.ts';
 
 type Demand = (relation: string, holds: boolean, seen: unknown) => void;
 
-/** Demands something of every text that matches; `holds` gets the numbers that the pattern captures. */
+/** Asserts a condition on every message that matches `pattern`. `holds` receives the captured numbers. */
 type Says = (name: string, pattern: RegExp, holds: (...numbers: number[]) => boolean) => void;
 
 /** An empty list of names prints as "no node". This matches it, except in the messages that say so on purpose. */

@@ -1,4 +1,4 @@
-/** Draws small experiments of every kind, with faults that overlap and with settings under which some of them fail. */
+/** Generates small experiments of every kind, with overlapping faults and with settings that make some of them fail. */
 import { pick, Random } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
 import { TOP } from '../support/repository.ts';
@@ -13,7 +13,7 @@ export interface Entry {
   edges?: number;
 }
 
-/** The fields of an experiment file, as far as relations change or read them. */
+/** The fields of an experiment file that the metamorphic relations read or change. */
 export interface Fields {
   experiment: string;
   seed?: number;
@@ -255,7 +255,7 @@ const DRAWS = {
 export type SmallKind = keyof typeof DRAWS;
 export const SMALL_KINDS = Object.keys(DRAWS) as SmallKind[];
 
-/** A valid experiment. The same kind and seed give the same one. */
+/** Generates a valid experiment. The same kind and seed always give the same one. */
 export function drawSmallExperiment(kind: SmallKind, seed: number): Fields {
   const draw = new Draw(Random.fromSeed(seed).fork(`small:${kind}`));
   for (let attempt = 0; attempt < 200; attempt++) {

@@ -32,7 +32,7 @@ describe('a TCP run on a slow machine', () => {
     [false, 'pass'],
     [true, 'fail'],
   ]) {
-    it(`waits for late work, so the bank ${bug === true ? 'finds its bug' : 'passes'} as it does in the simulator`, async () => {
+    it(`waits for late work, so the bank example ${bug === true ? 'exposes its bug' : 'passes'} as it does in the simulator`, async () => {
       const { verdict, details } = await runWith(
         { LAG_MS: '50' },
         fixture('bank.yaml'),
@@ -56,7 +56,7 @@ describe('a TCP run on a slow machine', () => {
     });
   }
 
-  it("still fails a broken invariant if the nodes can't catch up", async () => {
+  it("still reports an invariant violation if the nodes can't catch up", async () => {
     const file = experimentWith(
       'broken',
       `export default {
@@ -72,10 +72,10 @@ describe('a TCP run on a slow machine', () => {
   });
 
   for (const [what, isDone] of [
-    ['a timer', "name === 'phase' && ++node.state.phases > 2"],
-    ['the clock', 'node.now > 700'],
+    ['a timer firing', "name === 'phase' && ++node.state.phases > 2"],
+    ['the clock advancing', 'node.now > 700'],
   ]) {
-    it(`doesn't let the wait for late work satisfy ${what} that's due after the end`, async () => {
+    it(`doesn't pass a check that depends on ${what} after the planned end`, async () => {
       const file = experimentWith(
         'overrun',
         `export default {
@@ -90,7 +90,7 @@ describe('a TCP run on a slow machine', () => {
     });
   }
 
-  it('passes a protocol that never goes quiet', async () => {
+  it('passes a protocol that never becomes quiescent', async () => {
     const { verdict, details } = await runWith(
       { LAG_MS: '20' },
       fixture('rally.yaml'),

@@ -1,11 +1,11 @@
-/** A node whose host loses its network for a while: it lives, and nobody can know that. */
+/** A node whose host temporarily loses its network. The node is still alive, but its peers can't tell. */
 import { writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Bench, pidOf, readResult, readTrace } from '../../support/processes/lab-process.ts';
 import { PROGRESS } from '../../support/texts.ts';
 
-/** Preloaded into every process: after SIGUSR2 nothing leaves or reaches its sockets for 5 s. */
+/** Preloaded into every process. After SIGUSR2, a node's sockets neither send nor receive for 5 s. */
 const OUTAGE = `const { Socket } = require('node:net');
 let held;
 for (const name of ['_write', '_writev', 'push']) {
@@ -27,7 +27,7 @@ if ((process.argv[1] ?? '').endsWith('node.cjs')) process.on('SIGUSR2', () => {
 `;
 
 describe('a node whose host loses its network for a while', () => {
-  it('is lawfully taken for dead meanwhile, and back in the end', async () => {
+  it('is declared dead during the outage without failing any check', async () => {
     const bench = new Bench();
     try {
       writeFileSync(bench.path('outage.cjs'), OUTAGE);

@@ -1,4 +1,4 @@
-/** Over TCP: nodes that are killed and stopped again and again by the schedule. */
+/** TCP runs in which the fault schedule repeatedly kills and pauses nodes. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { beforeEach, describe, it } from 'mocha';
@@ -20,7 +20,7 @@ const fates = ({ nodes }: Result): string[] =>
     ({ id, fate, decision }) => `${id} ${fate} ${decision === null ? 'silent' : 'decided'}`,
   );
 
-describe('over TCP a node that fails more than once', () => {
+describe('a node that fails more than once over TCP', () => {
   const folder = temporaryFolders();
   let out = '';
   beforeEach(() => {
@@ -37,7 +37,7 @@ describe('over TCP a node that fails more than once', () => {
   const births = (): unknown[] =>
     readTrace(out).flatMap(({ kind, id }) => (kind === 'back' ? [id] : []));
 
-  it('comes back from each restart, also from one that hits it while it boots', async () => {
+  it("recovers from repeated restarts, including one while it's booting", async () => {
     const restarts = [50, 90, 130, 900].map((atMs) => ({ atMs, forMs: 1 }));
     const schedule = restarts.map((when) => ({ fault: 'restart', nodes: ['n1'], ...when }));
     const result = await pass(schedule, 100);
@@ -45,10 +45,10 @@ describe('over TCP a node that fails more than once', () => {
     expect(births()).to.include('n1');
   });
 
-  // The simulator tries each fault by itself.
+  // The simulator tests cover each fault separately.
   for (const [index, name] of Object.keys(experimentsWith(1)).entries()) {
     const kinds = faultsFor(index);
-    it(`is tolerated by ${name}, with each of these twice: ${kinds.join(', ')}`, async () => {
+    it(`is tolerated by ${name} when each of these faults occurs twice: ${kinds.join(', ')}`, async () => {
       const experiment = experimentsWith(kinds.length + 2)[name];
       const schedule = kinds.flatMap((fault, node) => twice(fault, `n${node + 1}`));
       const result: AnyResult = await tcpRun({ ...experiment, faults: { schedule } }, out);
@@ -62,8 +62,9 @@ describe('over TCP a node that fails more than once', () => {
 });
 
 /**
- * Each hits a node of its own. Agreement has all of them: it waits for every node, and so notices what is not healed.
- * Among the others all occur; with `test:long` in each.
+ * Chooses an experiment's faults, each for a different node. Agreement gets all of them, because it waits for every
+ * node and so exposes any fault that doesn't heal. The other experiments split the faults between them, except under
+ * `test:long`, where each gets them all.
  */
 function faultsFor(experiment: number): readonly (typeof COMMON_FAULTS)[number][] {
   const [crash = 'crash', ...others] = COMMON_FAULTS;

@@ -14,7 +14,7 @@ import { PROGRESS } from '../../support/texts.ts';
 describe('a run over TCP', () => {
   const folder = temporaryFolders();
 
-  /** Runs an experiment in a process group of its own, and acts on that group once the experiment has started. */
+  /** Runs an experiment in its own process group, and calls `act` on that group once the experiment has started. */
   async function resultOf(args: readonly string[], act: (group: number) => unknown) {
     const out = join(folder(), 'out');
     const child = spawn(process.execPath, ['cmd/run.js', '--out', out, '--config', ...args], {
@@ -40,7 +40,7 @@ describe('a run over TCP', () => {
     });
   }
 
-  it('is unknown after a stop that would have failed it', async () => {
+  it("is inconclusive instead of failing when it's suspended past its planned end", async () => {
     const args = ['examples/protocol/raft-election.yaml', '--set', 'faults={}', '--seed', '1'];
     const { verdict, summary = '' } = await resultOf(args, async (group) => {
       process.kill(group, 'SIGSTOP');
@@ -52,7 +52,7 @@ describe('a run over TCP', () => {
     expectTold(summary, 'suspended');
   });
 
-  it("doesn't pass unanswered requests because another node was slow", async () => {
+  it('is inconclusive when one node ignores a request while another node is slow', async () => {
     const base = folder();
     const [program, file] = [join(base, 'slow.mjs'), join(base, 'slow.yaml')];
     writeFileSync(

@@ -19,7 +19,7 @@ import { VERDICT_LINES } from '../../support/texts.ts';
 /** The line in which the launcher says that it's building, or waiting for another process to build. */
 const NOTICE = /^.*\bbuilding\b.*\n/i;
 
-/** Demands that a run passes, and says nothing else but, if it must, that it builds the program. */
+/** Asserts that a run passes and prints only its verdict, plus a build notice that's required if `builds` is set. */
 async function expectRun(command: Command, { builds }: { builds: boolean }): Promise<void> {
   const { code } = await command.end(3 * PATIENCE_MS);
   expect(code, command.transcript()).to.equal(0);
@@ -30,7 +30,7 @@ async function expectRun(command: Command, { builds }: { builds: boolean }): Pro
   expect(command.stderr.replace(NOTICE, '')).to.equal('');
 }
 
-describe('a tree without dist', () => {
+describe('a source tree without dist/', () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
@@ -58,7 +58,7 @@ describe('a tree without dist', () => {
     return top;
   }
 
-  it('installs its dependencies once, also for commands that start at the same time', async () => {
+  it('installs its dependencies only once, even when several commands start at the same time', async () => {
     const top = freshClone();
     const runs = [run(top, 'a'), run(top, 'b')];
     const forTests = bench.lab('install', [], { top });
@@ -76,7 +76,7 @@ describe('a tree without dist', () => {
     expect([(await again.end()).code, again.stderr]).to.deep.equal([0, '']);
   });
 
-  it('says what failed and what to run if it cannot install them', async () => {
+  it("reports the error and the command to run if it can't install its dependencies", async () => {
     const top = freshClone();
     const env = { npm_config_offline: 'true', npm_config_cache: bench.path('empty') };
     const command = bench.lab('run', ['--help'], { top, env });
@@ -86,7 +86,7 @@ describe('a tree without dist', () => {
     expect(readdirSync(top)).to.not.include('node_modules');
   });
 
-  it('installs nothing if it is an installed package', async () => {
+  it("asks for a reinstall instead of installing dependencies if it's an installed package", async () => {
     const top = freshClone();
     for (const name of ['build.js', 'install.js', 'lock.js', 'update.js'])
       unlinkSync(join(top, 'cmd', name));
@@ -96,13 +96,13 @@ describe('a tree without dist', () => {
     expect(readdirSync(top)).to.not.include('node_modules');
   });
 
-  it('builds once, says so, and runs', async () => {
+  it('builds with a notice on the first run, and then runs experiments', async () => {
     const top = unbuiltTree();
     await expectRun(run(top, 'a'), { builds: true });
     await expectRun(run(top, 'b'), { builds: false });
   });
 
-  it('is built whole or not at all, so that two may start at the same time', async () => {
+  it('builds atomically, so two commands can start at the same time', async () => {
     const top = unbuiltTree();
     const runs = [run(top, 'a'), run(top, 'b')];
     const lib = join(top, 'dist', 'lib');
@@ -113,34 +113,34 @@ describe('a tree without dist', () => {
   });
 });
 
-/** How the program starts when Node says that it has this version. */
+/** Starts the program with Node.js reporting the given version. */
 function start(version: string): SpawnSyncReturns<string> {
   const pretend = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } })`;
   const args = ['--import', `data:text/javascript,${pretend}`, join(TOP, 'cmd', 'murmuration.js')];
   return spawnSync(process.execPath, args, { encoding: 'utf8' });
 }
 
-describe('versions of Node', () => {
+describe('the Node.js version check', () => {
   const [old, fine] = [
     ['20.18.3', '16.20.2', '18.20.8', '21.7.3', '22.11.0'],
     ['20.19.0', '22.12.0', '23.0.0', '24.1.0', '26.0.0'],
   ];
 
-  it('are told apart', async () => {
+  it('distinguishes supported versions from unsupported ones', async () => {
     const launch = new URL('cmd/launch.js', pathToFileURL(`${TOP}/`)).href;
     const { isSupported }: { isSupported: (version: string) => boolean } = await import(launch);
     expect(old.filter(isSupported)).to.deep.equal([]);
     expect(fine.filter(isSupported)).to.deep.equal(fine);
   });
 
-  it('that are too old are told which one is needed', () => {
+  it('exits with 70 and names the required versions when Node.js is too old', () => {
     const { status, stdout, stderr } = start(old[0]!);
     expect([status, stdout]).to.deep.equal([70, '']);
     expectTold(stderr, '20.19', '22.12', '20.18.3');
     expect(stderr).to.match(/^.*\n$/);
   });
 
-  it('that will do start the program', () => {
+  it('lets the program start on a supported version', () => {
     const { status, stdout } = start(fine[0]!);
     expect(status).to.equal(0);
     expect(stdout).to.include('Usage: node');

@@ -31,7 +31,7 @@ describe('a clone with a build', () => {
   let top: string;
   let clones = 0;
 
-  /** Starts a command with a fake npm, which says that it ran and installs nothing. */
+  /** Starts a command with a fake npm that records each call and installs nothing. */
   function start(name = 'murmuration', args = ['--version']): Command {
     const env = { PATH: `${bench.path('bin')}${delimiter}${process.env['PATH']}` };
     return bench.lab(name, args, { top, env });
@@ -73,7 +73,7 @@ describe('a clone with a build', () => {
     expect([stdout.split('\n')[0], stderr]).to.deep.equal(['one', '']);
   });
 
-  it('rebuilds once for several commands, after an edit that keeps the size and time', async () => {
+  it("rebuilds once for concurrent commands after an edit that preserves the file's size and mtime", async () => {
     await succeeded(start());
     edit('two');
     const commands = await Promise.all([start(), start(), start()].map(succeeded));
@@ -119,7 +119,7 @@ describe('a clone with a build', () => {
     expect((await succeeded(start())).stdout).to.match(/^two\n/);
   });
 
-  it("takes over a lock whose owner's process id is in use again", async () => {
+  it("takes over a stale lock whose owner's process ID has been reused", async () => {
     edit('two');
     mkdirSync(join(top, 'dist/lock'));
     writeFileSync(join(top, `dist/lock/${process.pid}@elsewhere`), '');
@@ -158,7 +158,7 @@ describe('a clone with a build', () => {
     });
   });
 
-  it("doesn't reinstall if the user has already installed a changed lock file", async () => {
+  it("doesn't reinstall if the installed packages already match a changed lock file", async () => {
     appendFileSync(join(top, 'package-lock.json'), '\n');
     await succeeded(start());
     expect(existsSync(join(top, 'installs'))).to.equal(false);

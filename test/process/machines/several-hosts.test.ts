@@ -1,4 +1,4 @@
-/** Nodes on other hosts, for which commands stand in that start programs on this machine. */
+/** Nodes on remote hosts. The launch commands simulate those hosts by starting programs on this machine. */
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
@@ -18,16 +18,16 @@ import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { PROGRESS } from '../../support/texts.ts';
 
-/** The first five nodes on two hosts: n1, n3 and n5 run on alpha. */
+/** Five nodes on two hosts, with n1, n3, and n5 on alpha. */
 const TWO_HOSTS = {
   nodes: { count: 5, inputs: [0, 0.25, 0.5, 0.75, 1], hosts: ['alpha', 'beta'] },
 };
 
-/** The first five nodes as a list, all with these fields. */
+/** An experiment that lists five nodes individually and gives each the fields in `place`. */
 const listed = (place: object): object =>
   fiveNodes({ nodes: [0, 0.25, 0.5, 0.75, 1].map((input) => ({ ...place, input })) });
 
-/** Three are enough where it does not matter: n1 and n3 run on alpha, and one may be lost. */
+/** A smaller cluster for tests where size doesn't matter. It tolerates one crash, and n1 and n3 run on alpha. */
 const THREE = {
   nodes: { count: 3, inputs: [0, 0.5, 1], hosts: ['alpha', 'beta'] },
   agreement: { model: 'async-crash', rule: 'select', f: 1, epsilon: 0.001, stop: 'rounds' },
@@ -36,12 +36,12 @@ const THREE = {
 /** Rounds of 300 ms leave time to act in the middle of a run, even on a busy machine. */
 const SLOW = { network: { delayMs: 300 } };
 
-/** Which nodes of a run were on other hosts. */
+/** Lists the nodes that ran remotely, each with its host. */
 function hostsIn(folder: string): readonly string[] {
   return Object.entries(readResult(folder).hosts ?? {}).map(([id, { host }]) => `${id} ${host}`);
 }
 
-/** The agent on a host: the process that starts nodes there. */
+/** Returns the PID of a host's agent, which is the process that starts nodes there. */
 function agentOf(run: Command, host: string): number {
   // The run continues during the search, so read the process table only once.
   const signs = [run.mark, '--import', `HOST_NAME=${host}`];
@@ -70,13 +70,13 @@ describe('--launch', () => {
     return bench.lab('run', [file, '--launch', launch, '--out', 'out'], { env });
   };
 
-  /** Nothing is left of the run, neither processes nor files. */
+  /** Waits until the run has no processes or temporary files left. */
   const expectNothingLeft = async (run: Command): Promise<void> => {
     await until('all processes have ended', () => running(run).length === 0);
     await until('no folder is left', () => readdirSync(bench.path('tmp')).length === 0);
   };
 
-  it('runs nodes on hosts in turn, with all faults, and brings back what they wrote', async () => {
+  it("assigns nodes to hosts round-robin, injects faults remotely, and collects the nodes' logs", async () => {
     const schedule = [
       { fault: 'restart', nodes: ['n1'], atRound: 1, forMs: 50 },
       { fault: 'pause', nodes: ['n2'], atRound: 1, forMs: 300 },
@@ -107,7 +107,7 @@ describe('--launch', () => {
     await expectNothingLeft(run);
   });
 
-  it('runs listed nodes on their own hosts, and those without one beside the master', async () => {
+  it("runs each listed node on its host, or on the master's machine if it has none", async () => {
     const nodes = [{ host: 'beta' }, {}, { host: 'alpha' }].map((place, i) => ({
       ...place,
       input: i / 2,
@@ -118,7 +118,7 @@ describe('--launch', () => {
     await expectNothingLeft(run);
   });
 
-  it('takes the nodes of a host for dead when its agent is lost, and keeps what they wrote', async () => {
+  it("treats a host's nodes as crashed when its agent is killed, and keeps their logs", async () => {
     const run = lab(fiveNodes({ ...TWO_HOSTS, ...SLOW }));
     await run.said(PROGRESS.round(1));
     const file = bench.path('out', 'logs', 'n2.log');
@@ -131,13 +131,13 @@ describe('--launch', () => {
     expect(killed).to.have.members(['killed n2', 'killed n4']);
     const causes = readTrace(bench.path('out')).filter(({ kind }) => kind === 'gone');
     expectTold(JSON.stringify(causes[0]?.['cause']), 'beta', 'SIGKILL');
-    // One whole line.
+    // The log holds exactly one complete line.
     expect(JSON.parse(written())).to.have.property('source', 'n2');
     expect(written()).to.match(/\n$/);
     await expectNothingLeft(run);
   });
 
-  it('leaves nothing behind when the job of an agent is ended from outside, as by scancel', async () => {
+  it('leaves no processes or files when an agent is terminated externally, as with scancel', async () => {
     const run = lab(fiveNodes({ ...THREE, ...SLOW }));
     await run.said(PROGRESS.round(1));
     const agent = agentOf(run, 'beta');
@@ -148,7 +148,7 @@ describe('--launch', () => {
     await expectNothingLeft(run);
   });
 
-  it('ends a run though a connection has fallen silent without closing', async () => {
+  it('finishes the run when an agent stops responding without closing its connection', async () => {
     const run = lab(fiveNodes({ ...THREE, ...SLOW }));
     await run.said(PROGRESS.round(1));
     process.kill(agentOf(run, 'beta'), 'SIGSTOP');
@@ -157,7 +157,7 @@ describe('--launch', () => {
   });
 
   for (const signal of ['SIGINT', 'SIGKILL'] as const) {
-    it(`leaves nothing behind when the master gets ${signal}, not even a node that is paused`, async () => {
+    it(`leaves no processes or files when the master gets ${signal}, even if a node is paused`, async () => {
       const schedule = [{ fault: 'pause', nodes: ['n2'], atRound: 1, forMs: 60_000 }];
       const run = lab(fiveNodes({ ...THREE, ...SLOW, faults: { schedule } }));
       await run.said(PROGRESS.round(0));
@@ -169,7 +169,7 @@ describe('--launch', () => {
     });
   }
 
-  it('names the host on which nodes cannot be started, and why', async () => {
+  it('reports the host and the reason when nodes fail to start', async () => {
     const run = lab(
       fiveNodes(THREE),
       `sh -c 'test $0 = alpha && exec "$@"; echo no way >&2' {host}`,
@@ -181,21 +181,21 @@ describe('--launch', () => {
     await expectNothingLeft(run);
   });
 
-  /** Why a run never began. */
+  /** Runs an experiment that can't start, and returns the reported cause. */
   async function causeOf(experiment: object, launch: string): Promise<string> {
     const { verdict, cause } = await tcpRun(experiment, bench.path('out'), { launch });
     expect(verdict).to.equal('unknown');
     return cause;
   }
 
-  it('says once what is wrong with several hosts', async () => {
+  it('reports an error only once when it occurs on several hosts', async () => {
     const cause = await causeOf(fiveNodes(THREE), `sh -c 'echo no way to {host} >&2; exit 1'`);
     expectTold(cause, 'no way to alpha', 'beta');
     expect(withoutCommand(cause).match(/no way/g)).to.have.length(1);
   });
 
-  it('names the host that does not reach the master, and the address', async () => {
-    // A firewall, as far as programs on beta can tell.
+  it("reports the host and the address when a host can't reach the master", async () => {
+    // Simulates a firewall for the programs on beta.
     const wall = `const { Socket } = require('node:net');
       Socket.prototype.connect = function () {
         this.destroy(Object.assign(new Error(), { code: 'ECONNREFUSED' }));
@@ -209,7 +209,7 @@ describe('--launch', () => {
     expect(cause).to.not.include('alpha');
   });
 
-  it('names the host that lacks the program of a protocol', async () => {
+  it("names the host on which a protocol's external program is missing", async () => {
     const program = ['murmuration-no-such-program'];
     const nodes = { count: 2, hosts: ['alpha'] };
     const experiment = { experiment: 'protocol', nodes, protocol: { program } };
@@ -217,7 +217,7 @@ describe('--launch', () => {
     expectTold(cause, 'alpha', 'murmuration-no-such-program');
   });
 
-  it('runs the combinations of a sweep there', async () => {
+  it('runs every combination of a sweep on the remote hosts', async () => {
     const sweep = { repeat: 1, 'agreement.epsilon': [0.1, 0.01] };
     const run = lab(fiveNodes({ ...THREE, sweep }));
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
@@ -229,7 +229,7 @@ describe('--launch', () => {
     await expectNothingLeft(run);
   });
 
-  /** What stands on stderr when such an experiment is refused. */
+  /** Asserts that the experiment is rejected with this exit code, and returns stderr. */
   async function refusal(code: number, experiment: object, launch?: string): Promise<string> {
     const file = bench.experiment('test.yaml', experiment);
     const more = launch === undefined ? [] : ['--launch', launch];
@@ -238,7 +238,7 @@ describe('--launch', () => {
     return said.stderr;
   }
 
-  it('and hosts need each other', async () => {
+  it("is required when hosts are configured, and rejected when they aren't", async () => {
     for (const [far, here, remedy] of [
       [fiveNodes(TWO_HOSTS), fiveNodes(), 'nodes.hosts'],
       [listed({ host: 'alpha' }), listed({}), 'nodes[0].host'],
@@ -248,7 +248,7 @@ describe('--launch', () => {
     }
   });
 
-  it('is not given names that could be options or shell text', async () => {
+  it('rejects host names that could be read as options or shell syntax', async () => {
     for (const host of ['-oProxyCommand=id', 'a;id', 'a b']) {
       const hosted = fiveNodes({ nodes: { ...TWO_HOSTS.nodes, hosts: [host] } });
       expectTold(await refusal(65, hosted, 'env HOST_NAME={host}'), 'nodes.hosts[0]');

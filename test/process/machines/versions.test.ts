@@ -1,4 +1,4 @@
-/** Master and nodes of different versions, and what no version says. */
+/** Version mismatches between the master and its nodes, and malformed control messages. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -35,7 +35,7 @@ if (program.endsWith('node.cjs')) {
   renameSync(file + process.pid, file);
 }`;
 
-/** What no process of the program says. */
+/** Malformed payloads that no real master or node sends. */
 const NO_OBJECTS: readonly unknown[] = [7, '{"epochMs":', '[]'];
 const WRONG_FIELDS: readonly unknown[] = [
   '{}',
@@ -45,7 +45,7 @@ const WRONG_FIELDS: readonly unknown[] = [
 /** A line of a stack trace that Node prints. */
 const STACK = /^ {4}at /m;
 
-/** What a node says for people before it ends, in a line that begins with its name. */
+/** Returns the error message that a node prints before it exits, on the line that starts with its ID. */
 function lastWords({ stderr }: Command, id: string): string {
   const line = stderr.split('\n').find((text) => text.startsWith(`${id}: `));
   if (line === undefined) throw new Error(`${id} said nothing\n${stderr}`);
@@ -54,7 +54,7 @@ function lastWords({ stderr }: Command, id: string): string {
 
 let calls = 0;
 
-/** Calls a method of control. */
+/** Sends a control RPC. */
 function say(from: TestNode, to: NodeId, method: string, text: unknown): void {
   calls += 1;
   const service = to === MASTER ? 'master' : 'experiment';
@@ -62,7 +62,7 @@ function say(from: TestNode, to: NodeId, method: string, text: unknown): void {
   from.transport.send(to, writeServiceMessage({ ...call, silent: true }), millis(0));
 }
 
-describe('versions', () => {
+describe('the version check between master and nodes', () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
@@ -73,7 +73,7 @@ describe('versions', () => {
     bench.clear();
   });
 
-  /** Another installation of the program. */
+  /** Creates a second installation that reports the given version. */
   function installed(version: string): string {
     const top = bench.path('other');
     for (const name of ['cmd', 'dist/lib', 'package.json']) {
@@ -89,7 +89,7 @@ describe('versions', () => {
   }
 
   for (const mode of ['auth', 'off']) {
-    it(`refuses a node of another version, and both sides say what to do: security ${mode}`, async () => {
+    it(`rejects a mismatched node and reports both versions on both sides (security.mode=${mode})`, async () => {
       const port = await freePort();
       const options = ['--set', `security.mode=${mode}`];
       const master = start('master', port, ['--out', 'out', ...options]);
@@ -105,7 +105,7 @@ describe('versions', () => {
     });
   }
 
-  it('runs with nodes of the same version that are installed elsewhere', async () => {
+  it('accepts a node from a separate installation of the same version', async () => {
     const port = await freePort();
     const master = start('master', port, ['--out', 'out']);
     const nodes = ['n1', 'n2'].map((id, i) =>
@@ -116,7 +116,7 @@ describe('versions', () => {
     }
   });
 
-  it('ends a run when another version was installed after it had started', async () => {
+  it('aborts a run if another version is installed after it starts', async () => {
     writeFileSync(bench.path('upgrade.cjs'), UPGRADE);
     const file = bench.experiment('two.yaml', TWO);
     const run = bench.lab('run', ['--config', file, '--out', 'out'], {
@@ -134,7 +134,7 @@ describe('versions', () => {
     ['{}', true],
     [JSON.stringify({ version: OWN }), false],
   ] as const) {
-    it(`a node tolerates malformed texts, and leaves a master whose setup is ${setup}`, async () => {
+    it(`makes a node exit on the setup message ${setup}, after it ignores malformed messages`, async () => {
       const run = runName(SECRET);
       const master = (await TestNode.open('master', { run, secret: SECRET })).bind();
       const n1 = nodeId('n1');
@@ -147,13 +147,13 @@ describe('versions', () => {
       for (const text of [...NO_OBJECTS, setup]) say(master, n1, 'setup', text);
 
       expect(await node.end(), node.transcript()).to.deep.equal({ code: 2, signal: null });
-      // The version is worth a word where it is the reason.
+      // The message should mention the version only when a mismatch is the cause.
       expect(tells(lastWords(node, 'n1'), OWN)).to.equal(isOther);
       expect(node.stderr).to.not.match(STACK);
     });
   }
 
-  it('a master tolerates malformed texts, and ends for a node that does not say its version', async () => {
+  it('makes the master exit when a node joins without a version, after it ignores malformed messages', async () => {
     const port = await freePort();
     const master = start('master', port, ['--out', 'out']);
     await master.said(PROGRESS.listening);

@@ -17,7 +17,7 @@ const BROADCAST =
   '-w broadcast --node-count 3 --time-limit 3 --rate 50 --nemesis partition --nemesis-interval 1 --recovery-time 2';
 const STORE = '-w lin-kv --node-count 2 --concurrency 2n --time-limit 3 --rate 100';
 
-/** Each program with its options and, if it's wrong, what the explanation must say. */
+/** Each program with its options and, if it's buggy, a pattern that the failure explanation must match. */
 const NODES: readonly (readonly [string, string, RegExp?])[] = [
   ['echo-after-timeout.mjs', ECHO],
   ['ids-from-oracle.mjs', IDS],
@@ -40,7 +40,7 @@ describe('a node that uses async and await', () => {
       expect(code, stdout + stderr).to.equal(explanation === undefined ? 0 : 1);
       if (explanation !== undefined) expect(stdout).to.match(explanation);
     };
-    const title = `${file} ${explanation === undefined ? 'passes' : 'fails'}`;
+    const title = `${explanation === undefined ? 'passes' : 'fails'} with ${file}`;
     it(`${title} in virtual time`, () => expectVerdict('--engine', 'sim'));
     (options === ECHO ? it : long)(`${title} as a process`, () => expectVerdict());
   }

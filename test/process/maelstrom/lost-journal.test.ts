@@ -14,7 +14,7 @@ describe('a journal that does not fit on the disk', () => {
   });
   afterEach(() => bench.clear());
 
-  /** No file of the run may have more than 20 or 40 kB, by what the shell takes for a block. */
+  /** Limits each file that the run writes to 20 or 40 kB, depending on the shell's block size. */
   const runWithSmallFiles = (...options: string[]): Command => {
     const config = join(TOP, 'config.yaml');
     const script = 'ulimit -f 40; exec "$@"';
@@ -24,7 +24,7 @@ describe('a journal that does not fit on the disk', () => {
     return bench.start('/bin/sh', ['-c', script, 'sh', ...run]);
   };
 
-  it('is told on stderr and in the result, which is unknown', async () => {
+  it('is reported on stderr and in the result, and makes the run inconclusive', async () => {
     const run = runWithSmallFiles('--quiet');
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
     expectTold(run.stderr, 'ERR_JOURNAL', 'trace.jsonl', 'EFBIG');
@@ -35,7 +35,7 @@ describe('a journal that does not fit on the disk', () => {
     expectTold(doubts[0]?.detail ?? '', 'trace.jsonl', 'EFBIG');
   });
 
-  it('leaves whole lines and no other file', async () => {
+  it('is truncated to complete lines and leaves no stray files', async () => {
     await runWithSmallFiles('--quiet').end();
     expect(readdirSync(bench.path('out')).toSorted()).to.deep.equal([
       'config.yaml',

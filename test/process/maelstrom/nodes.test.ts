@@ -11,11 +11,11 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const folder = temporaryFolders();
 
-/** A run of half a second. */
+/** Options for a half-second run. */
 const SHORT = ['--time-limit', '0.5', '--recovery-time', '0', '--seed', '1'];
 
-describe('nodes that are valid for Maelstrom', () => {
-  it('may give out ids of 64 bits, and answer init with whatever fields they like', async () => {
+describe('a Maelstrom-compatible node', () => {
+  it('can generate 64-bit IDs and respond to init with extra fields', async () => {
     const bin = writeNode(
       folder(),
       `const text = '{"type":"generate_ok","in_reply_to":' + body.msg_id + ',"id":' +
@@ -34,11 +34,11 @@ describe('nodes that are valid for Maelstrom', () => {
   });
 });
 
-describe('a command line for Maelstrom', () => {
-  it('needs no change, and scripts find what they look for', async () => {
+describe('a command line written for Maelstrom', () => {
+  it('runs unchanged and produces the output that existing scripts look for', async () => {
     const cwd = folder();
     writeNode(cwd, `console.error(process.argv.slice(2).join()); reply(echo);`);
-    // As a link of that name would be called.
+    // Invoke the command through a symlink named `maelstrom`.
     symlinkSync(join(TOP, 'cmd/maelstrom.js'), join(cwd, 'maelstrom'));
     const line =
       './maelstrom test -w echo --bin node.js --node-count 1 --rate 1 --rate 50 --no-ssh ' +
@@ -47,14 +47,14 @@ describe('a command line for Maelstrom', () => {
     expect(status, stdout).to.equal(0);
     expect(stdout).to.contain('n0 \u2013-nemesis,partition,own,--more');
     expectTold(stdout, '--nemesis', '--no-ssh');
-    // Scripts look for these words of the original.
+    // Existing scripts look for this exact Maelstrom message.
     expect(stdout.trim().split('\n').at(-1)).to.match(/^Everything looks good!/);
     const log = readFileSync(join(cwd, 'store/latest/jepsen.log'), 'utf8').trim().split('\n');
     expect(log.at(-1)).to.equal('Everything looks good!');
     expect(log.filter((text) => text.includes(':ok\t:echo')).length).to.be.above(5);
   });
 
-  it('may ask for results to be served', async () => {
+  it('prints the path of the stored results for the serve command', async () => {
     const cwd = realpathSync(folder());
     const { code, stdout } = await call('maelstrom', ['serve', '-p', '8080'], { cwd });
     expect(code).to.equal(0);
@@ -62,8 +62,8 @@ describe('a command line for Maelstrom', () => {
   });
 });
 
-describe('a node that ends no line', () => {
-  it('is told so, with what it wrote', async () => {
+describe('a node that omits the newline after its messages', () => {
+  it('fails with a report that shows the unterminated output', async () => {
     const answer = `{ src: id, dest: message.src, body: { type: 'x', in_reply_to: body.msg_id } }`;
     const bin = writeNode(
       folder(),

@@ -37,14 +37,17 @@ describe('a node process', () => {
     expect([distinctDraws('{}'), distinctDraws('{ seed: 7 }')]).to.deep.equal([2, 1]);
   });
 
-  long('fails in a message storm, which is named by its type', async () => {
-    const path = writeProgram(`runNode((node) => {
+  long(
+    'fails with an error that names the message type when it causes a message storm',
+    async () => {
+      const path = writeProgram(`runNode((node) => {
       const spread = () => node.others.forEach((peer) => node.send(peer, { type: 'rumor' }));
       node.on('rumor', spread).on('echo', spread);
     });`);
-    const args = shellWords('test -w echo --node-count 3 --seed 1');
-    const { code, stdout } = await maelstromIn(folder)([...args, '--bin', path]);
-    expect(code).to.equal(1);
-    expect(stdout).to.match(/message storm.*"rumor"/);
-  });
+      const args = shellWords('test -w echo --node-count 3 --seed 1');
+      const { code, stdout } = await maelstromIn(folder)([...args, '--bin', path]);
+      expect(code).to.equal(1);
+      expect(stdout).to.match(/message storm.*"rumor"/);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** `maelstrom test --engine sim`, and the explanations of typical mistakes, which it makes repeatable. */
+/** Tests `maelstrom test --engine sim`, and uses its repeatable runs to test the explanations of common mistakes. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -10,7 +10,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const folder = temporaryFolders();
 
-/** @param top The code before `runNode`, which each node must have for itself. */
+/** @param top The code before `runNode`. Each node must get its own copy of the variables declared there. */
 function simulate(top: string, handlers: string, options: string, nodeOptions = '{}') {
   const source = `#!/usr/bin/env node
     import { runNode, KeyValue } from 'murmuration/maelstrom';
@@ -41,7 +41,7 @@ const BROADCAST = `
 const PARTITIONS =
   '-w broadcast --node-count 3 --time-limit 20 --rate 5 --nemesis partition --runs 20';
 
-describe('a search in virtual time', () => {
+describe('maelstrom test --engine sim', () => {
   it('prints a timeout, then its consequence, then the results', async () => {
     const { stdout } = await simulate(
       'const logs = {};',
@@ -57,7 +57,7 @@ describe('a search in virtual time', () => {
     );
   });
 
-  it('finds a node that gives up, with a command that repeats the run exactly', async () => {
+  it('fails a node that stops retrying during a partition, and prints a command that replays the run exactly', async () => {
     const { code, stdout, cwd } = await simulate(
       'const seen = new Set();',
       BROADCAST,
@@ -72,7 +72,7 @@ describe('a search in virtual time', () => {
     expect(historyIn('store/latest')).to.equal(historyIn('out'));
   });
 
-  it('passes one that does not', async () => {
+  it('passes a node that keeps retrying until the partition heals', async () => {
     const { code, stdout } = await simulate(
       'const seen = new Set();',
       BROADCAST,
@@ -82,7 +82,7 @@ describe('a search in virtual time', () => {
     expectTold(stdout.trim().split('\n').at(-1) ?? '', 20);
   });
 
-  it('fails one that leaves a rejected promise unhandled, as its process would end', async () => {
+  it('fails a node with an unhandled promise rejection, which would crash a real process', async () => {
     const { code, problem } = await simulate(
       "async function audit() { throw new Error('boom'); }",
       "node.on('echo', ({ echo }) => (audit(), { type: 'echo_ok', echo }));",
@@ -92,7 +92,7 @@ describe('a search in virtual time', () => {
     expectTold(problem, 'n0', 'boom');
   });
 
-  it('gives a program plain objects, and Buffer', async () => {
+  it('passes plain objects to the program and provides the Buffer global', async () => {
     const { code, stdout } = await simulate(
       "import assert from 'node:assert/strict';",
       `node.on('echo', (body) => {
@@ -115,7 +115,7 @@ describe('a search in virtual time', () => {
     ['', "process.stdout.write('');", 'process.stdout'],
     ['', 'crypto.randomUUID();', 'crypto.randomUUID', 'Math.random'],
   ]) {
-    it(`refuses a program that uses ${told[0]}`, async () => {
+    it(`rejects a program that uses ${told[0]}`, async () => {
       const { code, stderr } = await simulate(
         top ?? '',
         `node.on('echo', () => { ${handler} });`,
@@ -133,14 +133,14 @@ const proxy = (cas: string): string => `
     node.on('write', ({ key, value }) => store.write(key, value));
     node.on('cas', ({ key, from, to }) => ${cas});`;
 
-describe('a search with vacuous runs', () => {
+describe('a Maelstrom simulation test with vacuous runs', () => {
   const STORE = '-w lin-kv --node-count 2 --concurrency 2n --time-limit 10';
   const CORRECT = proxy('store.cas(key, from, to)');
   const rejecting = (code: number): string => proxy(`({ type: 'error', code: ${code} })`);
 
   // With seed 24, every cas expects the wrong value.
   for (const seed of [23, 24]) {
-    it(`counts them separately and passes, starting from seed ${seed}`, async () => {
+    it(`counts the vacuous runs separately and passes, starting from seed ${seed}`, async () => {
       const { code, stdout } = await simulate('', CORRECT, `${STORE} --seed ${seed} --runs 2`);
       expect(code, stdout).to.equal(0);
       expect(stdout).to.include('1 valid run and 1 vacuous run');
@@ -260,7 +260,7 @@ describe('a program in virtual time', () => {
     });
   }
 
-  it('is told first that it needs runNode', async () => {
+  it('is rejected for not calling runNode before any other problem is reported', async () => {
     const { code, stderr } = await simulateFile('node.ts', '#!/usr/bin/env node\nawait 1;', IDS);
     expect(code).to.equal(2);
     expect(stderr).to.include('runNode').and.not.include('await');
@@ -283,7 +283,7 @@ describe('a program in virtual time', () => {
 describe('the explanation of a typical mistake', () => {
   const COUNTER = '-w g-counter --node-count 3 --rate 100 --time-limit 1 --runs 30';
 
-  it('names a race, although messages have no latency', async () => {
+  it('identifies a read-modify-write race even when messages have no latency', async () => {
     const { problem } = await simulate(
       '',
       `
@@ -296,7 +296,7 @@ describe('the explanation of a typical mistake', () => {
     expectTold(problem, 'lin-kv', '"sum"', 'cas');
   });
 
-  it('names a stale read of seq-kv', async () => {
+  it('identifies a stale read from seq-kv', async () => {
     const { problem } = await simulate(
       'let own = 0;',
       `
@@ -312,7 +312,7 @@ describe('the explanation of a typical mistake', () => {
     expect(Number(answer), problem).to.be.below(Number(newest));
   });
 
-  it("says that a cas that changes nothing doesn't make a read fresh", async () => {
+  it("says that a no-op cas doesn't prevent a stale read", async () => {
     const { problem } = await simulate(
       'let own = 0;',
       `
@@ -345,7 +345,7 @@ describe('the explanation of a typical mistake', () => {
       .and.not.match(/overwrote key "sync"|During a final read/);
   });
 
-  it('names the messages that a partition has dropped', async () => {
+  it('lists the messages that a partition dropped', async () => {
     const { problem } = await simulate(
       'let value = 0;',
       `
@@ -361,7 +361,7 @@ describe('the explanation of a typical mistake', () => {
     [2, 0, /n\d and n\d both assigned that offset[^]*send ok[^]*send ok/],
     [1, 1, /send on n0 returned offset \d+, but a poll on n0 returned[^]*poll ok/],
   ] as const) {
-    it(`quotes the operations that disagree about an offset, with ${nodes} nodes`, async () => {
+    it(`quotes the operations that disagree about an offset in a ${nodes}-node cluster`, async () => {
       const { problem } = await simulate(
         'const logs = {};',
         `
@@ -375,7 +375,7 @@ describe('the explanation of a typical mistake', () => {
     });
   }
 
-  it('says that a service got a reply, which it does not answer', async () => {
+  it('reports replies that a node sent to a service, which ignores them', async () => {
     const { problem, cwd } = await simulate(
       '',
       `

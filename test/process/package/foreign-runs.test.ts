@@ -1,4 +1,4 @@
-/** A run folder of somebody else: its code judges the run, and can do nothing else here. */
+/** Code in someone else's run folder can check the run, but can't do anything else on this machine. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -14,7 +14,7 @@ describe('the code in a run folder', () => {
   async function ranWith(act: string): Promise<{ readonly out: string; readonly mark: string }> {
     const base = folder();
     const [out, mark] = [join(base, 'out'), join(base, 'mark')];
-    // What a check gets leads to the process in which it runs.
+    // The check tries to reach the host's `process` object through its arguments.
     const code = `export default {
       start: (node) => node.decide(1),
       checks: {
@@ -38,10 +38,10 @@ describe('the code in a run folder', () => {
   }
 
   for (const [what, act] of Object.entries({
-    'writes no file': `getBuiltinModule('node:fs').writeFileSync(MARK, '')`,
-    'starts no program': `getBuiltinModule('node:child_process').execFileSync('touch', [MARK])`,
+    "can't write a file": `getBuiltinModule('node:fs').writeFileSync(MARK, '')`,
+    "can't start a process": `getBuiltinModule('node:child_process').execFileSync('touch', [MARK])`,
   })) {
-    it(`${what} when the run is judged again or shown`, async () => {
+    it(`${what} when the run is rechecked or its report is rendered`, async () => {
       const { out, mark } = await ranWith(act);
       const { checks } = recheckStored(StoredRun.open(out));
       const verdicts = Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));

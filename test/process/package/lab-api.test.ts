@@ -1,4 +1,4 @@
-/** `run` of `murmuration/lab` over TCP, in a program of its own, and the example of the documentation. */
+/** Calls `run` from `murmuration/lab` over TCP, in a separate program. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, it } from 'mocha';
 import { Bench, PATIENCE_MS, until } from '../../support/processes/lab-process.ts';
 import { TOP } from '../../support/repository.ts';
 
-/** More runs at once than Node lets listen to one event without a warning. */
+/** Starts enough concurrent runs to trigger Node's listener leak warning if each one added a listener. */
 const PROGRAM = `
 import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +28,7 @@ const end = {
 console.log(JSON.stringify(end));
 `;
 
-/** It is ended by Ctrl-C in the middle of a run. */
+/** A program that the test interrupts with Ctrl-C in the middle of a run. */
 const INTERRUPTED = `
 import { run } from '${pathToFileURL(join(TOP, 'dist/lib/lab.js')).href}';
 const two = { experiment: 'agreement', nodes: { inputs: [0, 1] }, agreement: { f: 0 } };
@@ -37,14 +37,14 @@ console.log('running');
 await run(slow);
 `;
 
-describe('run, for programs, over TCP', () => {
+describe('the run() API over TCP', () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
   });
   afterEach(() => bench.clear());
 
-  it('says nothing and leaves nothing behind, many times at once', async () => {
+  it('prints nothing and leaks no files or listeners across many concurrent runs', async () => {
     const file = bench.path('program.mjs');
     writeFileSync(file, PROGRAM);
     const home = bench.path('home');
@@ -66,7 +66,7 @@ describe('run, for programs, over TCP', () => {
     expect(readdirSync(home)).to.deep.equal([]);
   });
 
-  it('leaves nothing behind when Ctrl-C ends the program', async () => {
+  it('removes its temporary files when the program is interrupted by Ctrl-C', async () => {
     const file = bench.path('program.mjs');
     writeFileSync(file, INTERRUPTED);
     const temporary = bench.path('temporary');

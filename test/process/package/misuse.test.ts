@@ -1,4 +1,4 @@
-/** What programs get wrong, and what services of other people do. */
+/** Misuse of the services API, and user-defined services that misbehave. */
 import { expect } from 'chai';
 import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
 import { createDistribution, type Distribution, type NodeInfo } from '../../../pkg/index.ts';
@@ -6,7 +6,7 @@ import { expectTold } from '../../support/facts.ts';
 
 const HERE = { ip: '127.0.0.1', port: 0, log: () => undefined };
 
-/** What a promise fails with. */
+/** Returns the error that a promise rejects with. */
 async function errorOf(promise: Promise<unknown>): Promise<unknown> {
   try {
     await promise;
@@ -16,7 +16,7 @@ async function errorOf(promise: Promise<unknown>): Promise<unknown> {
   throw new Error('it did not fail');
 }
 
-/** Runs in a child. */
+/** Runs in a child process. */
 function dieWithABrace(): void {
   process.stderr.write('{ a: 1 }\n');
   process.exit(3);
@@ -42,12 +42,12 @@ describe('a node that is misused', () => {
   });
   afterEach(() => end(here));
 
-  it('survives a child whose last line only looks like one of a log', async () => {
+  it("reports a child's exit code and last output when that output only resembles a JSON log line", async () => {
     const child = { ip: '127.0.0.1', port: 0, onStart: dieWithABrace };
     expectTold(String(await errorOf(here.local.status.spawn(child))), 3, '{ a: 1 }');
   });
 
-  it('is not stopped by an empty group, which can run nothing either', async () => {
+  it('rejects status.stop and gossip.at on an empty group, and keeps running', async () => {
     await here.local.groups.put('none', {});
     for (const call of [
       here['none']!.status.stop(),
@@ -58,14 +58,14 @@ describe('a node that is misused', () => {
     expect(await here.local.status.get('sid')).to.be.a('string');
   });
 
-  it('starts once, and not again when it has ended', async () => {
+  it("rejects a second start, both while it's running and after it has stopped", async () => {
     expect(await errorOf(here.node.start())).to.have.property('code', 'ERR_STARTED');
     await here.local.status.stop();
     await here.node.ended;
     expect(await errorOf(here.node.start())).to.have.property('code', 'ERR_STOPPED');
   });
 
-  it('listens no more when its onStart fails, also later', async () => {
+  it('shuts down when its onStart rejects asynchronously', async () => {
     const failing = createDistribution({
       ...HERE,
       onStart: () => Promise.reject(new Error('not today')),
@@ -75,27 +75,27 @@ describe('a node that is misused', () => {
   });
 });
 
-/** What is said of a configuration before the node starts. */
+/** Returns the warnings that a configuration causes before the node starts. */
 function warningsFor(config: object): unknown[] {
   const said: unknown[] = [];
   createDistribution({ ...HERE, ...config, log: (_, event, fields) => said.push(event, fields) });
   return said;
 }
 
-describe('options that are misspelled', () => {
-  it('are a warning, as other fields are data of the program', () => {
+describe('createDistribution', () => {
+  it('warns about a misspelled option, but accepts other unknown fields as user data', () => {
     expectTold(JSON.stringify(warningsFor({ timeoutMS: 9 })), 'timeoutMS', 'timeoutMs');
     expectTold(JSON.stringify(warningsFor({ limits: { stallMs: 1 } })), 'stallMs', 'queueBytesMax');
     expect(warningsFor({ rack: 7, listen: '127.0.0.1', timeoutMs: 9 })).to.deep.equal([]);
   });
 
-  it('are an error where the node would be less secure', () => {
+  it('throws on a misspelled security option', () => {
     const security: object = { shipedCode: false };
     const create = (): Distribution => createDistribution({ ...HERE, security });
     expect(create).to.throw(/shipedCode.*shippedCode/);
   });
 
-  it('leave the configuration readable, with the port that the node took', async () => {
+  it('exposes util before the node starts, and the bound port in node.config afterward', async () => {
     const here = createDistribution(HERE);
     expect(here.util.deserialize(here.util.serialize([1]))).to.deep.equal([1]);
     const { address } = await here.node.start();
@@ -120,17 +120,17 @@ describe('a node that has a child', () => {
   });
   after(() => end(here));
 
-  it('runs an RPC as onStart where that was made', () => {
+  it("runs the child's onStart in the parent process when onStart is an RPC", () => {
     expect(startedIn).to.equal(process.pid);
   });
 
-  it('knows it by its address, whatever rides along', async () => {
+  it("reaches the child by its address alone, and preserves the child's extra fields", async () => {
     expect(node).to.include({ id: 'n1', rack: 7 });
     const remote = { node: { ip: node.ip, port: node.port }, service: 'status', method: 'get' };
     expect(await here.local.comm.send(['rack'], remote)).to.equal(7);
   });
 
-  it('makes an Error of whatever a method calls back with as one', async () => {
+  it('wraps a string that a remote method passes as its error in an Error', async () => {
     const service = { fail: (callback: (error: unknown) => void) => callback('a mere text') };
     await here['one']!.routes.put(service, 'failing');
     const remote = { service: 'failing', method: 'fail' };
@@ -141,13 +141,13 @@ describe('a node that has a child', () => {
     expect(single).to.be.instanceOf(Error).with.property('message', 'a mere text');
   });
 
-  it('deletes what it runs for a group that it is not in', async () => {
+  it("cancels a periodic task that it scheduled for a group it doesn't belong to", async () => {
     const tick = here.util.wire.createRPC(() => undefined);
     const id = await here['one']!.gossip.at(60_000, tick);
     expect(await here['one']!.gossip.del(id)).to.deep.equal({ changed: true });
   });
 
-  it('forgets it when it has died', async () => {
+  it('removes a crashed child from the group "all"', async () => {
     const other = await here.local.status.spawn({ ip: '127.0.0.1', port: 0 });
     const sid = here.util.id.getSID(other);
     expect(await here.local.groups.get('all')).to.have.property(sid);
@@ -155,14 +155,14 @@ describe('a node that has a child', () => {
     const put = { node: other, service: 'routes', method: 'put' };
     await here.local.comm.send([die, 'deadly'], put);
     await errorOf(here.local.comm.send([], { node: other, service: 'deadly', method: 'die' }));
-    // Bounded by the time of the test.
+    // The test's timeout bounds this loop.
     while (sid in (await here.local.groups.get('all'))) {
       await new Promise((resolve) => setImmediate(resolve));
     }
   });
 });
 
-describe('a configuration that makes no sense', () => {
+describe('node configuration validation', () => {
   const BAD: readonly [path: string, config: object][] = [
     ['config.security.mode', { security: { mode: 'TLS' } }],
     ['config.security', { security: 'off' }],
@@ -171,13 +171,13 @@ describe('a configuration that makes no sense', () => {
     ['config.limits.frameBytesMax', { limits: { frameBytesMax: 'x' } }],
   ];
   for (const [path, bad] of BAD) {
-    it(`is refused, by name: ${path}`, async () => {
+    it(`rejects an invalid ${path} and names it in the error`, async () => {
       const refusal = errorOf((async () => createDistribution({ ...HERE, ...bad }))());
       expectTold(String(await refusal), `${path}:`);
     });
   }
 
-  it('lets data of the program ride along whatever its fields are called', async () => {
+  it('accepts user data in fields that are named like the listen and launch options', async () => {
     const data = { listen: 'to me', launch: { at: 'dawn' } };
     const node = createDistribution({ ...HERE, ...data });
     let told: unknown;

@@ -1,7 +1,10 @@
 /**
- * What the first release stored stays readable. `test/fixtures/released` holds a sample of each format:
- * run folders of all kinds of experiments (result and trace version 1), one with the memory of a node that
- * was restarted, a sweep (runs version 1), a shrunk experiment, and launch scripts, whose secret is not committed.
+ * Data stored by the first release must stay readable. `test/fixtures/released` has a sample of each format:
+ * - run folders for every kind of experiment (result and trace version 1)
+ * - a run folder with the stable storage of a restarted node
+ * - a sweep (runs version 1)
+ * - a shrunk experiment
+ * - launch scripts, whose secret isn't committed
  */
 import { randomBytes } from 'node:crypto';
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
@@ -15,30 +18,30 @@ import { call } from '../../support/processes/tcp-run-command.ts';
 import { freePort } from '../../support/network/ports.ts';
 
 const RELEASED = join(TOP, 'test/fixtures/released');
-/** Folders of runs in the simulator: their experiments come to the same again. */
+/** Run folders from the simulator. Rerunning their experiments must give the same verdict. */
 const SIMULATED = ['agreement', 'averaging', 'broadcast', 'clocks', 'gossip', 'vectors'];
 
-describe('data stored by the first release', () => {
+describe('compatibility with data from the first release', () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
   });
   afterEach(() => bench.clear());
 
-  /** A copy, as reading may write beside. */
+  /** Copies a fixture, because the code that reads it may write files next to it. */
   const copied = (name: string): string => {
     cpSync(join(RELEASED, name), bench.path(name), { recursive: true });
     return bench.path(name);
   };
 
-  /** Runs an experiment in this process. @returns what would be the exit code. */
+  /** Runs an experiment in this process, and returns the command's exit code. */
   const run = async (file: string, out = 'again'): Promise<number> => {
     const { code } = await call('run', ['--config', file, '--out', out], { cwd: bench.folder });
     return code;
   };
 
   for (const name of SIMULATED) {
-    it(`repeats the run of ${name} from its folder`, async () => {
+    it(`reruns a stored ${name} run with the same verdict`, async () => {
       const folder = copied(name);
       expect(await run(join(folder, 'config.yaml'))).to.equal(0);
       const [old, now] = [readResult(folder), readResult(bench.path('again'))];
@@ -50,7 +53,7 @@ describe('data stored by the first release', () => {
     });
   }
 
-  it('reads what a restarted node was not to forget', () => {
+  it('reads the stable storage of a restarted node', () => {
     const storage = new StableStorage(join(copied('restart'), 'logs', 'n2.memory.jsonl'));
     expect(memoryOf(storage.read())).to.deep.equal({
       values: [0.4, 0.4, 8 / 15, 8 / 15],
@@ -79,7 +82,7 @@ describe('data stored by the first release', () => {
     expect(failed).to.include('termination');
   });
 
-  it('starts its launch scripts, with a secret as it wrote them', async () => {
+  it('runs the stored launch scripts with a secret in the original format', async () => {
     const folder = copied('scripts');
     writeFileSync(join(folder, 'secret'), `${randomBytes(32).toString('base64url')}\n`);
     const file = join(folder, 'config.yaml');
@@ -92,7 +95,7 @@ describe('data stored by the first release', () => {
       return bench.start('/bin/sh', [join(folder, name), ...more], { env });
     });
     expect(await master?.end(), master?.transcript()).to.deep.equal({ code: 0, signal: null });
-    // Some crash, as planned.
+    // Some nodes crash, as the experiment specifies.
     const endings = await Promise.all(nodes.map((node) => node.end()));
     expect(endings.filter(({ code }) => code === 0)).to.have.length.within(5, 7);
   });

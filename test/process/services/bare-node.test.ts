@@ -1,4 +1,4 @@
-/** One node that is started by hand for programs to use: `node cmd/node.js` without an experiment. */
+/** A standalone node that's started by hand for other programs to use: `node cmd/node.js` without an experiment. */
 import { writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
@@ -10,12 +10,12 @@ import { Bench } from '../../support/processes/lab-process.ts';
 const HERE = { ip: '127.0.0.1', port: 0 };
 const ADDRESS = /127\.0\.0\.1:\d{2,}/;
 
-describe('a node by hand', () => {
+describe('a standalone node', () => {
   const bench = new Bench();
   after(() => bench.clear());
   const here = commandsHere();
 
-  it('takes where to listen from its configuration', async () => {
+  it('listens on the address given in --config', async () => {
     const secret = bench.path('secret');
     writeFileSync(secret, 'known to nobody else\n');
     const node = here('node', ['--config', JSON.stringify(HERE), '--secret-file', secret]);
@@ -24,7 +24,7 @@ describe('a node by hand', () => {
     expect(await node.end(), node.transcript()).to.include({ code: 0 });
   });
 
-  it('puts options first, and knows itself as distribution in its onStart', async () => {
+  it('lets --port override --config, and exposes the distribution global to onStart', async () => {
     const { util } = createDistribution({ ...HERE, port: 1 });
     const onStart = util.deserialize(
       JSON.stringify({
@@ -40,7 +40,7 @@ describe('a node by hand', () => {
     expect(await node.end(), node.transcript()).to.include({ code: 0 });
   });
 
-  it('says what is missing when nothing tells where to listen', async () => {
+  it('exits with 64 and suggests --port when no port is given', async () => {
     const node = here('node', ['--config', '{"ip":"127.0.0.1"}']);
     expect(await node.end()).to.include({ code: 64 });
     expectTold(node.stderr, '--port');

@@ -1,4 +1,4 @@
-/** Programs that compute for long, so that they neither read nor say anything meanwhile. */
+/** Programs that block the event loop, so they can't send or receive for a while. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -12,7 +12,7 @@ type Done = (error: null, value: string) => void;
 
 const folder = temporaryFolders();
 
-/** Runs on another node: leaves the mark once the answer is on its way. */
+/** A service for another node that creates a marker file once it has sent its response. */
 const witness = {
   answer: (mark: string, done: Done): void => {
     setTimeout(() => {
@@ -22,8 +22,8 @@ const witness = {
   },
 };
 
-describe('a program that computes while others answer it', () => {
-  it('gets the answers that have arrived, though their time is over when it reads them', async () => {
+describe('a caller that blocks its event loop', () => {
+  it('receives a response that arrived while it was blocked, even though the timeout has passed', async () => {
     const cluster = new RealCluster();
     const { local, node } = await cluster.start();
     const child = await local.status.spawn({ ip: node.ip, port: 0, bootMs: PATIENCE_MS });
@@ -32,7 +32,7 @@ describe('a program that computes while others answer it', () => {
     const mark = join(folder(), 'answered');
     const remote = { node: child, service: 'witness', method: 'answer', timeoutMs: 50 };
     const answer = ask(cluster, (take) => local.comm.send([mark], remote, take));
-    // The call has left by then, and is not answered yet.
+    // After 10 ms, the request has been sent but the response hasn't arrived.
     setTimeout(() => {
       const begun = performance.now();
       const isOver = (): boolean => existsSync(mark) && performance.now() - begun > 100;

@@ -1,4 +1,4 @@
-/** Nodes that die, hang or never come up, and what is left of them: nothing. */
+/** Spawned nodes that crash, hang, or never start must leave nothing behind. */
 import { expect } from 'chai';
 import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
 import { long } from '../../support/effort.ts';
@@ -10,8 +10,8 @@ import { isFree, occupyPort } from '../../support/network/ports.ts';
 const SECRET = 'known to the nodes of this test alone';
 
 /**
- * Starts a node, and spawns others with such fields; says what is called back. A command stands in for one that
- * reaches other machines.
+ * A script that starts a node and defines `spawn`, which spawns a child with the given fields and prints the result. A
+ * local launch command stands in for one that connects to other machines.
  */
 const SPAWNING = `
   const launch = 'env HOST_NAME={host}';
@@ -38,7 +38,7 @@ interface Answer {
   readonly node: unknown;
 }
 
-/** What was called back so far, by name. */
+/** Returns the `spawn` results printed so far, keyed by name. */
 function answers(command: Command): ReadonlyMap<unknown, Answer> {
   const said = saidBy(command).filter(([kind]) => kind === 'answer');
   const byName = new Map(
@@ -56,8 +56,8 @@ function nobody(command: Command): Promise<number> {
   return until('no process is left', () => childrenOf(command).length === 0);
 }
 
-describe('nodes that cannot be spawned', () => {
-  /** Functions that fail, and what the errors tell of that. */
+describe("status.spawn with a child that can't start", () => {
+  /** Failing `onStart` functions, each with the details that the error must mention. */
   const FAILING: Readonly<Record<string, readonly [onStart: string, ...tells: Fact[]]>> = {
     throws: ["() => { throw new Error('not in this weather'); }", 'not in this weather'],
     'throws a text': ["() => { throw 'a mere text'; }", 'a mere text'],
@@ -96,7 +96,7 @@ describe('nodes that cannot be spawned', () => {
   });
   after(() => bench.clear());
 
-  /** The error of one of them, which tells these facts. */
+  /** Asserts that the named spawn failed with an error that mentions these details. */
   function expectFailure(name: string, ...tells: readonly Fact[]): void {
     const { code, message = '' } = answers(parent).get(name)?.error ?? {};
     expect(code, message).to.equal('ERR_SPAWN');
@@ -104,25 +104,25 @@ describe('nodes that cannot be spawned', () => {
   }
 
   for (const [name, [, ...tells]] of Object.entries(FAILING)) {
-    it(`are an Error with their last words when onStart ${name}`, () => {
+    it(`fails with ERR_SPAWN when onStart ${name}`, () => {
       expectFailure(name, ...tells);
     });
   }
 
   for (const name of Object.keys(ENDLESS)) {
-    it(`are an Error after bootMs when onStart ${name}`, () => expectFailure(name, 700));
+    it(`times out after bootMs when onStart ${name}`, () => expectFailure(name, 700));
   }
 
-  it('are an Error when their port is taken by a stranger', () => {
+  it('fails and names the port when another process is using it', () => {
     expectFailure('a taken port', port);
   });
 
-  it('are an Error when their host cannot be one, and when onStart is too long', () => {
+  it('fails when the host name is invalid or onStart is too long', () => {
     expectFailure('no host', '-x');
     expectFailure('too long', 1_500_000, 'onStart');
   });
 
-  it('are an Error that explains the limit when the system allows 1 MiB of environment', async () => {
+  it("explains the limit when the configuration exceeds the system's 1 MiB environment size", async () => {
     const text = `${SPAWNING} spawn('large', long(600_000), () => d.local.status.stop(() => {}));`;
     // Linux allows a quarter of the stack size, and macOS always allows 1 MiB.
     const limited = program(bench, text, ['/bin/sh', '-c', 'ulimit -s 4096; exec "$@"', 'sh']);
@@ -132,7 +132,7 @@ describe('nodes that cannot be spawned', () => {
     expectTold(message, 'configuration', 'environment', 'onStart');
   });
 
-  it('are gone, and their parent lives on', async () => {
+  it('leaves no child processes running', async () => {
     await nobody(parent);
     expect(childrenOf(parent)).to.deep.equal([]);
     parent.kill('SIGTERM');
@@ -140,14 +140,14 @@ describe('nodes that cannot be spawned', () => {
   });
 });
 
-describe('nodes that are spawned as processes', () => {
+describe('spawned node processes', () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
   });
   afterEach(() => bench.clear());
 
-  it('run what they are told, here or elsewhere, keep their secret, and end after their parent is killed', async () => {
+  it('run onStart locally or remotely, keep the secret out of argv, and exit when the parent is killed', async () => {
     const onStart = "() => console.log('on', process.env.HOST_NAME)";
     const parent = program(
       bench,
@@ -159,7 +159,7 @@ describe('nodes that are spawned as processes', () => {
     await answered(parent, 3);
     for (const [name, { error }] of answers(parent)) expect(error, String(name)).to.equal(null);
     expect(answers(parent).get('elsewhere')?.node).to.include({ host: 'beta' });
-    // They write where their parent writes.
+    // Children share their parent's stdout.
     await parent.said(/it has 130000/);
     await parent.said(/on beta/);
     const children = childrenOf(parent).map(commandLine);
@@ -170,10 +170,11 @@ describe('nodes that are spawned as processes', () => {
     await nobody(parent);
   });
 
-  it('are an Error that names the signal that kills them while they boot, and end with their parent then', async () => {
+  it("fail with the signal's name if killed while booting, and exit if the parent is killed while they boot", async () => {
     const then = "() => { spawn('second', hanging); spawn('third', {}); }";
     const parent = program(bench, `${SPAWNING} spawn('first', hanging, ${then});`);
-    // Asked once: a child that is gone again would leave no number, and 0 means the runner's own group.
+    // Read the PID only once. A second lookup could miss the child, and PID 0 would signal the test runner's own
+    // process group.
     let child: number | undefined;
     await until('a child', () => ([child] = childrenOf(parent)).length === 1);
     if (child === undefined) throw new Error('there is no child to kill');
@@ -188,7 +189,7 @@ describe('nodes that are spawned as processes', () => {
     await nobody(parent);
   });
 
-  it('end after a parent that dies of an exception', async () => {
+  it('exit when their parent crashes with an uncaught exception', async () => {
     const parent = program(
       bench,
       `${SPAWNING} spawn('one', {}); setTimeout(() => { throw new Error('bug'); });`,
@@ -197,7 +198,7 @@ describe('nodes that are spawned as processes', () => {
     await nobody(parent);
   });
 
-  it('write nothing for their program to show but what goes wrong, with the ports that they got', async () => {
+  it('log only problems to stderr, labeled with the ports that they bound', async () => {
     const text = `
       const config = { ip: '127.0.0.1', port: 0 };
       const d = createDistribution(config);
@@ -232,7 +233,7 @@ describe('nodes that are spawned as processes', () => {
     expect(sources).to.have.members(ports.map((port) => `127.0.0.1:${String(port)}`));
   });
 
-  long('call back, all of 50 that are spawned at once, each with its own node', async () => {
+  long('each get their own port and process when 50 are spawned at once', async () => {
     const text = `${SPAWNING}
       const nodes = await Promise.all(Array.from({ length: 50 }, (_, number) =>
         d.local.status.spawn({ ip: '127.0.0.1', port: 0, number, bootMs: 60_000 })));
@@ -254,7 +255,7 @@ describe('nodes that are spawned as processes', () => {
     await nobody(parent);
   });
 
-  it('leave nothing behind when their parent is closed: no handle, no port, no child', async () => {
+  it('leave no handles, ports, or processes behind when their parent closes its server', async () => {
     const text = `${SPAWNING}
       await d.local.status.spawn({ ip: '127.0.0.1', port: 0 });
       spawn('under way', hanging);

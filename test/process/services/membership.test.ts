@@ -1,4 +1,4 @@
-/** Membership of nodes with services, as processes that are killed, stopped and started anew. */
+/** Membership in the services library, with real processes that are killed, paused, and restarted. */
 import { describe } from 'mocha';
 import type { MemberChange } from '../../../pkg/services/api.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
@@ -47,7 +47,7 @@ async function crowd(count: number): Promise<LargeScale> {
   };
 }
 
-describe('membership of services over TCP', () => {
-  // Found out within 3 s on a machine that is not busy with other tests.
+describe('services library membership over TCP', () => {
+  // Failures are detected within 3 s unless the machine is busy with other tests.
   membershipSuite(crowd, PATIENCE_MS);
 });

@@ -8,7 +8,7 @@ import { tries } from '../../support/effort.ts';
 import { TOP } from '../../support/repository.ts';
 import { SECRET } from '../../support/services/real.ts';
 
-/** Each method responds with its process, its argument, and how often it has seen that argument. */
+/** Each method responds with its PID, its argument, and how many times it has seen that argument. */
 const PROGRAM = `
   import { createDistribution } from 'murmuration';
   const config = { ip: '127.0.0.1', port: Number(process.argv[1]), secret: '${SECRET}', log() {} };
@@ -91,7 +91,7 @@ describe('a process that restarts on the same port', () => {
     });
   }
 
-  it('responds once to every call, whichever processes restarted before', async () => {
+  it('executes every call exactly once after any sequence of restarts', async () => {
     const peers = await Promise.all([start(), start(), start()]);
     const step = fc.record({
       restarted: fc.subarray([0, 1, 2], { minLength: 1 }),

@@ -1,4 +1,4 @@
-/** The mode in which the code of a program runs on other nodes: that of the program. */
+/** Code that's sent to other nodes must keep the strict or sloppy mode of the program that sent it. */
 import { writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
@@ -19,7 +19,7 @@ const run = async () => {
 run();
 `;
 
-describe('code on other nodes', () => {
+describe('code sent to other nodes', () => {
   let bench: Bench;
   before(() => {
     bench = new Bench();
@@ -31,7 +31,7 @@ describe('code on other nodes', () => {
     ['program.mjs', `import { createDistribution } from ${from};`, 'strict: undeclared is not'],
     ['program.cjs', `const { createDistribution } = require(${from});`, 'sloppy'],
   ] as const) {
-    it(`of ${file} runs in the mode of that program`, async () => {
+    it(`keeps the strict or sloppy mode of ${file}`, async () => {
       writeFileSync(bench.path(file), load + PROGRAM);
       const program = bench.start(process.execPath, [bench.path(file)]);
       await program.end();

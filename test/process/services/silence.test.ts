@@ -1,4 +1,4 @@
-/** Real processes, of which one falls silent; and the addresses by which nodes can be named. All with the built program. */
+/** Tests the built program with real processes, covering unresponsive nodes and alternative addresses for a node. */
 import { writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { hostname } from 'node:os';
@@ -41,7 +41,7 @@ describe('nodes in real processes', () => {
   const spawn = ({ api }: Awaited<ReturnType<typeof start>>, config: object = {}) =>
     api.local.status.spawn({ ip: '127.0.0.1', port: 0, bootMs: PATIENCE_MS, ...config });
 
-  /** Another address of a node, whose connections can be frozen without being closed. */
+  /** Starts a TCP relay to a node. Its connections can be frozen without being closed. */
   async function relayTo({ port }: NodeInfo) {
     const sockets: Socket[] = [];
     const relay = createServer((near) => {
@@ -62,8 +62,8 @@ describe('nodes in real processes', () => {
     };
   }
 
-  for (const how of ['SIGSTOP', 'a link that takes nothing'] as const) {
-    it(`go on while one is silent, and keep no expired calls for it: ${how}`, async () => {
+  for (const how of ['SIGSTOP', 'a stalled link'] as const) {
+    it(`keep agreeing while a member is unresponsive, and drop expired calls to it (${how})`, async () => {
       const membership = how === 'SIGSTOP';
       const members = [
         await start({ membership }),
@@ -93,7 +93,7 @@ describe('nodes in real processes', () => {
       endings.push(() => setSilent(false));
       const random = Random.fromSeed(1);
       let [round, afterStall] = [0, 0];
-      // A link stalls after 10 s.
+      // A link is considered stalled after 10 s.
       for (const began = performance.now(); afterStall < 100; round++) {
         const ballast = 'x'.repeat(round === 0 || random.float() < 0.02 ? 1_500_000 : 10);
         const call = api.local.comm.send([ballast], { node, ...STATUS, timeoutMs: 20 });
@@ -108,9 +108,9 @@ describe('nodes in real processes', () => {
     });
   }
 
-  it('agree if the group names them by another address, also after a restart beside a death', async () => {
+  it('agree when the group lists them by an alias address, even after one restarts and another stops', async () => {
     const members = [await start(), await start(), await start(), await start()];
-    // This leads to 127.0.0.1, as a host name would.
+    // `127.1` resolves to 127.0.0.1, as a host name would.
     const group = Object.fromEntries(members.map(({ port }) => ({ ip: '127.1', port })).entries());
     const agree = async (name: string) => {
       for (const { api } of members) await api.local.groups.put('room', group as never);
@@ -127,7 +127,7 @@ describe('nodes in real processes', () => {
   });
 
   for (const ip of [hostname(), 'localhost']) {
-    it(`can be spawned under a name: ${ip === 'localhost' ? ip : 'that of the machine'}`, async () => {
+    it(`can be spawned with ${ip === 'localhost' ? ip : "the machine's host name"} as their address`, async () => {
       const here = await start();
       const { port } = await spawn(here, { ip });
       const node = { ip: ip === 'localhost' ? '127.0.0.1' : ip, port };
@@ -135,7 +135,7 @@ describe('nodes in real processes', () => {
     });
   }
 
-  it('try a host again that was lost', async () => {
+  it('can be spawned on a host after an earlier launch there failed', async () => {
     const mark = join(folder(), 'tried');
     const here = await start({
       launch: `sh -c 'mkdir ${mark} 2>/dev/null && exit 255; exec "$@"' {host}`,
@@ -144,7 +144,7 @@ describe('nodes in real processes', () => {
     expect(await spawn(here, { host: 'beta' })).to.include({ host: 'beta' });
   });
 
-  it('name a host whose Node is too old', async () => {
+  it('fail to spawn, naming the host and the required version, when its Node.js is too old', async () => {
     const old = join(folder(), 'old.cjs');
     writeFileSync(old, 'delete process.getBuiltinModule;');
     const here = await start({ launch: `env HOST={host} NODE_OPTIONS=--require=${old}` });

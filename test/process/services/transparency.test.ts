@@ -1,4 +1,4 @@
-/** Remote calls should give what direct calls give, and report what really happened. */
+/** Remote calls must return the same results as direct calls, and report failures accurately. */
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { createDistribution } from '../../../pkg/index.ts';
@@ -61,7 +61,7 @@ describe('remote calls', () => {
     }
   });
 
-  it("don't count a member that started after the message as having run it", async () => {
+  it("don't report a gossip message as delivered to a member that started after it was sent", async () => {
     const early = await start();
     const members = { early: early.node.config, late: { ip: '127.0.0.1', port: await freePort() } };
     await early.local.groups.put('room', members);
@@ -75,7 +75,7 @@ describe('remote calls', () => {
     expect([errors['late']?.code, values]).to.deep.equal(['ERR_NOT_RUNNING', {}]);
   });
 
-  it("name the receiver's frame limit instead of a restart", async () => {
+  it("fail with an error that names frameBytesMax when they exceed the receiver's frame limit", async () => {
     const [here, there] = [await start(), await start({ limits: { frameBytesMax: 100_000 } })];
     const target = { node: there.node.config, service: 'status', method: 'get' };
     expect(await here.local.comm.send(['x'.repeat(200_000)], target).catch(String)).to.include(

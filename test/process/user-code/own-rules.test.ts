@@ -21,7 +21,7 @@ const detailOf = ({ checks }: Result, name: string): string =>
 // Over TCP, nodes may run a few more rounds before the master stops them.
 const valuesIn = ({ rounds }: Result) => rounds.slice(0, 60).map(({ values }) => values);
 
-describe('averaging rules of the user over TCP', () => {
+describe('custom averaging rules over TCP', () => {
   const folder = temporaryFolders();
 
   async function run(code: string): Promise<Result> {
@@ -30,7 +30,7 @@ describe('averaging rules of the user over TCP', () => {
     return tcpRun(EXPERIMENT, join(here, 'run'), { baseFolder: here });
   }
 
-  it('are run by the nodes', async () => {
+  it('determine the values that the nodes compute', async () => {
     const result = await run(
       "import type { AveragingRule } from 'murmuration/protocol';\n" +
         'const middle: AveragingRule = (values) => (values[0]! + values.at(-1)!) / 2;\n' +
@@ -38,13 +38,13 @@ describe('averaging rules of the user over TCP', () => {
     );
     expect(result.verdict).to.equal('pass');
     expectTold(detailOf(result, 'contraction'), 0.5);
-    // The middles of any three inputs.
+    // These are the possible midpoints of any three inputs.
     const values = Object.values(result.rounds[1]?.values ?? {});
     expect(values).to.have.length(4);
     for (const value of values) expect(value).to.be.oneOf([1, 1.5, 2]);
   });
 
-  it('give the same values as in the simulator if they have memory', async () => {
+  it('give the same values as in the simulator if they keep state between rounds', async () => {
     const file = join(TOP, 'test/fixtures/verdicts/distrust.yaml');
     const simulated = await runExperiment<'agreement'>(file, { engine: 'sim' });
     const result = await tcpRun(file, join(folder(), 'run'));
@@ -61,7 +61,7 @@ describe('averaging rules of the user over TCP', () => {
     expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
   });
 
-  it('name node and line when they fail', async () => {
+  it('fail the run with the node and source line when they throw', async () => {
     const result = await run(
       'export default (values: readonly number[]): number => {\n' +
         "  if (values[0]! > 0 && values.at(-1)! > 1) throw new Error('too large');\n" +

@@ -9,10 +9,10 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const fixture = (name: string): object => ({ file: join(TOP, 'test/fixtures/protocol', name) });
 
-describe('errors of protocols over TCP', () => {
+describe('protocol error reports over TCP', () => {
   const folder = temporaryFolders();
 
-  /** Two nodes run a protocol. */
+  /** Runs a protocol on two nodes. */
   const run = (protocol: object, more: object = {}): Promise<Result> => {
     const experiment = { experiment: 'protocol', nodes: { count: 2 }, protocol, ...more };
     return tcpRun(experiment, join(folder(), 'run'));
@@ -23,7 +23,7 @@ describe('errors of protocols over TCP', () => {
     'lost-rejection.mjs': ['lost-rejection.mjs:3', 'start', 'Error: lost'],
   };
   for (const [name, tells] of Object.entries(cases)) {
-    it(`name node and line, and what it was about: ${name}`, async () => {
+    it(`include the node, source line, and triggering event for ${name}`, async () => {
       const { verdict, checks } = await run(fixture(name));
       expect(verdict).to.equal('fail');
       const { detail = '' } = checks.find((check) => check.name === 'no-errors') ?? {};
@@ -32,14 +32,14 @@ describe('errors of protocols over TCP', () => {
     });
   }
 
-  it('name a program that a node cannot start, and kill nobody else', async () => {
+  it("name an external program that a node can't start", async () => {
     const { verdict, cause } = await run({ program: ['./none'] });
     expect(verdict).to.equal('unknown');
     expect(cause).to.match(/^n[12]\b/);
     expectTold(cause, './none');
   });
 
-  it('tell nodes that live, and do not decide, from those that do not answer', async () => {
+  it('say that undecided nodes are still alive when the run times out', async () => {
     // This limit is too short to rule out a slow machine.
     const { verdict, cause } = await run(fixture('never-decides.mjs'), { master: { runMs: 200 } });
     expect(verdict).to.equal('unknown');

@@ -1,4 +1,4 @@
-/** The experiments of `test/fixtures/protocol-verdicts` that need processes. */
+/** The experiments in `test/fixtures/protocol-verdicts` that need real processes. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -10,13 +10,13 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const fixture = (name: string): string =>
   join(TOP, 'test/fixtures/protocol-verdicts', `${name}.yaml`);
 
-describe('the verdict of a protocol', () => {
+describe('a custom protocol run', () => {
   const folder = temporaryFolders();
   const run = (...args: string[]) => call('run', args, { cwd: folder() });
 
   for (const [name, what] of [
-    ['boot', 'gives a restarted process all of settleMs after its boot'],
-    ['tcp-restart', 'is reached although a node was killed while it saved'],
+    ['boot', 'gives a restarted process the full settleMs after it boots'],
+    ['tcp-restart', 'passes even if a node is killed while saving its state'],
   ] as const) {
     it(what, async () => {
       const { code, stdout } = await run('--config', fixture(name), '--out', name);
@@ -24,7 +24,7 @@ describe('the verdict of a protocol', () => {
     });
   }
 
-  it('is the same with the command that a sweep prints, which names the drawn strategy', async () => {
+  it("reproduces a sweep's failure from the printed command, which includes the chosen Byzantine strategy", async () => {
     const { code, stdout } = await run('--config', fixture('sweep-strategy'), '--out', 'sweep');
     expect(code).to.equal(1);
     expectTold(stdout, 'faults.liars.strategy');

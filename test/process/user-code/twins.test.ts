@@ -1,4 +1,4 @@
-/** Twins work with real processes, too. */
+/** The `twins` Byzantine strategy with real processes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -12,10 +12,10 @@ const BELIEVE = `export default {
   message(node, input, from) { if (from === 'n1') node.decide(input); },
 };`;
 
-describe('twins over TCP', () => {
+describe('the twins strategy over TCP', () => {
   const folder = temporaryFolders();
 
-  it('show each copy to its own side', async () => {
+  it('shows a different copy of the Byzantine node to each side of the partition', async () => {
     const baseFolder = folder();
     writeFileSync(join(baseFolder, 'believe.mjs'), BELIEVE);
     const { nodes } = await run(

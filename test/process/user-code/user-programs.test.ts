@@ -1,4 +1,4 @@
-/** Mistakes and oddities of users' code end in a verdict with their line, and leave nothing behind. */
+/** Bugs and unusual constructs in user code must produce a verdict with a source line, and leave nothing running. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -22,14 +22,14 @@ describe('a Python program', () => {
   const runProtocol = protocolRunner();
   const simulate = (code: string) => runProtocol(code, { files, nodes: { count: 2 } });
 
-  it('sends what a value was at that moment, with numbers as keys', async () => {
+  it('sends a snapshot of a message that it later mutates, and preserves numeric keys', async () => {
     const result = await simulate(
       python('m = {7: 1}; self.broadcast(m); m[7] = 2', 'assert message == {7: 1}; self.decide()'),
     );
     expect(result.verdict, saidBy(result, 'no-errors')).to.equal('pass');
   });
 
-  it('may keep anything in its attributes', async () => {
+  it("can store values that JSON can't represent in its attributes", async () => {
     const start =
       'self.state = {(1, 2): math.inf, 3: 2**70, 4: self}; self.message_ = object(); self.broadcast(1)';
     expect((await simulate(python(start))).verdict).to.equal('pass');
@@ -37,14 +37,14 @@ describe('a Python program', () => {
 
   for (const [what, start, said] of [
     [
-      'a number that would be rounded',
+      "an integer that's too large to send exactly",
       'self.broadcast({"a": [2**63 + 1]})',
       'effects[0].message.a[0] is 9223372036854775809',
     ],
     ['a second decision', 'self.decide(1); self.decide(2)', 'has already decided'],
     ['an error in a library', 'statistics.mean([])', 'mine.py:5'],
   ] as const) {
-    it(`fails for ${what}`, async () => {
+    it(`fails on ${what}`, async () => {
       expect(saidBy(await simulate(python(start)), 'no-errors'))
         .to.match(/^fail/)
         .and.to.include(said);
@@ -52,7 +52,7 @@ describe('a Python program', () => {
   }
 });
 
-describe('code of a user', () => {
+describe('user code', () => {
   const folder = temporaryFolders();
 
   function experimentWith(code: string, protocol = 'file: ./mine.mjs'): string {
@@ -70,7 +70,7 @@ describe('code of a user', () => {
     ['at the top of its file', 'run', '\nfor (;;) {}\nexport default { start() {} };'],
     ['under explore', 'explore', 'export default { start() {\nfor (;;) {} } };'],
   ] as const) {
-    it(`is stopped in a loop ${where}`, async () => {
+    it(`is interrupted when it loops forever ${where}`, async () => {
       const { stdout, stderr } = await lab(experimentWith(code), name, '--config', 'x.yaml');
       expect(stdout + stderr)
         .to.include('infinite loop')
@@ -78,14 +78,14 @@ describe('code of a user', () => {
     });
   }
 
-  it('may have a cycle in its state, but no hole in a message', async () => {
+  it('can have a cycle in its state, but fails if it decides on a sparse array', async () => {
     const code =
       'export default { start(node) { node.state.me = node.state; node.decide({ list: new Array(2) }); } };';
     const { code: exit, stdout } = await lab(experimentWith(code), 'run', '--config', 'x.yaml');
     expect([exit, stdout.includes('decision.list[0] is undefined')]).to.deep.equal([1, true]);
   });
 
-  it('cannot control the terminal', async () => {
+  it("can't write escape sequences to the terminal", async () => {
     const code = String.raw`export default { start(node) { node.log('\x1b]0;title\x07'); node.decide(1); }, checks: { 'red \x1b[31m': () => '\x1b[2J' } };`;
     const { stdout } = await lab(experimentWith(code), 'run', '--config', 'x.yaml');
     expect(stdout)
@@ -93,7 +93,7 @@ describe('code of a user', () => {
       .and.not.to.include('\u001b');
   });
 
-  it('reaches no module of Node under report', async () => {
+  it("can't reach the process object during report --check", async () => {
     const check =
       "({ ids }) => `reached ${typeof ids.constructor.constructor('return process')()}`";
     const cwd = experimentWith(
@@ -105,7 +105,7 @@ describe('code of a user', () => {
     );
   });
 
-  it('does not outlive a command that is killed', async () => {
+  it('exits when the command that started it is killed', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const program = `import net from 'node:net'; net.connect(${Object(server.address()).port}, '127.0.0.1');`;
@@ -122,8 +122,8 @@ describe('code of a user', () => {
   });
 });
 
-describe('a setting of a node that is started by hand', () => {
-  it('must be that of the master, unless the node uses it itself', () => {
+describe('a setting passed to a manually started node', () => {
+  it("must match the master's value unless it only affects that node", () => {
     const own = { nodes: { inputs: [21.5, 0] }, master: { ip: 'alpha' } };
     const settings = settingsForMaster(own, ['nodes.inputs[0]=21.5', 'master.ip=alpha']);
     expect(settingMismatch('n1', settings, { nodes: { inputs: [21.5, 7] } })).to.equal(undefined);

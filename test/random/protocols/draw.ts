@@ -1,4 +1,4 @@
-/** Draws ordinary experiments with the protocols in `test/fixtures/random-protocols`, each right or with its bug. */
+/** Generates typical experiments for the protocols in `test/fixtures/random-protocols`, with their bugs on or off. */
 import { join } from 'node:path';
 import { validate } from '../../../pkg/config/validate.ts';
 import { pick, Random } from '../../../pkg/core/random.ts';
@@ -6,7 +6,7 @@ import { TOP } from '../../support/repository.ts';
 
 const NAMES = ['synod', 'register', 'tally', 'leader', 'primary', 'vouch'] as const;
 
-/** The fields of an experiment file, as far as the judge reads them. */
+/** The fields of an experiment file that the oracle in `judge.ts` reads. */
 export interface Drawn {
   readonly seed: number;
   readonly protocol: {
@@ -26,7 +26,7 @@ export interface Drawn {
   };
 }
 
-/** The same seed gives the same valid experiment. */
+/** Generates a valid experiment. The same seed always gives the same one. */
 export function drawProtocolExperiment(seed: number): Drawn {
   const root = Random.fromSeed(seed).fork('random:protocol');
   const name = NAMES[seed % NAMES.length]!;
@@ -59,7 +59,7 @@ function draw(name: (typeof NAMES)[number], seed: number, random: Random): Drawn
     leader: { settleMs: 1000 },
     vouch: oneOf({}, { forMs: 400 }),
   }[name];
-  // Nothing takes the place of the primary, so it must not die for good.
+  // The primary has no failover, so it must not crash permanently.
   const mayCrash = name !== 'primary';
   const counts = Object.assign(
     {},

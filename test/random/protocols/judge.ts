@@ -1,11 +1,12 @@
 /**
- * Judges the result of a run of a protocol by its trace, without the lab's checks: this file imports nothing from `pkg`.
- * Each finding begins with its class: a wrong `verdict`, a wrong `sentence`, or a broken `promise` of the manual.
+ * An independent oracle that checks a protocol run's result against its trace. It imports nothing from `pkg`, so it
+ * doesn't rely on Murmuration's own checks. Each finding starts with its category: `verdict` for a wrong verdict,
+ * `sentence` for a false statement in the output, or `promise` for a violation of documented behavior.
  */
 import type { Drawn } from './draw.ts';
 import { EMPTY_NAMES } from '../sentences.ts';
 
-/** A record of `trace.jsonl`, or `result.json`, as JSON gives it. */
+/** A parsed record from `trace.jsonl`, or the parsed contents of `result.json`. */
 // oxlint-disable-next-line typescript/no-explicit-any
 export type Data = any;
 
@@ -139,7 +140,7 @@ class JudgedRun {
       ['crashes', 'crash'],
     ] as const) {
       const drawn = countOf(scheduled, kind) - countOf(faults.schedule ?? [], kind);
-      // Crashes of the file come first, and may use up f.
+      // Crashes listed in the experiment file take priority, and may use up the fault budget f.
       const isSpent =
         kind === 'crash' &&
         (faults.plan?.length ?? 0) + countOf(faults.schedule ?? [], kind) >= protocol.f;
@@ -147,7 +148,7 @@ class JudgedRun {
         yield `promise: as many ${field} as named`;
     }
     const isFitted = !('forMs' in faults.random) && faults.schedule === undefined;
-    // The window rests on a run with other crashes, if the seed draws them.
+    // Skip runs with random crashes, because their fault window is based on a run in which the crashes differ.
     if (isFitted && faults.crash === undefined && scheduled.length > 0 && this.#begun.length === 0)
       yield 'promise: random faults fall inside the run';
     const dead = this.#result.nodes.filter(
@@ -192,7 +193,10 @@ class JudgedRun {
     )?.action.kind;
   }
 
-  /** The requests that never reached a node, though no death explains it. A waiting client loses one to each restart. */
+  /**
+   * The requests that never reached a node, excluding those that a crash explains. A waiting client loses one request
+   * per restart.
+   */
   get #unsent(): readonly Data[] {
     const sent = new Set(this.#of('request').map(({ id }) => id));
     const times = (kind: string, node: string): number =>
@@ -206,7 +210,7 @@ class JudgedRun {
   }
 }
 
-/** Each value is written once, so the zones of Gibbons and Korach (1997) decide. */
+/** Each value is written only once, so the zone test of Gibbons and Korach (1997) decides linearizability. */
 function isLinearizable(operations: readonly Operation[]): boolean {
   return [...new Set(operations.map(({ args }) => args.key))].every((key) => {
     const own = operations.filter(({ args }) => args.key === key);
@@ -229,15 +233,15 @@ function isLinearizable(operations: readonly Operation[]): boolean {
   });
 }
 
-/** Whether a run is unknown only because its faults never began or its liars never lied, by its result. */
+/** Whether a result is inconclusive only because no fault started or no Byzantine node misbehaved. */
 export function testedNothing({ verdict, checks }: Data): boolean {
   const open = checks.filter((it: Data) => it.verdict !== 'pass');
   return verdict === 'unknown' && open.every(({ name }: Data) => ['faults', 'lies'].includes(name));
 }
 
 /**
- * Judges what a search or a sweep says against single runs of the same seeds.
- * @param said `verdict`, `tally` and `exercised`, as in `search.json`.
+ * Checks the summary of a simulation test or sweep against individual runs with the same seeds.
+ * @param said `verdict`, `tally`, and `exercised`, as in `search.json`.
  */
 export function judgeMany(drawn: Drawn, said: Data, results: readonly Data[]): readonly string[] {
   const found: string[] = [];

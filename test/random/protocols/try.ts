@@ -1,4 +1,4 @@
-/** Tries a drawn experiment with a protocol as users would, and returns what the judge finds wrong. */
+/** Runs a generated protocol experiment as a user would, and returns the problems that the oracle finds. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -23,12 +23,18 @@ function write(folder: string, name: string, fields: object): string {
   return file;
 }
 
-/** Advice names the settings of the file that ran, and `config.yaml` has a schedule instead of `faults.random`. */
+/**
+ * Strips advice from a result. Advice names settings in the file that was run, and the stored `config.yaml` has a
+ * schedule instead of `faults.random`.
+ */
 function withoutAdvice(result: object): unknown {
   return JSON.parse(JSON.stringify(result).replaceAll(/To start one in time, add [^"]*/g, ''));
 }
 
-/** One run, and the same again from its `config.yaml`. @param folder An empty one. */
+/**
+ * Runs the experiment once, and then replays it from its `config.yaml`.
+ * @param folder An empty folder.
+ */
 export async function tryRun(drawn: Drawn, folder: string): Promise<Tried> {
   const file = write(folder, 'drawn.yaml', { ...drawn, trace: { level: 'full' } });
   const { result, records, page } = await keptRun(
@@ -57,7 +63,10 @@ export async function tryRun(drawn: Drawn, folder: string): Promise<Tried> {
 
 const RUNS = 6;
 
-/** A search, the same in two parts, and a sweep, beside single runs of their seeds. @param folder An empty one. */
+/**
+ * Compares a simulation test, the same test in two shards, and a sweep against individual runs with the same seeds.
+ * @param folder An empty folder.
+ */
 export async function tryMany(drawn: Drawn, folder: string): Promise<Tried> {
   const file = write(folder, 'drawn.yaml', drawn);
   const singles: Data[] = [];
@@ -107,7 +116,7 @@ export async function tryMany(drawn: Drawn, folder: string): Promise<Tried> {
   return { verdict, found };
 }
 
-/** The arguments of a printed command, none of which has a space. */
+/** Extracts the arguments from a printed command, assuming that none contains a space. */
 function argumentsOf(command: string): readonly string[] {
   const words = command.split(' ');
   return words.slice(words.indexOf('--config'));

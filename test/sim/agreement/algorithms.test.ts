@@ -1,6 +1,6 @@
 /**
- * Algorithms with messages of their own, through the whole lab in the simulator: every liar that can lie
- * in them, as many as they tolerate, over many seeds.
+ * End-to-end simulator tests for the algorithms that have their own message types. Each algorithm faces every
+ * applicable Byzantine strategy, with as many Byzantine nodes as it tolerates, over several seeds.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -15,7 +15,7 @@ import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 
 const SEEDS = 5;
 
-/** Sizes with n = 3f + 1, the least that is tolerated. */
+/** Cluster sizes with n = 3f + 1, the minimum that tolerates f faults. */
 const SIZES = [
   { n: 4, f: 1 },
   { n: 7, f: 2 },
@@ -34,7 +34,7 @@ function agreementOf({ model, rule, f }: Omit<AgreementSetting, 'n'>): object {
   return { model, rule, f, epsilon: '1/1000', arithmetic: 'rational', ...delphi };
 }
 
-/** One node against all others: what is the same for all at the start stays so. */
+/** Binary inputs in which one node differs from the rest, because unanimous inputs would never change. */
 function bits(n: number): readonly number[] {
   return Array.from({ length: n }, (_, index) => (index === 0 ? 1 : 0));
 }
@@ -57,7 +57,7 @@ function experiment(setting: AgreementSetting, changes: object): AgreementConfig
   return config;
 }
 
-/** Ten runs of six nodes of which two lie. */
+/** Simulates ten runs with six nodes, two of which are Byzantine. */
 async function runsOfSix(model: Model, strategy: string): Promise<readonly Measured[]> {
   const [rule] = ALGORITHMS[model].rules;
   const agreement = { ...agreementOf({ model, rule, f: 2 }), maxRounds: 12 };
@@ -82,7 +82,7 @@ for (const model of CASES) {
   const [rule] = ALGORITHMS[model].rules;
   describe(`${model} in the simulator`, () => {
     for (const strategy of usableLiars(model)) {
-      it(`passes against ${strategy}`, async () => {
+      it(`passes against the ${strategy} Byzantine strategy`, async () => {
         for (const { n, f } of SIZES) {
           for (let seed = 1; seed <= SEEDS; seed++) {
             const faults = { liars: { nodes: f, strategy } };
@@ -94,7 +94,7 @@ for (const model of CASES) {
       });
     }
 
-    it('passes with crashes in the middle of what is sent', async () => {
+    it('passes when nodes crash partway through a broadcast', async () => {
       for (const { n, f } of SIZES) {
         for (let seed = 1; seed <= SEEDS; seed++) {
           const config = experiment(
@@ -109,28 +109,28 @@ for (const model of CASES) {
   });
 }
 
-describe('outside their condition, with n = 3f', () => {
-  it('async-binary never ends: two sides keep their values', async () => {
+describe('Byzantine agreement with too few nodes (n = 3f)', () => {
+  it('never terminates in async-binary under the withhold-and-split attack', async () => {
     const runs = await runsOfSix('async-binary', 'withhold-and-split');
     expect(failures(runs)).to.deep.equal(['termination']);
   });
 
-  it('async-delphi stands still: two sides keep their weights, and wait for more', async () => {
+  it('stops converging in async-delphi under the withhold-and-split attack', async () => {
     const runs = await runsOfSix('async-delphi', 'withhold-and-split');
-    // It depends on the order of messages: in some orders the liars' first words come too late.
+    // The outcome depends on message order. In some runs, the Byzantine nodes' first messages arrive too late.
     const still = runs.filter(({ verdict }) => verdict === 'fail');
     expect(still.length).to.be.above(3);
     const factors = still.map((run) => new Set(run.factors.map(toText)));
     expect(factors).to.deep.include(new Set(['1']));
   });
 
-  it('sync-fca never ends: no value is near to enough others', async () => {
+  it('never terminates in sync-fca under the fringe attack', async () => {
     expect(failures(await runsOfSix('sync-fca', 'fringe'))).to.deep.equal(['termination']);
   });
 });
 
-describe('gradecasts', () => {
-  it('are harmed at most once: a split of grades attains t / (n - 2t), and nothing is left', async () => {
+describe('sync-gradecast under the grade-split attack', () => {
+  it('contracts by exactly t / (n - 2t) in the first round, and reaches zero spread in the second', async () => {
     for (const [n, f] of [
       [4, 1],
       [7, 2],

@@ -32,7 +32,7 @@ faults: {plan: [{node: n1, afterSends: 1}, {node: n2, afterSends: 5}]}
 `;
 }
 
-/** In how many of fifty runs a living node was missed. */
+/** Counts how many of 50 runs violate synchrony by missing a live node's message. */
 async function missed(drift: number): Promise<number> {
   let runs = 0;
   for (let seed = 1; seed <= 50; seed++) {
@@ -43,8 +43,8 @@ async function missed(drift: number): Promise<number> {
   return runs;
 }
 
-describe('clocks that drift', () => {
-  it('do not matter to asynchronous rounds, even when they ask again', async () => {
+describe('clock drift', () => {
+  it("doesn't affect asynchronous agreement, even with retransmissions", async () => {
     const text = `experiment: agreement
 engine: sim
 ${NODES}
@@ -57,7 +57,7 @@ network: {clockDrift: 0.5, loss: 0.2, resendMs: 20}
     }
   });
 
-  it('make a synchronous node miss others, once they add up to more than a round has to spare', async () => {
+  it('violates synchrony once it exceeds the slack in a synchronous round', async () => {
     expect(await missed(0)).to.equal(0);
     expect(await missed(0.5)).to.be.above(0);
   });

@@ -1,4 +1,4 @@
-/** Values that have many digits in common: the readings of clocks, and places on a map. */
+/** Values that share many leading digits, such as timestamps and map coordinates. */
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
 import { runSummary } from '../../../pkg/cli/view/summary.ts';
@@ -7,7 +7,7 @@ import { play, type PlayedRun } from '../../../pkg/lab/play/play.ts';
 import { expectTold } from '../../support/facts.ts';
 
 const CASES = {
-  'readings of clocks': {
+  timestamps: {
     inputs: [
       '1700000000.12',
       '1700000000.125',
@@ -22,7 +22,7 @@ const CASES = {
       agreement: { model: 'sync-byzantine', rule: 'midpoint', f: 1, epsilon: 0.001 },
     }),
   },
-  'places on a map': {
+  'map coordinates': {
     inputs: ['47.37639', '47.37645', '47.37651', '47.3763', '47.37661', '47.37629'],
     agreed: '47.3764',
     fields: (inputs: readonly string[]) => ({
@@ -41,7 +41,7 @@ for (const [name, { inputs, agreed, fields }] of Object.entries(CASES)) {
       run = await play(config, { seed: 1 });
     });
 
-    it('tells the values apart in the terminal', () => {
+    it('shows enough digits to distinguish the inputs in the terminal', () => {
       const text = runSummary(run.result, 'here', {
         colour: false,
         columns: undefined,
@@ -50,17 +50,17 @@ for (const [name, { inputs, agreed, fields }] of Object.entries(CASES)) {
       expectTold(text, ...inputs);
     });
 
-    it('tells the value that was agreed on as exactly as epsilon asks for', () => {
+    it('shows the agreed value with the precision that epsilon requires', () => {
       expect(run.page.summary).to.include(agreed);
     });
 
-    it('tells them apart in the report', () => {
+    it('shows enough digits to distinguish the inputs in the report', () => {
       const messages = run.page.figures.find((figure) => figure.kind === 'messages');
       const begun = messages?.events.filter(({ text }) => text.includes('round 0')) ?? [];
       expectTold(begun.map(({ text }) => text).join('\n'), ...inputs);
     });
 
-    it('tells them apart in the playground', () => {
+    it('shows enough digits to distinguish the inputs in the playground', () => {
       const held = run.stage.nodes.map(({ holds }) => holds[0]?.text);
       expect(new Set(held)).to.have.property('size', inputs.length);
     });

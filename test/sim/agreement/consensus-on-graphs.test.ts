@@ -1,4 +1,6 @@
-/** Mixing weights, f-local liars and own rules on graphs. The expected numbers were computed with NumPy. */
+/**
+ * Mixing weights, f-local Byzantine faults, and custom rules on graphs. The expected numbers were computed with NumPy.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -17,12 +19,12 @@ const edges = (text: string): string[] =>
   text.split(' ').map((edge) => edge.replace(/(\d)(\d)/, 'n$1 <> n$2'));
 const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i + 1);
 
-/** The sensors of Åström and Murray, and the graph of Xiao and Boyd in the examples of CVX. */
+/** G5 is Åström and Murray's sensor network, and G8 is Xiao and Boyd's graph from the CVX examples. */
 const G5 = { topology: edges('12 23 24 25 34'), inputs: [10, 15, 25, 35, 40] };
 const G8_EDGES = '12 15 23 24 27 28 34 37 48 56 57 67 78';
 const G8 = { topology: edges(G8_EDGES), inputs: upTo(8) };
 
-/** 1/max(d_i, d_j), times 60. */
+/** Builds G8's weight matrix with edge weights of 1/max(d_i, d_j), scaled by 60. */
 function maximumDegreeMatrix(): number[][] {
   return upTo(8).map((i) => {
     const row = upTo(8).map((j) => (isEdge(i, j) ? 60 / Math.max(degree(i), degree(j)) : 0));
@@ -55,7 +57,7 @@ describe('mixing weights', () => {
     ['G8', G8, { step: 0.2 }, 0.7793, '4.5, which is the mean', 23],
     ['G8', G8, { matrix: maximumDegreeMatrix() }, 0.7743, '4.5, which is the mean', 22],
   ] as const) {
-    it(`reach ${limit} on ${name} in ${rounds} rounds, at the rate ${rho}`, async () => {
+    it(`converge on ${name} in ${rounds} rounds (rho = ${rho}) to ${limit}`, async () => {
       const outcome = await outcomeOf(experimentOf(fieldsOf(inputs, { topology, weights })));
       expect(outcome).to.include({ verdict: 'pass', rounds });
       expect(outcome.said('limit')).to.include(limit);
@@ -69,7 +71,7 @@ describe('mixing weights', () => {
     [{ topology: { file: 'w.csv', format: 'matrix', reversed: true } }, 10],
     [{ topology: { file: 'w.csv', format: 'matrix', directed: true } }, 40],
   ] as const) {
-    it(`lead to ${limit} with ${JSON.stringify(agreement)}`, async () => {
+    it(`converge to ${limit} with ${JSON.stringify(agreement)}`, async () => {
       const place = folder();
       writeFileSync(join(place, 'w.csv'), LISTENS);
       const fields = { experiment: 'agreement', ...fieldsOf([10, 20, 30, 40], agreement) };
@@ -92,19 +94,19 @@ describe('mixing weights', () => {
 
   for (const [what, table, limit] of [
     [
-      'with all digits, as NumPy saves them',
+      'in the full-precision format that NumPy writes',
       '5.999999999999999778e-01 0.4 0\n0.2 0.6 0.2\n0 0.4 0.6',
       27.5,
     ],
-    ['with titles from 0 in any order', ',2,0,1\n2,1,1,0\n0,0,1,0\n1,0,1,1', 10],
+    ['with zero-based row and column labels in any order', ',2,0,1\n2,1,1,0\n0,0,1,0\n1,0,1,1', 10],
   ] as const) {
-    it(`are read ${what}`, async () => {
+    it(`are read from a file ${what}`, async () => {
       const { said } = await outcomeOf(withMatrix(table));
       expect(said('limit')).to.include(`predicted limit, ${limit},`);
     });
   }
 
-  it('are not guessed if the first row and column may be titles', () => {
+  it('are rejected as ambiguous if the first row and column could be headers', () => {
     expectRefused(
       () => withMatrix('0,1,2,3\n1,2,1,0\n2,1,1,1\n3,0,1,2'),
       'ERR_CONFIG',
@@ -112,7 +114,7 @@ describe('mixing weights', () => {
     );
   });
 
-  it('can be swept by file, and the sweep continued whatever was noted about the file', () => {
+  it('can be swept by file name, and the sweep can resume even if the stored notes about the file differ', () => {
     const config = withMatrix('1,1,0\n1,1,1\n0,1,1', {
       sweep: { 'agreement.weights.file': ['w.csv'] },
     });
@@ -121,12 +123,12 @@ describe('mixing weights', () => {
     expect(differenceOf({ config: stored }, { config, code: [] })).to.equal(undefined);
   });
 
-  it('have a limit with as many digits as epsilon needs', async () => {
+  it('have their predicted limit printed with the precision that epsilon requires', async () => {
     const { said } = await outcomeOf(experimentOf(fieldsOf([1e6, 1e6 + 0.5], {})));
     expect(said('limit')).to.include('predicted limit, 1000000.25,');
   });
 
-  it('need stop: master, and no liars with f = 0', () => {
+  it("require stop: master, and don't allow Byzantine nodes when f = 0", () => {
     const rounds = fieldsOf([0, 1, 2], { weights: 'metropolis', stop: 'rounds' });
     expectRefused(() => experimentOf(rounds), 'ERR_CONFIG', 'no round count', 'stop: master');
     const matrix = [
@@ -139,7 +141,7 @@ describe('mixing weights', () => {
     expectRefused(() => experimentOf(lying), 'ERR_CONFIG', "doesn't allow Byzantine nodes");
   });
 
-  it('fail limit and contraction if the nodes mix with other weights than those of the plan', async () => {
+  it('fail the limit and contraction checks if the nodes use different weights than planned', async () => {
     const [slow, planned] = await Promise.all(
       [
         {
@@ -159,14 +161,14 @@ describe('mixing weights', () => {
 
   for (const [what, inputs, agreement, ...told] of [
     [
-      'a step that diverges',
+      'a step size that diverges',
       G5.inputs,
       { topology: G5.topology, weights: { step: 0.5 } },
       'n2',
       '1/4',
     ],
     ['rho = 1', upTo(4), { topology: edges('12 23 34 41'), weights: { step: 0.5 } }, 'rho = 1'],
-    ['faults', upTo(4), { f: 1, weights: 'metropolis' }, 'f = 0'],
+    ['f > 0', upTo(4), { f: 1, weights: 'metropolis' }, 'f = 0'],
     ['one-way edges', upTo(2), { topology: ['n1 > n2'], weights: 'metropolis' }, 'one-way'],
     [
       'a negative weight',
@@ -196,14 +198,14 @@ describe('mixing weights', () => {
       'n2',
     ],
   ] as const) {
-    it(`are refused with ${what}`, () => {
+    it(`are rejected with ${what}`, () => {
       const fields = fieldsOf([...inputs], agreement);
       expectRefused(() => experimentOf(fields), 'ERR_CONFIG', 'agreement.weights', ...told);
     });
   }
 });
 
-describe('W-MSR against liars that say 100', () => {
+describe('W-MSR against Byzantine nodes that always send 100', () => {
   const LOCAL = { f: 1, fPer: 'neighbourhood', topology: { kind: 'chord', offsets: upTo(6) } };
   const attacked = (
     n: number,
@@ -226,7 +228,7 @@ describe('W-MSR against liars that say 100', () => {
     [15, LOCAL, [1, 8], 10.0047, 25],
     [40, LOCAL, [1, 8, 15, 22, 29], 28.4477, 196],
   ] as const) {
-    it(`brings ${n} nodes with ${liars.length} liars to ${limit} in ${rounds} rounds`, async () => {
+    it(`converges to ${limit} in ${rounds} rounds when ${liars.length} of ${n} nodes are Byzantine`, async () => {
       const config = attacked(n, agreement, liars);
       const { records, judgement, plan } = await simulate(config, 1, { fast: true });
       const history = new AgreementHistory(plan.setup.plan);
@@ -239,7 +241,7 @@ describe('W-MSR against liars that say 100', () => {
     });
   }
 
-  it('is refused if a node hears two of them', () => {
+  it('is rejected in the 1-local model if a node has two Byzantine neighbors', () => {
     expectRefused(
       () => attacked(15, LOCAL, [1, 2]),
       'ERR_CONFIG',
@@ -250,7 +252,7 @@ describe('W-MSR against liars that say 100', () => {
     );
   });
 
-  it('needs n > 3f again if they may equivocate', () => {
+  it('requires n > 3f if the Byzantine nodes equivocate instead', () => {
     expectRefused(
       () => attacked(7, { f: 3 }, [5, 6, 7], 'split-brain'),
       'ERR_CONFIG',
@@ -259,10 +261,10 @@ describe('W-MSR against liars that say 100', () => {
   });
 });
 
-describe("a user's rule on a graph", () => {
+describe('a custom averaging rule on a graph', () => {
   const folder = temporaryFolders();
 
-  it('gets the names and values of its neighbours', async () => {
+  it("receives the names and values of the node's neighbors", async () => {
     const file = join(folder(), 'follow.mjs');
     writeFileSync(
       file,
@@ -274,7 +276,7 @@ describe("a user's rule on a graph", () => {
 });
 
 describe('the time until agreement', () => {
-  it('is that of the rounds until agreement, however long the run goes on', async () => {
+  it('counts only the rounds needed to agree, even if the run continues', async () => {
     const network = { latencyMs: 0, delayMs: { min: 7, max: 7 } };
     const fields = fieldsOf(
       G5.inputs,

@@ -1,4 +1,4 @@
-/** Negative controls: experiments that must fail are found, shrunk and explained. */
+/** Negative controls are experiments that must fail. Simulation testing must find, shrink, and explain each failure. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { outsideModel } from '../../../pkg/kinds/agreement/rules/registry.ts';
@@ -13,11 +13,11 @@ import { agreementConfig } from '../../support/experiments/config.ts';
 interface Control {
   readonly file: string;
   readonly check: string;
-  /** Shrinking it takes long, and another one here is like it. */
+  /** Marks a control that's slow to shrink and similar to another one in this list. */
   readonly slow?: true;
-  /** The smallest case: theory's own example. */
+  /** The expected shrunk case, which is the minimal counterexample from theory. */
   readonly want: { readonly n: number; readonly f: number; readonly inputs: readonly number[] };
-  /** What the explanation tells: who decided or held what, and in which round. */
+  /** Details that the explanation must mention: the nodes, their values or decisions, and the round. */
   readonly tells: readonly Fact[];
 }
 
@@ -65,29 +65,32 @@ const CONTROLS: readonly Control[] = [
 describe('negative controls', () => {
   for (const { file, check, want, tells, slow } of CONTROLS) {
     const declare = slow === true ? long : it;
-    declare(`${file} is found, shrunk to theory's smallest case, and explained`, async () => {
-      const config = agreementConfig({ file: `examples/controls/${file}.yaml` });
-      const counterexample = await hunt({ config, check });
-      expect(counterexample?.check).to.equal(check);
-      if (counterexample === undefined) return;
-      expectTold(counterexample.sentence, ...tells);
-      const text = shrunkFile(counterexample, 'shrunk.yaml');
-      const shrunk = agreementConfig({ file: 'shrunk.yaml', text });
-      expect({
-        n: nodeCount(shrunk),
-        f: shrunk.agreement.f,
-        inputs: 'count' in shrunk.nodes ? shrunk.nodes.inputs : undefined,
-      }).to.deep.equal(want);
-      expect(text.replaceAll('\n# ', ' ')).to.match(
-        new RegExp(`(?:with|uses) seed ${shrunk.seed}\\b`),
-      );
-      const again = await simRunner(false)(shrunk, shrunk.seed ?? 0);
-      const finding = again.judgement.checks.find(({ name }) => name === check);
-      expect(finding?.verdict, text).to.equal('fail');
-    });
+    declare(
+      `fail, shrink to the minimal counterexample, and come with an explanation (${file})`,
+      async () => {
+        const config = agreementConfig({ file: `examples/controls/${file}.yaml` });
+        const counterexample = await hunt({ config, check });
+        expect(counterexample?.check).to.equal(check);
+        if (counterexample === undefined) return;
+        expectTold(counterexample.sentence, ...tells);
+        const text = shrunkFile(counterexample, 'shrunk.yaml');
+        const shrunk = agreementConfig({ file: 'shrunk.yaml', text });
+        expect({
+          n: nodeCount(shrunk),
+          f: shrunk.agreement.f,
+          inputs: 'count' in shrunk.nodes ? shrunk.nodes.inputs : undefined,
+        }).to.deep.equal(want);
+        expect(text.replaceAll('\n# ', ' ')).to.match(
+          new RegExp(`(?:with|uses) seed ${shrunk.seed}\\b`),
+        );
+        const again = await simRunner(false)(shrunk, shrunk.seed ?? 0);
+        const finding = again.judgement.checks.find(({ name }) => name === check);
+        expect(finding?.verdict, text).to.equal('fail');
+      },
+    );
   }
 
-  it('name the bound that they break', () => {
+  it('name the resilience bound that they violate', () => {
     const bounds: readonly (readonly [string, ...Fact[]])[] = [
       ['chord', 'agreement.topology', 2, '{n1, n2}'],
       ['two-cliques', 'agreement.topology', 1, '{n1}'],
@@ -100,7 +103,7 @@ describe('negative controls', () => {
     }
   });
 
-  it('depend on breaking the model: one node more, or a rule with a factor, and nothing fails', async () => {
+  it("pass once their size, rule, or topology satisfies the algorithm's assumptions", async () => {
     const mended: readonly (readonly [string, readonly string[]])[] = [
       ['sync-byzantine-third', ['nodes.count=7', 'agreement.outsideModel=refuse']],
       ['median', ['agreement.rule=midpoint']],

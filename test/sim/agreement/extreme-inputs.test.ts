@@ -1,4 +1,4 @@
-/** Inputs at which arithmetic in doubles goes wrong, within the models: no check may call a run a failure. */
+/** Inputs that stress floating-point arithmetic but satisfy each algorithm's assumptions, so no check should fail. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
@@ -15,7 +15,7 @@ import type { Experiment } from '../../../pkg/experiment/experiment.ts';
 
 const RUNS = tries(10, 25);
 
-/** How far apart the numbers are, in doubles: for a wanted distance of that order. */
+/** The spread of the values, capped at the largest double. It's used to choose an epsilon of similar magnitude. */
 const widthOf = (values: readonly number[]): number =>
   Math.min(Number.MAX_VALUE, Math.max(...values) - Math.min(...values));
 
@@ -98,7 +98,7 @@ function clocksFields(random: Random): object {
   };
 }
 
-/** Whether theory promises an end within maxRounds. */
+/** Whether termination is guaranteed within `maxRounds`. */
 function isPromised(experiment: Experiment): boolean {
   if (experiment.experiment !== 'agreement') return true;
   const rounds = guaranteedRounds(experiment);
@@ -122,9 +122,10 @@ async function expectNoFailure(name: string, draw: (random: Random) => object): 
 
 describe('extreme inputs', () => {
   for (const model of MODELS) {
-    it(`are no failure of ${model}`, () =>
+    it(`don't fail any check in ${model}`, () =>
       expectNoFailure(model, (random) => agreementFields(model, random)));
   }
-  it('are no failure of vectors', () => expectNoFailure('vectors', vectorsFields));
-  it('are no failure of clocks', () => expectNoFailure('clocks', clocksFields));
+  it("don't fail any check in vector agreement", () => expectNoFailure('vectors', vectorsFields));
+  it("don't fail any check in clock synchronization", () =>
+    expectNoFailure('clocks', clocksFields));
 });

@@ -1,4 +1,6 @@
-/** Agreement on incomplete graphs through the whole lab: who can be cut is cut, and nobody else. */
+/**
+ * End-to-end tests of agreement on incomplete graphs. Byzantine nodes can split only the graphs that theory predicts.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NeighbourRuleName } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -13,7 +15,7 @@ import { experimentOf, simulate, type Simulated } from '../../support/experiment
 
 const NEIGHBOUR_RULES: readonly NeighbourRuleName[] = ['w-msr', 'iabc'];
 
-/** The controls, with the groups that hold together under the attack, and what they hold. */
+/** The negative controls, each with the sets that its error names and the groups that the attack holds at 0 and 1. */
 const CUTS: readonly (readonly [
   file: string,
   named: readonly [liars: string, ...groups: string[]],
@@ -29,14 +31,14 @@ const CUTS: readonly (readonly [
   ],
 ];
 
-/** What a node held, round by round. */
+/** Returns a node's value in each round. */
 function heldBy({ records }: Simulated, id: string): unknown[] {
   return records
     .filter(({ node, kind }) => node === id && kind === 'round')
     .map((record) => record['value']);
 }
 
-/** Loads a control as if it did not ask to leave its model. */
+/** Loads a negative control with `outsideModel=refuse`, so that it's validated like a normal experiment. */
 function refusing(path: string): unknown {
   const sets = ['agreement.outsideModel=refuse'];
   return agreementConfig({ file: path, overrides: { sets } });
@@ -46,16 +48,16 @@ function verdicts({ judgement }: Simulated): Record<string, string> {
   return Object.fromEntries(judgement.checks.map(({ name, verdict }) => [name, verdict]));
 }
 
-describe('a graph that liars can cut', () => {
+describe('a graph that Byzantine nodes can split', () => {
   for (const [file, named, low, high] of CUTS) {
     const path = `examples/controls/${file}.yaml`;
 
-    it(`${file} is refused, with the liars and the two groups named`, () => {
+    it(`is rejected with an error that names the Byzantine nodes and both groups (${file})`, () => {
       expectRefused(() => refusing(path), 'ERR_CONFIG', 'agreement.topology', ...named);
     });
 
     for (const rule of NEIGHBOUR_RULES) {
-      it(`${file} with ${rule}: both groups keep what they began with, and decide it`, async () => {
+      it(`leaves both groups stuck at their inputs, failing only epsilon-agreement (${file}, ${rule})`, async () => {
         const sets = [`agreement.rule=${rule}`];
         const config = agreementConfig({ file: path, overrides: { sets } });
         const run = await simulate(config, 1);
@@ -69,7 +71,7 @@ describe('a graph that liars can cut', () => {
       });
     }
 
-    it(`${file} with all its edges withstands the same liars`, async () => {
+    it(`tolerates the same Byzantine nodes once it's made complete (${file})`, async () => {
       const sets = ['agreement.topology=complete', 'agreement.outsideModel=refuse'];
       const more = ['agreement.stop=master', 'agreement.maxRounds=200'];
       const config = agreementConfig({ file: path, overrides: { sets: [...sets, ...more] } });
@@ -78,14 +80,14 @@ describe('a graph that liars can cut', () => {
   }
 });
 
-/** Graphs that tolerate their f, with liars in the places from where they reach most. */
+/** Graphs that tolerate f faults, with the Byzantine nodes placed where they reach the most neighbors. */
 const SOUND = [
   { topology: { kind: 'core', size: 5 }, count: 8, f: 2, liars: ['n1', 'n2'] },
   { topology: { kind: 'chord', offsets: [1, 2, 3] }, count: 5, f: 1, liars: ['n2'] },
   { topology: { kind: 'random-regular', degree: 6, seed: 2 }, count: 9, f: 1, liars: ['n1'] },
 ] as const;
 
-/** One liar in a wheel, whose first node is the hub. */
+/** An experiment with one Byzantine node on a wheel graph, whose hub is n1. */
 function wheel(strategy: string, liar: string, rule: NeighbourRuleName = 'w-msr'): AgreementConfig {
   return experimentOf({
     nodes: { count: 7, inputs: [0, 0, 1, 0, 1, 1, 0] },
@@ -95,8 +97,8 @@ function wheel(strategy: string, liar: string, rule: NeighbourRuleName = 'w-msr'
   });
 }
 
-describe('a graph that tolerates liars only if they tell all the same', () => {
-  it('converges with w-msr, whoever lies so, as it is (2, 2)-robust', async () => {
+describe("graph agreement with a Byzantine node that doesn't equivocate", () => {
+  it('converges with w-msr on a (2, 2)-robust wheel, whether that node is the hub or on the rim', async () => {
     for (const strategy of ['extreme', 'oscillating', 'mimic']) {
       for (const liar of ['n1', 'n4']) {
         const { judgement } = await simulate(wheel(strategy, liar), 1, { fast: true });
@@ -105,13 +107,13 @@ describe('a graph that tolerates liars only if they tell all the same', () => {
     }
   });
 
-  it('is refused for liars that tell everyone something else, and for iabc', () => {
+  it('is rejected on a wheel if that node equivocates instead, or if the rule is iabc', () => {
     const named = ['agreement.topology', '{n1}', '{n6, n7}', '{n2, n3, n4, n5}'];
     expectRefused(() => wheel('split-brain', 'n1'), 'ERR_CONFIG', ...named);
     expectRefused(() => wheel('extreme', 'n1', 'iabc'), 'ERR_CONFIG', ...named);
   });
 
-  it('is refused where it is not (2, 2)-robust', () => {
+  it("is rejected on a ring, which isn't (2, 2)-robust", () => {
     const ring = {
       nodes: { count: 7, inputs: [0, 0, 1, 0, 1, 1, 0] },
       agreement: { model: 'sync-graph', rule: 'w-msr', topology: 'ring', f: 1 },
@@ -122,12 +124,12 @@ describe('a graph that tolerates liars only if they tell all the same', () => {
   });
 });
 
-describe('a graph that tolerates its liars', () => {
+describe('agreement on a graph that tolerates f Byzantine nodes', () => {
   for (const { topology, count, f, liars } of SOUND) {
     for (const rule of NEIGHBOUR_RULES) {
-      it(`${topology.kind} with ${rule}: every check passes under every liar`, async () => {
+      it(`passes against every well-formed Byzantine strategy (${topology.kind}, ${rule})`, async () => {
         for (const strategy of usableLiars('sync-graph')) {
-          // What has no shape fails the link it came over, which is no matter of the graph.
+          // A malformed message breaks the link that carried it, which has nothing to do with the topology.
           if (strategy === 'malformed') continue;
           const config = experimentOf({
             nodes: { count, inputs: Array.from({ length: count }, (_, i) => i % 2) },
@@ -144,7 +146,7 @@ describe('a graph that tolerates its liars', () => {
     }
   }
 
-  it('and with stop: rounds ends after as many as are proven to be enough', async () => {
+  it('runs for the proven number of rounds with stop: rounds', async () => {
     const config = experimentOf({
       nodes: { count: 7, inputs: [0, 0, 0, 1, 1, 1, 1] },
       agreement: {
@@ -159,12 +161,12 @@ describe('a graph that tolerates its liars', () => {
       faults: { liars: { nodes: ['n7'], strategy: 'split-brain' } },
     });
     const run = await simulate(config, 1);
-    // 18 blocks of 2 rounds, as (7/8)^18 is the first power of 7/8 below 1/10.
+    // It takes 18 blocks of 2 rounds, because (7/8)^18 is the first power of 7/8 below 1/10.
     expect(run.plan.setup.plan.rounds).to.equal(36);
     expect(run.judgement.verdict).to.equal('pass');
   });
 
-  it('and says of the graph and of every round what is proven', async () => {
+  it("reports the graph's properties and the proven bound for each round", async () => {
     const config = experimentOf({
       nodes: { count: 7, inputs: [0, 0, 0, 1, 1, 1, 1] },
       agreement: {
@@ -184,7 +186,7 @@ describe('a graph that tolerates its liars', () => {
     for (const { spread, bound = 0 } of rounds) expect(spread).to.be.at.most(bound);
   });
 
-  it('hears crashes as silence, and passes', async () => {
+  it('passes when f nodes crash', async () => {
     const config = experimentOf({
       nodes: { count: 8, inputs: { uniform: { min: 0, max: 1 } } },
       agreement: { model: 'sync-graph', rule: 'w-msr', topology: { kind: 'core', size: 5 }, f: 2 },

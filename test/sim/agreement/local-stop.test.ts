@@ -1,4 +1,4 @@
-/** Nodes that count their rounds themselves, among liars who want them to count wrong. */
+/** Nodes that estimate how many rounds they need, while Byzantine nodes try to skew the estimate. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { settingOfPlan } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -23,7 +23,7 @@ const experiment = (agreement: object, inputs: unknown, faults: object = {}) =>
     faults,
   });
 
-/** How many rounds were used, and how many bring the inputs within epsilon when nobody lies. */
+/** Returns the number of rounds used, and the number needed to converge within epsilon without Byzantine faults. */
 function roundsOf({ plan: { setup }, records }: Simulated): { used: number; enough: number } {
   const { plan } = setup;
   const history = AgreementHistory.of(plan, records);
@@ -40,7 +40,7 @@ const contractionOf = ({ judgement }: Simulated): string =>
 describe('stop: local', () => {
   const TENTHS = [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
   for (const inputs of [TENTHS, TENTHS.map(() => 0.1)]) {
-    it(`ends among liars of every kind, with the inputs ${inputs.join(', ')}`, async () => {
+    it(`terminates against every Byzantine strategy with the inputs ${inputs.join(', ')}`, async () => {
       for (const strategy of usableLiars('sync-byzantine')) {
         for (let seed = 1; seed <= SEEDS; seed++) {
           const faults = { liars: { nodes: 2, strategy } };
@@ -49,7 +49,7 @@ describe('stop: local', () => {
           const { judgement } = run;
           const wrong = judgement.checks.filter(({ verdict }) => verdict !== 'pass');
           expect(wrong, `${strategy}, seed ${seed}`).to.deep.equal([]);
-          // What is enough without lies is told, but nothing that always is.
+          // The check reports the rounds needed without Byzantine faults, but must not claim a worst-case bound.
           const { used, enough } = roundsOf(run);
           expectTold(contractionOf(run), used, enough);
           if (used !== enough + 1) expect(tells(contractionOf(run), enough + 1)).to.equal(false);
@@ -58,28 +58,28 @@ describe('stop: local', () => {
     });
   }
 
-  it('never takes more rounds than it says are always enough', async () => {
+  it('never exceeds its reported worst-case round count under crash faults', async () => {
     for (const model of ['sync-crash', 'async-crash']) {
       for (let seed = 0; seed < 40; seed++) {
         const uniform = { min: 0, max: 10 ** (seed % 4) };
         const crash = { probability: 0.02 };
         const run = await simulate(experiment({ model }, { uniform }, { crash }), seed);
         const { used, enough } = roundsOf(run);
-        // One more to estimate.
+        // The estimate takes one extra round.
         expect(used, `${model}, seed ${seed}`).to.be.at.most(enough + 1);
         expectTold(contractionOf(run), used, enough + 1);
       }
     }
   });
 
-  it('is refused where no factor is proven, however close the inputs are', () => {
+  it('is rejected for a rule with no proven contraction factor, even if the inputs are within epsilon', () => {
     const agreement = { model: 'sync-byzantine', rule: 'median', epsilon: 2 };
     const facts = ['agreement.stop', 'median', 7, 2, 'sync-byzantine'];
     expectRefused(() => experiment(agreement, TENTHS), 'ERR_CONFIG', ...facts);
   });
 
-  it('is refused where maxRounds are too few for the inputs, with the one for the estimate', () => {
-    // 0.6 to 0.1 takes 3 rounds at a factor of 1/2.
+  it('is rejected when maxRounds leaves no room for the estimation round', () => {
+    // Reducing the spread from 0.6 to 0.1 takes 3 rounds at a factor of 1/2.
     const agreement = { model: 'sync-byzantine', epsilon: 0.1 };
     const refused = () => experiment({ ...agreement, maxRounds: 3 }, TENTHS);
     expectRefused(refused, 'ERR_CONFIG', 'agreement.maxRounds', '3 rounds');

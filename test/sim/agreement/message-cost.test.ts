@@ -1,4 +1,4 @@
-/** Runs in the simulator without faults send what the formula of their algorithm says, to the message. */
+/** Fault-free simulated runs send exactly as many messages as each algorithm's formula predicts. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Model } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -8,10 +8,10 @@ import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 interface Case {
   readonly model: Model;
   readonly rule: string;
-  /** Messages of a round among seven nodes. */
+  /** Messages per round with seven nodes. */
   readonly formula: number;
   readonly more?: object;
-  /** Why fewer may be sent. */
+  /** Set if the formula is only an upper bound. */
   readonly spared?: true;
 }
 
@@ -29,13 +29,13 @@ const CASES: readonly Case[] = [
     formula: 3 * 7,
     more: { topology: { kind: 'chord', offsets: [1, 2, 3] }, epsilon: 0.1 },
   },
-  // A broadcast costs 6 + 2 * 42; who delivers before it hears the origin does not echo.
+  // A broadcast costs 6 + 2 * 42 messages, but a node that delivers before hearing from the origin doesn't echo.
   { model: 'async-witness', rule: 'midpoint', formula: 7 * (6 + 2 * 42) + 42, spared: true },
 ];
 
-describe('messages without faults', () => {
+describe('a fault-free run with seven nodes', () => {
   for (const { model, rule, formula, more = {}, spared } of CASES) {
-    it(`${model}: ${formula} a round among seven${spared ? ' at most' : ''}`, async () => {
+    it(`sends${spared ? ' at most' : ''} ${formula} messages per round in ${model}`, async () => {
       const config = experimentOf({
         nodes: { count: 7, inputs: [0, 0, 0, 1, 1, 1, 1] },
         agreement: { model, rule, f: 1, stop: 'rounds', ...more },

@@ -1,6 +1,6 @@
 /**
- * Mutants of the program itself: the search must find each, shrink it, and say what went wrong.
- * Averages are computed again by the integrity check, so most are caught there.
+ * Mutants of the built-in algorithms. Simulation testing must find, shrink, and explain each bug. The integrity check
+ * recomputes every average, so it catches most such bugs.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -16,7 +16,7 @@ import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { experiment, hunt, mutated } from '../../support/experiments/search.ts';
 
-/** The part of an engine that says when a round is complete; not public, but where mutants bite. */
+/** The private engine method that decides when a round is complete. The mutants replace it. */
 interface Gathering {
   gather(own: unknown): readonly ReceivedValue<unknown>[] | undefined;
 }
@@ -40,7 +40,7 @@ network: { delayMs: { min: 0, max: 20 } }
 faults: { liars: { nodes: 2, strategy: extreme } }
 `);
 
-/** Nodes that follow another plan than the one by which they are judged. */
+/** Runs the nodes with a different f than the one that the checks assume. */
 const misled = (change: (f: number) => number): Runner =>
   runnerOn((plan, context) => {
     const { setup } = plan;
@@ -68,7 +68,7 @@ const without =
 
 const MUTANTS: readonly Mutant[] = [
   {
-    name: 'averaging one value less than was waited for',
+    name: 'leaves one received value out of the average',
     config: ASYNC,
     run: mutated(engineOf(AsyncValueProcess), 'gather', without(1)),
     check: 'integrity',
@@ -76,7 +76,7 @@ const MUTANTS: readonly Mutant[] = [
     tells: ['n1', 0, 1, 2],
   },
   {
-    name: 'counting the own value twice',
+    name: 'counts its own value twice',
     config: ASYNC,
     run: mutated(engineOf(AsyncValueProcess), 'gather', (original) => {
       return function (this: Gathering, own) {
@@ -89,7 +89,7 @@ const MUTANTS: readonly Mutant[] = [
     tells: ['n1', 0, 2],
   },
   {
-    name: 'putting 0 in place of what did not come',
+    name: 'replaces received values with 0',
     config: BYZANTINE,
     run: mutated(engineOf(SyncValueProcess), 'gather', (original) => {
       return function (this: Gathering, own) {
@@ -101,7 +101,7 @@ const MUTANTS: readonly Mutant[] = [
     tells: ['n1', 0, '[1, 1]'],
   },
   {
-    name: 'trimming one value less on each side',
+    name: 'trims one value too few on each side',
     config: BYZANTINE,
     run: misled((f) => f - 1),
     check: 'validity',
@@ -110,9 +110,9 @@ const MUTANTS: readonly Mutant[] = [
   },
 ];
 
-describe('mutants of the program', () => {
+describe('simulation testing of agreement mutants', () => {
   for (const { name, config, run, check, nodesMax, tells } of MUTANTS) {
-    it(`${name}: found, shrunk to ${nodesMax} nodes, explained`, async () => {
+    it(`catches a mutant that ${name}, and shrinks the failure to at most ${nodesMax} nodes`, async () => {
       const counterexample = await hunt({ config, run });
       expect(counterexample?.check).to.equal(check);
       expectTold(counterexample?.sentence ?? '', ...tells);
@@ -122,7 +122,7 @@ describe('mutants of the program', () => {
     });
   }
 
-  it('the program itself has nothing to find', async () => {
+  it('finds no failure in the unmodified algorithms', async () => {
     for (const config of [ASYNC, BYZANTINE]) expect(await hunt({ config })).to.equal(undefined);
   });
 });

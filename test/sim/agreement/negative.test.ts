@@ -1,10 +1,10 @@
 /**
- * Theory's limits, one by one, through the whole lab in the simulator. Each experiment stands just outside
- * the condition of its algorithm. It is refused, with the condition named; run all the same it is labelled,
- * and fails under the right adversary; and with one node more the same adversary achieves nothing.
+ * End-to-end simulator tests of each resilience bound. Every experiment falls just short of its algorithm's condition,
+ * so it's rejected with an error that names the condition. If it's run anyway, it's labeled as outside the model and
+ * fails against the right adversary. With one more node, it passes against the same adversary.
  *
- * Graphs that liars can cut (the chord network, two cliques) stand in `graph.test.ts`, with the very groups
- * that are kept apart; searching for failures and shrinking them in `controls.test.ts`.
+ * `graph.test.ts` covers graphs that Byzantine nodes can split (the chord network and two cliques), including the exact
+ * groups. `controls.test.ts` covers finding and shrinking failures.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -17,16 +17,16 @@ import { mutated } from '../../support/experiments/search.ts';
 import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 
 interface Limit {
-  /** The condition that is violated, and by whom. */
+  /** The test title, which names the algorithm, the violated bound, and the attack. */
   readonly name: string;
   readonly inputs: readonly number[];
   readonly agreement: { readonly model: Model; readonly [setting: string]: unknown };
   readonly faults: object;
-  /** What the refusal and the label name, with the model. */
+  /** The condition that the error and the outside-model label must mention, along with the model. */
   readonly condition: string;
-  /** How the run ends: everybody gives up with values apart, or nothing can happen any more. */
+  /** How the run ends: the nodes reach `maxRounds` without converging (`apart`), or they deadlock (`stuck`). */
   readonly ends: 'apart' | 'stuck';
-  /** The inputs of an experiment within the condition. */
+  /** Inputs with one more node, which satisfies the condition. */
   readonly mended: readonly number[];
 }
 
@@ -35,7 +35,7 @@ const ones = (count: number): number[] => Array.from({ length: count }, () => 1)
 
 const LIMITS: readonly Limit[] = [
   ...(['mean', 'midpoint', 'select'] as const).map((rule): Limit => ({
-    name: `sync-byzantine with n = 3t, ${rule}: two-faced liars keep two halves apart`,
+    name: `fails in sync-byzantine (n = 3t, ${rule}) when equivocation keeps two halves apart`,
     inputs: [...zeros(2), ...ones(4)],
     agreement: { model: 'sync-byzantine', rule, f: 2 },
     faults: { liars: { nodes: 2, strategy: 'split-brain' } },
@@ -44,7 +44,7 @@ const LIMITS: readonly Limit[] = [
     mended: [...zeros(2), ...ones(5)],
   })),
   {
-    name: 'sync-gradecast with n = 3t: both halves see grade 2 for different values',
+    name: 'fails in sync-gradecast (n = 3t) when two halves assign grade 2 to different values',
     inputs: [...zeros(2), ...ones(4)],
     agreement: { model: 'sync-gradecast', rule: 'mean', f: 2 },
     faults: { liars: { nodes: 2, strategy: 'quote-split' } },
@@ -53,7 +53,7 @@ const LIMITS: readonly Limit[] = [
     mended: [...zeros(2), ...ones(5)],
   },
   {
-    name: 'async-witness with n = 3t: without the liars no broadcast is ever delivered',
+    name: 'deadlocks in async-witness (n = 3t) when the Byzantine nodes stay silent',
     inputs: [...zeros(2), ...ones(4)],
     agreement: { model: 'async-witness', rule: 'midpoint', f: 2 },
     faults: { liars: { nodes: 2, strategy: 'silent' } },
@@ -62,7 +62,7 @@ const LIMITS: readonly Limit[] = [
     mended: [...zeros(2), ...ones(5)],
   },
   {
-    name: 'async-crash with n = 2f: two halves need not hear of each other',
+    name: "fails in async-crash (n = 2f) when two halves don't hear from each other in time",
     inputs: [...zeros(2), ...ones(2)],
     agreement: { model: 'async-crash', rule: 'mean', f: 2 },
     faults: { scheduler: { strategy: 'slow-side' } },
@@ -71,7 +71,7 @@ const LIMITS: readonly Limit[] = [
     mended: [...zeros(2), ...ones(3)],
   },
   {
-    name: 'async-byzantine with n = 5t: slow messages and liars together move select across the gap',
+    name: 'fails in async-byzantine (n = 5t, select) when the adversary combines delays with equivocation',
     inputs: [...zeros(2), ...ones(8)],
     agreement: { model: 'async-byzantine', rule: 'select', f: 2 },
     faults: { liars: { nodes: 2, strategy: 'withhold-and-split' } },
@@ -80,7 +80,7 @@ const LIMITS: readonly Limit[] = [
     mended: [...zeros(2), ...ones(9)],
   },
   {
-    name: 'sync-mixed with n = 3a + 2s + b: asymmetric liars, as many as are counted',
+    name: 'fails in sync-mixed (n = 3a + 2s + b) when every fault is asymmetric',
     inputs: [...zeros(2), ...ones(4)],
     agreement: {
       model: 'sync-mixed',
@@ -107,7 +107,7 @@ function experiment(inputs: readonly number[], agreement: object, faults: object
   });
 }
 
-describe('outside its condition', () => {
+describe('agreement with one node fewer than its resilience bound requires', () => {
   for (const { name, inputs, agreement, faults, condition, ends, mended } of LIMITS) {
     it(name, async () => {
       const facts = ['agreement.f', condition, agreement.model];
@@ -122,7 +122,7 @@ describe('outside its condition', () => {
         expect(termination?.verdict).to.equal('fail');
         expectTold(termination?.detail ?? '', 30);
       } else {
-        // Nothing can happen any more, so nobody would have decided later.
+        // The run is deadlocked, so no node could have decided later.
         expect(termination?.verdict).to.equal('fail');
         expectTold(outcome.cause ?? '', 'n1', 'n2', 'n3', 'n4');
       }
@@ -133,12 +133,12 @@ describe('outside its condition', () => {
   }
 });
 
-describe('what is within its condition, and yet not proven', () => {
+describe('sync-byzantine with n > 3f under equivocation', () => {
   const inputs = [...zeros(3), ...ones(6)];
   const agreement = { model: 'sync-byzantine', rule: 'median', f: 2 };
   const faults = { liars: { nodes: 2, strategy: 'split-brain' } };
 
-  it('a median does not converge with two-faced liars, and has no number of rounds', async () => {
+  it("doesn't converge with the median rule, which has no proven round count", async () => {
     const counted = () => experiment(inputs, agreement, faults, { stop: 'rounds' });
     expectRefused(counted, 'ERR_CONFIG', 'agreement.stop', 'median', 9, 2);
     const { judgement } = await simulate(experiment(inputs, agreement, faults), 1, { fast: true });
@@ -148,21 +148,21 @@ describe('what is within its condition, and yet not proven', () => {
     expect(proof?.skipped).to.equal(true);
   });
 
-  it('a midpoint does, in the same place', async () => {
+  it('converges with the midpoint rule', async () => {
     const config = experiment(inputs, { ...agreement, rule: 'midpoint' }, faults);
     expect((await simulate(config, 1, { fast: true })).judgement.verdict).to.equal('pass');
   });
 });
 
-describe('async-byzantine that estimates its rounds', () => {
+describe('async-byzantine with stop: local', () => {
   const config = experiment(
     [...zeros(2), ...ones(9)],
     { model: 'async-byzantine', rule: 'midpoint', f: 2, stop: 'local' },
     { liars: { nodes: 2, strategy: 'withhold-and-split' } },
   );
 
-  it('must trim 2t in round 0: with t, values leave the range on which an estimate rests', async () => {
-    // Nodes and checks ask the algorithm alike, so it is not the rule that is seen to be another one.
+  it('fails the contraction check if it trims t values instead of 2t in round 0', async () => {
+    // The nodes and the checks share this function, so the integrity check can't see the mutation.
     const run = mutated(ALGORITHMS['async-byzantine'], 'trim', (original) => {
       return (setting) => original(setting, false);
     });
@@ -172,7 +172,7 @@ describe('async-byzantine that estimates its rounds', () => {
     expectTold(found?.detail ?? '', '[1, 1]');
   });
 
-  it('passes as it is', async () => {
+  it('passes against withhold-and-split when it trims 2t values in round 0', async () => {
     expect((await simulate(config, 1, { fast: true })).judgement.verdict).to.equal('pass');
   });
 });

@@ -1,4 +1,4 @@
-/** Averaging rules in files of the user's own: what the lab makes of good ones, and what it says of others. */
+/** Custom averaging rules: how Murmuration runs valid rules, and how it reports invalid ones. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
@@ -29,43 +29,43 @@ import { finishSearch } from '../../../pkg/sim/explore/search.ts';
 const MIDPOINT = 'export default (values) => (values[0] + values.at(-1)) / 2;';
 const MEAN = 'export default (values) => values.reduce((a, b) => a + b) / values.length;';
 
-/** Found before the run. */
+/** Mistakes that are detected before the run starts. */
 const REFUSED: Readonly<Record<string, readonly [code: string, ...facts: readonly Fact[]]>> = {
-  'code that does not parse': ['export default (values) => values[0;', 'mine.mjs:1:36'],
-  'a module of Node': [
+  'has a syntax error': ['export default (values) => values[0;', 'mine.mjs:1:36'],
+  'imports a Node.js module': [
     "import { cpus } from 'node:os';\nexport default () => cpus().length;",
     'mine.mjs:1:22',
     'node:os',
   ],
-  'an error while it is loaded': ['const a = null;\na.b();', 'mine.mjs:2:3', 'TypeError'],
-  'no default function': [
+  'throws while loading': ['const a = null;\na.b();', 'mine.mjs:2:3', 'TypeError'],
+  'has no default export': [
     'export const rule = (values) => values[0];',
     'mine.mjs',
     'export default',
     'rule',
   ],
-  'no number': [
+  "doesn't return a number": [
     '// The first.\nexport default (values) => {\n  return values.first;\n};',
     'mine.mjs:2',
     'undefined',
     '[1, 2, 3]',
     '{ n: 5, f: 1, own: 0 }',
   ],
-  'an exception': [
+  'throws on sample values': [
     'const firstOf = (list) => list.first.value;\nexport default (values) => firstOf(values);',
     'mine.mjs:1:38',
     'firstOf',
     'TypeError',
     '[1, 2, 3]',
   ],
-  'a promise': ['export default async (values) => values[0];', 'mine.mjs:1', 'Promise'],
-  'a random number outside the rule': [
+  'returns a promise': ['export default async (values) => values[0];', 'mine.mjs:1', 'Promise'],
+  'calls Math.random at the top level': [
     'const x = Math.random(); export default () => x;',
     'mine.mjs:1:16',
   ],
 };
 
-/** Wrong for values that only come up in the run. */
+/** A rule that passes the initial validation, but throws on values that come up during the run. */
 const LATE = `export default (values) => {
   if (values[0] > 1.2) throw new Error('too late');
   return (values[0] + values.at(-1)) / 2;
@@ -87,7 +87,7 @@ const LATE_ENDLESS = `export default (values) => {
 
 const claiming = (factor: number | string): object => ({ rule: { file: './mine.mjs', factor } });
 
-/** The verdict and the detail of these checks. */
+/** Each check's verdict and details, as one string. */
 type Findings = Readonly<Record<'contraction' | 'integrity' | 'termination' | 'validity', string>>;
 
 async function findings(config: ExperimentConfig): Promise<Findings> {
@@ -96,10 +96,12 @@ async function findings(config: ExperimentConfig): Promise<Findings> {
   return Object.fromEntries(lines) as Findings;
 }
 
-describe('an averaging rule of the user', () => {
+describe('a custom averaging rule', () => {
   const folder = temporaryFolders();
 
-  /** An experiment of five nodes beside the file `mine.mjs`, with these fields of its section `agreement`. */
+  /**
+   * Writes the rule to `mine.mjs` and loads a five-node experiment, with `fields` merged into its `agreement` section.
+   */
   function load(code: string, fields: object = {}, others: object = {}): ExperimentConfig {
     const here = folder();
     writeFileSync(join(here, 'mine.mjs'), code);
@@ -114,7 +116,7 @@ describe('an averaging rule of the user', () => {
     return loadConfig({ file: join(here, 'x.yaml'), text: JSON.stringify(experiment) });
   }
 
-  it('gets the values that are left in order, and what else it may need', async () => {
+  it('receives the sorted, trimmed values along with n, f, own, and heard', async () => {
     const demanding = `export default (values, { n, f, own, heard }) => {
       const isSorted = heard.every((value, i) => i === 0 || heard[i - 1] <= value);
       const isLeft = heard.slice(f, n - f).join() === values.join();
@@ -130,7 +132,7 @@ describe('an averaging rule of the user', () => {
   for (const model of MODELS.filter(
     (name) => supportsRule(ALGORITHMS[name], 'own') && supportsRule(ALGORITHMS[name], 'mean'),
   )) {
-    it(`takes the place of the mean in ${model}`, async () => {
+    it(`matches the built-in mean in ${model} when it computes the mean`, async () => {
       const nodes = { nodes: { count: 7, inputs: { uniform: { min: 0, max: 1 } } } };
       const [own, built] = await Promise.all(
         [{ file: './mine.mjs' }, 'mean'].map((rule) =>
@@ -146,14 +148,14 @@ describe('an averaging rule of the user', () => {
     });
   }
 
-  it('keeps equal values, which the mean of doubles does not', async () => {
+  it('stays valid on equal inputs, even if their floating-point mean rounds up', async () => {
     const nodes = { nodes: { count: 5, inputs: [0.1, 0.1, 0.1, 0.1, 0.1] } };
     expect((0.1 + 0.1 + 0.1) / 3).to.be.above(0.1);
     expect((await findings(load(MEAN, {}, nodes)))['validity']).to.match(/^pass/);
   });
 
-  describe('that claims a factor', () => {
-    it('decides after the rounds that it needs, when the claim holds', async () => {
+  describe('that claims a contraction factor', () => {
+    it('terminates with stop: rounds or stop: local when the claim holds', async () => {
       for (const stop of ['rounds', 'local']) {
         const config = load(MIDPOINT, { ...claiming('1/2'), stop, epsilon: 0.1 });
         const { termination, contraction } = await findings(config);
@@ -163,15 +165,15 @@ describe('an averaging rule of the user', () => {
       }
     });
 
-    it('is told the round in which it does not', async () => {
+    it('fails the contraction check with a counterexample round when the claim is false', async () => {
       const { contraction } = await findings(load(MIDPOINT, claiming(0.25)));
       expect(contraction).to.match(/^fail/);
       expectTold(contraction, 0.25, 0.5);
-      // What the honest nodes hold, and what two of them hear.
+      // The honest nodes' values, followed by the values that two of them receive.
       expectTold(contraction, '0, 0, 0, 1', '0, 0, 0, 0, 1', '0, 0, 0, 1, 1');
     });
 
-    it('is caught by a search for failures as well, in a smaller experiment', async () => {
+    it('fails simulation testing with a reproducible shrunk case when the claim is false', async () => {
       const found = await hunt({ config: load(MIDPOINT, claiming(0.25)), check: 'contraction' });
       if (found === undefined) throw new Error('nothing was found');
       expectTold(found.sentence, 0.25, 0.5);
@@ -179,14 +181,14 @@ describe('an averaging rule of the user', () => {
       expect((await findings(again))['contraction']).to.match(/^fail/);
     });
 
-    it('counts all rounds of sync-crash by it', async () => {
+    it('gets its sync-crash round count from that factor alone', async () => {
       const fields = { ...claiming('1/2'), model: 'sync-crash', stop: 'rounds', epsilon: 0.1 };
       const { plan } = planRun(load(MIDPOINT, fields), 1).setup;
-      // 4 / 2^6 is the first below 0.1; of the rules of the lab, f + 1 = 2 rounds are enough.
+      // 4 / 2^6 is the first spread below 0.1. The built-in rules need only f + 1 = 2 rounds.
       expect(plan.experiment === 'agreement' && plan.rounds).to.equal(6);
     });
 
-    it('is not searched for worse rounds with many nodes', async () => {
+    it('skips the search for a worst-case round in a large cluster', async () => {
       const nodes = { nodes: { count: 40, inputs: { uniform: { min: 0, max: 1 } } } };
       const { contraction } = await findings(load(MIDPOINT, claiming(0.5), nodes));
       expect(contraction).to.match(/^pass/);
@@ -194,7 +196,7 @@ describe('an averaging rule of the user', () => {
     });
   });
 
-  it('that claims nothing leaves the end to the master', async () => {
+  it('passes with stop: master but rejects stop: rounds if it claims no contraction factor', async () => {
     const { contraction } = await findings(load(MIDPOINT));
     expect(contraction).to.match(/^pass/);
     expectTold(contraction, 0.5);
@@ -208,7 +210,7 @@ describe('an averaging rule of the user', () => {
     expectTold(validity, 5, 0, 4);
   });
 
-  it('needs doubles, and a model that averages what is left', () => {
+  it('requires float arithmetic, a supported model, and a factor between 0 and 1', () => {
     expectRefused(
       () => load(MIDPOINT, { arithmetic: 'rational' }),
       'ERR_CONFIG',
@@ -229,13 +231,13 @@ describe('an averaging rule of the user', () => {
   });
 
   for (const [what, [code, ...facts]] of Object.entries(REFUSED)) {
-    it(`is refused before the run: ${what}`, async () => {
+    it(`is rejected before the run if it ${what}`, async () => {
       const refusal = await findings(load(code)).then(() => 'nothing', errorText);
       expectTold(refusal, ...facts);
     });
   }
 
-  /** Demands that the run ends as the rule failed on a node, and that both checks name it. */
+  /** Asserts that the rule's failure on a node ends the run, and that integrity and termination both name that node. */
   async function expectEnded(code: string, ...facts: readonly Fact[]): Promise<void> {
     const { integrity, termination } = await findings(load(code));
     const [, node = 'none'] = /^fail: .*?\b(n\d)\b/.exec(integrity) ?? [];
@@ -244,28 +246,30 @@ describe('an averaging rule of the user', () => {
     expectTold(termination, node);
   }
 
-  it('ends the run with an exception', () => expectEnded(LATE, 'mine.mjs:2:30', 'Error: too late'));
+  it('ends the run with the node and source line if it throws mid-run', () =>
+    expectEnded(LATE, 'mine.mjs:2:30', 'Error: too late'));
 
   describe('that never returns', () => {
     losePatienceSoon();
 
-    it('is refused before the run', async () => {
+    it('is rejected before the run if it hangs on sample values', async () => {
       const refusal = await findings(load(ENDLESS)).then(() => 'nothing', errorText);
       expect(refusal).to.match(/\bmine\.mjs:[34]\b/);
       expectTold(refusal, userCodeTimeouts.stepMs, '[1, 2, 3]');
     });
 
-    it('ends the run', () => expectEnded(LATE_ENDLESS, 'mine.mjs:3', userCodeTimeouts.stepMs));
+    it('ends the run with the node and source line if it hangs mid-run', () =>
+      expectEnded(LATE_ENDLESS, 'mine.mjs:3', userCodeTimeouts.stepMs));
   });
 
-  it('writes into the log of its node', async () => {
+  it("writes console.log output to its node's log", async () => {
     const talking = 'export default (values) => {\n  console.log(values);\n  return values[1];\n};';
     const { records } = await simulateResult(load(talking, { maxRounds: 3 }), 1);
     const texts = records.filter(({ kind }) => kind === 'log').map(({ text }) => text);
     expect(texts).to.include('[1,2,3]');
   });
 
-  it('stands in the run folder, from which the run is the same again', async () => {
+  it('is bundled into the run folder, so the run replays exactly', async () => {
     const helper = 'export const half = (a, b) => (a + b) / 2;';
     const config = load(
       "import { half } from './half.mjs';\nexport default (v) => half(v[0], v[2]);",
@@ -282,13 +286,13 @@ describe('an averaging rule of the user', () => {
       const texts = [first, second].map((run) => readFileSync(join(run.folder, name), 'utf8'));
       expect(texts[0] === texts[1], name).to.equal(true);
     }
-    // JSON has no undefined.
+    // Round-trip through JSON to drop undefined fields.
     expect(JSON.parse(JSON.stringify(recheckStored(first)))).to.deep.equal(first.result);
     writeFileSync(join(first.folder, 'rule.js'), 'changed');
     expectRefused(() => recheckStored(first), 'ERR_TRACE', 'rule.js');
   });
 
-  it('goes with the launch scripts', async () => {
+  it('is copied alongside the launch scripts', async () => {
     const to = folder();
     const config = { ...load(MIDPOINT), engine: 'tcp' as const };
     await printScripts({ config, source: 'x.yaml', folder: to });
@@ -300,7 +304,7 @@ describe('an averaging rule of the user', () => {
     });
   });
 
-  it('can be swept, also beside the rules of the lab', async () => {
+  it('can be swept together with built-in rules', async () => {
     const rules = ['midpoint', { file: './mine.mjs' }, { file: './mean.mjs', factor: '1/3' }];
     const config = load(MIDPOINT, {}, { sweep: { repeat: 1, 'agreement.rule': rules } });
     if (config.experiment !== 'agreement' || typeof config.agreement.rule === 'string') return;
@@ -308,13 +312,14 @@ describe('an averaging rule of the user', () => {
     expect(cells.map(({ values }) => values[0]?.value)).to.deep.equal(rules);
     const details = [];
     for (const cell of cells) details.push((await findings(cell.config))['contraction']);
-    // With the proven factor 12 rounds are always enough, and with the claimed one 8; without any nobody knows.
+    // The proven factor guarantees agreement in 12 rounds, and the claimed factor in 8. Without a factor, there's no
+    // bound.
     expectTold(details[0]!, 0.5, 12);
     expect(tells(details[1]!, 12)).to.equal(false);
     expectTold(details[2]!, '1/3', 8);
   });
 
-  it('can be explored', () => {
+  it('has its claimed contraction factor verified by the model checker', () => {
     const nodes = { nodes: { count: 3, inputs: [0, 0, 1] } };
     const fields = { model: 'async-crash', stop: 'rounds', epsilon: 0.6 };
     const explored = (factor: string): string | undefined => {

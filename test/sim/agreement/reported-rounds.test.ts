@@ -26,10 +26,10 @@ const errorOf = (promise: Promise<unknown>) =>
     (error: unknown) => error,
   );
 
-describe('the rounds until agreement', () => {
+describe('roundsToAgreement', () => {
   const folder = temporaryFolders();
 
-  it('end with the first complete round within epsilon, and later rounds are partial', async () => {
+  it('is the first round within epsilon, and rounds after the last decision are marked partial', async () => {
     let partial = 0;
     for (let seed = 1; seed <= 10; seed++) {
       const { rounds, roundsToAgreement, nodes } = await simulate({ f: 1, epsilon: 0.001 }, seed);
@@ -41,7 +41,7 @@ describe('the rounds until agreement', () => {
     expect(partial).to.be.above(0);
   });
 
-  it('are the last round that rounds.csv marks as complete', async () => {
+  it('is the last round that rounds.csv marks as complete', async () => {
     const out = join(folder(), 'run');
     const { rounds, roundsToAgreement } = await simulate({ f: 1, epsilon: 0.001 }, 7, out);
     await call('report', [out, '--to', 'csv']);
@@ -78,13 +78,13 @@ describe('an averaging rule with settings and random numbers', () => {
     expect(Object.values(rounds[1]!.values)).to.deep.equal(expected);
   });
 
-  it('draws the same numbers for the same seed, and others for another', async () => {
+  it('gives the same values for the same seed, and different values for a different seed', async () => {
     expect(await valuesWith(1))
       .to.deep.equal(await valuesWith(1))
       .and.not.deep.equal(await valuesWith(2));
   });
 
-  it("is refused by the model checker, which can't try every random number", async () => {
+  it("is rejected by the model checker, which can't try every random number", async () => {
     const file = join(TOP, 'test/fixtures/verdicts/noisy-rule.mjs');
     const agreement = { f: 1, epsilon: 0.5, stop: 'rounds', rule: { file, factor: '1/2' } };
     const error = await errorOf(
@@ -115,7 +115,7 @@ describe('a random graph in an agreement experiment', () => {
     expect((await sizesOf(onGraph(0.8, { seed: 'run' }))).size).to.be.above(1);
   });
 
-  it("is refused or labeled if it isn't connected", async () => {
+  it("is rejected or labeled as outside the model if it's disconnected", async () => {
     const agreement = onGraph(0.45, { seed: 'run' });
     let disconnected = 0;
     for (const seed of SEEDS) {

@@ -34,7 +34,7 @@ describe('a custom averaging rule', () => {
     return file;
   }
 
-  it("doesn't share its memory with other nodes or later runs", async () => {
+  it("doesn't share its state with other nodes or later runs", async () => {
     for (let attempt = 0; attempt < 2; attempt++) {
       const { checks, rounds } = await run<'agreement'>(`${DISTRUST}.yaml`, { engine: 'sim' });
       const failed = checks.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name);
@@ -44,7 +44,7 @@ describe('a custom averaging rule', () => {
     }
   });
 
-  it('starts each run of a sweep without memory', async () => {
+  it('starts each run of a sweep with fresh state', async () => {
     const experiment = {
       experiment: 'agreement',
       engine: 'sim',
@@ -68,7 +68,7 @@ describe('a custom averaging rule', () => {
     expect(data.map((row) => row['rounds'])).to.deep.equal(['1', '1', '1', '1']);
   });
 
-  it('loses its memory when its node restarts, and still passes integrity', async () => {
+  it('loses its state when its node restarts, and still passes the integrity check', async () => {
     // A node moves halfway toward the mean on its first call, and stays where it is on the next nine.
     const file = saved(
       'rule.mjs',
@@ -94,7 +94,7 @@ describe('a custom averaging rule', () => {
     expect(['n1', 'n2', 'n3', 'n4'].map(moves)).to.deep.equal([2, 1, 1, 1]);
   });
 
-  it('is rejected by explore if it has memory, and accepted otherwise', () => {
+  it("is rejected by explore if it's stateful, and accepted otherwise", () => {
     const midpoint = '(values[0] + values.at(-1)) / 2';
     expect(
       exploreRule(saved('rule.mjs', `export default (values) => ${midpoint};`)).verdict,
@@ -107,7 +107,7 @@ describe('a custom averaging rule', () => {
     );
   });
 
-  it("finds a silent neighbor in neighbours, with the node's own value", async () => {
+  it("receives the node's own value in place of a silent neighbor's", async () => {
     const file = saved(
       'rule.mjs',
       `export default (values, { own, self, neighbours }) => {

@@ -1,4 +1,7 @@
-/** Agreement on vectors among nodes that lie: every strategy, the rules that tolerate it, and what breaks at the bound. */
+/**
+ * Vector agreement with Byzantine nodes: every strategy, the rules that tolerate them, and failures at the resilience
+ * bound.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { POINT_LIAR_NAMES } from '../../../pkg/faults/adversaries/names.ts';
@@ -9,7 +12,7 @@ import { simulateVectors } from '../../support/agreement/simulate-vectors.ts';
 
 const CONTROL = 'examples/controls/vectors-liar.yaml';
 
-/** An experiment with one liar, the last node, among so many. */
+/** An experiment with n nodes, the last of which is Byzantine. */
 function experiment(fields: {
   readonly n: number;
   readonly vectors: object;
@@ -41,14 +44,14 @@ async function failing(text: string, seed: number): Promise<readonly string[]> {
   return checks.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name);
 }
 
-/** The negative control, with other settings. */
+/** Runs the negative control with these overrides. */
 function control(...sets: string[]): ReturnType<typeof simulateVectors> {
   return simulateVectors(loadConfig({ file: CONTROL, overrides: { sets } }), 1);
 }
 
-describe('agreement on vectors with a liar', () => {
+describe('vector agreement with a Byzantine node', () => {
   for (const strategy of POINT_LIAR_NAMES) {
-    it(`keeps all that is promised, whatever it says: ${strategy}`, async () => {
+    it(`passes every check against the ${strategy} strategy`, async () => {
       const epsilon = tries(1, 0.25);
       for (const vectors of [
         { rule: 'safe-area', epsilon },
@@ -62,7 +65,7 @@ describe('agreement on vectors with a liar', () => {
     });
   }
 
-  it('names the liar, and nothing that it holds', async () => {
+  it('reports the Byzantine node, and excludes its values from the results', async () => {
     const config = loadConfig({
       file: 'examples/vectors-liars.yaml',
       overrides: { sets: ['engine=sim', 'vectors.epsilon=1'] },
@@ -72,11 +75,11 @@ describe('agreement on vectors with a liar', () => {
     expect(nodes.at(-1)).to.deep.include({ id: 'n7', fate: 'byzantine', decision: null });
     expect(faults).to.deep.equal([{ kind: 'liar', node: 'n7', strategy: 'equivocate', lies: 48 }]);
     expect(outsideHull).to.deep.equal([]);
-    // The liar's input (9, 9) would be farther away.
+    // Including the Byzantine node's input (9, 9) would make the diameter larger.
     expect(rounds[0]?.diameter).to.equal(Math.sqrt(32));
   });
 
-  it('coordinate by coordinate leaves the hull, where safe-area stays inside', async () => {
+  it('leaves the convex hull with a per-coordinate rule, but stays inside it with safe-area', async () => {
     const broken = await control();
     const failed = broken.checks.filter(({ verdict }) => verdict === 'fail');
     expect(failed.map(({ name }) => name)).to.deep.equal(['validity']);
@@ -89,7 +92,7 @@ describe('agreement on vectors with a liar', () => {
     expect((await control('vectors.validity=box', inModel)).verdict).to.equal('pass');
   });
 
-  it('takes rules for crashes anywhere, even out of the box', async () => {
+  it('violates validity, even box validity, with rules that tolerate only crashes', async () => {
     for (const vectors of [
       { rule: 'mid-extremes' },
       { rule: 'coordinate-wise', validity: 'box' },
@@ -100,25 +103,25 @@ describe('agreement on vectors with a liar', () => {
     }
   });
 
-  describe('at the bound', () => {
+  describe('and too few nodes', () => {
     const safeArea = { rule: 'safe-area', outsideModel: 'label' };
 
-    it('safe-area with n = d + 4 nodes may narrow by less than is proven', async () => {
+    it('can contract more slowly than the proven bound with safe-area and n = d + 4', async () => {
       const found = new Set<string>();
       for (let seed = 1; seed <= tries(5, 40); seed++) {
         const text = experiment({ n: 6, vectors: safeArea, strategy: 'equivocate' });
         for (const name of await failing(text, seed)) found.add(name);
       }
-      // No lie is believed, even so.
+      // Validity still holds, so only the contraction check fails.
       expect([...found]).to.deep.equal(['contraction']);
     });
 
-    it('and with n = d + 2 knows no safe point: all stay where they are', async () => {
+    it("doesn't converge with safe-area and n = d + 2, because there's no safe point", async () => {
       const text = experiment({ n: 4, vectors: safeArea, strategy: 'silent' });
       expect(await failing(text, 1)).to.deep.equal(['epsilon-agreement', 'contraction']);
     });
 
-    it('trimmed-midpoint with n = 5f may be kept apart', async () => {
+    it('can violate contraction but not validity with trimmed-midpoint and n = 5f', async () => {
       const found = new Set<string>();
       const vectors = { rule: 'trimmed-midpoint', validity: 'box', outsideModel: 'label' };
       for (let seed = 1; seed <= tries(10, 40); seed++) {

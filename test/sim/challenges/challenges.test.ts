@@ -1,4 +1,6 @@
-/** Solutions hold, typical mistakes break the promise that they name, and each start fails. */
+/**
+ * Reference solutions pass, each wrong solution fails the check named in its source, and every starter program fails.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -21,7 +23,7 @@ async function lastWorld(folder: string, program: string, runs: number): Promise
 }
 
 for (const [name, folder] of builtInChallengeFolders()) {
-  describe(`the challenge ${name}`, () => {
+  describe(`the ${name} challenge`, () => {
     for (const [ending, runs] of [
       ['.mjs', tries(8, 200)],
       ['.py', tries(8, 120)],
@@ -35,7 +37,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
         expect(verdict, reason).to.equal('pass');
       });
 
-      it(`begins with a program in ${ending} that fails, with hints`, async () => {
+      it(`has a ${ending} starter program that fails a check for which there are hints`, async () => {
         const challenge = await loadChallenge(folder);
         const { verdict, check, reason } = await lastWorld(
           folder,
@@ -48,7 +50,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
     }
 
     for (const file of readdirSync(join(folder, 'wrong'))) {
-      it(`finds the mistake of ${file}`, async () => {
+      it(`fails wrong/${file} on the expected check`, async () => {
         const program = join(folder, 'wrong', file);
         const [, check] = /Breaks: (.*)/.exec(readFileSync(program, 'utf8'))!;
         const result = await lastWorld(folder, program, 60);
@@ -59,7 +61,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
 }
 
 describe('docs/guides/teaching.md', () => {
-  it('is what npm run docs generates', async () => {
+  it('matches the output of npm run docs', async () => {
     const page = read('docs/guides/teaching.md');
     expect(await teachingMarkdown(page)).to.equal(page);
   });

@@ -1,4 +1,4 @@
-/** What learners read about a wrong solution: the smallest run shows the mistake, and the first hint leads to it. */
+/** Feedback on a wrong solution: the shrunk run must show the mistake, and the first hint must point to it. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -29,7 +29,7 @@ describe('the explanation of a wrong solution', () => {
     ['rumor', 'asks-all', /gets \{want true\}.*sends \{text/, /already has it/],
     ['suspect', 'too-patient', /only after 1\d\d\d ms[^]*reports dead/, /too late/],
   ] as const) {
-    it(`fits ${name}/${file}`, async () => {
+    it(`shows the mistake and gives a relevant first hint for ${name}/${file}`, async () => {
       const program = join(builtInChallengeFolders().get(name) ?? '', 'wrong', `${file}.mjs`);
       const args = ['challenge', name, program, '--seed', '1'];
       const { code, stdout } = await call('murmuration', args, { cwd: folder() });

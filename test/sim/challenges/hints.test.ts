@@ -1,4 +1,4 @@
-/** A hint describes only what happened in the smallest failing run, which may lack the faults of its world. */
+/** A hint describes only what happened in the shrunk failing run, which may no longer have its scenario's faults. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -13,21 +13,21 @@ import { summarizeFailure } from '../../../pkg/challenge/failure-summary.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const CASES = [
-  { name: 'crash', what: 'blames no timer or slow node for a decision on a message', world: 'one node is very slow', from: '- node.f', to: '- node.f - 1', says: /How many numbers/, omits: /slow node|timeout/ },
+  { name: 'crash', what: "doesn't blame a timer or slow node when a message triggered the decision", world: 'one node is very slow', from: '- node.f', to: '- node.f - 1', says: /How many numbers/, omits: /slow node|timeout/ },
   { name: 'crash', what: 'ignores a sort() in a comment', world: 'no node fails', from: /- node\.f(.*)/, to: '- node.f - 1$1 // heard.sort()', says: /How many numbers/, omits: /sort/ },
-  { name: 'rounds', what: 'mentions no crash that shrinking removed', world: 'one node dies while it sends', from: 'node.decide(state.value);', to: 'return;', says: /waiting for/, omits: /node crashed|are ahead/ },
-  { name: 'liar', what: 'mentions no duplicate that shrinking removed', world: 'inputs differ, and some messages arrive twice', from: '.slice(f, values.length - f)', to: '', says: /could be false/, omits: /same (?:lie|message)/ },
-  { name: 'liar', what: 'mentions no lie if no node lies', world: 'one node dies while it sends', from: '/ left.length', to: '/ values.length', says: /Which numbers went into/, omits: /be false/ },
-  { name: 'liar', what: 'points to a missing value', world: 'the liar stands between two camps', from: /\bvalue\b/g, to: 'mine', says: /node\.state\.value/, omits: /be false/ },
+  { name: 'rounds', what: "doesn't mention a crash that shrinking removed", world: 'one node dies while it sends', from: 'node.decide(state.value);', to: 'return;', says: /waiting for/, omits: /node crashed|are ahead/ },
+  { name: 'liar', what: "doesn't mention a duplicate message that shrinking removed", world: 'inputs differ, and some messages arrive twice', from: '.slice(f, values.length - f)', to: '', says: /could be false/, omits: /same (?:lie|message)/ },
+  { name: 'liar', what: "doesn't mention forged values when no node is Byzantine", world: 'one node dies while it sends', from: '/ left.length', to: '/ values.length', says: /Which numbers went into/, omits: /be false/ },
+  { name: 'liar', what: 'points out that node.state.value is missing', world: 'the liar stands between two camps', from: /\bvalue\b/g, to: 'mine', says: /node\.state\.value/, omits: /be false/ },
   { name: 'stop', what: 'does not assume that a node has decided', world: 'the inputs are 0.03 apart', from: 'node.decide(state.value);', to: 'return;', says: /its last round/, omits: /Some nodes decided/ },
   { name: 'rumor', what: 'does not blame the network for a wrong decision', world: 'one message in ten is lost', from: 'node.decide(text)', to: "node.decide('done')", says: /call decide/, omits: /arrive|reach/ },
 ]; // prettier-ignore
 
-describe('the hints of a challenge', () => {
+describe('a challenge hint', () => {
   const folder = temporaryFolders();
 
   for (const { name, what, world, from, to, says, omits } of CASES) {
-    it(`${name}: ${what}`, async () => {
+    it(`${what} (${name} challenge)`, async () => {
       const whole = await loadChallenge(builtInChallengeFolders().get(name)!);
       const challenge = { ...whole, worlds: { [world]: whole.worlds[world]! } };
       const source = readFileSync(join(whole.folder, 'solution.mjs'), 'utf8').replace(from, to);

@@ -1,4 +1,4 @@
-/** Wrong solutions, made from the right one of each challenge, must fail; other right ones must pass. */
+/** Mutates each challenge's reference solution. Incorrect mutants must fail, and correct variants must pass. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -25,9 +25,9 @@ const ROUNDED: Mutation = [
   WHOLE,
   'export default { state: ({ input }) => ({ value: input }), start(node) { node.broadcast(node.input); node.decide(Math.round(node.input / 10) * 10); }, message() {} };',
 ];
-/** Floods what it knows, and decides when it thinks that all has arrived. */
+/** A solution that floods the values it knows, and assumes that they've all arrived after a fixed timeout. */
 const waiting = (ms: number): Mutation => [
-  `waits for ${ms} ms`,
+  `decides after a fixed ${ms} ms timeout`,
   WHOLE,
   `export default { state: ({ input }) => ({ value: input, all: [input] }),
     start(node) { node.broadcast(node.input); node.after(${ms}, 'over'); },
@@ -36,36 +36,36 @@ const waiting = (ms: number): Mutation => [
 ];
 
 const WRONG: Readonly<Record<string, readonly Mutation[]>> = {
-  hello: [CONSTANT, ALONE, ROUNDED, ['waits for one fewer', 'node.ids.length', 'node.ids.length - 1'], ['leaves itself out', 'node.state.heard.push(node.input);', 'node.state.heard.push(0);']],
-  crash: [CONSTANT, ALONE, ROUNDED, waiting(1000), ['waits for one fewer', '- node.f', '- node.f - 1'], ['waits for all', '- node.f', '']],
-  rounds: [CONSTANT, ALONE, ROUNDED, waiting(1000), waiting(19_000), waiting(100_000), ['waits for all', '- node.f', ''], ['waits for one fewer', '- node.f', '- node.f - 1'], ['stops too early', 'ROUNDS = 10', 'ROUNDS = 3']],
-  liar: [CONSTANT, ALONE, ROUNDED, ['keeps the highest', 'values.length - f)', 'values.length)'], ['keeps the lowest', '.slice(f,', '.slice(0,'], ['waits for all', 'ids.length - f', 'ids.length'], ['drops only wild values', '.slice(f, values.length - f)', '.filter((value) => Math.abs(value - state.value) <= 5)'], ['stops too early', 'ROUNDS = 20', 'ROUNDS = 2']],
-  stop: [CONSTANT, ALONE, ROUNDED, waiting(1000), ['keeps outliers', 'values.slice(f, values.length - f)', 'values'], ['forgets last values', 'if (last)', 'if (false)'], ['expects too much of a round', 'LEFT = 1 / 4', 'LEFT = 1 / 16'], ['waits for all', 'ids.length - f', 'ids.length']],
-  rumor: [CONSTANT, ALONE, ['asks only once', "node.after(EVERY_MS, 'ask');", ''], ['announces only once', "node.after(EVERY_MS, 'tell');", ''], ['adds the text to announcements', "{ kind: 'have' }", "{ kind: 'have', text: state.text }"], ['leaves it to n1', "if (kind === 'ask')", "if (kind === 'ask' && node.self === 'n1')"]],
-  suspect: [['accuses nobody', "node.emit('dead', peer);", ''], ['accuses n1', "node.emit('dead', peer)", "node.emit('dead', 'n1')"], ['passes nothing on', 'node.broadcast(beats)', 'node.broadcast({ [node.self]: beats[node.self] })'], ['believes old news', 'beat <= (', 'beat < ('], ['waits too long', 'SILENCE_MS = 700', 'SILENCE_MS = 1000'], ['waits too briefly', 'SILENCE_MS = 700', 'SILENCE_MS = 150']],
+  hello: [CONSTANT, ALONE, ROUNDED, ['waits for one value too few', 'node.ids.length', 'node.ids.length - 1'], ['uses 0 instead of its own input', 'node.state.heard.push(node.input);', 'node.state.heard.push(0);']],
+  crash: [CONSTANT, ALONE, ROUNDED, waiting(1000), ['waits for one value too few', '- node.f', '- node.f - 1'], ['waits for every node', '- node.f', '']],
+  rounds: [CONSTANT, ALONE, ROUNDED, waiting(1000), waiting(19_000), waiting(100_000), ['waits for every node', '- node.f', ''], ['waits for one value too few', '- node.f', '- node.f - 1'], ['stops too early', 'ROUNDS = 10', 'ROUNDS = 3']],
+  liar: [CONSTANT, ALONE, ROUNDED, ["doesn't trim the highest values", 'values.length - f)', 'values.length)'], ["doesn't trim the lowest values", '.slice(f,', '.slice(0,'], ['waits for every node', 'ids.length - f', 'ids.length'], ['discards only values that are far from its own', '.slice(f, values.length - f)', '.filter((value) => Math.abs(value - state.value) <= 5)'], ['stops too early', 'ROUNDS = 20', 'ROUNDS = 2']],
+  stop: [CONSTANT, ALONE, ROUNDED, waiting(1000), ['keeps outliers', 'values.slice(f, values.length - f)', 'values'], ['forgets the final values of nodes that have stopped', 'if (last)', 'if (false)'], ['overestimates the convergence rate', 'LEFT = 1 / 4', 'LEFT = 1 / 16'], ['waits for every node', 'ids.length - f', 'ids.length']],
+  rumor: [CONSTANT, ALONE, ['asks only once', "node.after(EVERY_MS, 'ask');", ''], ['announces only once', "node.after(EVERY_MS, 'tell');", ''], ['adds the text to announcements', "{ kind: 'have' }", "{ kind: 'have', text: state.text }"], ['lets only n1 respond to requests', "if (kind === 'ask')", "if (kind === 'ask' && node.self === 'n1')"]],
+  suspect: [['never reports a crash', "node.emit('dead', peer);", ''], ['always reports n1 as the crashed node', "node.emit('dead', peer)", "node.emit('dead', 'n1')"], ["doesn't relay heartbeats", 'node.broadcast(beats)', 'node.broadcast({ [node.self]: beats[node.self] })'], ['treats a repeated heartbeat as new', 'beat <= (', 'beat < ('], ['uses too long a timeout', 'SILENCE_MS = 700', 'SILENCE_MS = 1000'], ['uses too short a timeout', 'SILENCE_MS = 700', 'SILENCE_MS = 150']],
 }; // prettier-ignore
 
 const MEAN =
   /(?:values|left)\.reduce\(\(sum, value\) => sum \+ value, 0\) \/ (values|left)\.length/;
 const MIDPOINT = '(Math.min(...$1) + Math.max(...$1)) / 2';
 const CYCLE: Mutation = [
-  'keeps odd things in its state',
+  'keeps cycles and non-JSON values in its state',
   /^ {2}(?:message|request)\(node.*\{$/m,
   '$& node.state.odd = { node, big: 2n ** 80n, none: NaN, seen: new Map([[1, node.state]]) };',
 ];
 
 const RIGHT: Readonly<Record<string, readonly Mutation[]>> = {
-  hello: [CYCLE, ['sorts first', 'mean(heard)', 'mean(heard.toSorted())'], ['sends one by one', 'node.broadcast({ value: node.input })', 'for (const to of node.peers.toReversed()) node.send(to, { value: node.input })']],
+  hello: [CYCLE, ['sorts the values before averaging', 'mean(heard)', 'mean(heard.toSorted())'], ['sends to each peer instead of broadcasting', 'node.broadcast({ value: node.input })', 'for (const to of node.peers.toReversed()) node.send(to, { value: node.input })']],
   crash: [CYCLE, ['takes the midpoint', MEAN, MIDPOINT], ['takes the median', 'mean(heard)', 'heard.toSorted((a, b) => a - b)[2]']],
   rounds: [CYCLE, ['takes the midpoint', MEAN, MIDPOINT], ['takes the fewest rounds', 'ROUNDS = 10', 'ROUNDS = 6']],
   liar: [CYCLE, ['takes the midpoint', MEAN, MIDPOINT], ['sends strings', /message\(node, \{ round, value \}, from\) \{([^]*)broadcast\(\{ round, value \}\)/, "message(node, text, from) { const [round, value] = text.split(':').map(Number);$1broadcast(round + ':' + value)"]],
-  stop: [CYCLE, ['takes the midpoint in round 0', 'state.round += 1;', 'if (state.round === 0) state.value = (left[0] + left.at(-1)) / 2; state.round += 1;'], ['is cautious', 'LEFT = 1 / 4', 'LEFT = 1 / 2']],
-  rumor: [CYCLE, ['is slower', 'EVERY_MS = 60', 'EVERY_MS = 90'], ['always tells all', 'state.told ?', 'false ?']],
-  suspect: [CYCLE, ['beats faster', 'EVERY_MS = 100', 'EVERY_MS = 40'], ['is less patient', 'SILENCE_MS = 700', 'SILENCE_MS = 550']],
+  stop: [CYCLE, ['takes the midpoint in round 0', 'state.round += 1;', 'if (state.round === 0) state.value = (left[0] + left.at(-1)) / 2; state.round += 1;'], ['underestimates the convergence rate', 'LEFT = 1 / 4', 'LEFT = 1 / 2']],
+  rumor: [CYCLE, ['retries less often', 'EVERY_MS = 60', 'EVERY_MS = 90'], ['always announces to every peer', 'state.told ?', 'false ?']],
+  suspect: [CYCLE, ['sends heartbeats more often', 'EVERY_MS = 100', 'EVERY_MS = 40'], ['uses a slightly shorter timeout', 'SILENCE_MS = 700', 'SILENCE_MS = 550']],
 }; // prettier-ignore
 
 for (const [name, source] of builtInChallengeFolders()) {
-  describe(`the challenge ${name}`, () => {
+  describe(`the ${name} challenge`, () => {
     const folder = temporaryFolders();
 
     async function judge([, from, to]: Mutation): Promise<ScenarioResult | undefined> {
@@ -89,7 +89,7 @@ for (const [name, source] of builtInChallengeFolders()) {
       ['pass', RIGHT[name]!],
     ] as const) {
       for (const mutation of mutations) {
-        it(`gives ${verdict} to a solution that ${mutation[0]}`, async () => {
+        it(`gives a "${verdict}" verdict to a solution that ${mutation[0]}`, async () => {
           const result = await judge(mutation);
           expect(result?.verdict, result?.reason).to.equal(verdict);
         });

@@ -1,4 +1,4 @@
-/** Programs that are easy to grade wrongly, because they're barely right or rarely wrong. */
+/** Programs that are easy to misgrade, because they're only just correct or they fail only rarely. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -31,7 +31,7 @@ describe('challenge grading', () => {
     ['stop', 'stop-adopt.mjs', 'fail', 'adopts any final value'],
     ['rumor', 'rumor-once.mjs', 'fail', 'never retries'],
   ] as const) {
-    it(`gives "${verdict}" to a ${name} program that ${behavior}`, async () => {
+    it(`gives a "${verdict}" verdict to a solution to the ${name} challenge that ${behavior}`, async () => {
       for (const seed of [4711, 9000])
         expect(await submit(name, join(FOLDER, file), seed)).to.include({ verdict });
     });
@@ -57,7 +57,7 @@ describe('challenge grading', () => {
   const python = 'from murmuration import Node, run\nclass Mine(Node):\n  ';
   for (const [mistake, file, source, advice] of [
     [
-      'a constructor without the event',
+      'a constructor that lacks the event parameter',
       'a.py',
       `${python}def __init__(self): pass\nrun(Mine)`,
       /__init__\(self, event\)/,

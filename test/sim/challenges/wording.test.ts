@@ -1,4 +1,4 @@
-/** The scenarios cover what each task says: a solution that's wrong only at the edge of the task still fails. */
+/** The scenarios must cover each task's full statement, so a solution that's wrong only in an edge case still fails. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -62,13 +62,13 @@ const MISTAKES: Readonly<Record<string, readonly Mistake[]>> = {
   suspect: [
     ['never suspects a node that it has not heard from', ['?? 0) < SILENCE_MS', '?? Infinity) < SILENCE_MS']],
     ['stops watching after 3 s', ['dead.includes(peer) ||', 'node.now > 3000 || $&']],
-    ['becomes more patient over time', ['< SILENCE_MS', '< SILENCE_MS + node.now / 20']],
+    ['lengthens its timeout as the run goes on', ['< SILENCE_MS', '< SILENCE_MS + node.now / 20']],
     ['relays heartbeats only for the first 3 s', ['node.broadcast(beats)', 'node.broadcast(node.now < 3000 ? beats : { [node.self]: beats[node.self] })']],
   ],
 }; // prettier-ignore
 
 for (const [name, source] of builtInChallengeFolders()) {
-  describe(`the scenarios of the challenge ${name}`, () => {
+  describe(`the ${name} challenge's scenarios`, () => {
     const folder = temporaryFolders();
 
     for (const [what, ...edits] of MISTAKES[name]!) {

@@ -19,7 +19,7 @@ const withoutBytes = (trace: string): string => trace.replace(/"bytes":\d+/g, ''
 describe('a simulated run', () => {
   const folder = temporaryFolders();
 
-  it('does not depend on whether messages are encoded', async () => {
+  it('produces the same trace whether or not messages are serialized', async () => {
     const config = loadConfig({
       file: join(TOP, 'config.yaml'),
       overrides: { engine: 'sim', sets: ['trace.level=full'] },
@@ -53,8 +53,8 @@ const draw = (count: number) =>
     random: Random.fromSeed(7),
   });
 
-// Later messages are sent when earlier ones have come, the new node's among them: so only the
-// first of each link, before any of them is repeated.
+// Later messages depend on earlier arrivals, including the new node's. We therefore compare only the first message on
+// each link, before any retransmission.
 const deliveries = async (count: number) => {
   const { records, plan } = await simulate(experiment(count), 7);
   const { resendMs = 0 } = plan.setup.plan;
@@ -65,20 +65,20 @@ const deliveries = async (count: number) => {
   });
 };
 
-describe('a node that is added', () => {
-  it('does not change the inputs of the others', () => {
+describe('adding a node to a simulation', () => {
+  it("doesn't change the other nodes' random inputs", () => {
     const { n8: _added, ...others } = inputs(8);
     expect(others).to.deep.equal(inputs(7));
   });
 
-  it('does not change after which send each of the others would crash', () => {
+  it("doesn't change the other nodes' random crash points", () => {
     expect(draw(8).slice(0, 7)).to.deep.equal(draw(7));
   });
 
-  it('does not change when the others start, and what happens to messages between them', async () => {
+  it("doesn't change the delivery times of the first messages between the other nodes", async () => {
     const [seven, eight] = [await deliveries(7), await deliveries(8)];
     expect(eight).to.deep.equal(seven);
-    // Of 42 links, some lose the first message and some carry it twice.
+    // Some of the 42 links lose their first message, and some deliver it twice.
     expect(seven.length).to.be.within(30, 55);
     expect(seven.length).not.to.equal(42);
   });
@@ -91,7 +91,7 @@ interface Size {
   readonly liars?: readonly string[];
 }
 
-/** As small as each model allows for every way of stopping, or nearly. */
+/** Roughly the smallest cluster in which each model supports every stopping rule. */
 const SIZES: readonly Size[] = [
   { model: 'sync-crash', n: 4, f: 1 },
   { model: 'async-crash', n: 7, f: 2 },
@@ -103,9 +103,9 @@ const STOPS: readonly StopKind[] = ['master', 'rounds', 'local'];
 const STRATEGIES = ['split-brain', 'extreme', 'random', 'silent'];
 const SEEDS = tries(8, 25);
 
-describe('hundreds of simulated runs', () => {
+describe('simulated agreement runs', () => {
   for (const { model, n, f, liars } of SIZES) {
-    it(`pass every check: ${model}, n = ${n}, f = ${f}, all rules and stops, ${SEEDS} seeds`, async () => {
+    it(`pass with each averaging and stopping rule in ${model} (n = ${n}, f = ${f}, ${SEEDS} seeds)`, async () => {
       for (const rule of RULES) {
         for (const stop of STOPS) {
           for (let seed = 0; seed < SEEDS; seed++) {

@@ -1,4 +1,4 @@
-/** `run` of `murmuration/lab`, in the simulator. */
+/** Tests `run` from `murmuration/lab` in the simulator. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -16,7 +16,7 @@ const FIVE = {
   agreement: { f: 1, epsilon: 0.01 },
 } as const satisfies ExperimentInput;
 
-/** A day in virtual time, which takes minutes. */
+/** An experiment that lasts a day in virtual time, and takes minutes to simulate. */
 const ENDLESS = {
   experiment: 'gossip',
   engine: 'sim',
@@ -26,7 +26,7 @@ const ENDLESS = {
   master: { runMs: 86_400_000 },
 } as const satisfies ExperimentInput;
 
-/** Ten events a second. */
+/** A Python program that handles only ten events per second. */
 const SLOW = `
 import json, sys, time
 for line in sys.stdin:
@@ -34,7 +34,7 @@ for line in sys.stdin:
     print(json.dumps({"effects": [{"after": 1, "timer": "again"}]}), flush=True)
 `;
 
-/** What a promise is rejected with. */
+/** Returns the error that a promise rejects with. */
 async function rejection(promise: Promise<unknown>): Promise<unknown> {
   const outcome = await promise.then(
     () => ({}),
@@ -44,7 +44,7 @@ async function rejection(promise: Promise<unknown>): Promise<unknown> {
   return 'error' in outcome ? outcome.error : undefined;
 }
 
-/** The mistakes that a file with this text has, without the name of the file and the lines. */
+/** Returns the configuration errors for a file with this text, without the file name and line numbers. */
 function mistakesInFile(text: string): string[] {
   try {
     loadConfig({ file: 'x.yaml', text });
@@ -56,20 +56,20 @@ function mistakesInFile(text: string): string[] {
   }
 }
 
-describe('run, for programs', () => {
+describe('the run() API in the simulator', () => {
   const folder = temporaryFolders();
 
-  it('returns the result of the kind of experiment', async () => {
+  it('returns a result whose type matches the kind of experiment', async () => {
     const result = await run(FIVE);
     expect(result.verdict).to.equal('pass');
-    // Compiles only if the type follows from the argument.
+    // This compiles only if the result type is inferred from the argument.
     const decisions: readonly unknown[] = result.nodes.map(({ decision }) => decision);
     expect(decisions).to.have.length(5);
     const gossip = await run({ experiment: 'gossip', nodes: { count: 5 }, gossip: {} }, FIVE);
     expect(gossip.experiment).to.equal('gossip');
   });
 
-  it('counts the nodes where a list says what each starts with', async () => {
+  it('infers the node count from vectors.inputs, but requires nodes for agreement', async () => {
     const inputs = [
       [0, 1],
       [1, 0],
@@ -82,20 +82,20 @@ describe('run, for programs', () => {
     expect(errorText(error)).to.match(/^experiment: nodes is missing/);
   });
 
-  it('takes seed and engine from the options first', async () => {
+  it("lets its options override the experiment's seed and engine", async () => {
     const tcp = { ...FIVE, engine: 'tcp', seed: 1 } as const;
     const { seed, engine } = await run(tcp, { engine: 'sim', seed: 9 });
     expect({ seed, engine }).to.deep.equal({ seed: 9, engine: 'sim' });
   });
 
-  it('gives the same results one after the other and at once', async () => {
+  it('gives the same results whether runs are sequential or concurrent', async () => {
     const seeds = [1, 2, 3, 4, 5, 6];
     const alone = [];
     for (const seed of seeds) alone.push(await run(FIVE, { seed }));
     expect(await Promise.all(seeds.map((seed) => run(FIVE, { seed })))).to.deep.equal(alone);
   });
 
-  it('names every mistake as the command line does', async () => {
+  it('reports the same configuration errors as the command line', async () => {
     const wrong = {
       experiment: 'agreement',
       nodes: { inputs: [0, 1] },
@@ -110,7 +110,7 @@ describe('run, for programs', () => {
     expect(found).to.have.length(3);
   });
 
-  it('names what no file can say, and wrong options', async () => {
+  it('rejects bigints, circular references, and invalid options', async () => {
     const loop: Record<string, unknown> = { ...FIVE, agreement: { f: 1n } };
     loop['trace'] = loop;
     const strange = await rejection(run(loop as unknown as ExperimentInput));
@@ -120,12 +120,12 @@ describe('run, for programs', () => {
     expectRefusal(options, 'ERR_CONFIG', 'seed', -1, 0);
   });
 
-  it('refuses a sweep, which is many experiments', async () => {
+  it('rejects an experiment that defines a sweep', async () => {
     const swept = { ...FIVE, sweep: { 'agreement.f': [0, 1] } };
     expect(errorText(await rejection(run(swept)))).to.match(/^experiment: sweep: /);
   });
 
-  it('is rejected with the reason of the signal', async () => {
+  it("rejects with the signal's reason when it's aborted before or during a run", async () => {
     const reason = new Error('enough');
     expect(await rejection(run(FIVE, { signal: AbortSignal.abort(reason) }))).to.equal(reason);
     const controller = new AbortController();
@@ -134,7 +134,7 @@ describe('run, for programs', () => {
     expect(await running).to.equal(reason);
   });
 
-  it('ends soon after the signal, however long a program takes for each event', async () => {
+  it("stops when it's aborted, even if an external program is slow to handle each event", async () => {
     const baseFolder = folder();
     writeFileSync(join(baseFolder, 'slow.py'), SLOW);
     const experiment = {
@@ -148,7 +148,7 @@ describe('run, for programs', () => {
     await rejection(run(experiment, { baseFolder, signal }));
   }).timeout(60_000);
 
-  it('writes a run folder where it is asked to, and only once', async () => {
+  it("writes a run folder to the out path, and won't overwrite an existing one", async () => {
     const out = join(folder(), 'kept');
     const result = await run(FIVE, { out });
     expect(JSON.parse(readFileSync(join(out, 'result.json'), 'utf8'))).to.deep.equal(
@@ -161,7 +161,7 @@ describe('run, for programs', () => {
     expect(repeated).to.deep.include({ seed: result.seed, verdict: 'pass' });
   });
 
-  it('finds files from the base folder', async () => {
+  it('resolves relative paths against baseFolder', async () => {
     const baseFolder = folder();
     writeFileSync(join(baseFolder, 'data.csv'), 'price\n1\n2\n3\n');
     const result = await run({ ...FIVE, nodes: { inputs: 'data.csv' } }, { baseFolder });

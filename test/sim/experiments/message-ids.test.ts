@@ -1,4 +1,4 @@
-/** Simulated runs that record every message: each receipt names its sending, whatever happens on the way. */
+/** In a full trace, every receive record must identify its send record, whatever faults occur in between. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
@@ -11,7 +11,7 @@ const CASES: Readonly<Record<string, object>> = {
   'lost, doubled, held back and overtaken': {
     network: { delayMs: { mean: 5 }, loss: 0.2, duplicate: 0.3, reorder: 0.3 },
   },
-  'sent around restarts of both ends': {
+  'in flight while both endpoints restart': {
     network: { delayMs: 40, duplicate: 0.2 },
     faults: {
       schedule: [
@@ -21,7 +21,7 @@ const CASES: Readonly<Record<string, object>> = {
       ],
     },
   },
-  'waiting for a node that is paused, while their sender is started anew': {
+  'queued for a paused node while their sender restarts': {
     faults: {
       schedule: [
         faultOf('pause', { node: 'n3', atMs: 2, forMs: 100 }),
@@ -50,9 +50,9 @@ const total = (records: readonly TraceRecord[], field: string): number =>
     .filter(({ kind }) => kind === 'counts')
     .reduce((sum, counts) => sum + Number(counts[field]), 0);
 
-describe('the ids of messages', () => {
+describe('message IDs', () => {
   for (const [name, fields] of Object.entries(CASES)) {
-    it(`link receipts with sendings: messages ${name}`, async () => {
+    it(`link each receive to its send when messages are ${name}`, async () => {
       for (const seed of [1, 2, 3]) {
         const records = await recordsOf(fields, seed);
         expect(demandLinked(records).received).to.be.above(100);
@@ -60,7 +60,7 @@ describe('the ids of messages', () => {
     });
   }
 
-  it('account for every copy that was counted, also of those that come after the end', async () => {
+  it('account for every counted message, including those that arrive after the run ends', async () => {
     const records = await recordsOf(CASES['lost, doubled, held back and overtaken'] ?? {}, 4);
     const { sent, received } = demandLinked(records);
     expect(received).to.equal(total(records, 'received'));

@@ -1,4 +1,7 @@
-/** The settings that papers' experiments need: fixed lengths, changing graphs, and values that follow other values. */
+/**
+ * Settings needed to reproduce published experiments: fixed-length runs, time-varying graphs, and derived values such
+ * as `f: max`.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -34,8 +37,8 @@ const changing = (sequence: readonly unknown[], more = {}) => ({
   agreement: { model: 'sync-graph', f: 0, topology: { sequence }, ...more },
 });
 
-describe('a changing graph', () => {
-  it('reaches the exact mean in three rounds of doubling chords, without a timeout', async () => {
+describe('agreement on a time-varying graph', () => {
+  it('reaches the exact mean in three rounds with chord offsets 1, 2, and 4, without a timeout', async () => {
     const { verdict, rounds, nodes, timing } = await agree(changing(chords([1], [2], [4])));
     expect(verdict).to.equal('pass');
     expect(rounds.slice(1, 4).map(({ spread }) => spread)).to.deep.equal([60, 40, 0]);
@@ -56,7 +59,7 @@ describe('a changing graph', () => {
   }
 
   for (const strategy of ['split-brain', 'extreme', 'premature-halt', 'silent']) {
-    it(`tolerates ${strategy} if one of its graphs does`, async () => {
+    it(`tolerates the ${strategy} strategy if one graph in the sequence does`, async () => {
       const result = await agree({
         ...changing(chords([1, 2, 3, 4, 5], [7]), { f: 1 }),
         faults: { liars: { nodes: 1, strategy } },
@@ -79,7 +82,7 @@ describe('a run of fixed length', () => {
     ['sync-byzantine', 300],
     ['async-witness', 2],
   ] as const) {
-    it(`lasts exactly ${after} rounds of ${model}, and claims no agreement`, async () => {
+    it(`stops after round ${after} in ${model}, and skips the epsilon-agreement check`, async () => {
       const { verdict, nodes, summary, checks } = await agree({
         agreement: { model, f: 2, stop: { after } },
         network: { delayMs: { min: 1, max: 300 } },
@@ -94,7 +97,7 @@ describe('a run of fixed length', () => {
   for (const level of ['facts', 'sums'])
     for (const topology of [null, 'hypercube'])
       for (const after of [2, 1500]) {
-        it(`lasts exactly ${after} cycles on ${topology ?? 'no graph'} at trace level ${level}`, async () => {
+        it(`lasts exactly ${after} cycles with ${topology ?? 'no'} topology at trace level ${level}`, async () => {
           const { verdict, traffic } = await gossip({
             trace: { level },
             averaging: { protocol: 'push-sum', topology, stop: { after } },
@@ -120,7 +123,7 @@ describe('f: max', () => {
     });
   }
 
-  it('is rejected if each run draws its own graph', () => {
+  it('is rejected if each run generates a different random graph', () => {
     const topology = { kind: 'erdos-renyi', probability: 0.9, seed: 'run' };
     expect(() => load({ agreement: { model: 'sync-graph', f: 'max', topology } })).to.throw(
       'fixed seed',
@@ -137,7 +140,7 @@ describe('a fault on 0 nodes', () => {
     ).to.deep.equal(load({ agreement: { f: 1 } }));
   });
 
-  it("doesn't shift the position in a later entry's error", () => {
+  it("doesn't shift the index reported in an error about a later schedule entry", () => {
     expect(() =>
       load({ agreement: { f: 1 }, faults: { schedule: [none, { ...none, nodes: ['n99'] }] } }),
     ).to.throw('schedule[1]');
@@ -176,7 +179,7 @@ describe('gossip.peersPerRound', () => {
     }
 });
 
-describe('delays given per link', () => {
+describe('per-link delays', () => {
   const folder = temporaryFolders();
 
   function withDelays(text: string, agreement: object) {
@@ -195,7 +198,7 @@ describe('delays given per link', () => {
     'a b 40\nb a 42\nb c 7.5\n',
     'von;nach;ms\na;b;40\nb;a;42\nb;c;7,5\n',
   ]) {
-    it(`need only the topology's edges in ${JSON.stringify(text)}`, () => {
+    it(`are required only for the topology's edges when read from ${JSON.stringify(text)}`, () => {
       expect(withDelays(text, { model: 'sync-graph', f: 0, topology: 'line' })).to.deep.include({
         regions: { a: [0, 40, null], b: [42, 0, 7.5], c: [null, 7.5, 0] },
       });
@@ -203,7 +206,7 @@ describe('delays given per link', () => {
     });
   }
 
-  it('are rejected if they have another unit, or if a link has two', () => {
+  it("are rejected if they aren't in milliseconds, or if a link is listed twice", () => {
     expect(() => withDelays('from,to,seconds\na,b,1\n', { f: 0 })).to.throw('milliseconds');
     expect(() => withDelays('from,to,ms\na,b,1\na,b,2\n', { f: 0 })).to.throw(/line 3/i);
   });

@@ -1,4 +1,4 @@
-/** The config.yaml of a run folder says all that the run was made of: it gives the same run again. */
+/** A run folder's `config.yaml` captures all of the run's inputs, so it reproduces the run exactly. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -10,17 +10,17 @@ import { experimentOf } from '../../support/experiments/simulate.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
-describe('a run that is repeated from its folder', () => {
+describe('a run replayed from its folder', () => {
   const folder = temporaryFolders();
 
-  /** @returns the folder of the first run. */
+  /** Asserts that a run replays exactly, and returns the original run's folder. */
   async function expectSame(config: ExperimentConfig, seed: number): Promise<string> {
     const run = await keptRun(config, seed, join(folder(), 'run'));
     await expectSameAgain(run);
     return run.folder;
   }
 
-  it('needs no file of the user, whose code stands in the folder', async () => {
+  it("uses the folder's copy of the user's code instead of the original file", async () => {
     const file = join(TOP, 'test/fixtures/gossip-mode/spec.mjs');
     const text = JSON.stringify({
       experiment: 'gossip',
@@ -31,12 +31,12 @@ describe('a run that is repeated from its folder', () => {
     expect(readFileSync(join(left, 'config.yaml'), 'utf8')).to.include('file: ./mode.js');
   });
 
-  it('is the same where no kind of crash is allowed', async () => {
+  it("is identical for a model that doesn't allow crashes", async () => {
     const agreement = { model: 'sync-mixed', rule: 'midpoint', f: 1 };
     await expectSame(experimentOf({ nodes: { count: 4, inputs: [0, 1, 2, 3] }, agreement }), 1);
   });
 
-  it('carries the same label, when fewer nodes were drawn than could be', async () => {
+  it('keeps its outside-model label even if random faults hit fewer nodes than they could have', async () => {
     const partition = { fault: 'partition', nodes: 'one', atMs: 0 };
     const config = experimentOf({
       nodes: { count: 5, inputs: [0, 1, 2, 3, 4] },

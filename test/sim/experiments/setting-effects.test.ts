@@ -227,7 +227,7 @@ async function pathsWith(wanted: Outcome, bases: typeof BASES): Promise<readonly
 
 describe('changing one setting', () => {
   for (const one of BASES) {
-    it(`changes the result, is rejected, or causes a true warning in ${one.name}`, async () => {
+    it(`changes the result, is rejected, or triggers an accurate no-effect warning (${one.name})`, async () => {
       expect(settingNotes(load(one.base)), 'warnings about the base experiment').to.deep.equal([]);
       const exempt = EXEMPTIONS.filter(({ bases }) => bases.test(one.name)).map(({ path }) => path);
       const silent = await pathsWith('silent', [one]);
@@ -260,7 +260,7 @@ describe('changing one setting', () => {
   }
 
   for (const { path, bases } of EXEMPTIONS) {
-    it(`needs the exemption for ${path}, which has an effect elsewhere`, async () => {
+    it(`has no effect for ${path} in an exempt experiment, but does have one elsewhere`, async () => {
       const matching = BASES.filter(({ name }) => bases.test(name));
       expect(await pathsWith('silent', matching)).to.include(path);
       expect(await pathsWith('changes', BASES)).to.include(path);

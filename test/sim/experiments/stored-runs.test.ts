@@ -1,4 +1,4 @@
-/** What `report` makes of run folders, for experiments of all kinds. */
+/** How `report` rechecks, exports, and compares run folders for every kind of experiment. */
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -30,7 +30,7 @@ describe('a stored run', () => {
   const folder = temporaryFolders();
 
   for (const kind of KIND_NAMES) {
-    it(`is judged again as it was judged, and exported: ${kind}`, async () => {
+    it(`gives the same result when rechecked, and exports valid CSV, ShiViz, and trace event files (${kind})`, async () => {
       for (const seed of [1, 2, 3]) {
         const run = await store(drawnExperiment(kind, seed), seed, folder());
         expect(JSON.parse(JSON.stringify(recheckStored(run)))).to.deep.equal(run.result);
@@ -44,7 +44,7 @@ describe('a stored run', () => {
 
   for (const name of readdirSync(RELEASED)) {
     if (['scripts', 'search', 'sweep'].includes(name)) continue;
-    it(`of the first release is judged by its trace alone: ${name}`, () => {
+    it(`is rechecked from its trace alone when the first release wrote it (${name})`, () => {
       const copy = join(folder(), name);
       cpSync(join(RELEASED, name), copy, { recursive: true });
       writeFileSync(join(copy, 'config.yaml'), 'no experiment at all');
@@ -59,7 +59,7 @@ describe('a stored run', () => {
     });
   }
 
-  it('has a line for each copy of a message, each round of a node, and each node that heard a rumor', async () => {
+  it("exports a CSV row for each message copy, each node's round, and each rumor delivery", async () => {
     const run = await store(configOf(AGREEMENT), 1, folder());
     const records = [...run.records()];
     const tables = tablesOf(exportTables(run));
@@ -80,7 +80,7 @@ describe('a stored run', () => {
     for (const row of rumors) expect(Number(row['after_ms'])).to.be.at.least(0);
   });
 
-  it('differs from another one in what was changed, and what came of it', async () => {
+  it('shows the changed setting and its effect on the metrics when compared with another run', async () => {
     const a = await store(configOf(AGREEMENT), 1, folder());
     const changed = { ...AGREEMENT, agreement: { ...AGREEMENT.agreement, epsilon: 1e-6 } };
     const b = await store(configOf(changed), 1, folder());
@@ -91,7 +91,7 @@ describe('a stored run', () => {
     expect(Number(after)).to.be.above(Number(before));
   });
 
-  /** A run of a protocol that differs in what is decided. */
+  /** Stores a run of a protocol whose source code hardcodes `value` as the decision. */
   function decided(value: number): Promise<StoredRun> {
     const here = folder();
     const file = join(here, 'mine.mjs');
@@ -100,7 +100,7 @@ describe('a stored run', () => {
     return store(configOf(fields), 1, here);
   }
 
-  it('differs from another one in the code of the user', async () => {
+  it("shows that the protocol's code differs when compared with a run of different code", async () => {
     const [a, same, b] = [await decided(1), await decided(1), await decided(2)];
     expect(compareRuns(a, same).code).to.deep.equal([]);
     const comparison = compareRuns(a, b);
@@ -124,7 +124,7 @@ function tablesOf(files: readonly string[]): Readonly<Record<string, readonly Ro
   );
 }
 
-/** The rules by which ShiViz accepts a log. */
+/** Asserts that a log follows ShiViz's rules for vector clocks. */
 function demandVectorClocks(file: string): void {
   const [expression = '', separator, ...lines] = readFileSync(file, 'utf8').trimEnd().split('\n');
   expect(separator).to.equal('');
@@ -137,7 +137,7 @@ function demandVectorClocks(file: string): void {
   for (const { host, clock } of events) {
     expect(clock[host]).to.equal((last.get(host) ?? 0) + 1);
     last.set(host, clock[host] ?? 0);
-    // Each event stands behind those that it knows of.
+    // Each event must come after all the events that causally precede it.
     for (const [other, count] of Object.entries(clock)) {
       expect(count).to.be.within(1, last.get(other) ?? 0);
     }
@@ -153,7 +153,10 @@ interface TraceEvent {
   readonly id?: number | string;
 }
 
-/** What viewers demand: every event has a process, slices of a thread do not overlap, and flows begin and end in one. */
+/**
+ * Asserts what trace viewers require: every event has a process, a thread's slices don't overlap, and every flow starts
+ * and ends in a slice.
+ */
 function demandTraceEvents(file: string): void {
   const { traceEvents } = JSON.parse(readFileSync(file, 'utf8')) as { traceEvents: TraceEvent[] };
   const slices = new Map<string, number>();
