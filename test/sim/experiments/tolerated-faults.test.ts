@@ -1,4 +1,4 @@
-/** Any fault that a kind tolerates can be scheduled or random, and a correct algorithm survives it. */
+/** Any fault that an experiment type tolerates can be scheduled or random, and a correct algorithm survives it. */
 import { expect } from 'chai';
 import { configOf } from '../../../pkg/config/load.ts';
 import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
@@ -43,7 +43,7 @@ const load = (name: string, faults: object) =>
 describe('a tolerated fault', () => {
   for (const [name, list] of Object.entries(TOLERATED)) {
     for (const faults of list) {
-      it(`never fails ${name}, and replays from the stored experiment: ${JSON.stringify(faults)}`, async () => {
+      it(`causes no failure in ${name}, and replays from the stored experiment: ${JSON.stringify(faults)}`, async () => {
         const config = load(name, faults);
         let tested = 0;
         for (let seed = 1; seed <= SEEDS; seed++) {
@@ -63,7 +63,7 @@ describe('a tolerated fault', () => {
   }
 });
 
-describe('an intolerable fault', () => {
+describe('a fault outside the fault model', () => {
   for (const [name, faults, reason] of [
     ['agreement sync-crash', random('pauses'), 'keep up'],
     ['agreement async-witness', random('cuts', 'restarts'), 'arrive'],

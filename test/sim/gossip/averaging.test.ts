@@ -1,18 +1,18 @@
 /**
- * Averaging on simulated machines: mass is conserved to the rounding of doubles however exchanges cross,
- * and what loss and crashes take can be told from the accounts.
+ * Averaging in the simulator. Mass is conserved up to floating-point rounding, even when exchanges overlap. Any mass
+ * that's lost to dropped messages or crashes can be computed from the nodes' counters.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
 import { AVERAGING_MODES, AveragingRig } from '../../support/gossip/averaging.ts';
 
-/** Rounding of sums of some thousand numbers up to 100. */
+/** The allowed rounding error for a sum of a few thousand numbers, each at most 100. */
 const ROUNDING = 1e-8;
 
 for (const mode of AVERAGING_MODES) {
-  describe(`averaging by ${mode}`, () => {
-    it('ends with the mean of all values at every node', () => {
+  describe(`${mode} averaging`, () => {
+    it('converges to the mean of the inputs on every node', () => {
       for (let seed = 1; seed <= 10; seed++) {
         const rig = new AveragingRig({ mode, n: 30, seed, cycles: 40 });
         rig.run();
@@ -22,7 +22,7 @@ for (const mode of AVERAGING_MODES) {
       }
     });
 
-    it('loses no mass while exchanges cross, with messages that take up to a whole cycle', () => {
+    it('conserves mass when long message delays make exchanges overlap', () => {
       for (let seed = 1; seed <= 10; seed++) {
         const latencyMs = { min: 1, max: 45 };
         const rig = new AveragingRig({ mode, n: 20, seed, cycles: 20, latencyMs });
@@ -35,7 +35,7 @@ for (const mode of AVERAGING_MODES) {
           const weight = rig.sum('weight') + rig.sum('sentWeight') - rig.sum('receivedWeight');
           expect(weight).closeTo(20, ROUNDING);
         }
-        // Otherwise nothing has crossed.
+        // The test is vacuous unless mass was often in flight.
         expect(underWay).above(20);
         rig.run();
         expect(rig.sum('mass')).closeTo(20 * rig.mean, ROUNDING);
@@ -43,7 +43,7 @@ for (const mode of AVERAGING_MODES) {
       }
     });
 
-    it('has last reports that add up', () => {
+    it('reports final masses that add up to the sum of the inputs', () => {
       for (let seed = 1; seed <= 10; seed++) {
         const rig = new AveragingRig({
           mode,
@@ -64,7 +64,7 @@ for (const mode of AVERAGING_MODES) {
       }
     });
 
-    it('reports every cycle once, in order, and the result at the end', () => {
+    it('reports each cycle once and in order, followed by the result', () => {
       const rig = new AveragingRig({ mode, n: 5, seed: 3, cycles: 4 });
       rig.run();
       const own = rig.facts.filter(({ node }) => node === 'n2').map(({ fact }) => fact);
@@ -79,7 +79,7 @@ for (const mode of AVERAGING_MODES) {
       expect(own[0]).to.include({ value: rig.inputs[1], weight: 1, sentMass: 0, receivedMass: 0 });
     });
 
-    it('loses with messages what the accounts say, and no more', () => {
+    it('loses only the mass and weight that dropped messages carried', () => {
       let lostInAll = 0;
       for (let seed = 1; seed <= 10; seed++) {
         const rig = new AveragingRig({ mode, n: 30, seed, cycles: 40, loss: 0.1 });
@@ -89,20 +89,20 @@ for (const mode of AVERAGING_MODES) {
         expect(rig.sum('mass')).closeTo(30 * rig.mean - lost, ROUNDING);
         expect(rig.sum('weight')).closeTo(30 - lostWeight, ROUNDING);
         lostInAll += Math.abs(lost);
-        // They agree, on mass over weight, which the accounts foretell.
+        // The nodes converge to the remaining mass divided by the remaining weight.
         const settled = (30 * rig.mean - lost) / (30 - lostWeight);
         for (const value of rig.values()) expect(value).closeTo(settled, 0.01);
       }
       expect(lostInAll).above(10);
     });
 
-    it('loses with a crash what the accounts say, and no more', () => {
+    it('loses only the mass that crashed nodes held or never received', () => {
       for (let seed = 1; seed <= 10; seed++) {
         const crashes = { 0: 3, 7: 10, 9: 1 };
         const rig = new AveragingRig({ mode, n: 20, seed, cycles: 40, crashes });
         rig.run();
         expect(rig.crashed.size).to.equal(3);
-        // What the dead held stands in the record of their crash, and nowhere else.
+        // Only the crash event records how much mass a crashed node held.
         const dead = rig.facts.filter(({ fact }) => fact.kind === 'crash');
         const held = dead.reduce((sum, { fact }) => {
           const { mass } = fact['view'] as { readonly mass: number };

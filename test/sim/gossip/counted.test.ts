@@ -1,4 +1,4 @@
-/** A run on a graph costs as many messages whether its nodes are recorded or only counted. */
+/** A run has the same expected coverage and message count whether it records every node's events or only totals. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
@@ -23,7 +23,7 @@ async function coverageAt(fields: object, level: string) {
   return estimate(coverages);
 }
 
-describe('a counted run', () => {
+describe('a run that records only totals', () => {
   const STOPS = ['never', { counter: 1 }, { counter: 2 }, { coin: 1 }, { coin: 2 }, { heard: 2 }];
   const random = Random.fromSeed(1);
   const settings = [
@@ -43,7 +43,7 @@ describe('a counted run', () => {
       messages: { count: 1 },
     };
     const network = pick([{}, {}, { loss: 0.2 }, { delayMs: { min: 1, max: 10 } }], random);
-    it(`reaches as many nodes as a full one: ${JSON.stringify({ ...gossip, ...network })}`, async () => {
+    it(`matches the coverage of a fully traced run: ${JSON.stringify({ ...gossip, ...network })}`, async () => {
       const fields = { experiment: 'gossip', engine: 'sim', nodes: { count: 25 }, gossip, network };
       const [[full, a], [counted, b]] = [
         await coverageAt(fields, 'facts'),
@@ -55,7 +55,7 @@ describe('a counted run', () => {
 
   for (const [name, runs, fields] of [
     [
-      'a rumor that a cut stops',
+      'a rumor blocked by a cut edge',
       200,
       {
         nodes: { count: 8 },
@@ -72,7 +72,7 @@ describe('a counted run', () => {
       },
     ],
   ] as const) {
-    it(`sends as many messages as a full one: ${name}`, async () => {
+    it(`sends about as many messages as a fully traced run: ${name}`, async () => {
       const sent = { facts: 0, sums: 0 };
       for (const level of ['facts', 'sums'] as const) {
         const config = configOf(

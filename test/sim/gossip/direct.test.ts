@@ -1,6 +1,6 @@
 /**
- * Reliable gossip in groups whose fan-out reaches everybody: origins tell all themselves, and what is said
- * about rumors rides on rumors. Machines take 0.2 to 2 ms a packet.
+ * Reliable gossip when the fan-out covers the whole group. Each origin sends its rumors directly to every node, and
+ * control messages piggyback on rumors. Packets take 0.2 to 2 ms.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -27,7 +27,7 @@ function directRig(seed: number, options: Options = {}): ReturnType<typeof relia
 
 type Rig = ReturnType<typeof directRig>;
 
-/** Rumors of all nodes in turn, 50 a second. */
+/** Publishes 50 rumors per second, with the nodes taking turns as the origin. */
 function publishInTurn(rig: Rig, count: number): void {
   for (let i = 0; i < count; i++) {
     const from = rig.ids[i % rig.ids.length];
@@ -35,7 +35,7 @@ function publishInTurn(rig: Rig, count: number): void {
   }
 }
 
-/** How long a last rumor took to the last node when one node had missed it for a while. */
+/** Publishes a final rumor while one node is briefly partitioned, and returns how long it took to reach every node. */
 function mendedAfter(rig: Rig, random: Random): number {
   const [origin = pick(random, rig.ids), ...others] = rig.ids;
   rig.switch.set([
@@ -50,8 +50,8 @@ function mendedAfter(rig: Rig, random: Random): number {
   return Math.max(...rig.of('deliver', rumor).map((heard) => heard.at)) - at;
 }
 
-describe('gossip in a group whose origins tell all', () => {
-  it('sends one payload per delivery from the first, and little else', () => {
+describe('reliable gossip with a fan-out that covers every node', () => {
+  it('sends one payload and at most 1.15 messages per delivery', () => {
     for (const n of [10, 20]) {
       const rig = directRig(1, { n });
       publishInTurn(rig, 50);
@@ -66,7 +66,7 @@ describe('gossip in a group whose origins tell all', () => {
     }
   });
 
-  it('lets the origin know of a single rumor within a few milliseconds', () => {
+  it('completes a single rumor at its origin within 15 ms', () => {
     const rig = directRig(1, { n: 20 });
     rig.runFor(5000);
     const [rumor, at] = [rig.publish(pick(Random.fromSeed(1), rig.ids)), rig.now];
@@ -76,7 +76,7 @@ describe('gossip in a group whose origins tell all', () => {
   });
 
   for (const loss of [0.1, 0.25]) {
-    it(`reaches everyone once and knows it, with ${100 * loss} % lost`, () => {
+    it(`delivers each rumor to every node exactly once and reports completion at ${100 * loss}% loss`, () => {
       forSeeds(30, (seed, random) => {
         const n = 2 + random.integer(14);
         const [duplicate, reorder] = [random.chance(0.5) ? 0.25 : 0, random.chance(0.5) ? 0.3 : 0];
@@ -91,18 +91,18 @@ describe('gossip in a group whose origins tell all', () => {
     });
   }
 
-  it('sends few copies more when a tenth is lost', () => {
+  it('sends at most 1.25 payloads per delivery at 10% loss', () => {
     const rig = directRig(1, { n: 20, faults: { loss: 0.1 } });
     publishInTurn(rig, 50);
     const copies = copiesPerDelivery(rig);
     publishInTurn(rig, 150);
     rig.runFor(5000);
-    // A tenth of them must be sent again, and a tenth of those.
+    // 10% of the payloads must be resent, and so must 10% of the retransmissions.
     expect(copies()).to.be.within(1.1, 1.25);
     expect(rig.of('complete').length).to.equal(200);
   });
 
-  it('mends the loss of a last message as soon as others do when little is said', () => {
+  it('repairs a lost final rumor without a pacing delay when traffic is light', () => {
     forSeeds(15, (seed, random) => {
       const rig = directRig(seed, { n: 20, settings: { syncMs: 1e9 } });
       rig.runFor(5000);
@@ -110,17 +110,17 @@ describe('gossip in a group whose origins tell all', () => {
     });
   });
 
-  it('mends it half a second later, at most, at the end of a stream of one origin', () => {
+  it("takes at most paceMsMax longer to repair a lost rumor at the end of one origin's stream", () => {
     forSeeds(15, (seed, random) => {
       const rig = directRig(seed, { n: 20, settings: { syncMs: 1e9 } });
       const [origin = pick(random, rig.ids)] = rig.ids;
       publishMany(rig, origin, 50, 20);
-      // The origin asks when all receipts are due; it looks every 25 ms, after 25 of quiet.
+      // The origin requests acks once they're all due. It checks every 25 ms, and holds off for 25 ms after each ack.
       expect(mendedAfter(rig, random)).to.be.at.most(1.5 * askMs + paceMsMax + 6);
     });
   });
 
-  it('mends a loss by what rides on the next rumors of others', () => {
+  it("repairs a lost rumor using announcements piggybacked on other nodes' rumors", () => {
     forSeeds(10, (seed, random) => {
       const rig = directRig(seed, { n: 20, settings: { syncMs: 1e9 } });
       publishInTurn(rig, 50);
@@ -132,12 +132,12 @@ describe('gossip in a group whose origins tell all', () => {
       publishInTurn(rig, 20);
       const last = Math.max(...rig.of('deliver', rumor).map((heard) => heard.at));
       expectHeard(rig, rumor, rig.ids);
-      // Up to eight rumors are accounted for together, and told of only then.
+      // Up to eight rumors are batched together before they're announced.
       expect(last - at).to.be.at.most(8 * 20 + graftMs);
     });
   });
 
-  it('comes to the same at all that live when the origin dies in the middle of it', () => {
+  it('delivers to either all or none of the surviving nodes when the origin crashes mid-broadcast', () => {
     const reached = new Set<number>();
     forSeeds(60, (seed, random) => {
       const rig = directRig(seed, { n: 12, faults: { loss: random.chance(0.5) ? 0.5 : 0 } });
@@ -155,7 +155,7 @@ describe('gossip in a group whose origins tell all', () => {
     expect(reached).to.include(11);
   });
 
-  it('reaches those whom the origin did not know when it took itself for the member of a pair', () => {
+  it('eventually reaches every node with rumors published while the origin knew only one peer', () => {
     forSeeds(20, (seed, random) => {
       const rig = reliableRig(seed, { n: 10 });
       const pair = rig.ids.slice(0, 2);
@@ -167,7 +167,7 @@ describe('gossip in a group whose origins tell all', () => {
     });
   });
 
-  it('does not tell all again what a node began before it was started anew', () => {
+  it("doesn't rebroadcast a node's earlier rumor after that node restarts", () => {
     const rig = directRig(1, { n: 10 });
     const [dead = pick(Random.fromSeed(1), rig.ids)] = rig.ids;
     const rumor = rig.publish(dead);
@@ -176,7 +176,7 @@ describe('gossip in a group whose origins tell all', () => {
     rig.add(dead);
     rig.runFor(5000);
     expect(rig.whoDelivered(rumor)).to.include(dead);
-    // Nine, and one to the new process.
+    // Nine copies for the original broadcast, plus one for the restarted process.
     expect(rig.count('rumor')).to.equal(10);
   });
 });

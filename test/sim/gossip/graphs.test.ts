@@ -1,4 +1,4 @@
-/** Rumors and averages on graphs, with records of each node and with sums. */
+/** Rumor spreading and averaging on graphs, both with per-node traces and with totals only. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { reportGossip } from '../../../pkg/kinds/gossip/result.ts';
@@ -36,14 +36,14 @@ for (const level of ['facts', 'sums']) {
   const run = (...lines: string[]): Promise<Report> => reportOf([trace, ...lines]);
 
   describe(`a rumor on a graph, with trace.level: ${level}`, () => {
-    // From the Markov chain over the sets of nodes that know it.
+    // The expected round counts come from a Markov chain whose states are the sets of informed nodes.
     for (const [topology, n, mode, exact] of [
       ['line', 10, 'push', 17],
       ['ring', 10, 'pull', 9],
       ['grid', 9, 'push-pull', 4.6868],
       ['star', 10, 'push', 25.4607],
     ] as const) {
-      it(`takes ${exact} rounds with ${mode} on a ${topology} of ${n}`, async () => {
+      it(`takes ${exact} rounds on average with ${mode} on a ${topology} of ${n} nodes`, async () => {
         const rounds: number[] = [];
         for (let seed = 1; seed <= tries(50, 1000); seed++) {
           const report = await reportOf(
@@ -57,7 +57,7 @@ for (const level of ['facts', 'sums']) {
       });
     }
 
-    it('fails when fewer nodes hear it than theory expects', async () => {
+    it('fails the coverage check when it reaches fewer nodes than theory predicts', async () => {
       const text = textOf([
         trace,
         nodes(200),
@@ -76,7 +76,7 @@ for (const level of ['facts', 'sums']) {
     });
 
     for (const mode of ['push', 'pull', 'push-pull', 'spec']) {
-      it(`ends at a cut edge with ${mode}, and says who is beyond it`, async () => {
+      it(`stops at a cut edge with ${mode}, and the report counts the unreachable nodes`, async () => {
         const report = await run(
           nodes(12),
           rumor(`mode: ${mode}, topology: line`),
@@ -88,7 +88,7 @@ for (const level of ['facts', 'sums']) {
       });
     }
 
-    it('waits for an edge that comes back, and passes one that is cut the other way', async () => {
+    it('reaches every node if an edge is cut only temporarily or only in the opposite direction', async () => {
       const line = [nodes(6), rumor('mode: push, topology: line')];
       const healed = (await run(...line, cut('edges: 1, forMs: 30000'))).measures.rumors?.graph;
       expect(healed?.missed).to.equal(0);
@@ -98,7 +98,7 @@ for (const level of ['facts', 'sums']) {
       ).to.equal(0);
     });
 
-    it('lets the last message of a node arrive, and tells silence from a missing path', async () => {
+    it("spreads through a node's final message, and doesn't count nodes as cut off when it dies out", async () => {
       const report = await run(
         nodes(8),
         rumor('mode: push, topology: star, stop: {counter: 1, feedback: false}'),
@@ -108,7 +108,7 @@ for (const level of ['facts', 'sums']) {
   });
 
   describe(`averaging on a graph, with trace.level: ${level}`, () => {
-    it('goes on until all estimates are near the mean, longer on a line than on a grid', async () => {
+    it('runs until the estimates converge, which takes longer on a line than on a grid', async () => {
       const [line, grid] = [
         await run(nodes(16), pushSum('topology: line')),
         await run(nodes(16), pushSum('topology: grid')),
@@ -120,7 +120,7 @@ for (const level of ['facts', 'sums']) {
       );
     });
 
-    it('fails when it is far slower than theory expects', async () => {
+    it('fails when it converges far more slowly than theory predicts', async () => {
       const { plan, records } = await simulateGossip(
         textOf([trace, nodes(32), pushSum('topology: line, cycles: 80')]),
       );
@@ -129,7 +129,7 @@ for (const level of ['facts', 'sums']) {
       expect(reportGossip({ ...plan, averaging }, records).verdict).to.equal('fail');
     });
 
-    it('is unknown when nodes stop too early, and passes when they do not', async () => {
+    it('is inconclusive when nodes stop before converging, and passes otherwise', async () => {
       const early = await run(nodes(30), pushSum('topology: line, stop: {below: 0.001}'));
       const { decided, undecided, largest } = early.measures.averaging!.graph!;
       expect(early.verdict).to.equal('unknown');
@@ -139,13 +139,13 @@ for (const level of ['facts', 'sums']) {
       expect((await run(nodes(16), pushSum('topology: grid, stop: {}'))).verdict).to.equal('pass');
     });
 
-    it('ends on a graph in two parts', async () => {
+    it('ends as inconclusive when a cut splits the graph into two components', async () => {
       const report = await run(nodes(8), pushSum('topology: line'), cut('edges: ["n4 <> n5"]'));
       expect(report.verdict).to.equal('unknown');
       expect(report.measures.averaging?.graph?.parts).to.equal(2);
     });
 
-    it('goes on over edges that lead one way, whatever the order of the nodes', async () => {
+    it('treats a chain of directed edges as one component, whichever way it points', async () => {
       for (const edges of ['"n3 > n2", "n2 > n1"', '"n1 > n2", "n2 > n3"']) {
         const report = await run(nodes(3), pushSum(`topology: [${edges}]`));
         expect(report.verdict, said(report)).not.to.equal('fail');
@@ -153,7 +153,7 @@ for (const level of ['facts', 'sums']) {
       }
     });
 
-    it('ends when a node is torn between two that hear nobody', async () => {
+    it('ends early when a node receives from two neighbors that receive nothing themselves', async () => {
       const report = await run(
         nodes(3),
         'averaging: {topology: line, cycles: 2000}',
@@ -163,12 +163,12 @@ for (const level of ['facts', 'sums']) {
       expect(report.measures.averaging?.graph?.cycles.at(-1)).to.be.below(10);
     });
 
-    it('names the parts of the graph when decisions are far off', async () => {
+    it('reports the number of disconnected components when decisions are far from the mean', async () => {
       const report = await run(nodes(4), pushSum('topology: ["n1 <> n2", "n3 <> n4"], stop: {}'));
       expectTold(said(report), '2 disconnected components');
     });
 
-    it('ends when all inputs are equal', async () => {
+    it('passes when all inputs are equal', async () => {
       const report = await run(
         'nodes: {count: 5, inputs: {uniform: {min: 1, max: 1}}}',
         pushSum('topology: line'),
@@ -185,14 +185,14 @@ const graphOf = async (topology: string, seed: number): Promise<unknown> =>
 const refusal = (...lines: string[]): string => complaints(textOf([nodes(5), ...lines])).join(' ');
 
 describe('gossip on a graph', () => {
-  it('counts the messages of nodes that tell in vain, although it does not simulate them', async () => {
+  it("counts redundant messages even though it doesn't simulate them", async () => {
     const report = await reportOf([nodes(2000), rumor('mode: push, topology: line')]);
-    // On average half of the nodes know the rumor, and each sends once in a round.
+    // On average, half of the nodes know the rumor, and each of them sends one message per round.
     expect(report.traffic.sent / report.measures.rumors!.graph!.rounds!).to.be.closeTo(1000, 30);
     expect(report.verdict, said(report)).to.equal('pass');
   });
 
-  it('is the same run in a sweep as on its own', async () => {
+  it('gives the same round and message counts in a sweep as in a standalone run', async () => {
     const lines = ['trace: {level: sums}', nodes(100), rumor('mode: push, topology: line')];
     const trial = await simRunner(true)(gossipConfig({ file: 'x.yaml', text: textOf(lines) }), 5);
     const { measures, traffic } = await reportOf(lines, 5);
@@ -202,7 +202,7 @@ describe('gossip on a graph', () => {
     });
   });
 
-  it('places named nodes in the order of the file', async () => {
+  it("maps edges to the right nodes when the node IDs aren't sorted", async () => {
     const report = await reportOf([
       'nodes: [{id: c}, {id: a}, {id: b}]',
       rumor('mode: push, topology: ["a <> b"]'),
@@ -210,7 +210,7 @@ describe('gossip on a graph', () => {
     expect(report.rumors[0]?.missed).to.deep.equal(['c']);
   });
 
-  it('ends although a node is paused for good', async () => {
+  it('terminates even if nodes are paused permanently', async () => {
     const pause = 'faults: {schedule: [{fault: pause, nodes: [n3, n5], atMs: 50}]}';
     const spread = await reportOf([nodes(6), rumor('mode: push, topology: line'), pause]);
     expect(spread.measures.rumors?.graph).to.include({ missed: 4, cutOff: 4 });
@@ -219,13 +219,13 @@ describe('gossip on a graph', () => {
     );
   });
 
-  it('tells the rumor to a node that comes back', async () => {
+  it('delivers the rumor to a restarted node', async () => {
     const restart = 'faults: {schedule: [{fault: restart, nodes: [n4], atMs: 0, forMs: 3000}]}';
     const report = await reportOf([nodes(4), rumor('mode: push, topology: line'), restart]);
     expect(report.measures.rumors?.graph?.missed).to.equal(0);
   });
 
-  it('goes on averaging when a node comes back with its input', async () => {
+  it('still converges on an average when a node restarts with its original input', async () => {
     const restart = 'faults: {schedule: [{fault: restart, nodes: [n4], atMs: 9000, forMs: 3000}]}';
     for (let seed = 1; seed <= 5; seed++) {
       const report = await reportOf([nodes(8), 'averaging: {topology: ring}', restart], seed);
@@ -233,7 +233,7 @@ describe('gossip on a graph', () => {
     }
   });
 
-  it('does not blame silence for what lasting faults did', async () => {
+  it("doesn't report that the rumor died out when there's a permanent partition or cut", async () => {
     const partition = 'faults: {schedule: [{fault: partition, nodes: [n3], atMs: 0}]}';
     for (const fault of [partition, cut('edges: 1')]) {
       const report = await reportOf([nodes(4), rumor('mode: push, topology: complete'), fault]);
@@ -241,7 +241,7 @@ describe('gossip on a graph', () => {
     }
   });
 
-  it('draws a graph for each seed, unless the graph has its own', async () => {
+  it('generates a different graph for each seed, unless the topology sets its own seed', async () => {
     expect(await graphOf('imperfect-grid', 1)).not.to.deep.equal(
       await graphOf('imperfect-grid', 2),
     );
@@ -249,7 +249,7 @@ describe('gossip on a graph', () => {
     expect(await graphOf(fixed, 1)).to.deep.equal(await graphOf(fixed, 2));
   });
 
-  it('refuses what cannot run there, with a hint', () => {
+  it('rejects reliable gossip, membership, and cuts to unknown nodes, with an explanation', () => {
     expectTold(refusal(rumor('topology: line')), 'reliable', 'push');
     expectTold(refusal(rumor('mode: push, topology: line'), 'membership: {}'), 'membership');
     expectTold(refusal(rumor('mode: push'), cut('edges: ["n1 <> n9"]')), 'n9');

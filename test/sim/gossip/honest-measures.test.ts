@@ -87,7 +87,7 @@ describe('averaging measurements', () => {
     expect(measures.averaging!.graph!.cycles.at(-1)).to.be.above(38);
   });
 
-  it('say when a run stops before its cycles', async () => {
+  it('report that a run stopped before its configured number of cycles', async () => {
     const result = await resultOf({ nodes, averaging: { topology: 'complete', cycles: 40 } });
     expectTold(checkOf(result, 'average').detail, 'stopped', 40);
   });
@@ -96,7 +96,7 @@ describe('averaging measurements', () => {
 describe('membership measurements', () => {
   const crash = { fault: 'crash', nodes: ['n5'], atMs: 3000 };
 
-  it('at most double the bytes per node with ten times as many nodes', async () => {
+  it('show less than twice the bytes per node with ten times as many nodes', async () => {
     const [few, many] = await Promise.all(
       [10, 100].map(async (count) => {
         const { traffic } = await resultOf({
@@ -110,7 +110,7 @@ describe('membership measurements', () => {
     expect(many).to.be.below(2 * few!);
   });
 
-  it("stay within 1.5 times memberlist's 7,121 messages when one node loses 70%", async () => {
+  it("stay within 1.5 times memberlist's 7,121 messages when one node has 70% message loss", async () => {
     const { traffic, measures } = await resultOf({
       nodes: { count: 20 },
       forMs: 60_000,
@@ -124,7 +124,7 @@ describe('membership measurements', () => {
   });
 
   for (const hideDeaths of [true, false]) {
-    it(`${hideDeaths ? 'need' : "don't need"} a probe period to detect a crash if hideDeaths is ${hideDeaths}`, async () => {
+    it(`show that nodes ${hideDeaths ? 'need' : "don't need"} a probe period to detect a crash if hideDeaths is ${hideDeaths}`, async () => {
       const membership = { probeMs: 2000, detectMs: 20_000, hideDeaths };
       const result = await resultOf({
         nodes: { count: 8 },
@@ -141,7 +141,7 @@ describe('membership measurements', () => {
     { fault: 'partition', forMs: 200 },
     { fault: 'loss', share: 0.02 },
   ]) {
-    it(`fail a slow detector despite an unrelated ${other.fault}`, async () => {
+    it(`fail the detection check for a slow detector despite an unrelated ${other.fault} fault`, async () => {
       const schedule = [crash, { ...other, nodes: ['n9'], atMs: 4000 }];
       const result = await resultOf({
         nodes: { count: 10 },

@@ -1,4 +1,4 @@
-/** A metric means one thing, so equivalent descriptions of an experiment must give the same numbers. */
+/** Each metric has a single definition, so equivalent configurations of an experiment must give the same numbers. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -60,7 +60,7 @@ describe('the total cost of a rumor', () => {
   }
 
   for (const more of [{}, SUMS]) {
-    const level = more === SUMS ? 'totals' : 'facts';
+    const level = more === SUMS ? 'totals' : 'per-node events';
 
     it(`is missing if the nodes were still sending, with ${level}`, async () => {
       for (const rumors of [
@@ -73,8 +73,8 @@ describe('the total cost of a rumor', () => {
       }
     });
 
-    it(`includes what a custom protocol sends after everyone knows, with ${level}`, async () => {
-      // Each node tells its successor right away, and again after the rumor has gone around the ring.
+    it(`includes copies that a custom protocol sends after every node has the rumor, with ${level}`, async () => {
+      // Each node sends the rumor to its successor right away, and again after the rumor has gone around the ring.
       const mode = {
         file: join(TOP, 'test/fixtures/gossip-mode/twice.mjs'),
         settings: { againMs: 900 },
@@ -98,7 +98,7 @@ describe('equivalent rumor experiments', () => {
 
   for (const mode of ['push', 'pull', 'push-pull']) {
     for (const stop of ['never', { counter: 2 }, { coin: 3 }, { heard: 4 }]) {
-      it(`have the same means: ${mode}, ${JSON.stringify(stop)}`, async () => {
+      it(`have the same mean metrics: ${mode}, ${JSON.stringify(stop)}`, async () => {
         const samples = [];
         for (const [name, [gossip, more]] of Object.entries(DESCRIPTIONS)) {
           const runs = [];
@@ -132,7 +132,7 @@ describe('equivalent rumor experiments', () => {
       }
     });
 
-    it(`cost the same for a rumor alone and among others: ${mode}`, async () => {
+    it(`have the same cost per rumor with one rumor as with several: ${mode}`, async () => {
       const [alone, among] = [[] as number[], [] as number[]];
       for (const seed of SEEDS) {
         alone.push((await rumorsOf({ mode }, {}, seed)).payloadsUntilAllKnew ?? NaN);
@@ -185,7 +185,7 @@ describe('a rumor whose origin has crashed', () => {
 
 describe('a run with crashes', () => {
   for (const more of [{}, SUMS]) {
-    const level = more === SUMS ? 'totals' : 'facts';
+    const level = more === SUMS ? 'totals' : 'per-node events';
 
     it(`counts the copies that crashed nodes sent, with ${level}`, async () => {
       const faults = { schedule: [{ fault: 'crash', nodes: 5, atMs: 2500 }] };
@@ -194,7 +194,7 @@ describe('a run with crashes', () => {
       expect(crashed.payloadsUntilAllKnew).to.be.above(1).and.equal(payloadsUntilAllKnew);
     });
 
-    it(`has no rounds if the rumor never left its origin, with ${level}`, async () => {
+    it(`reports null for rounds if the rumor never left its origin, with ${level}`, async () => {
       const faults = { schedule: [{ fault: 'crash', nodes: N / 2, atMs: 50 }] };
       const runs = [];
       for (const seed of SEEDS)

@@ -1,4 +1,4 @@
-/** The example with a million nodes, with fewer of them: the run has to be as theory says. */
+/** Scaled-down versions of the million-node examples must match the theoretical predictions. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -36,7 +36,7 @@ async function run(
   return { result, page };
 }
 
-/** Reads the same trace with another plan, as if the protocol had not followed its own. */
+/** Checks a trace against a modified plan, which mimics a protocol that doesn't follow its settings. */
 async function verdicts(
   config: GossipConfig,
   change: (plan: Parameters<typeof reportGossip>[0]) => Parameters<typeof reportGossip>[0],
@@ -46,8 +46,8 @@ async function verdicts(
   return Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
 }
 
-describe('gossip among so many nodes that they are counted', () => {
-  it('spreads a rumor as theory says, with messages lost and nodes dead', async () => {
+describe('a large-scale gossip simulation', () => {
+  it('reaches the predicted coverage under message loss and crashes', async () => {
     const { result, page } = await run(load(FILE));
     expect(result.checks.map(({ name, verdict }) => `${name} ${verdict}`)).to.deep.equal([
       'coverage pass',
@@ -64,7 +64,7 @@ describe('gossip among so many nodes that they are counted', () => {
   });
 
   for (const mode of ['push', 'pull', 'push-pull']) {
-    it(`reaches all living nodes with ${mode}, in as many rounds as theory says`, async () => {
+    it(`reaches all live nodes with ${mode} in about the predicted number of rounds`, async () => {
       const { result } = await run(load(FILE, `gossip.mode=${mode}`));
       expect(result.verdict, JSON.stringify(result.checks)).to.equal('pass');
       const theory = result.measures.rumors?.theory;
@@ -74,7 +74,7 @@ describe('gossip among so many nodes that they are counted', () => {
     });
   }
 
-  it('averages as theory says, and keeps the sum of the inputs unless something is lost', async () => {
+  it('averages at the predicted rate, and conserves the sum of the inputs unless messages are lost', async () => {
     const calm = await run(load(AVERAGE_FILE));
     expect(calm.result.verdict, JSON.stringify(calm.result.checks)).to.equal('pass');
     expect(calm.result.measures.averaging?.bias).to.be.closeTo(0, 1e-9);
@@ -86,8 +86,8 @@ describe('gossip among so many nodes that they are counted', () => {
     expectSound(page);
   });
 
-  it('fails when nodes do not do what theory assumes', async () => {
-    // So little shows among many nodes only.
+  it("fails when the nodes' behavior doesn't match the theoretical model", async () => {
+    // Deviations this small are only detectable with many nodes.
     const many = 'nodes.count=10000';
     const spec = await verdicts(load(FILE, many), (plan) => ({
       ...plan,
@@ -106,7 +106,7 @@ describe('gossip among so many nodes that they are counted', () => {
     expect(averaging).to.include({ average: 'fail' });
   });
 
-  it('says of other experiments why they take fewer nodes', () => {
+  it('explains the 1,000-node limit for TCP, reliable gossip, and agreement', () => {
     const text = readFileSync(FILE, 'utf8');
     const of = (...sets: string[]): string => complaints(text, { sets }).join('\n');
     expect(of()).to.equal('');

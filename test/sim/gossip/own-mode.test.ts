@@ -1,4 +1,4 @@
-/** Ways of spreading rumors that a user wrote, in `test/fixtures/gossip-mode`. */
+/** Custom gossip protocols. The fixtures are in `test/fixtures/gossip-mode`. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -36,8 +36,8 @@ async function run(gossip: object, more: object = {}): Promise<Run> {
 const factsOf = ({ records }: Run, kind: string): readonly TraceRecord[] =>
   records.filter((record) => record.kind === kind);
 
-describe('a mode of gossip that a user wrote', () => {
-  it('decides whom to tell and when, while the lab records the facts', async () => {
+describe('a custom gossip protocol', () => {
+  it('chooses recipients and timing, while publish and deliver events are recorded automatically', async () => {
     const mode = { file: './twice.mjs', settings: { againMs: 50 } };
     const done = await run({ mode, messages: { count: 1, from: ['n2'] } }, { forMs: 1000 });
     expect(done.result.verdict, JSON.stringify(done.result.checks)).to.equal('pass');
@@ -54,11 +54,11 @@ describe('a mode of gossip that a user wrote', () => {
       ['n4', 'n2:1', 'n3', 2],
       ['n1', 'n2:1', 'n4', 3],
     ]);
-    // Each of the four tells its neighbour twice.
+    // Each of the four nodes sends the rumor to its neighbor twice.
     expect(done.result.traffic.byKind).to.deep.equal({ rumor: 8 });
   });
 
-  it('has messages of its own, and hears of rumors that it knows', async () => {
+  it('can send its own message types, and is notified of duplicate rumors', async () => {
     const done = await run(
       { mode: { file: './ask.mjs' }, messages: { count: 3 } },
       { network: { duplicate: 1 }, forMs: 1000 },
@@ -66,28 +66,28 @@ describe('a mode of gossip that a user wrote', () => {
     const { measures, traffic, verdict } = done.result;
     expect(verdict).to.equal('pass');
     expect(measures.rumors?.all).to.equal(1);
-    // Under the kind `rumor` only payloads are counted.
+    // Only messages that carry a payload count as `rumor`.
     expect(traffic.byKind).to.have.all.keys('announce', 'message', 'rumor');
     const views = factsOf(done, 'counts').map(({ view }) => JSON.stringify(view));
     expect(views).to.have.length(4);
     for (const view of views) expect(view).to.match(/"again":[1-9]/);
   });
 
-  it('reaches as many nodes as `spec` when it does the same', async () => {
+  it('matches the coverage and cost of the built-in protocol when it implements infect-and-die', async () => {
     const messages = { count: 400, perSecond: 1000, bytes: 1 };
     const more = { nodes: { count: 10 } };
     const [own, built] = await Promise.all(
       [{ file: './spec.mjs' }, 'spec'].map((mode) => run({ mode, fanOut: 3, messages }, more)),
     );
     const [mine, theirs] = [own?.result.measures.rumors, built?.result.measures.rumors];
-    // The share of rumors that reach all is 0.78; its standard error is 0.02.
+    // The fraction of rumors that reach every node is 0.78, with a standard error of 0.02.
     expect(mine?.all).to.be.closeTo(theirs?.all ?? 0, 0.12);
     expect(mine?.coverage).to.be.closeTo(theirs?.coverage ?? 0, 0.02);
     expect(mine?.payloadsPerDelivery).to.be.closeTo(theirs?.payloadsPerDelivery ?? 0, 0.2);
     expect(mine?.theory, 'nothing is proven of it').to.equal(null);
   });
 
-  it('speaks to those that membership believes alive', async () => {
+  it('sends only to peers that the membership protocol considers alive', async () => {
     const done = await run(
       {
         mode: { file: './spec.mjs' },
@@ -105,7 +105,7 @@ describe('a mode of gossip that a user wrote', () => {
     ]);
   });
 
-  it('gets back after a restart what it saved', async () => {
+  it('recovers its saved state after a restart', async () => {
     const done = await run(
       { mode: { file: './saves.mjs' }, messages: { count: 6, perSecond: 10, from: ['n1'] } },
       { faults: { schedule: [{ fault: 'restart', nodes: ['n2'], atMs: 250, forMs: 100 }] } },
@@ -115,7 +115,7 @@ describe('a mode of gossip that a user wrote', () => {
     expect(done.result.verdict).to.equal('pass');
   });
 
-  it('is found by each combination of a sweep, wherever the experiment stands', () => {
+  it("is resolved relative to the experiment file when it's a value in a sweep", () => {
     const sweep = { 'gossip.mode': ['push', { file: './spec.mjs' }] };
     const text = JSON.stringify({ experiment: 'gossip', nodes: { count: 4 }, gossip: {}, sweep });
     const config = gossipConfig({ file: join(FOLDER, 'x.yaml'), text });
@@ -126,8 +126,8 @@ describe('a mode of gossip that a user wrote', () => {
   });
 });
 
-describe('a failure in a mode of gossip', () => {
-  it('is searched for and made small', async () => {
+describe('a rare failure in a custom gossip protocol', () => {
+  it('is found by simulation testing and shrunk to fewer nodes', async () => {
     const mode = { file: './mistakes/rare.mjs' };
     const text = JSON.stringify({ experiment: 'gossip', nodes: { count: 6 }, gossip: { mode } });
     const config = gossipConfig({ file: join(FOLDER, 'x.yaml'), text });
@@ -142,16 +142,16 @@ describe('a failure in a mode of gossip', () => {
   });
 });
 
-/** Found when the file is loaded. */
+/** Mistakes that are detected when the file is loaded. */
 const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
   'handler-name.mjs': ['handler-name.mjs', 'onLearned', didYouMean('"learned"')],
   'a-protocol.mjs': ['a-protocol.mjs', 'export default', 'learned', 'start'],
-  // With all that may stand there instead.
+  // The error lists the valid handler names.
   'with-checks.mjs': ['with-checks.mjs', 'learned', 'again', 'timer'],
   'missing.mjs': ['gossip.mode.file', 'missing.mjs', 'ENOENT'],
 };
 
-/** Found in the run, with node, line and event. */
+/** Mistakes that are detected at run time, and reported with the node, line, and event. */
 const FAILED: Readonly<Record<string, readonly Fact[]>> = {
   'rare.mjs': ['rare.mjs:3', 'learned', 'Error: rare'],
   'type-error.mjs': ['type-error.mjs:4', 'learned(n1:1, n1)', 'TypeError', 'name'],
@@ -167,7 +167,7 @@ const HANGING = 'endless.mjs';
 const mistake = (name: string): Promise<Run> =>
   run({ mode: { file: `./mistakes/${name}` }, messages: { count: 50, perSecond: 100 } });
 
-/** What is said of the node that failed. */
+/** Runs a fixture and returns the message of its failed `no-errors` check. */
 async function failure(name: string): Promise<string> {
   const { result } = await mistake(name);
   const found = result.checks.find(({ verdict }) => verdict === 'fail');
@@ -176,28 +176,28 @@ async function failure(name: string): Promise<string> {
   return found?.detail ?? '';
 }
 
-describe('mistakes in a mode of gossip', () => {
-  it('are all listed here', () => {
+describe('faulty custom gossip protocols', () => {
+  it('have a test case for every fixture file', () => {
     const listed = [...Object.keys(REFUSED), ...Object.keys(FAILED), HANGING];
     expect(listed).to.include.members(readdirSync(join(FOLDER, 'mistakes')));
   });
 
   for (const [name, tells] of Object.entries(REFUSED)) {
-    it(`are refused: ${name}`, async () => {
+    it(`are rejected at load time: ${name}`, async () => {
       expectTold(await mistake(name).then(() => 'nothing', errorText), ...tells);
     });
   }
 
   for (const [name, tells] of Object.entries(FAILED)) {
-    it(`fail with node, event and line: ${name}`, async () => {
+    it(`fail with an error that names the node, event, and line: ${name}`, async () => {
       expectTold(await failure(name), ...tells);
     });
   }
 
-  describe('that hang', () => {
+  describe('with an infinite loop', () => {
     losePatienceSoon();
 
-    it('fail with node, event and line', async () => {
+    it('time out with an error that names the node, event, and line', async () => {
       const detail = await failure(HANGING);
       expect(detail).to.match(/\bendless\.mjs:[45]\b/);
       expectTold(detail, 'n1', 'learned(n1:1)', userCodeTimeouts.stepMs);

@@ -1,6 +1,6 @@
 /**
- * What reliable gossip costs: payloads per delivery, repairs, and silence when there is nothing to do.
- * Machines take 0.2 to 2 ms a packet unless something else is said.
+ * The cost of reliable gossip: payloads per delivery, repairs, and idle traffic. Packets take 0.2 to 2 ms unless a test
+ * says otherwise.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -17,10 +17,10 @@ import {
 } from '../../support/gossip/reliable-gossip.ts';
 import { RELIABLE_DEFAULTS } from '../../../pkg/algorithms/gossip/reliable/settings.ts';
 
-describe('the cost of reliable gossip', () => {
+describe('reliable gossip', () => {
   describe('in a steady state', () => {
     for (const n of [10, 20, 100]) {
-      it(`sends at most 1.05 payloads per delivery among ${n}`, () => {
+      it(`sends at most 1.05 payloads per delivery with ${n} nodes`, () => {
         forSeeds(n === 100 ? tries(1, 3) : 15, (seed) => {
           const rig = reliableRig(seed, { n });
           const [origin] = rig.ids;
@@ -34,11 +34,11 @@ describe('the cost of reliable gossip', () => {
       });
     }
 
-    it('does so where messages take 50 to 150 ms', () => {
+    it('sends at most 1.05 payloads per delivery when messages take 50 to 150 ms', () => {
       const rig = reliableRig(1, { n: 20, latencyMs: { min: 50, max: 150 } });
       const [origin] = rig.ids;
       if (origin === undefined) throw new Error('unreachable');
-      // It takes some rumors to learn how slow the network is.
+      // The timeouts need some rumors to adapt to the slow network.
       publishMany(rig, origin, 100);
       rig.runFor(2000);
       const copies = copiesPerDelivery(rig);
@@ -47,7 +47,7 @@ describe('the cost of reliable gossip', () => {
       expect(copies()).to.be.within(1, 1.05);
     });
 
-    it('does so at a thousand rumors a second, when many are on their way at once', () => {
+    it('sends at most 1.05 payloads per delivery at 1,000 rumors per second', () => {
       forSeeds(tries(1, 5), (seed) => {
         const rig = reliableRig(seed, { n: 20 });
         const [origin] = rig.ids;
@@ -61,7 +61,7 @@ describe('the cost of reliable gossip', () => {
       });
     });
 
-    it('does so for every root', () => {
+    it('sends at most 1.05 payloads per delivery when every node publishes', () => {
       const rig = reliableRig(1);
       for (const id of rig.ids) publishMany(rig, id, 5);
       const copies = copiesPerDelivery(rig);
@@ -73,7 +73,7 @@ describe('the cost of reliable gossip', () => {
       expect(copies()).to.be.within(1, 1.05);
     });
 
-    it('sends one copy of a large payload to each, from the first', () => {
+    it('sends each node one copy of a large payload, even for the first rumor', () => {
       forSeeds(20, (seed) => {
         const rig = reliableRig(seed, { n: 20, latencyMs: { min: 0.2, max: 20 } });
         const copies = copiesPerDelivery(rig);
@@ -86,21 +86,21 @@ describe('the cost of reliable gossip', () => {
     });
   });
 
-  describe('among two thousand', () => {
-    it('reaches all, and its origin knows it, for a payload per peer and node told', () => {
+  describe('with 2,000 nodes', () => {
+    it('delivers a rumor to every node and collects every ack, using at most 11 payloads per node', () => {
       const rig = reliableRig(1, { n: 2000, fast: true });
       rig.publish(pick(Random.fromSeed(1), rig.ids));
       expect(rig.runToCount('complete', 1)).to.equal(true);
       expect(rig.counted.get('deliver')).to.equal(1999);
       expect(rig.counted.get('acked')).to.equal(1999);
-      // Each tells 11 at first, of which it has heard from one.
+      // Each node initially pushes to 11 peers, one of which it received the rumor from.
       expect(rig.count('rumor')).to.be.at.most(2000 * 11);
       expect(rig.now).to.be.at.most(100);
     });
   });
 
-  describe('under the troubles of others', () => {
-    it('go-pubsub-256: mends the loss of a last message within a quarter of a second', () => {
+  describe('in scenarios that caused bugs in other systems', () => {
+    it('repairs a lost final rumor within 250 ms (go-pubsub-256)', () => {
       forSeeds(tries(25, 100), (seed, random) => {
         const rig = reliableRig(seed, { n: 20, settings: { syncMs: 1e9 } });
         const [origin = pick(random, rig.ids), ...others] = rig.ids;
@@ -114,16 +114,17 @@ describe('the cost of reliable gossip', () => {
         rig.runFor(1000);
         expectHeard(rig, rumor, rig.ids);
         expectComplete(rig, rumor, rig.ids);
-        // Announced to after 20 ms, it asks 50 ms later. If nobody has, the origin asks: after 100 ms, with a
-        // look every 25 and 25 of quiet after a receipt, and three times 2 ms on the way.
+        // The straggler gets an announcement after 20 ms, and requests the payload 50 ms later. If no announcement
+        // reaches it, the origin requests its ack after 100 ms. Add 25 ms for the polling interval, 25 ms for the quiet
+        // period after an ack, and 2 ms for each of three hops.
         const last = Math.max(...rig.of('deliver', rumor).map((heard) => heard.at));
         expect(last - at).to.be.at.most(1.5 * RELIABLE_DEFAULTS.askMs + 6);
       });
     });
 
-    it('riak-371: asks for little of a burst that is slow in coming, and learns from it', () => {
+    it('limits redundant requests and adapts its timeouts when a burst of payloads is delayed (riak-371)', () => {
       forSeeds(tries(1, 5), (seed, random) => {
-        // Payloads take 300 ms longer than what announces them.
+        // Payloads take 300 ms longer than their announcements.
         let slowMs = 0;
         const slow = ({ kind }: ReliableMessage) => (kind === 'rumor' ? slowMs : 0);
         const rig = reliableRig(seed, { n: 30, slow });
@@ -137,14 +138,15 @@ describe('the cost of reliable gossip', () => {
           for (const rumor of burst) expectHeard(rig, rumor, rig.ids);
           return copies();
         });
-        // Requests and answers without a bound would make the first cost 6; fixed waits the others 1.5 and more.
+        // Without limits on requests and responses, the first burst would cost 6 copies per delivery. With fixed
+        // timeouts, later bursts would cost 1.5 or more.
         const [first, ...others] = counts;
         expect(first).to.be.at.most(3);
         expect(Math.max(...others)).to.be.at.most(1.45);
       });
     });
 
-    it('asks for little of a burst when half of the nodes are slow', () => {
+    it('sends at most 2.5 payloads per delivery for a burst when half of the nodes are slow', () => {
       forSeeds(tries(1, 5), (seed, random) => {
         const rig = reliableRig(seed, { n: 30 });
         const origin = pick(random, rig.ids);
@@ -160,8 +162,8 @@ describe('the cost of reliable gossip', () => {
     });
   });
 
-  describe('when there is nothing to do', () => {
-    it('sends nothing before the first rumor and none after the horizon of the last', () => {
+  describe('when idle', () => {
+    it('sends nothing before the first rumor or after the last rumor expires', () => {
       const rig = reliableRig(1);
       rig.runOut();
       expect(rig.sent.size).to.equal(0);
@@ -172,11 +174,11 @@ describe('the cost of reliable gossip', () => {
       for (const id of rig.ids) expect(rig.get(id).process.view()['stored']).to.equal(0);
     });
 
-    it('compares stores about once a second and finds them the same', () => {
+    it('runs anti-entropy about once per second, and sends no digests when the stores match', () => {
       const rig = reliableRig(1);
       rig.publish(pick(Random.fromSeed(1), rig.ids));
       rig.runFor(50_000);
-      // A second between them, give or take a quarter: 40 to 67 for each of ten nodes.
+      // The interval is 0.75 to 1.25 s, so each of the ten nodes syncs 40 to 67 times.
       expect(rig.count('sync')).to.be.within(400, 670);
       expect(rig.count('digest')).to.equal(0);
     });

@@ -1,6 +1,6 @@
 /**
- * Reliable gossip among simulated nodes: everyone who is not cut off hears everything, once, and the origin
- * knows it. Machines take 0.2 to 2 ms a packet unless something else is said.
+ * Reliable gossip in the simulator. Every reachable node delivers every rumor exactly once, and the origin learns when
+ * delivery is complete. Packets take 0.2 to 2 ms unless a test says otherwise.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -19,9 +19,9 @@ import {
 } from '../../support/gossip/reliable-gossip.ts';
 
 describe('reliable gossip', () => {
-  describe('when messages are lost, doubled and reordered', () => {
+  describe('when messages are lost, duplicated, and reordered', () => {
     for (const loss of [0, 0.1, 0.25]) {
-      it(`reaches everyone once and knows it, with ${100 * loss} % lost`, () => {
+      it(`delivers each rumor to every node exactly once and reports completion at ${100 * loss}% loss`, () => {
         forSeeds(60, (seed, random) => {
           const n = 2 + random.integer(14);
           const duplicate = random.chance(0.5) ? 0.25 : 0;
@@ -37,7 +37,7 @@ describe('reliable gossip', () => {
       });
     }
 
-    it('never takes a rumor for complete while every receipt is lost', () => {
+    it("doesn't mark a rumor complete while all acks are being lost", () => {
       forSeeds(20, (seed) => {
         const rig = reliableRig(seed, { n: 5 });
         const [origin = pick(Random.fromSeed(1), rig.ids), ...others] = rig.ids;
@@ -53,8 +53,8 @@ describe('reliable gossip', () => {
     });
   });
 
-  describe('when the origin is killed in the middle of a broadcast', () => {
-    it('all that live come to have the same', () => {
+  describe('when the origin crashes mid-broadcast', () => {
+    it('delivers the rumor to either all or none of the surviving nodes', () => {
       const reached: number[] = [];
       forSeeds(120, (seed, random) => {
         const rig = reliableRig(seed, { n: 12, faults: { loss: random.chance(0.5) ? 0.5 : 0 } });
@@ -69,11 +69,11 @@ describe('reliable gossip', () => {
         if (heard.length > 0) expectHeard(rig, rumor, rig.living());
         reached.push(heard.length);
       });
-      // Both ends are met: nobody has heard it, and everybody has.
+      // Both outcomes must occur: some runs reach no nodes, and others reach all of them.
       expect(new Set(reached)).to.deep.equal(new Set([0, 11]));
     });
 
-    it('all of them have it also when only one had heard it', () => {
+    it('delivers the rumor to every surviving node even if only one had received it', () => {
       forSeeds(50, (seed, random) => {
         const rig = reliableRig(seed);
         const origin = pick(random, rig.ids);
@@ -81,7 +81,7 @@ describe('reliable gossip', () => {
           random,
           rig.ids.filter((id) => id !== origin),
         );
-        // Whatever the origin and the witness say for a second is heard by each other at most.
+        // Partition the origin and the witness from the other nodes for one second.
         rig.switch.set([
           { action: { kind: 'partition', direction: 'both' }, nodes: [origin, witness] },
         ]);
@@ -91,16 +91,17 @@ describe('reliable gossip', () => {
         rig.switch.set([]);
         rig.runFor(5000);
         const others = rig.living();
-        // With a fan-out of 4 of 9 others the witness was told first in some runs, and asked in the rest.
+        // With a fan-out of 4 among 9 peers, the witness gets the initial push in some runs, and an ack request in the
+        // others.
         expectHeard(rig, rumor, others);
       });
     });
   });
 
-  describe('when each of 40 speaks unasked to ten others only', () => {
-    // Along trees, and with origins that tell all themselves.
+  describe('when each of 40 nodes has only ten overlay neighbors', () => {
+    // A fan-out of 6 uses broadcast trees, and a fan-out of 39 sends directly from the origin to every node.
     for (const peers of [6, 39]) {
-      it(`reaches everyone who lives and is told by ${peers}, whatever is lost or killed`, () => {
+      it(`reaches every surviving node with a fan-out of ${peers}, despite 25% loss and a crashed origin`, () => {
         forSeeds(25, (seed, random) => {
           const rig = reliableRig(seed, {
             n: 40,
@@ -124,8 +125,8 @@ describe('reliable gossip', () => {
     }
   });
 
-  describe('when the network is cut in two', () => {
-    it('both halves have everything soon after it is whole again', () => {
+  describe('when the network is partitioned', () => {
+    it('delivers every rumor on both sides within 6 s after the partition heals', () => {
       forSeeds(100, (seed, random) => {
         const rig = reliableRig(seed);
         const half = random.shuffle(rig.ids).slice(0, 1 + random.integer(5));
@@ -135,7 +136,7 @@ describe('reliable gossip', () => {
         rig.runFor(random.uniform(0, 20_000));
         for (const rumor of late) expectNotTooSoon(rig, rumor, rig.ids);
         rig.switch.set([]);
-        // The origin asks those who are silent every 5 s at the latest.
+        // The origin requests acks from silent peers at least every 5 s.
         rig.runFor(6000);
         for (const rumor of [...early, ...late]) {
           expectHeard(rig, rumor, rig.ids);
@@ -146,7 +147,7 @@ describe('reliable gossip', () => {
   });
 
   describe('when nodes are paused', () => {
-    it('the others go on, and those hear everything once when they are resumed', () => {
+    it('keeps delivering to running nodes, and delivers exactly once to paused nodes after they resume', () => {
       forSeeds(100, (seed, random) => {
         const rig = reliableRig(seed, { n: 12 });
         publishSome(rig, random);
@@ -168,7 +169,7 @@ describe('reliable gossip', () => {
       });
     });
 
-    it('those who have left the view are not waited for, and are again when they are back', () => {
+    it("waits for a paused node's ack only while that node is in the membership view", () => {
       forSeeds(50, (seed, random) => {
         const rig = reliableRig(seed);
         const paused = pick(random, rig.ids);
@@ -195,8 +196,8 @@ describe('reliable gossip', () => {
     });
   });
 
-  describe('when nodes come and go', () => {
-    it('one that joins hears what is within the horizon', () => {
+  describe('under churn', () => {
+    it('delivers unexpired rumors to a node that rejoins', () => {
       forSeeds(50, (seed, random) => {
         const rig = reliableRig(seed);
         const rumors = publishSome(rig, random);
@@ -210,7 +211,8 @@ describe('reliable gossip', () => {
           rig.ids.filter((id) => id !== dead),
         );
         const late = rig.publish(other);
-        // About ten comparisons of stores: it is compared with as often, and asks itself.
+        // Allow about ten anti-entropy rounds. Peers sync with the node about that often, and it also starts its own
+        // syncs.
         rig.runFor(10_000);
         const missed = rumors.filter(
           (rumor) => !rig.of('publish', rumor).some(({ node }) => node === dead),
@@ -225,7 +227,7 @@ describe('reliable gossip', () => {
       });
     });
 
-    it('a tree whose inner nodes have died grows together again', () => {
+    it('rebuilds the broadcast tree after interior nodes crash', () => {
       forSeeds(50, (seed, random) => {
         const rig = reliableRig(seed, { n: 20 });
         const [origin = pick(random, rig.ids), ...others] = rig.ids;
@@ -238,7 +240,7 @@ describe('reliable gossip', () => {
         for (let i = 0; i < 10; i++) {
           const rumor = rig.publish(origin);
           rig.runFor(15);
-          // One hop takes 2 ms at most, and no announcement has been sent yet.
+          // A hop takes at most 2 ms, and no announcement has been sent yet, so the rumor must have followed the tree.
           expectHeard(rig, rumor, rig.living());
           rig.runFor(50);
         }

@@ -1,6 +1,6 @@
 /**
- * The handout's gossip, as it is: who hears a rumor tells it to k others, once. How many have heard it
- * in the end is known exactly, and so is how often somebody has not.
+ * Infect-and-die gossip, exactly as the course handout specifies it: a node that receives a rumor forwards it once, to
+ * k other nodes. We can compute the exact expected coverage, and the probability that the rumor misses a node.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -9,14 +9,14 @@ import { SimulatedCluster, memberOf } from '../../support/services/simulated.ts'
 
 const TRIALS = 400;
 
-describe("gossip to the letter of the handout's protocol", () => {
+describe('infect-and-die gossip', () => {
   for (const [n, k] of [
     [6, 2],
     [8, 3],
     [20, 3],
     [20, 5],
   ] as const) {
-    it(`reaches of ${n} nodes, with ${k} told at a time, as many as theory says`, () => {
+    it(`reaches the predicted coverage with ${n} nodes and a fan-out of ${k}`, () => {
       const heard = Array.from({ length: TRIALS }, () => 1);
       const { sim } = new SimulatedCluster({ seed: 7 * n + k });
       const members: Member[] = Array.from({ length: n }, () =>
@@ -52,12 +52,12 @@ describe("gossip to the letter of the handout's protocol", () => {
     });
   }
 
-  it('has a theory that agrees with what can be counted by hand', () => {
-    // Of three nodes with k = 1: the origin tells one, which tells the third or the origin.
+  it('has a coverage formula that matches known values for small clusters', () => {
+    // With three nodes and k = 1, the origin sends to one node, which sends to either the third node or the origin.
     const three = reached(3, 1);
     expect(three.all).to.be.closeTo(1 / 2, 1e-12);
     expect(three.mean).to.be.closeTo(2.5, 1e-12);
-    // Cells of a table that somebody else has computed.
+    // These values come from an independently computed table.
     expect(reached(10, 3).mean / 10).to.be.closeTo(0.97405, 1e-6);
     expect(reached(10, 3).all).to.be.closeTo(0.776452, 1e-6);
     expect(reached(10, 4).all).to.be.closeTo(0.954765, 1e-6);
@@ -67,8 +67,8 @@ describe("gossip to the letter of the handout's protocol", () => {
 });
 
 /**
- * The number of nodes that know a rumor in the end. Those that know it speak one after another; each
- * draws k of the n - 1 others, of which some do not know it yet: a hypergeometric distribution.
+ * Computes statistics for the number of nodes that a rumor eventually reaches. Informed nodes send one at a time. Each
+ * picks k of the other n - 1 nodes, so the number of newly informed nodes has a hypergeometric distribution.
  */
 function reached(n: number, k: number): { mean: number; sigma: number; all: number } {
   const final = Array.from({ length: n + 1 }, () => 0);
@@ -82,7 +82,7 @@ function reached(n: number, k: number): { mean: number; sigma: number; all: numb
         next[i + fresh] = (next[i + fresh] ?? 0) + (p * ways) / choose(n - 1, k);
       }
     }
-    // Everybody who knows it has spoken: nobody else ever hears of it.
+    // Every informed node has already sent the rumor, so it stops spreading.
     final[spoken + 1] = next[spoken + 1] ?? 0;
     next[spoken + 1] = 0;
     know = next;

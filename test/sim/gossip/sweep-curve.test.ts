@@ -1,4 +1,4 @@
-/** The coverage and error curves that a sweep keeps of gossip runs, with full traces and with `sums`. */
+/** The coverage and error curves that a sweep stores for gossip runs, with per-node traces and with totals only. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { sweepPlots } from '../../../pkg/cli/sweep/plots.ts';
@@ -22,7 +22,7 @@ for (const level of ['facts', 'sums']) {
     const trace = { level };
 
     for (const topology of ['grid', 'line']) {
-      it(`rises from the origin to all nodes in the measured rounds: ${topology}`, async () => {
+      it(`rises from one node to full coverage in the measured number of rounds: ${topology}`, async () => {
         const gossip = { ...ONE_RUMOR, mode: 'push', topology };
         const { spreads = [], spreadAxes, figures } = await measured({ trace, gossip });
         expect(spreadAxes).to.include({ x: 'round', y: 'coverage' });
@@ -36,7 +36,7 @@ for (const level of ['facts', 'sums']) {
       });
     }
 
-    it('uses time without rounds, and ends at the coverage of the survivors', async () => {
+    it('uses a time axis if the protocol has no rounds, and ends at the coverage of surviving nodes', async () => {
       const { spreads, spreadAxes, figures } = await measured({
         trace,
         gossip: { mode: 'spec', fanOut: 2, messages: { count: 3 } },

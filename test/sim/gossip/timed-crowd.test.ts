@@ -1,4 +1,4 @@
-/** Runs that keep only sums, with delays and with modes of users. */
+/** Large-scale simulations, which record only totals, with message delays and custom gossip protocols. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -52,7 +52,7 @@ const largeScaleOf = (gossip: object, fields: object = {}) =>
 const resultOf = async (gossip: object, fields?: object): Promise<GossipResult> =>
   (await simulateResult(largeScaleOf(gossip, fields), 1)).result as GossipResult;
 
-describe('a crowd whose messages take time', () => {
+describe('a large-scale simulation with message timing', () => {
   const folder = temporaryFolders();
 
   function ownMode(handlers: string, top = ''): object {
@@ -62,21 +62,21 @@ describe('a crowd whose messages take time', () => {
   }
 
   for (const [name, gossipOf, network] of [
-    ['a mode with timers', () => ({ mode: ownMode(TWICE), fanOut: 2 }), SLOW],
+    ['a custom protocol with timers', () => ({ mode: ownMode(TWICE), fanOut: 2 }), SLOW],
     [
       'flooding on a graph',
       () => ({ mode: ownMode(FLOOD), topology: GRAPH }),
       { delayMs: 5, loss: 0.2 },
     ],
-    ['spec', () => ({ mode: 'spec', fanOut: 3 }), SLOW],
-    ['push, with delays of a round', () => ({ mode: 'push' }), { delayMs: { mean: 80 } }],
+    ['infect-and-die', () => ({ mode: 'spec', fanOut: 3 }), SLOW],
+    ['push, with delays of about one round', () => ({ mode: 'push' }), { delayMs: { mean: 80 } }],
     [
       'push-pull on a graph',
       () => ({ mode: 'push-pull', topology: GRAPH }),
       { delayMs: { min: 1, max: 20 } },
     ],
   ] as const) {
-    it(`agrees with runs that record every node: ${name}`, async () => {
+    it(`matches the metrics of fully traced runs: ${name}`, async () => {
       const gossip = gossipOf();
       const samples = [];
       for (const level of ['facts', 'sums']) {
@@ -101,7 +101,7 @@ describe('a crowd whose messages take time', () => {
     });
   }
 
-  it('fails `spec` if its nodes tell one peer too few, or too many', async () => {
+  it('fails the coverage check for infect-and-die if the fan-out is off by one', async () => {
     const judged = planRun(largeScaleOf({ mode: 'spec', fanOut: 3 }, { network: SLOW }), 1).setup
       .plan as GossipPlan;
     const verdicts = [];
@@ -116,7 +116,7 @@ describe('a crowd whose messages take time', () => {
     expect(verdicts).to.deep.equal(['fail', 'pass', 'fail']);
   });
 
-  it('sums up what a mode emits, and says what it leaves out', async () => {
+  it('aggregates the events that a custom protocol emits, and reports what it omits', async () => {
     const start =
       "start(node) { node.emit('number', Number(node.self.slice(1))); node.emit(node.self); node.log('up'); },";
     const result = await resultOf({ mode: ownMode(`${start}${TWICE}`) });
@@ -128,14 +128,14 @@ describe('a crowd whose messages take time', () => {
     expectTold(gossipView.outcomeLines(result, 200).join(' '), 'number', 2000, 'node.log');
   });
 
-  it("keeps the variables of each node's file and its state apart", async () => {
+  it('gives each node its own module variables and state', async () => {
     const handlers = `start(node) { node.emit('starts', ++starts + (node.state.starts = (node.state.starts ?? 0) + 1)); },${TWICE}`;
     const { crowd } = await resultOf({ mode: ownMode(handlers, 'let starts = 0;') });
     expect(crowd?.emitted?.facts[0]?.numbers).to.include({ count: 2000, least: 2, most: 2 });
   });
 
   for (const count of [4, 2000]) {
-    it(`draws peers except some, among ${count} nodes`, async () => {
+    it(`omits excluded peers from node.sample with ${count} nodes`, async () => {
       const start = `start(node) {
         const drawn = node.sample(2, new Set(['n1', 'n2']));
         const left = Math.min(2, node.peers.length - ['n1', 'n2'].filter((id) => id !== node.self).length);
@@ -152,20 +152,20 @@ describe('a crowd whose messages take time', () => {
   for (const [what, handlers, told] of [
     ['throws', "learned(node) {\nthrow new Error('broken'); }", ['n1', 'broken', 'mode.mjs:3']],
     [
-      'leaves a promise rejected',
+      'leaves a promise rejection unhandled',
       "learned() { Promise.reject(new Error('broken')); }",
       ['n1', 'broken'],
     ],
-    ['changes its peers', 'learned(node) { node.peers.pop(); }', ['node.peers', 'node.sample']],
+    ['mutates node.peers', 'learned(node) { node.peers.pop(); }', ['node.peers', 'node.sample']],
   ] as const) {
-    it(`fails a mode that ${what}`, async () => {
+    it(`fails when a custom protocol ${what}`, async () => {
       const { verdict, checks } = await resultOf({ mode: ownMode(handlers) });
       expect(verdict).to.equal('fail');
       expectTold(checks.find(({ name }) => name === 'no-errors')?.detail ?? '', ...told);
     });
   }
 
-  it('is refused for averaging, and with ordered links of random delay', () => {
+  it('is rejected for averaging, and for ordered links with random delays', () => {
     const nodes = { count: 2000, inputs: { uniform: { min: 0, max: 1 } } };
     for (const [field, fields] of [
       ['network.delayMs', { gossip: undefined, averaging: {}, nodes, network: { delayMs: 5 } }],

@@ -1,6 +1,6 @@
 /**
- * Runs of gossip and broadcast with drawn inputs and faults. The protocols are sound, so no check may fail; and
- * what a check confirms must be seen in the result, by other means than those of the check.
+ * Gossip and broadcast runs with random inputs and faults. The protocols are correct, so no check should fail. When a
+ * check passes, we confirm its claim independently from the result and the trace.
  */
 import { expect } from 'chai';
 import * as fc from 'fast-check';
@@ -15,10 +15,10 @@ import type { Result } from '../../../pkg/experiment/experiment.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
 
-/** Equal ones come up by themselves: huge, tiny, cancelling and ordinary. */
+/** Huge, tiny, canceling, and ordinary values. The list is short enough that duplicates occur by chance. */
 const input = fc.constantFrom(0, 0.1, 0.1, 3, 1e16, -1e16, 1, 1e-300, 5e-324, 1e308, -1e308);
 
-/** Some of the nodes, never all. */
+/** A nonempty proper subset of the nodes. */
 const some = fc.subarray(NODES.slice(1), { minLength: 1, maxLength: 4 });
 const time = {
   atMs: fc.integer({ min: 0, max: 4000 }),
@@ -84,7 +84,7 @@ const KINDS = {
     experiment: fc.constant('broadcast'),
     nodes: fc.record(count),
     broadcast: fc.record({
-      // Not `flood`, which loses values by design.
+      // `flood` is excluded because it loses values by design.
       variant: fc.constantFrom('direct', 'batched', 'star', 'tree', 'topology'),
       rate: fc.constant(30),
       loadMs: fc.constant(2000),
@@ -98,11 +98,11 @@ interface Judged {
   readonly records: readonly TraceRecord[];
 }
 
-/** What must be there to see when a check passes, by its name. */
+/** The evidence that a run must contain when a check passes, keyed by check name. */
 const EVIDENCE: Readonly<Record<string, (run: Judged, finding: Finding) => boolean>> = {
   coverage: ({ records }) => records.some(({ kind }) => kind === 'publish'),
   reunion: ({ result }) => survivors(result).length > 1,
-  // Those that were killed for good are to be noticed, unless nobody had the time.
+  // If any node crashed permanently, the check's message must name a node.
   detection: ({ records }, { detail }) => {
     const back = new Set(records.flatMap(({ kind, id }) => (kind === 'back' ? [id] : [])));
     const isLost = ({ kind, id }: TraceRecord): boolean => kind === 'gone' && !back.has(id);
@@ -115,7 +115,8 @@ const EVIDENCE: Readonly<Record<string, (run: Judged, finding: Finding) => boole
         ? result.nodes.flatMap((node) => ('input' in node ? [Number(node.input)] : []))
         : [];
     const [low, high] = [Math.min(...inputs), Math.max(...inputs)];
-    // Within the tolerance of one number is within twice that of each other; the rest is rounding.
+    // Values within the tolerance of a common value are within twice the tolerance of each other. The other terms allow
+    // for rounding.
     const near = 0.002 * high - 0.002 * low + 1e-9 * Math.max(high, -low) + 1e-290;
     const numbers = ends.flatMap((end) => (typeof end === 'number' ? [end] : []));
     return numbers.length === ends.length && Math.max(...numbers) - Math.min(...numbers) <= near;
@@ -136,9 +137,9 @@ function survivors(result: Result) {
     : [];
 }
 
-describe('verdicts on drawn runs', () => {
+describe('checks on randomly generated runs', () => {
   for (const [kind, experiments] of Object.entries(KINDS)) {
-    it(`of ${kind} never blame a sound protocol, and confirm only what can be seen`, async () => {
+    it(`never fail for a correct protocol, and pass only with supporting evidence: ${kind}`, async () => {
       await fc.assert(
         fc.asyncProperty(experiments, fc.integer({ min: 1, max: 1e6 }), async (fields, seed) => {
           const text = JSON.stringify({ engine: 'sim', ...fields });

@@ -1,6 +1,6 @@
 /**
- * What the checks say of whole runs of gossip that are easy to judge wrongly: nothing was violated, though
- * it looks so, or nothing was looked at, though all seems well.
+ * Verdicts on gossip runs that are easy to misjudge. Some runs look like violations but aren't, and others look fine
+ * only because nothing was tested.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -26,10 +26,10 @@ interface Case {
   readonly tells: readonly Fact[];
 }
 
-/** Declares one test for each run: what a check says of it. */
+/** Declares one test per case, which asserts the given check's verdict and message. */
 function itSays(check: string, cases: readonly Case[]): void {
   for (const { name, fields, seed = 1, verdict, tells } of cases) {
-    it(`${verdict}: ${name}`, async () => {
+    it(`is "${verdict}" when ${name}`, async () => {
       const { checks } = await judged(fields, seed);
       const found = checks.find((each) => each.name === check);
       expect(found?.verdict, found?.detail).to.equal(verdict);
@@ -42,7 +42,7 @@ const six = { count: 6, inputs: [0, 1, 2, 3, 4, 5] };
 const scheduled = (...schedule: readonly object[]) => ({ faults: { schedule } });
 
 describe('the verdict on averaging', () => {
-  it('rests on the exact mean, though a plain sum loses the ones', async () => {
+  it('uses the exact mean even when naive summation would lose the small inputs', async () => {
     const inputs = [1e16, 1, -1e16, 1];
     const { measures, nodes } = await judged({ nodes: { count: 4, inputs }, averaging: {} }, 1);
     expect(nodes.map(({ average }) => average)).to.deep.equal([0.5, 0.5, 0.5, 0.5]);
@@ -51,13 +51,13 @@ describe('the verdict on averaging', () => {
 
   itSays('average', [
     ...(['push-sum', 'push-pull', 'pairwise'] as const).map((protocol) => ({
-      name: `equal inputs differ by rounding at most (${protocol})`,
+      name: `all inputs are equal and the results differ only by rounding (${protocol})`,
       fields: { nodes: { count: 3, inputs: [0.1, 0.1, 0.1] }, averaging: { protocol } },
       verdict: 'pass' as const,
       tells: [0.1],
     })),
     {
-      name: 'a node slept while the others averaged',
+      name: 'a node is paused while the others converge',
       fields: {
         nodes: six,
         averaging: {},
@@ -67,7 +67,7 @@ describe('the verdict on averaging', () => {
       tells: [1, 0.005],
     },
     {
-      name: 'two halves averaged each for itself',
+      name: 'the two sides of a partition converge separately',
       fields: {
         nodes: six,
         averaging: {},
@@ -77,7 +77,7 @@ describe('the verdict on averaging', () => {
       tells: [4000, 'averaging.cycles', 70],
     },
     {
-      name: 'a node began anew when the others were nearly done',
+      name: 'a node restarts just before the others finish',
       fields: {
         nodes: six,
         averaging: {},
@@ -87,19 +87,19 @@ describe('the verdict on averaging', () => {
       tells: [1, 0.005],
     },
     ...(['push-pull', 'pairwise'] as const).map((protocol) => ({
-      name: `every message came twice, and values ran away (${protocol})`,
+      name: `every message is duplicated and the values diverge (${protocol})`,
       fields: { nodes: six, averaging: { protocol }, network: { duplicate: 1 } },
       verdict: 'unknown' as const,
       tells: [0.005],
     })),
     {
-      name: 'every message came twice, and push-sum agrees all the same',
+      name: 'every message is duplicated but push-sum still converges',
       fields: { nodes: six, averaging: { protocol: 'push-sum' }, network: { duplicate: 1 } },
       verdict: 'pass',
       tells: [0.005],
     },
     {
-      name: 'there were too few cycles for what was asked',
+      name: 'there are too few cycles to reach the tolerance',
       fields: { nodes: six, averaging: { cycles: 3 } },
       verdict: 'unknown',
       tells: [3, 'averaging.cycles'],
@@ -111,7 +111,7 @@ describe('the verdict on rumors', () => {
   for (const seed of [12, 39]) {
     itSays('coverage', [
       {
-        name: `a lawful run far from the mean of a skewed distribution (seed ${seed})`,
+        name: `a valid run falls far from the mean of a skewed distribution (seed ${seed})`,
         fields: { nodes: { count: 10 }, gossip: { mode: 'spec' } },
         seed,
         verdict: 'pass',
@@ -122,14 +122,14 @@ describe('the verdict on rumors', () => {
 
   itSays('knowledge', [
     {
-      name: 'the run was over before a receipt came through the losses',
+      name: 'the run ends before an ack gets through a lossy network',
       fields: { nodes: { count: 10 }, gossip: {}, network: { loss: 0.2 } },
       seed: 26,
       verdict: 'unknown',
       tells: ['n5:1', 5450],
     },
     {
-      name: 'origins took nodes for dead that lost all messages, and waited for the others only',
+      name: 'origins stop waiting for unreachable nodes that were declared dead',
       fields: {
         nodes: { count: 7 },
         gossip: { messages: { count: 20, perSecond: 5 } },
@@ -154,7 +154,7 @@ describe('the verdict on membership', () => {
   const pause = { fault: 'pause', nodes: ['n1', 'n2'], atMs: 2000, forMs: 10_000 };
   itSays('detection', [
     {
-      name: 'nodes were taken for dead already when they died',
+      name: 'a node was already declared dead before it crashed',
       fields: {
         nodes: { count: 5 },
         membership: {},
@@ -164,7 +164,7 @@ describe('the verdict on membership', () => {
       tells: ['n1'],
     },
     {
-      name: 'the others noticed in time, although their links were lossy',
+      name: 'paused nodes are detected in time despite lossy links',
       fields: {
         nodes: { count: 10 },
         membership: {},
@@ -174,7 +174,7 @@ describe('the verdict on membership', () => {
       tells: ['n1', 'n2'],
     },
     {
-      name: 'most nodes died at once',
+      name: 'detection is late because most nodes crashed at once',
       fields: {
         nodes: { count: 3 },
         membership: {},
@@ -184,7 +184,7 @@ describe('the verdict on membership', () => {
       tells: ['n2', 'n3', 5100, 3000],
     },
     {
-      name: 'the only other node that could confirm a death was cut off',
+      name: 'the only other node that could confirm a crash is unreachable',
       fields: {
         nodes: { count: 3 },
         membership: {},
@@ -200,7 +200,7 @@ describe('the verdict on membership', () => {
 
   itSays('stability', [
     {
-      name: 'a node that lost nine of ten messages was taken for dead',
+      name: 'a node with 90% message loss is declared dead',
       fields: {
         nodes: { count: 8 },
         membership: {},
@@ -212,7 +212,7 @@ describe('the verdict on membership', () => {
   ]);
 });
 
-/** A lossy tree of values. */
+/** A tree broadcast experiment with 30% message loss. */
 const lossyTree = (recoveryMs: number) => ({
   nodes: { count: 12 },
   broadcast: { variant: 'tree', topology: 'total', rate: 50, loadMs: 1500, recoveryMs },
@@ -220,13 +220,13 @@ const lossyTree = (recoveryMs: number) => ({
 });
 
 describe('the verdict on broadcast', () => {
-  it('is unknown when the last reads came before values got through the losses', async () => {
+  it('is "unknown" when the final reads happen before lost values are recovered', async () => {
     const [finding] = (await simulateBroadcast(lossyTree(10_000))).result.checks;
     expect(finding?.verdict, finding?.detail).to.equal('unknown');
     expectTold(finding?.detail ?? '', 11_500);
   });
 
-  it('is a pass when there was time', async () => {
+  it('is "pass" when there\'s enough time to recover lost values', async () => {
     const [finding] = (await simulateBroadcast(lossyTree(40_000))).result.checks;
     expect(finding?.verdict, finding?.detail).to.equal('pass');
   });

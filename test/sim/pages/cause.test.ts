@@ -1,4 +1,4 @@
-/** The report of a failure begins with its causal past. */
+/** A failure report starts with the events that caused the failure. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -13,7 +13,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { TOP } from '../../support/repository.ts';
 
-/** n1 passes a token to n2 without giving it up. n3 and n4 only chat, and n2 ignores what n4 says. */
+/** n1 sends the token to n2 but also keeps it. n3 and n4 have no part in the bug, and n2 ignores n4's message. */
 const TOKEN = `export default {
   state: ({ self }) => ({ has: self === 'n1', heard: 0 }),
   start(node) {
@@ -47,7 +47,7 @@ function summaryIn(figures: readonly Figure[]) {
     );
 }
 
-describe('the cause of a failure', () => {
+describe('a failure report', () => {
   const folder = temporaryFolders();
 
   function experimentOf(code: string, protocol: object = { forMs: 200 }, more: object = {}) {
@@ -73,7 +73,7 @@ describe('the cause of a failure', () => {
     return readReport(join(out, 'report.html')).figures;
   }
 
-  it('has the steps that led to it and the ignored messages, and no others', async () => {
+  it('shows only the steps that led to the failure and the messages that were ignored', async () => {
     const figures = await figuresOf(experimentOf(TOKEN));
     const { nodes, steps } = sequenceIn(figures);
     expect(nodes).to.deep.equal(['n1', 'n2', 'n4']);
@@ -98,13 +98,13 @@ describe('the cause of a failure', () => {
     ]);
   });
 
-  it('is marked in the other figures, of which none is about a field that does not matter', async () => {
+  it('marks the violation on the timeline, and omits figures for irrelevant fields', async () => {
     const figures = await figuresOf(experimentOf(TOKEN));
     expect(figures.map(({ kind }) => kind)).to.deep.equal(['sequence', 'table', 'spans']);
     expect(figures[2]).to.have.property('violationMs').within(50, 53);
   });
 
-  it('shows faults and the messages that they cost', async () => {
+  it('shows faults and the messages that they dropped', async () => {
     const schedule = [{ fault: 'partition', nodes: ['n3'], atMs: 40, forMs: 100 }];
     const diagram = sequenceIn(
       await figuresOf(experimentOf(TOKEN), { 'faults.schedule': schedule }),
@@ -124,7 +124,7 @@ describe('the cause of a failure', () => {
 
   for (const [what, handlers, more, effect] of [
     [
-      'a message that cancelled a timer',
+      'a message that canceled a timer',
       "start(n) { if (n.self === 'n1') n.after(20, 'drop'); if (n.self === 'n3') n.send('n1', 0); if (n.self === 'n2') n.after(50, 'take'); }, message(n) { n.cancel('drop'); },",
       {},
       'cancels the timer drop',
@@ -136,7 +136,7 @@ describe('the cause of a failure', () => {
       'sends 0 to n1 (lost)',
     ],
     [
-      'a state that lasted for no time',
+      'a state that was overwritten at the same timestamp',
       "start(n) { if (n.self === 'n2') { n.after(20, 'take'); n.after(20, 'drop'); } },",
       {},
       'state.has: false → true',
@@ -182,7 +182,7 @@ describe('the cause of a failure', () => {
     expect(events.join()).to.not.match(/hint|other step/);
   });
 
-  it('folds heartbeats, and has a row for a clock jump', async () => {
+  it('collapses heartbeats, and has a row for a clock jump', async () => {
     const code = TOKEN.replace(
       'start(node) {',
       "$& if (node.self === 'n1') node.after(1, 'beat');",
@@ -197,7 +197,7 @@ describe('the cause of a failure', () => {
     expect(rows.find(({ role }) => role === 'gap')?.event).to.match(/\d\d beat messages/);
   });
 
-  it('shows the last state change of a stall, and then one turn of its loop', async () => {
+  it('shows the last state change before a stall, followed by one iteration of the repeating steps', async () => {
     const code = `export default {
       state: () => ({ isDeaf: false }),
       start(node) { node.after(node.self === 'n1' ? 10 : 500, node.self); },
@@ -216,9 +216,17 @@ describe('the cause of a failure', () => {
   });
 
   for (const [name, condition, lastMs] of [
-    ['ends at the moment that a check names, if it already fails there', 'true', 10],
-    ['continues past that moment if the check needs later events', 'facts.length > 1', 90],
-    ['continues past that moment if the check reads final states', 'nodes[0].state.ticks > 1', 90],
+    ['ends at the time that a check reports, if the check already fails at that point', 'true', 10],
+    [
+      'continues past the time that a check reports, if the check needs later events',
+      'facts.length > 1',
+      90,
+    ],
+    [
+      'continues past the time that a check reports, if the check reads final states',
+      'nodes[0].state.ticks > 1',
+      90,
+    ],
   ] as const) {
     it(name, async () => {
       const code = `export default {
@@ -244,7 +252,7 @@ describe('the cause of a failure', () => {
     ],
     ['tombstones', 'grace', 4, /partitioned.*→ removed.*"removedAt":null/],
   ] as const) {
-    it(`explains the bug in the example ${file}`, async () => {
+    it(`explains the bug in the ${file} example`, async () => {
       const config = join(TOP, `examples/protocol/${file}.yaml`);
       const out = join(folder(), 'search');
       const args = ['--config', config, '--set', `protocol.settings.bug=${bug}`, '--out', out];
@@ -256,7 +264,7 @@ describe('the cause of a failure', () => {
     });
   }
 
-  it('is shrunk to a case without long pauses', async () => {
+  it('contains a shrunk test case without long gaps between requests', async () => {
     const code = `export default {
       start() {},
       request(node, request) { node.answer(request, request.name); node.emit('asked', request.name); },
@@ -269,7 +277,7 @@ describe('the cause of a failure', () => {
     expect(left.map(({ atMs }) => atMs < 100)).to.deep.equal([true, true]);
   });
 
-  it('is what the trace shows over TCP', async () => {
+  it('uses the recorded trace for a TCP run, and suggests --engine sim', async () => {
     // On a busy machine, a run of fixed length could end before the token arrives.
     const untilPassed = TOKEN.replace(
       'start(node) {',
@@ -285,7 +293,7 @@ describe('the cause of a failure', () => {
     expectTold(caption, '--engine sim');
   });
 
-  it('looks the same for a counterexample', () => {
+  it('has a sequence diagram and a state table for a model checker counterexample', () => {
     const { violation } = explore(experimentOf(TOKEN));
     const figures = violation === undefined ? [] : counterexampleFigures(violation);
     const { nodes, steps } = sequenceIn(figures);
@@ -296,7 +304,7 @@ describe('the cause of a failure', () => {
     expect(figures[1]?.kind).to.equal('table');
   });
 
-  it('may be that the protocol never decides, and needs protocol.forMs', async () => {
+  it('suggests protocol.forMs when the protocol never decides', async () => {
     const { failure } = await search(experimentOf('export default { start() {} };', {}), {
       runs: 1,
       swarm: true,

@@ -1,4 +1,4 @@
-/** What a page says of single runs. Of all kinds: `examples.test.ts`. */
+/** Report pages for individual runs. See `examples.test.ts` for tests that cover every experiment type. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -14,10 +14,10 @@ function load(file: string, level: 'full' | 'facts'): ExperimentConfig {
 }
 
 describe('pageOf', () => {
-  it('says of an agreement how many came how near, no better than it was', async () => {
+  it('summarizes how many nodes agreed and how closely, without overstating the precision', async () => {
     const { page, result } = await simulatePage(load('examples/faults-schedule.yaml', 'facts'), 7);
     if (result.experiment !== 'agreement') throw new Error('another kind');
-    // Of how many it speaks, on what they agreed, and how near they came.
+    // Extract the number of nodes that decided, the agreed value, and the spread.
     const [decided, , value, apart] = page.summary.match(/\d[\d.]*(?:e[-+]\d+)?/g) ?? [];
     const decisions = result.nodes.flatMap(({ decision }) => decision ?? []).map(Number);
     expect(Number(decided)).to.equal(decisions.length);
@@ -31,7 +31,7 @@ describe('pageOf', () => {
     );
   });
 
-  it('marks the step that violated a check, and claims no agreement then', async () => {
+  it("marks the step that violated a check, and doesn't claim that the nodes agreed", async () => {
     const config = load('examples/controls/async-crash-split.yaml', 'full');
     let shown = await simulatePage(config, 1);
     for (let seed = 2; shown.page.verdict !== 'fail'; seed++)
@@ -44,7 +44,7 @@ describe('pageOf', () => {
     const decisions = result.nodes.flatMap(({ decision }) => decision ?? []).map(Number);
     const apart = Math.max(...decisions) - Math.min(...decisions);
     expectTold(marked.map(({ text }) => text).join(), 'epsilon-agreement');
-    // How far they are apart, and nothing on which they agreed.
+    // The summary gives the node count and the spread, but no agreed value.
     expect(page.summary.match(/\d[\d.]*/g)).to.have.length(2);
     expectTold(page.summary, decisions.length, Number(apart.toPrecision(2)));
   });

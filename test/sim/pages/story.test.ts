@@ -6,7 +6,7 @@ import { simulate } from '../../../pkg/web/simulate.ts';
 
 const HONEST_INPUTS_END = 0.9;
 
-/** What came of each scene, in numbers. */
+/** Simulates each scene and returns its results. */
 async function facts() {
   return Promise.all(
     STORY.map(async (scene) => {
@@ -29,7 +29,7 @@ async function facts() {
 }
 
 describe('the guided story', () => {
-  it('says what came of each run', async () => {
+  it('describes the actual outcome of each scene', async () => {
     const all = await facts();
     const [average, crashes, liars, trimmed, six, , seven] = all;
     for (const scene of all)
@@ -47,7 +47,7 @@ describe('the guided story', () => {
     }
   });
 
-  it('shows that equivocation, and not the number of lies, makes n > 3f necessary', async () => {
+  it('shows that equivocation, rather than the number of forged values, makes n > 3f necessary', async () => {
     const scenes = (await facts()).slice(4);
     expect(scenes.map(({ nodes, liars }) => [nodes, liars])).to.deep.equal([
       [6, 2],

@@ -1,4 +1,4 @@
-/** The pages of searches and of the model checker state their result once, and don't invent checks. */
+/** Reports from simulation testing and model checking state their result once, and list only real checks. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -19,7 +19,7 @@ agreement: { f: 1 }
 faults: { schedule: [{ fault: crash, nodes: [n1], atMs: 9000 }] }
 `;
 
-describe('the top of a page', () => {
+describe("a report's header", () => {
   const folder = temporaryFolders();
 
   async function pageOf(command: string, config: string, ...options: string[]): Promise<Page> {
@@ -40,7 +40,7 @@ describe('the top of a page', () => {
     expect(tells(about[0] ?? '', 969)).to.equal(false);
   });
 
-  it("doesn't say that every run passes if the search is inconclusive", async () => {
+  it("doesn't claim that every run passed if simulation testing is inconclusive", async () => {
     const config = join(folder(), 'late.yaml');
     writeFileSync(config, LATE_CRASH);
     const { verdict, checks } = await pageOf('sim', config, '--runs', '3', '--jobs', '1');

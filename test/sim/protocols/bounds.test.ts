@@ -1,4 +1,4 @@
-/** What users' protocols do too much of is told as their mistake: it neither stops the lab nor hides. */
+/** When a custom protocol exceeds a limit, Murmuration reports a protocol error instead of hanging or ignoring it. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
@@ -8,23 +8,23 @@ import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.t
 const MISTAKES: Readonly<
   Record<string, { readonly code: string; readonly tells: readonly Fact[] }>
 > = {
-  'a timer without a delay that sets itself again': {
+  'a zero-delay timer that keeps rescheduling itself': {
     code: `export default { start: (node) => node.after(0, 'again'), timer: (node) => node.after(0, 'again') };`,
     tells: ['again'],
   },
-  'messages without end in one step': {
+  'endless log messages in one step': {
     code: `export default { start(node) { for (;;) node.log('more'); } };`,
     tells: ['mine.mjs:1', 'start', 100_000],
   },
-  'a message that no link would carry': {
+  'a message that exceeds the frame size limit': {
     code: `export default { start(node) { node.broadcast('x'.repeat(20e6)); } };`,
     tells: ['mine.mjs:1', 'network.frameBytesMax', 16_777_216],
   },
-  'a delay that is a text': {
+  "a delay that's a string": {
     code: `export default { start(node) { node.after('10', 'x'); } };`,
     tells: ['node.after', '"10"'],
   },
-  'an answer to nothing': {
+  'a response to an undefined request': {
     code: `export default { start(node) { node.answer(undefined, 1); } };`,
     tells: ['node.answer', 'undefined'],
   },
@@ -41,18 +41,18 @@ ${answer}
     print(json.dumps({"effects": effects}, ensure_ascii=False), flush=True)
 `;
 
-describe('too much of something in a protocol', () => {
+describe('error detection for custom protocols', () => {
   const simulate = protocolRunner();
 
   for (const [what, { code, tells }] of Object.entries(MISTAKES)) {
-    it(`is told: ${what}`, async () => {
+    it(`reports ${what}`, async () => {
       const said = saidBy(await simulate(code), 'no-errors');
       expect(said).to.match(/^fail/);
       expectTold(said, ...tells);
     });
   }
 
-  it('is no request that is lost with its node, as servers forget them', async () => {
+  it("doesn't fail or stall a run when a restart discards a pending request", async () => {
     const code = `export default {
       request: (node, { id }) => node.after(30, String(id)),
       timer: (node, id) => node.answer(Number(id), true),
@@ -65,7 +65,7 @@ describe('too much of something in a protocol', () => {
     expect(result.timing.runMs).to.be.below(1000);
   });
 
-  it('distinguishes a run without requests from one without answers', async () => {
+  it('marks linearizability as inconclusive and gives the request count when no request gets a response', async () => {
     const requests = [{ atMs: 10, node: 'n1', name: 'read', args: { key: 'a' } }];
     const code = 'export default { request() {} };';
     const said = saidBy(
@@ -80,7 +80,7 @@ describe('too much of something in a protocol', () => {
 describe('a program in another language', () => {
   const simulate = protocolRunner();
 
-  it('may say long texts in any script, and log as much as it likes', async () => {
+  it('can send long non-ASCII strings and write thousands of log lines', async () => {
     const code = ECHO(`    elif event["kind"] == "start":
         for i in range(3000): print("looking at €", i, file=sys.stderr)
         if me["self"] == "n1": effects = [{"send": "n2", "message": "€" * 100000}, {"decide": 0}]
@@ -90,7 +90,7 @@ describe('a program in another language', () => {
     expect(result.verdict).to.equal('pass');
   });
 
-  it('hears of a misspelled field', async () => {
+  it('fails with an error that names a misspelled field', async () => {
     const code = ECHO(
       `    elif event["kind"] == "start": effects = [{"send": me["peers"][0], "mesage": 1}]`,
     );
@@ -100,10 +100,10 @@ describe('a program in another language', () => {
   });
 
   for (const [what, load, verdict] of [
-    ['fails the run on a machine with time', Infinity, 'fail'],
-    ['leaves the verdict open on a busy machine', -1, 'unknown'],
+    ['fails the run on an idle machine', Infinity, 'fail'],
+    ['makes the run inconclusive on a busy machine', -1, 'unknown'],
   ] as const) {
-    it(`that does not answer ${what}`, async () => {
+    it(`${what} if it stops responding`, async () => {
       const before = { ...userCodeTimeouts };
       Object.assign(userCodeTimeouts, { answerMs: 400, load });
       try {

@@ -1,4 +1,7 @@
-/** Invariants, `sometimes` and `needs` of a user's protocol that hang or throw: they are stopped and named. */
+/**
+ * When a custom protocol's invariant, `sometimes` condition, or `needs` function hangs or throws, Murmuration stops it
+ * and reports its name.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -11,7 +14,7 @@ import { expectTold } from '../../support/facts.ts';
 import { losePatienceSoon } from '../../support/sim-patience.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('what judges a protocol', () => {
+describe("a custom protocol's checking code", () => {
   const folder = temporaryFolders();
 
   function experiment(part: string) {
@@ -23,15 +26,15 @@ describe('what judges a protocol', () => {
   const refusalOfSearch = (part: string): Promise<string> =>
     search(experiment(part), { runs: 2, seed: 1 }).then(() => 'nothing', errorText);
 
-  it('ends a search with the line of a condition that throws', async () => {
+  it('aborts simulation testing with the source line when a "sometimes" condition throws', async () => {
     const refusal = await refusalOfSearch('sometimes: { elected: (run) => run.no.leader }');
     expectTold(refusal, 'mine.mjs:1', 'sometimes', 'elected', 'TypeError');
   });
 
-  describe('and hangs', () => {
+  describe('under a time limit', () => {
     losePatienceSoon();
 
-    it('leaves the verdict open, if it is an invariant', async () => {
+    it('makes the check inconclusive when an invariant hangs', async () => {
       const endless = experiment('invariants: { endless() { for (;;); } }');
       const { checks } = await run(endless, { engine: 'sim', seed: 1 });
       const found = checks.find(({ name }) => name === 'endless');
@@ -39,18 +42,18 @@ describe('what judges a protocol', () => {
       expectTold(found?.detail ?? '', userCodeTimeouts.stepMs);
     });
 
-    it('ends a search, if it is a condition', async () => {
+    it('aborts simulation testing when a "sometimes" condition hangs', async () => {
       const refusal = await refusalOfSearch('sometimes: { endless() { for (;;); } }');
-      // The workers of a search have the usual limit.
+      // Simulation workers use the default time limit.
       expectTold(refusal, 'sometimes', 'endless', 3000);
     });
 
-    it('refuses the experiment, if it is needs', async () => {
+    it('causes the experiment to be rejected when needs() hangs', async () => {
       const refusal = await refusalOfSearch('needs() { for (;;); }');
       expectTold(refusal, 'mine.mjs', 'needs', userCodeTimeouts.stepMs);
     });
 
-    it('is not mistaken for many short calls that exceed the limit together', () => {
+    it("doesn't time out when many short calls add up to more than the limit", () => {
       const endsAt = performance.now() + 2 * userCodeTimeouts.stepMs;
       const calls = Array.from({ length: 200 }, (_, i) => i);
       const visited: number[] = [];

@@ -1,4 +1,4 @@
-/** What a protocol is given, and what it gives away, is a copy: nobody changes it from elsewhere. */
+/** Data is copied on its way into and out of a protocol, so mutations can't leak through shared references. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { protocolRunner } from '../../support/experiments/own-protocol.ts';
@@ -8,10 +8,10 @@ const RESTART = { fault: 'restart', nodes: ['n2'], forMs: 20 };
 const decisionsOf = ({ nodes }: { nodes: readonly { decision: unknown }[] }): unknown[] =>
   nodes.map(({ decision }) => decision);
 
-describe('what a protocol is given', () => {
+describe("a protocol's sandbox", () => {
   const simulate = protocolRunner();
 
-  it('is what it saved before a restart, and no change that it did not save', async () => {
+  it('restores saved state after a restart, without any unsaved changes', async () => {
     const code = `export default {
       state: () => ({ list: [] }),
       start(node, saved) {
@@ -33,7 +33,7 @@ describe('what a protocol is given', () => {
     }
   });
 
-  it('does not change others when it is changed: settings, peers and requests', async () => {
+  it("keeps a node's changes to settings, peers, and requests private to that node", async () => {
     const code = `export default {
       start(node) {
         node.settings.list.push(1);
@@ -66,7 +66,7 @@ describe('what a protocol is given', () => {
     });
   });
 
-  it('includes structuredClone as JavaScript has it', async () => {
+  it('provides a structuredClone that copies built-in types and cycles, and rejects functions', async () => {
     const code = `export default {
       start(node) {
         const given = { map: new Map([[1, { a: 1 }]]), set: new Set([NaN]), date: new Date(5), bytes: new Uint8Array([7]), none: undefined };
@@ -85,7 +85,7 @@ describe('what a protocol is given', () => {
     expect(decision).to.deep.equal([1, true, true, 5, 7, true, true, 'TypeError']);
   });
 
-  it('is not changed by its checks', async () => {
+  it("keeps one check's changes to node state from affecting another check", async () => {
     const code = `export default {
       state: () => ({ list: [2, 1] }),
       start: (node) => node.decide(0),

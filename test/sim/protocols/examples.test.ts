@@ -1,4 +1,6 @@
-/** The protocols in `examples/protocol/` hold what they promise, and a typical bug in each is found. */
+/**
+ * The protocols in `examples/protocol/` pass their checks, and simulation finds a typical bug injected into each one.
+ */
 import { expect } from 'chai';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,11 +13,11 @@ import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
 interface Bug {
   readonly what: string;
-  /** The source of the example, and what stands there instead. */
+  /** The example's original code, which `wrong` replaces. */
   readonly right: string;
   readonly wrong: string;
   readonly check: string;
-  /** Settings that bring it out. */
+  /** Settings that expose the bug. */
   readonly sets?: readonly string[];
 }
 
@@ -25,7 +27,7 @@ const restartOfOne = (atMs: number): string =>
 const BUGS: Readonly<Record<string, readonly Bug[]>> = {
   'raft-election.ts': [
     {
-      what: 'a vote is sent and not saved',
+      what: 'a vote is sent but not saved',
       right: 'node.save({ term, votedFor });',
       wrong: 'node.save({ term, votedFor: null });',
       check: 'one leader per term',
@@ -37,7 +39,7 @@ const BUGS: Readonly<Record<string, readonly Bug[]>> = {
       ],
     },
     {
-      what: 'a vote that arrives twice counts twice',
+      what: 'a duplicated vote is counted twice',
       right: 'if (!state.votes.includes(from)) state.votes.push(from);',
       wrong: 'state.votes.push(from);',
       check: 'one leader per term',
@@ -45,7 +47,7 @@ const BUGS: Readonly<Record<string, readonly Bug[]>> = {
   ],
   'two-phase-commit.py': [
     {
-      what: 'a vote is sent and not saved',
+      what: 'a vote is sent but not saved',
       right: 'return save(node) if node["vote"]',
       wrong: 'return [] if node["vote"]',
       check: 'atomic',
@@ -61,13 +63,13 @@ const BUGS: Readonly<Record<string, readonly Bug[]>> = {
   ],
 };
 
-/** Seeds in which the correct protocols have to pass. */
+/** The number of seeds that each correct protocol must pass. */
 const PASSING = 5;
 
-/** Seeds among which a bug has to show. */
+/** Each bug must be found within this many seeds. */
 const SEARCHED = 100;
 
-describe('example protocols', () => {
+describe('an example protocol', () => {
   let folder = '';
 
   before(() => {
@@ -85,13 +87,13 @@ describe('example protocols', () => {
         overrides: { engine: 'sim', sets },
       });
 
-    it(`${file} passes every check`, async () => {
+    it(`passes every check: ${file}`, async () => {
       const config = load(join(TOP, 'examples/protocol'));
       const idle: number[] = [];
       for (let seed = 1; seed <= PASSING; seed++) {
         const { judgement } = await simRunner(true)(config, seed);
         const open = judgement.checks.filter(({ verdict }) => verdict !== 'pass');
-        // There may be nothing to lie about.
+        // A run is vacuous if the Byzantine nodes had no message to forge.
         if (open.some(({ vacuous }) => vacuous)) idle.push(seed);
         const wrong = open.filter(({ vacuous }) => vacuous !== true);
         expect(wrong, `seed ${seed}`).to.deep.equal([]);
@@ -100,7 +102,7 @@ describe('example protocols', () => {
     });
 
     for (const { what, right, wrong, check, sets } of bugs) {
-      it(`${file}: it is found when ${what}`, async () => {
+      it(`fails the expected check when ${what}: ${file}`, async () => {
         const source = read(`examples/protocol/${file}`);
         expect(source.split(right)).to.have.length(2);
         writeFileSync(join(folder, file), source.replace(right, wrong));

@@ -1,4 +1,4 @@
-/** What an experiment may do to a protocol of the user's own: lies of any kind, faults at random times, deadlines. */
+/** Fault injection for custom protocols: Byzantine strategies, randomly timed faults, and response deadlines. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -11,7 +11,7 @@ import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.t
 import { hunt } from '../../support/experiments/search.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** n1 gives an order, and the others obey whatever they hear first. */
+/** n1 broadcasts an order, and the other nodes obey the first order they receive. */
 const GENERALS = `export default {
   start(node) {
     if (node.self === 'n1') { node.broadcast({ order: 'attack' }); node.decide('attack'); }
@@ -30,7 +30,7 @@ const lying = (file: string): object => ({
   liars: { nodes: ['n1'], strategy: { file: `./${file}` } },
 });
 
-describe('a liar of the user', () => {
+describe('a custom Byzantine strategy', () => {
   const simulate = protocolRunner();
   const withLiar = (liar: string, protocol: object = {}) =>
     simulate(GENERALS, {
@@ -40,7 +40,7 @@ describe('a liar of the user', () => {
       files: { 'liar.mjs': liar, 'same.mjs': SAME },
     });
 
-  it('decides what each peer hears, and its lies are counted', async () => {
+  it('controls what each peer receives, and has its forged messages counted', async () => {
     const result = await withLiar(`export default {
       send: (node, message, to) => node.send(to, to === 'n2' ? { order: 'retreat' } : message),
     };`);
@@ -48,7 +48,7 @@ describe('a liar of the user', () => {
     expect(result.faults[0]).to.include({ kind: 'liar', node: 'n1', strategy: 'own', lies: 1 });
   });
 
-  it('tells no lie with what only comes late', async () => {
+  it('can delay a message without it counting as forged', async () => {
     const result = await withLiar(`export default {
       send: (node, message, to) => node.sendLater(30, to, message),
     };`);
@@ -57,12 +57,16 @@ describe('a liar of the user', () => {
   });
 
   for (const [what, args, ...tells] of [
-    ['to a node that is no neighbour', `1, 'n3', message`, 'node.sendLater', 'n3', 'n2'],
+    ["to a node that isn't a neighbor", `1, 'n3', message`, 'node.sendLater', 'n3', 'n2'],
     ['to itself', '1, node.self, message', 'node.sendLater', 'n2'],
-    ['after a delay that is no number', 'undefined, to, message', 'node.sendLater', 'undefined'],
-    ['what no link would carry', `1, to, 'x'.repeat(20e6)`, 'network.frameBytesMax'],
+    ['with a non-numeric delay', 'undefined, to, message', 'node.sendLater', 'undefined'],
+    [
+      'with a message that exceeds the frame size limit',
+      `1, to, 'x'.repeat(20e6)`,
+      'network.frameBytesMax',
+    ],
   ] as const) {
-    it(`cannot send later ${what}`, async () => {
+    it(`can't use sendLater ${what}`, async () => {
       const liar = `export default { send: (node, message, to) => node.sendLater(${args}) };`;
       const said = saidBy(await withLiar(liar, { topology: 'line' }), 'no-errors');
       expect(said).to.match(/^fail/);
@@ -70,14 +74,14 @@ describe('a liar of the user', () => {
     });
   }
 
-  it('sends at once what is overdue', async () => {
+  it('still delivers a message when sendLater gets a negative delay', async () => {
     const result = await withLiar(`export default {
       send: (node, message, to) => node.sendLater(-5, to, message),
     };`);
     expect(result.nodes[1]?.decision).to.equal('attack');
   });
 
-  it('is told of its own mistakes, with their place', async () => {
+  it('fails the run with the node, file, and line when it throws', async () => {
     const result = await withLiar(`export default {
       send(node, message, to) {
         node.send(to, message.order.missing.length);
@@ -87,7 +91,7 @@ describe('a liar of the user', () => {
     expectTold(saidBy(result, 'no-errors'), 'n1', 'liar.mjs:3');
   });
 
-  it('is refused when it never sends', async () => {
+  it('is rejected if it has no send handler', async () => {
     const refused = await withLiar('export default { message() {} };').then(
       () => 'nothing',
       errorText,
@@ -96,10 +100,10 @@ describe('a liar of the user', () => {
   });
 });
 
-describe('checks beside a protocol', () => {
+describe('checks in a separate file', () => {
   const simulate = protocolRunner();
 
-  it('see what a run cost, and say when it went wrong', async () => {
+  it('can read message counts, and report the time and node of a violation', async () => {
     const result = await simulate(GENERALS, {
       files: {
         'judge.mjs': `export default {
@@ -116,7 +120,7 @@ describe('checks beside a protocol', () => {
     expectTold(saidBy(result, 'never'), 12, 'n2', 'too late');
   });
 
-  it('look at every state that a program in another language shows', async () => {
+  it('are evaluated on every state that an external program reports', async () => {
     const result = await simulate(
       `#!/usr/bin/env python3
 import json, sys
@@ -145,7 +149,7 @@ for line in sys.stdin:
   });
 });
 
-/** A node counts its steps, and saves each number before it tells it. */
+/** Each node counts its timer ticks, and saves each count before broadcasting it. */
 const COUNTER = `export default {
   state: () => ({ count: 0 }),
   start(node, saved) {
@@ -176,14 +180,14 @@ describe('faults at random times', () => {
       seed,
     });
 
-  it('spare what is saved in time, and find what is not', async () => {
+  it("break a protocol that doesn't save its state, but not one that does", async () => {
     for (let seed = 1; seed <= 10; seed++)
       expect(saidBy(await counting({}, seed), 'no number twice')).to.match(/^pass/);
     const forgetful = await counting({ settings: { forgets: true } }, 1);
     expect(saidBy(forgetful, 'no number twice')).to.match(/^fail/);
   });
 
-  it('stand in the result as a schedule, which gives the same run', async () => {
+  it('are stored in the result as a schedule that reproduces the run', async () => {
     const first = await counting({}, 7);
     const again = await run(first.config, { engine: 'sim' });
     const kinds = first.faults.map(({ kind }) => kind);
@@ -193,7 +197,7 @@ describe('faults at random times', () => {
   });
 });
 
-describe('a deadline for answers', () => {
+describe('a response deadline', () => {
   const simulate = protocolRunner();
   const answering = (ms: number) =>
     simulate(
@@ -205,14 +209,14 @@ describe('a deadline for answers', () => {
       { protocol: { answerMs: 100, requests: [{ atMs: 10, node: 'n1', name: 'ping' }] } },
     );
 
-  it('is met, or the check names the request', async () => {
+  it('fails the termination check only for a late response, and names the request', async () => {
     expect(saidBy(await answering(90), 'termination')).to.match(/^pass/);
     const late = await answering(110);
     expect(saidBy(late, 'termination')).to.match(/^fail/);
     expectTold(saidBy(late, 'termination'), 'n1', 'ping', 100);
   });
 
-  it('ends a run in which nothing is answered', async () => {
+  it('ends the run early when a request gets no response', async () => {
     const never = await answering(1e6);
     expect(saidBy(never, 'termination')).to.match(/^fail/);
     expect(never.timing.runMs).to.be.below(1000);
@@ -222,7 +226,7 @@ describe('a deadline for answers', () => {
 describe('a fault in the middle of a step', () => {
   const simulate = protocolRunner();
 
-  it('also strikes a node whose answer ends the run', async () => {
+  it('is injected even after the response that ends the run', async () => {
     const result = await simulate(
       `export default {
         request(node, request) { node.answer(request); node.broadcast('done'); },
@@ -235,14 +239,14 @@ describe('a fault in the middle of a step', () => {
         },
       },
     );
-    // What it was still to send is lost, and the accounts say so.
+    // The restart discards the node's unsent messages, and the message counts reflect that.
     expect(result.faults.map(({ kind }) => kind)).to.include('restart');
     expect(result.traffic.sent).to.equal(0);
     expect(saidBy(result, 'accounting')).to.match(/^pass/);
   });
 });
 
-/** n1 counts to five, and n2 listens. */
+/** n1 sends the numbers 1 through 5 to n2. */
 const counts = (from: string): string => `export default {
   state: () => ({ last: 0 }),
   start(node) { if (node.self === 'n1') for (let i = 1; i <= 5; i++) node.send('n2', i); },
@@ -250,7 +254,7 @@ const counts = (from: string): string => `export default {
   checks: { ordered: ({ facts }) => facts.every(({ data }) => data) },
 };`;
 
-describe('links that keep the order', () => {
+describe('ordered links', () => {
   const simulate = protocolRunner();
   const folder = temporaryFolders();
   const inOrder = async (ordered: boolean) => {
@@ -266,11 +270,11 @@ describe('links that keep the order', () => {
     return saidBy(result, 'ordered').slice(0, 4);
   };
 
-  it('let no message overtake another one', async () => {
+  it('deliver messages in the order they were sent', async () => {
     expect([await inOrder(true), await inOrder(false)]).to.deep.equal(['pass', 'fail']);
   });
 
-  it('are named when a failure needs messages that overtake each other', async () => {
+  it('are suggested only when a failure depends on message reordering', async () => {
     const needs = async (code: string): Promise<boolean | undefined> => {
       writeFileSync(join(base, 'mine.mjs'), code);
       const text = JSON.stringify({
@@ -294,7 +298,7 @@ const LATE = `export default {
   checks: { fine: ({ facts }) => facts.length === 0 },
 };`;
 
-describe('searches from a program', () => {
+describe('the search() and explore() APIs', () => {
   const folder = temporaryFolders();
   const experiment = (code: string, more: object = {}) => {
     const file = join(folder(), 'mine.mjs');
@@ -302,7 +306,7 @@ describe('searches from a program', () => {
     return { experiment: 'protocol', protocol: { file }, nodes: { count: 3 }, ...more } as const;
   };
 
-  it('return the smallest experiment that fails, which runs as it is', async () => {
+  it('return a shrunk experiment that reproduces the failure', async () => {
     const found = await search(experiment(LATE), { runs: 100, seed: 1, check: 'fine' });
     expect(found.verdict).to.equal('fail');
     expect(found.failure?.check).to.equal('fine');
@@ -310,7 +314,7 @@ describe('searches from a program', () => {
     expect(again.checks.find(({ name }) => name === 'fine')?.verdict).to.equal('fail');
   });
 
-  it('end unknown when no run has seen what some run should see', async () => {
+  it('report an inconclusive result when no run satisfies a "sometimes" condition', async () => {
     const calm = `export default {
       start: (node) => node.decide(1),
       sometimes: { 'an election': ({ facts }) => facts.length > 0 },
@@ -320,7 +324,7 @@ describe('searches from a program', () => {
     expect(found.seen).to.deep.equal({ 'an election': 0 });
   });
 
-  it('draw a way to lie for each seed, unless the experiment names one', async () => {
+  it("choose a Byzantine strategy for each seed when the experiment doesn't specify one", async () => {
     const believes = `export default {
       start: (node) => node.broadcast({ value: node.input }),
       message: (node, { value }) => node.state.value ??= node.decide(value) ?? value,
@@ -340,7 +344,7 @@ describe('searches from a program', () => {
     expect(failing.faults.liars?.strategy).to.be.oneOf(['alter', 'forge']);
   });
 
-  it('try all orders of a few events', () => {
+  it('find a violation that depends on message order by model checking', () => {
     const order = `export default {
       start: (node) => { if (node.self !== 'n3') node.send('n3', node.self); else return; node.decide(0); },
       message: (node, from) => node.decide(from),

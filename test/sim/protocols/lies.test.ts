@@ -1,4 +1,4 @@
-/** A liar counts when it has lied: a run in which nobody did says nothing of liars. */
+/** A run tests Byzantine fault tolerance only if a Byzantine node actually forges a message. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
@@ -8,7 +8,7 @@ import { expectTold } from '../../support/facts.ts';
 import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
 import { TOP } from '../../support/repository.ts';
 
-/** n1 gives an order, and the others obey whatever they hear. */
+/** n1 broadcasts an order, and the other nodes obey any order they receive. */
 const GENERALS = (order: string): string => `export default {
   start(node) {
     if (node.self === 'n1') { node.broadcast({ order: ${order} }); node.decide(); }
@@ -19,7 +19,7 @@ const GENERALS = (order: string): string => `export default {
 
 const lying = (strategy: string): object => ({ liars: { nodes: ['n1'], strategy } });
 
-describe('liars in a protocol', () => {
+describe('Byzantine nodes in a custom protocol', () => {
   const simulate = protocolRunner();
 
   for (const [what, order] of Object.entries({
@@ -27,7 +27,7 @@ describe('liars in a protocol', () => {
     booleans: 'true',
     numbers: '1',
   })) {
-    it(`alter ${what}, and break what believes them`, async () => {
+    it(`break a protocol that trusts them by altering ${what} in messages`, async () => {
       const result = await simulate(GENERALS(order), {
         protocol: { f: 1 },
         nodes: { count: 4 },
@@ -40,8 +40,8 @@ describe('liars in a protocol', () => {
     });
   }
 
-  it('that tell no lie leave the verdict open, and the result says who', async () => {
-    // Both halves of it have nothing to say that depends on an input.
+  it('make the run inconclusive if they forge nothing, and are named in the result', async () => {
+    // The message doesn't depend on the input, so both copies of the equivocating node send the same thing.
     const result = await simulate(GENERALS(`'ATTACK'`), {
       protocol: { f: 1 },
       nodes: { count: 4 },
@@ -54,7 +54,7 @@ describe('liars in a protocol', () => {
     expect(saidBy(result, 'crash-budget')).to.match(/^pass/);
   });
 
-  it('have to lie in one run of a search, not in each', async () => {
+  it('only need to forge a message in one run for simulation testing to pass', async () => {
     const file = `${TOP}/examples/protocol/ben-or.yaml`;
     const config = loadConfig({ file, overrides: { engine: 'sim' } });
     const options = {

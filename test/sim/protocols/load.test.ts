@@ -1,4 +1,4 @@
-/** Clients of a protocol, and the order of what they read and wrote. */
+/** Client workloads for custom protocols, and the linearizability of their reads and writes. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ function experiment(file: string, load: object): ExperimentConfig {
   return loadConfig({ file: 'x.yaml', text, overrides: { engine: 'sim' } });
 }
 
-describe('the load of a protocol', () => {
+describe('a client workload', () => {
   let folder: string;
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'murmuration-load-'));
@@ -45,7 +45,7 @@ describe('the load of a protocol', () => {
     return findings;
   }
 
-  it('is drawn from the seed: as many requests as asked for, within their time, in the given shares', () => {
+  it('is generated from the seed with the configured rate, time window, and operation mix', () => {
     const load = { rate: 1000, fromMs: 100, forMs: 2000, operations: { read: 3, add: 1 }, keys: 2 };
     const config = experiment(STORE, load);
     const { plan } = planRun(config, 1).setup;
@@ -55,17 +55,17 @@ describe('the load of a protocol', () => {
     const { requests } = plan;
     expect(requests).to.have.length(2000);
     expect(requests.every(({ atMs }) => atMs >= 100 && atMs <= 2100)).to.equal(true);
-    // A standard deviation is 19 requests.
+    // The standard deviation is 19 requests.
     expect(requests.filter(({ name }) => name === 'add').length).to.be.within(400, 600);
     expect(new Set(requests.map(({ node }) => node)).size).to.equal(3);
   });
 
-  it('passes where every operation needs a majority', async () => {
+  it('passes the linearizability check when every operation uses a majority quorum', async () => {
     const findings = await linearizable(readFileSync(STORE, 'utf8'), 5);
     expect(findings.map((finding) => finding?.verdict)).to.deep.equal(Array(5).fill('pass'));
   });
 
-  it('fails where a read does not store what it has read', async () => {
+  it('fails the linearizability check when reads skip the write-back', async () => {
     const code = readFileSync(STORE, 'utf8');
     const mutant = code.replace(
       "if (kind === 'tell') store(node, operation);",
@@ -78,7 +78,7 @@ describe('the load of a protocol', () => {
   });
 
   for (const answers of [true, false]) {
-    it(`lets each client ask once it is answered, or after a time: ${answers}`, async () => {
+    it(`waits for a response or a timeout before a client's next request (server responds: ${answers})`, async () => {
       const file = join(folder, 'slow.mjs');
       const answer = answers ? 'node.answer({ id: Number(name) }, 1)' : 'undefined';
       writeFileSync(
@@ -92,7 +92,7 @@ describe('the load of a protocol', () => {
       const { records } = await simulateResult(experiment(file, load), 1);
       const asked = records.filter(({ kind }) => kind === 'request');
       expect(asked).to.have.length(20);
-      // Two clients, with 50 or 80 ms for each request.
+      // There are two clients. Each request gets a response after 50 ms or times out after 80 ms.
       const first = asked.filter(({ node }) => node === 'n1').map(({ at }) => at);
       const pauses = first.slice(1).map((at, i) => at - (first[i] ?? 0));
       for (const pause of pauses) expect(pause).to.be.closeTo(answers ? 50 : 80, 1);
@@ -100,7 +100,7 @@ describe('the load of a protocol', () => {
     });
   }
 
-  it('is refused when it asks too often', () => {
+  it('is rejected when it would generate too many requests', () => {
     expectRefused(
       () => experiment(STORE, { rate: 50_000, forMs: 1000 }),
       'ERR_CONFIG',

@@ -1,4 +1,4 @@
-/** What users get wrong in a protocol, in `test/fixtures/protocol`, and what the lab tells them. */
+/** Error messages for common mistakes in custom protocols. The fixtures are in `test/fixtures/protocol`. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -15,7 +15,7 @@ import { didYouMean } from '../../support/texts.ts';
 
 const FOLDER = 'test/fixtures/protocol';
 
-/** Found when the file is loaded: file and line, and what it is about. */
+/** Mistakes that are detected at load time, with the location and details that each error must mention. */
 const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
   'syntax.mjs': ['syntax.mjs:3:18'],
   'node-module.mjs': ['node-module.mjs:1', 'node:fs'],
@@ -24,7 +24,10 @@ const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
   'handler-name.mjs': ['handler-name.mjs', 'onMessage', didYouMean('"message"')],
 };
 
-/** Found in the run: a check, and what it tells beside the node: the line, the event, and what it is about. */
+/**
+ * Mistakes that are detected at run time. Each entry gives the check, followed by what its message must mention besides
+ * the node: the line, the event, and the cause.
+ */
 const FAILED: Readonly<Record<string, readonly [check: string, ...tells: readonly Fact[]]>> = {
   'type-error.mjs': ['no-errors', 'type-error.mjs:6', 'hi', 'TypeError', 'length'],
   'later-error.mjs': ['no-errors', 'later-error.mjs:3', 'later', 'start', 'value'],
@@ -46,7 +49,7 @@ const FAILED: Readonly<Record<string, readonly [check: string, ...tells: readonl
   'unseeded.py': ['determinism', 'start'],
 };
 
-/** Found in the run after a while. */
+/** Mistakes that are detected by a timeout. */
 const HANGING = ['endless.mjs', 'hangs.py'];
 
 function run(name: string): Promise<readonly { name: string; detail: string }[]> {
@@ -55,7 +58,10 @@ function run(name: string): Promise<readonly { name: string; detail: string }[]>
     : runWith({ file: join(TOP, FOLDER, name) }, 3);
 }
 
-/** @param count Each node of a program is two processes, which take a while to start, or to be given up. */
+/**
+ * @param count The number of nodes. An external program uses two processes per node, and they take a while to start or
+ * time out.
+ */
 async function runWith(
   protocol: object,
   count: number,
@@ -70,31 +76,31 @@ async function runWith(
   return result.checks;
 }
 
-/** What a check says of a protocol. */
+/** Runs a protocol and returns the given check's message. */
 async function findingOf(check: string, protocol: string): Promise<string> {
   return (await run(protocol)).find(({ name }) => name === check)?.detail ?? '';
 }
 
-describe('mistakes in protocols', () => {
+describe('faulty custom protocols', () => {
   const folder = temporaryFolders();
 
-  it('are all listed here', () => {
+  it('have a test case for every fixture file', () => {
     const listed = [...Object.keys(REFUSED), ...Object.keys(FAILED), ...HANGING];
     expect(readdirSync(join(TOP, FOLDER))).to.have.members(listed);
   });
 
   for (const [name, tells] of Object.entries(REFUSED)) {
-    it(`are refused with file and line: ${name}`, async () => {
+    it(`are rejected at load time with the location of the mistake: ${name}`, async () => {
       const refusal = await run(name).then(() => 'nothing', errorText);
       expectTold(refusal, ...tells);
     });
   }
 
   for (const [name, [check, ...tells]] of Object.entries(FAILED)) {
-    it(`fail with node, event and line: ${name}`, async () => {
+    it(`produce an error that says what went wrong and where: ${name}`, async () => {
       const detail = await findingOf(check, name);
       expectTold(detail, ...tells);
-      // A check that is itself wrong is no node's mistake.
+      // An error in the check itself isn't attributed to a node.
       if (check !== 'same') expect(detail).to.match(/\bn\d\b/);
     });
   }
@@ -102,20 +108,20 @@ describe('mistakes in protocols', () => {
   describe('that hang', () => {
     losePatienceSoon();
 
-    it('fail with node, event and line', async () => {
+    it('time out with an error that names the node, event, and line', async () => {
       const detail = await findingOf('no-errors', 'endless.mjs');
       expect(detail).to.match(/\bn\d\b.*\bendless\.mjs:[45]\b/);
       expectTold(detail, 'start', userCodeTimeouts.stepMs);
     });
 
-    it('fail with node, event and program', async () => {
+    it('time out with an error that names the node, event, and external program', async () => {
       const detail = await findingOf('no-errors', 'hangs.py');
       expect(detail).to.match(/\bn\d\b/);
       expectTold(detail, 'start', 'hangs.py', userCodeTimeouts.answerMs);
     });
   });
 
-  it('fail when the system cannot start the program', async () => {
+  it("fail when the operating system can't start the program", async () => {
     const program = join(folder(), 'strange');
     writeFileSync(program, '#!/no/such/interpreter\n', { mode: 0o755 });
     const found = (await runWith({ program: [program] }, 1)).find(

@@ -27,14 +27,14 @@ describe('plain data', () => {
   const DECIDES_INPUT = 'export default { start: (node) => node.decide(node.input) };';
 
   for (const engine of ['sim', 'tcp'] as const) {
-    it(`is accepted as inputs (${engine})`, async () => {
+    it(`is accepted as node input (${engine})`, async () => {
       for (const nodes of [{ inputs: INPUTS }, INPUTS.map((input) => ({ input }))]) {
         const result = await run(experimentWith(DECIDES_INPUT, { nodes }), { engine });
         expect(decisionsOf(result)).to.deep.equal(INPUTS);
       }
     });
 
-    it(`survives a message, even if UTF-8 or a plain assignment would alter it (${engine})`, async () => {
+    it(`arrives intact in a message, even if UTF-8 encoding or property assignment would alter it (${engine})`, async () => {
       const json = String.raw`{"__proto__":1,"\ud83d":["\ude00","\ufeffa"],"\ufeff":2}`;
       const code = `const TEXT = JSON.stringify(JSON.parse(${JSON.stringify(json)}));
         export default {
@@ -46,7 +46,7 @@ describe('plain data', () => {
     });
   }
 
-  it('is null for a node without an input, whatever its ID is', async () => {
+  it('is optional as input, even for a node named toString or constructor', async () => {
     const experiment = experimentWith(DECIDES_INPUT, {
       nodes: { ids: ['toString', 'constructor'] },
     });

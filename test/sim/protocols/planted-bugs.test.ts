@@ -1,4 +1,4 @@
-/** Well-known protocols pass, and each mistake that their setting `bug` plants is found by a search. */
+/** The well-known example protocols pass, and simulation testing finds each bug that their `bug` setting injects. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -11,15 +11,15 @@ import { expectTold } from '../../support/facts.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
-/** Seeds among which each has to show. */
+/** Each bug must be found within this many seeds. */
 const SEEDS = 150;
 
-/** Seeds of the right protocol that have to pass. */
+/** The number of seeds that the correct protocol must pass. */
 const PASSING = tries(15, 300);
 
 interface Planted {
   readonly bug: string;
-  /** A world in which it shows sooner: fewer nodes, or slower messages. */
+  /** Settings that expose the bug sooner, such as fewer nodes or slower messages. */
   readonly sets?: readonly string[];
 }
 
@@ -57,7 +57,7 @@ function load(name: string, sets: readonly string[]): ExperimentConfig {
   return loadConfig({ file, overrides: { engine: 'sim', sets } });
 }
 
-/** @returns the first of these seeds that fails. */
+/** Returns the first failing seed from 1 through `seeds`, if there is one. */
 async function failingSeed(config: ExperimentConfig, seeds: number): Promise<number | undefined> {
   for (let seed = 1; seed <= seeds; seed++) {
     const { judgement } = await simRunner(true)(experimentOf({ config, swarm: false }, seed), seed);
@@ -68,18 +68,18 @@ async function failingSeed(config: ExperimentConfig, seeds: number): Promise<num
 
 for (const [name, planted] of Object.entries(PLANTED)) {
   describe(`${name}.yaml`, () => {
-    it('passes', async () => {
+    it('has no failing seed when no bug is injected', async () => {
       expect(await failingSeed(load(name, []), PASSING)).to.equal(undefined);
     });
 
     for (const { bug, sets = [] } of planted) {
-      it(`fails with the mistake: ${bug}`, async () => {
+      it(`fails when the "${bug}" bug is injected`, async () => {
         const found = await failingSeed(
           load(name, [...sets, `protocol.settings.bug=${bug}`]),
           SEEDS,
         );
         expect(found).to.be.a('number');
-        // The mistake is to blame, and not the faults.
+        // Rerun the seed without the bug to confirm that the faults alone don't cause the failure.
         const right = experimentOf({ config: load(name, sets), swarm: false }, found!);
         expect((await simRunner(true)(right, found!)).judgement.verdict).to.not.equal('fail');
       });
@@ -87,22 +87,22 @@ for (const [name, planted] of Object.entries(PLANTED)) {
   });
 }
 
-// Shrinking and --swarm try such sizes, where two sets of 2f + 1 nodes need not have a node in common.
-describe('quorums of more than 3f + 1 nodes', () => {
+// Shrinking and --swarm try these cluster sizes, in which two sets of 2f + 1 nodes might not intersect.
+describe('quorums in clusters with more than 3f + 1 nodes', () => {
   const cut = '{fault: partition, nodes: [n1], atMs: 0, forMs: 600}';
   for (const name of ['pbft', 'tendermint']) {
-    it(`keep both sides of a partition from deciding alone in ${name}.yaml`, async () => {
+    it(`prevent the two sides of a partition from deciding independently in ${name}.yaml`, async () => {
       const config = load(name, ['protocol.f=0', `faults={schedule: [${cut}]}`]);
       const { judgement } = await simRunner(true)(config, 1);
       const failed = judgement.checks.filter(({ verdict }) => verdict === 'fail');
-      // Neither example sends a lost message again, so a standstill is allowed.
+      // Neither example retransmits lost messages, so the run is allowed to stall.
       expect(failed.filter((finding) => finding.name !== 'termination')).to.deep.equal([]);
     });
   }
 });
 
-describe('two leaders in raft.yaml', () => {
-  it('are named', async () => {
+describe('the "one leader per term" check in raft.yaml', () => {
+  it('names both leaders when each side of a partition elects one', async () => {
     const config = load('raft', [
       'nodes.count=4',
       'protocol.f=0',
@@ -116,7 +116,7 @@ describe('two leaders in raft.yaml', () => {
 });
 
 describe('protocol.watch', () => {
-  it('makes an invariant unknown that reads another field', async () => {
+  it('makes an invariant inconclusive if it reads an unwatched field', async () => {
     const { judgement } = await simRunner(true)(load('pbft', ['protocol.watch=[view]']), 1);
     const { verdict, detail } = judgement.checks.find(({ name }) => name === 'same order')!;
     expect(verdict).to.equal('unknown');
@@ -125,7 +125,7 @@ describe('protocol.watch', () => {
 });
 
 describe('shrinking a protocol with clients', () => {
-  it('leaves a single request where one is enough', async () => {
+  it("reduces the workload to one request when that's enough to reproduce the failure", async () => {
     const config = load('store', [
       'protocol.answerMs=0.001',
       'protocol.load={rate: 16, forMs: 1000}',

@@ -1,4 +1,7 @@
-/** Splits, clocks and churn do what the manual says, and searches find published bugs and keep them while shrinking. */
+/**
+ * Network splits, clock faults, and churn behave as documented. Simulation testing finds published bugs, and shrinking
+ * preserves them.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
@@ -17,7 +20,7 @@ describe('a published bug', () => {
     ['tombstones', 'grace'],
     ['generation', 'wall clock'],
   ]) {
-    it(`is found in ${name}, and the fix passes the smallest case`, async () => {
+    it(`is found in the ${name} example, and the fixed protocol passes the shrunk test case`, async () => {
       const file = `examples/protocol/${name}.yaml`;
       const config = loadConfig({ file, overrides: { sets: [`protocol.settings.bug=${bug}`] } });
       const options = { firstSeed: 1, runs: 40, swarm: false, fast: false, run };
@@ -39,10 +42,10 @@ describe('a published bug', () => {
   }
 });
 
-describe('in a protocol', () => {
+describe('a custom protocol run', () => {
   const runProtocol = protocolRunner();
 
-  it('a clock moves the time of day, and no timer', async () => {
+  it('applies a clock fault to the wall clock but not to the monotonic clock', async () => {
     const code =
       "export default { start: (node) => node.after(100, 't'), timer: (node) => node.decide(Date.now() - Math.floor(node.now)) };";
     const { nodes } = await runProtocol(code, {
@@ -51,7 +54,7 @@ describe('in a protocol', () => {
     expect(nodes.map(({ decision }) => decision)).to.deep.equal([1e12, 1e12 - 7000, 1e12]);
   });
 
-  it('a split waits for a fact, cuts the rest of that step off, and ends the split before it', async () => {
+  it('starts an event-triggered split in the middle of a step, replacing the previous split', async () => {
     const code = `export default { state: () => [],
       start(node) { if (node.self === 'n1') for (const ms of [20, 40]) node.after(ms, String(ms)); },
       timer(node, name) { if (name === '40') node.emit('elected'); node.broadcast(name); },
@@ -67,7 +70,7 @@ describe('in a protocol', () => {
     expect(nodes.map(({ state }) => state)).to.deep.equal([[], ['40'], ['20']]);
   });
 
-  it('a stale read is named with the one write that it contradicts', async () => {
+  it('reports a stale read along with the single write that it contradicts', async () => {
     const code =
       "export default { request(node, r) { if (r.name === 'write') node.state.v = r.args.value; node.answer(r, r.name === 'write' || (node.state.v ?? null)); } };";
     const requests = [
@@ -98,12 +101,12 @@ const pauses = (sets: readonly string[]) =>
   );
 
 describe('faults.random.all', () => {
-  it('leaves out each kind for some seeds, unless its count is named', () => {
+  it('omits a fault type for some seeds, unless its count is set explicitly', () => {
     expect([...pauses([])]).to.have.members([0, 5]);
     expect([...pauses(['faults.random.pauses=2'])]).to.deep.equal([2]);
   });
 
-  it('lets at most f nodes die for good, and restarts none of them', () => {
+  it('crashes at most f nodes permanently, and never restarts them', () => {
     const dead = plans([]).map((faults) => {
       const of = (kind: string) =>
         faults.flatMap(({ action, nodes }) => (action.kind === kind ? nodes : []));
@@ -115,7 +118,7 @@ describe('faults.random.all', () => {
 });
 
 describe('churn', () => {
-  it('keeps nodes away for the share of time that its means give, and is replayed from its schedule', async () => {
+  it('keeps nodes offline for the expected fraction of time, and replays from the resolved schedule', async () => {
     const text =
       'experiment: gossip\nengine: sim\nnodes: {count: 20}\ngossip: {mode: spec}\nfaults: {random: {churn: {stayMs: 900, awayMs: 300}, forMs: 20000}}';
     const config = loadConfig({ file: 'x.yaml', text });

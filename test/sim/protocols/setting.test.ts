@@ -1,4 +1,4 @@
-/** What a protocol knows of its experiment, and what it can demand of it. */
+/** The experiment settings that a protocol can read, and the requirements that it can declare with `needs`. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -13,7 +13,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
-/** Decides on what it is told of f, and checks that under two names. */
+/** Decides the value of f that it was given, and reports two named checks: one that passes and one that fails. */
 const PROGRAM = `
 import json, sys
 for line in sys.stdin:
@@ -30,7 +30,7 @@ for line in sys.stdin:
     print(json.dumps(answer), flush=True)
 `;
 
-describe('a protocol and its setting', () => {
+describe('a custom protocol', () => {
   const folder = temporaryFolders();
 
   function experiment(file: string, text: string, nodes: number, f: number): ExperimentConfig {
@@ -48,19 +48,19 @@ describe('a protocol and its setting', () => {
     });
   }
 
-  it('is told how many nodes may fail', async () => {
+  it('can read the fault tolerance from node.f', async () => {
     const code = 'export default { start(node) { node.decide(node.f); } };';
     const { result } = await simulateResult(experiment('f.mjs', code, 3, 2), 1);
     expect(result).to.nested.include({ verdict: 'pass', 'nodes[0].decision': 2 });
   });
 
-  it('is told so as a program too, which names its checks itself', async () => {
+  it("receives f and can name its own checks when it's an external program", async () => {
     const { result } = await simulateResult(experiment('f.py', PROGRAM, 2, 1), 1);
     expect(result).to.nested.include({ 'nodes[0].decision': 1 });
     const [told, silent] = result.checks.slice(-2);
     expect(told).to.include({ name: 'told', verdict: 'pass' });
     expect(silent).to.include({ name: 'silent', verdict: 'fail' });
-    // It names one of the two.
+    // The message names one of the two violating nodes, and counts the other.
     expectTold(silent?.detail ?? '', 'n1', 1);
   });
 
@@ -71,13 +71,13 @@ describe('a protocol and its setting', () => {
     'needs: ({ m }) => m.n > 3,': ['m.mjs:1', 'needs', 'TypeError'],
   };
   for (const [needs, tells] of Object.entries(refused)) {
-    it(`refuses an experiment outside ${needs}`, () => {
+    it(`rejects an experiment that doesn't satisfy { ${needs} }`, () => {
       const config = experiment('m.mjs', `export default { ${needs} start() {} };`, 3, 1);
       expectRefused(() => planRun(config, 1), 'ERR_PROTOCOL', 'm.mjs', ...tells);
     });
   }
 
-  it('is not shrunk to an experiment that it is not for', async () => {
+  it('is never shrunk to a cluster size that its needs() function rejects', async () => {
     const code = `export default {
       needs: ({ n }) => n > 3,
       start(node) { node.decide(1); },

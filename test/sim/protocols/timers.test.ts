@@ -1,4 +1,4 @@
-/** The timers of a user's protocol may have any name, even that of a timer of the simulated clients. */
+/** A custom protocol's timers can have any name, even one that the simulated clients use for their own timers. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { expectTold } from '../../support/facts.ts';
@@ -6,7 +6,10 @@ import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.t
 
 const NAMES = ['request#0', 'request##0', 'request#x'];
 
-/** Both set these timers, set and cancel one more, and answer a request with the names of those that have fired. */
+/**
+ * Both protocols set the timers in `NAMES`, and set and cancel one more. On the second request, they decide the list of
+ * timers that have fired.
+ */
 const PROTOCOLS = {
   handlers: `export default {
     state: () => ({ fired: [] }),
@@ -21,7 +24,7 @@ const PROTOCOLS = {
       node.answer(request);
     },
   };`,
-  'a program': `#!/usr/bin/env python3
+  'an external program': `#!/usr/bin/env python3
 import json, sys
 for line in sys.stdin:
     event = json.loads(line)["event"]
@@ -37,11 +40,11 @@ for line in sys.stdin:
 `,
 };
 
-describe('a timer that is named like a request', () => {
+describe("a timer whose name looks like an internal request timer's", () => {
   const simulate = protocolRunner();
 
   for (const [what, code] of Object.entries(PROTOCOLS)) {
-    it(`fires, and leaves the requests alone: ${what}`, async () => {
+    it(`fires without interfering with requests: ${what}`, async () => {
       const requests = [50, 60].map((atMs) => ({ atMs, node: 'n1', name: 'ask' }));
       const result = await simulate(code, { nodes: { count: 1 }, protocol: { requests } });
       expect(result.nodes[0]?.decision).to.deep.equal(NAMES);
@@ -49,7 +52,7 @@ describe('a timer that is named like a request', () => {
     });
   }
 
-  it('has its own name in an error', async () => {
+  it('appears under its original name in error messages', async () => {
     const code = `export default { start: (node) => node.after(1, 'request#x'), timer() { throw 1; } };`;
     expectTold(saidBy(await simulate(code), 'no-errors'), 'request#x');
   });

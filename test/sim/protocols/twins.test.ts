@@ -34,7 +34,7 @@ function load(name: string, ...sets: string[]) {
   });
 }
 
-/** Runs the seeds as a search would, and returns the first one that fails. */
+/** Runs seeds the same way as simulation testing, and returns the first one that fails. */
 async function firstFailure(base: ReturnType<typeof load>, runs: number) {
   for (let seed = 1; seed <= runs; seed++) {
     const config = experimentOf({ config: base, swarm: false }, seed);
@@ -45,7 +45,7 @@ async function firstFailure(base: ReturnType<typeof load>, runs: number) {
   return undefined;
 }
 
-describe('a search with twins @slow', () => {
+describe('simulation testing with twins @slow', () => {
   for (const [name, check, ...sets] of [
     ['echo', 'agreement', 'protocol.settings.quorum=2'],
     ['bracha', 'totality', bug('quorum')],
@@ -68,7 +68,7 @@ describe('a search with twins @slow', () => {
     ['pbft', TWINS],
     ['tendermint', TWINS],
   ] as const) {
-    it(`passes the correct ${name}`, async () => {
+    it(`passes the correct version of ${name}`, async () => {
       expect(await firstFailure(load(name, ...sets), tries(100, 10_000))).to.equal(undefined);
     });
   }
@@ -137,7 +137,7 @@ describe('a search with twins @slow', () => {
       .and.match(/from n\db/);
   });
 
-  it('shrinks a failure to one split, and shows which copy said what', async () => {
+  it('shrinks a failure to one split, and attributes each Byzantine step to one of the copies', async () => {
     const found = await firstFailure(load('echo', 'protocol.settings.quorum=2'), 100);
     const shrunk = await minimize({ ...found!, run, isBrief: true });
     const { config } = shrunk!;
@@ -151,8 +151,8 @@ describe('a search with twins @slow', () => {
   });
 });
 
-describe('the splits for twins', () => {
-  it('are the same when the resolved experiment runs again, even after the last one is removed', () => {
+describe('twins schedules', () => {
+  it("stay the same when the resolved experiment is rerun, and aren't regenerated if emptied", () => {
     const plan = planRun(load('echo'), 3);
     const resolved = resolvedOf(plan);
     expect(plan.schedule).to.not.have.length(0);
@@ -173,7 +173,7 @@ describe('the splits for twins', () => {
     }
   });
 
-  it('choose the Byzantine node for each seed if there is only a count, but never a node that crashes', () => {
+  it('pick a Byzantine node per seed when given only a count, skipping nodes that are set to crash', () => {
     const config = load(
       'bracha',
       'protocol.f=2',
@@ -186,7 +186,7 @@ describe('the splits for twins', () => {
     expect([...new Set(chosen)]).to.have.members(['n1', 'n3', 'n4', 'n5', 'n6', 'n7']);
   });
 
-  it('are refused without the twins strategy, or if they list a Byzantine node', () => {
+  it('are rejected without the twins strategy, or if they list a Byzantine node', () => {
     const head =
       'experiment: protocol\nprotocol: {file: x.mjs, f: 1}\nnodes: {count: 4}\nfaults:\n  schedule: [{fault: twins, nodes: [n4], atMs: 0, forMs: 5}]\n';
     expectRefused(head, [['5: faults.schedule[0].fault = "twins"', 'strategy']]);
@@ -198,7 +198,10 @@ describe('the splits for twins', () => {
 
 describe('a twins split', () => {
   const simulate = protocolRunner();
-  /** Every node broadcasts its input at 10 ms, and decides at 500 ms what it heard, in tenths of a second. */
+  /**
+   * Every node broadcasts its input at 10 ms. At 500 ms, it decides the values that it received, along with their
+   * arrival times in tenths of a second.
+   */
   const HEARD = `export default {
     state: () => ({ heard: {} }),
     start(node) { node.after(10, 'send'); node.after(500, 'end'); },
@@ -216,7 +219,7 @@ describe('a twins split', () => {
   }
   const SPLIT = { fault: 'twins', nodes: ['n2'], atMs: 0, forMs: 150 };
 
-  it('shows each copy to its own side, and holds honest messages until it ends', async () => {
+  it('connects each copy to one side, and holds honest messages between the sides until it ends', async () => {
     const { of, result } = await heard([SPLIT]);
     expect(of('n2')).to.deep.equal({ n1: ['y', 0], n3: ['y', 1], n4: ['y', 1] });
     expect(of('n3')).to.deep.equal({ n1: ['x', 0], n2: ['y', 1], n4: ['y', 0] });
@@ -266,32 +269,32 @@ describe('the model checker with twins', () => {
     expect(await firstFailure(load('forwarder'), 50)).to.equal(undefined);
   });
 
-  it('needs a sometimes condition to hold for only one choice of Byzantine nodes', () => {
+  it('requires a "sometimes" condition to hold for just one choice of Byzantine nodes', () => {
     expect(explore(load('disagree'), { seed: 1 }).verdict).to.equal('pass');
     const { leftOut } = explore(load('disagree', 'faults.liars.nodes=[n2]'), { seed: 1 });
     expect(leftOut.join()).to.include('followers disagree');
   });
 
-  it('claims no depth if it stops before it has tried every choice of Byzantine nodes', () => {
+  it('reports a depth of 0 if it stops before trying every choice of Byzantine nodes', () => {
     const { depth, leftOut } = explore(load('endless'), { seed: 1, states: 300 });
     expect(depth).to.equal(0);
     expect(leftOut.join()).to.include('faults.liars.nodes=[n1]');
   });
 
-  it("doesn't list a choice of Byzantine nodes that it only started", () => {
+  it("doesn't list a partially explored choice of Byzantine nodes as covered", () => {
     const { states } = explore(load('disagree', 'faults.liars.nodes=[n1]'), { seed: 1 });
     const { covered, leftOut } = explore(load('disagree'), { seed: 1, states: states + 2 });
     expect(covered.twins?.flat().map(({ id }) => id)).to.deep.equal(['n1']);
     expect(leftOut.join()).to.include('faults.liars.nodes=[n2]');
   });
 
-  it('passes the right quorum, and states its scope @slow', () => {
+  it('passes with the correct quorum size, and reports what it covered @slow', () => {
     const { verdict, covered } = explore(load('echo'), { seed: 1 });
     expect(verdict).to.equal('pass');
     expect(covered).to.deep.include({ crashes: 0, twins: [[{ id: 'n1', inputs: [10, 20] }]] });
   });
 
-  it("doesn't wait for a Byzantine node's messages", () => {
+  it("reports a deadlock when progress depends on a Byzantine node's messages", () => {
     const file = join(TOP, 'test/fixtures/explore/believe.yaml');
     const { violation } = explore(
       loadConfig({ file, overrides: { sets: ['protocol.forMs=null'] } }),
@@ -300,7 +303,7 @@ describe('the model checker with twins', () => {
     expect(violation?.text).to.match(/^termination: Deadlock.* n2 and n3 never decide/);
   });
 
-  it('is inconclusive if the copies always say the same thing', () => {
+  it('is inconclusive if the two copies always send identical messages', () => {
     const { verdict, leftOut } = explore(load('echo', SMALL, 'nodes.inputs=[1, 1, 1, 1]'), {
       seed: 1,
     });
@@ -308,7 +311,7 @@ describe('the model checker with twins', () => {
     expect(leftOut.join()).to.include('never sent different messages');
   });
 
-  it('replays a counterexample from before twins, in which the Byzantine node was honest', () => {
+  it('replays a counterexample that was recorded without twins, treating the Byzantine node as honest', () => {
     const replay = ['n1 starts', 'n2 starts', 'n2 gets {"kind":"send","value":10} from n1'];
     const { leftOut } = explore(load('echo', 'faults.liars.strategy=equivocate'), {
       seed: 1,
@@ -319,7 +322,7 @@ describe('the model checker with twins', () => {
   });
 });
 
-/** Returns the `hold` values of the splits that a search draws when it picks the strategy. */
+/** Returns the `hold` values of the splits that simulation testing generates when it picks the strategy itself. */
 const holds = (...sets: string[]) => {
   const config = load('echo', 'faults.liars.strategy=null', ...sets);
   const schedules = Array.from(
@@ -333,19 +336,19 @@ const holds = (...sets: string[]) => {
   ];
 };
 
-describe('what a search with Byzantine nodes leaves out', () => {
-  it('is the other nodes, if a count always selects the same ones', () => {
+describe('untriedByzantineSettings', () => {
+  it('reports the other nodes as untested if a count always selects the same Byzantine nodes', () => {
     const config = load('echo', 'faults.liars={nodes: 1}');
     expect(untriedByzantineSettings(config as never).join()).to.include('other than n4');
   });
 
-  it('is silence and forgery, if the strategy is twins', () => {
+  it('reports the silent strategy as untested if the strategy is twins', () => {
     const untried = untriedByzantineSettings(load('echo', 'faults.liars.nodes=1') as never);
     expect(untried.join()).to.include('silent').and.not.include('other than');
   });
 });
 
-describe('a search without twins', () => {
+describe('simulation testing without an explicit twins strategy', () => {
   it('crashes a node between two sends', async () => {
     expect(await firstFailure(load('best-effort'), 100)).to.include({ check: 'all or none' });
   });

@@ -1,4 +1,4 @@
-/** What a search and a trace leave out to save time must not change what they find. */
+/** Optimizations that skip work in simulation testing and tracing must not change the results. */
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -21,7 +21,7 @@ const findings = ({ judgement }: Trial) =>
 
 const simulate = simRunner(false);
 
-describe('a search', () => {
+describe('simulation testing', () => {
   const folder = temporaryFolders();
 
   for (const [name, ...sets] of [
@@ -29,7 +29,7 @@ describe('a search', () => {
     ['raft', 'protocol.settings.bug=log not saved'],
     ['pbft', 'protocol.settings.bug=quorum'],
   ]) {
-    it(`has the same findings in lean and full runs of ${[name, ...sets].join(', ')}`, async () => {
+    it(`gets the same results with and without the determinism check for ${[name, ...sets].join(', ')}`, async () => {
       for (let seed = 1; seed <= 10; seed++) {
         const config = experimentOf({ config: example(name!, ...sets), swarm: false }, seed);
         const lean = await simulate(leanOf(config, [])!, seed);
@@ -38,7 +38,7 @@ describe('a search', () => {
     });
   }
 
-  it('counts the runs without the check of determinism, and has none if that check is asked for', async () => {
+  it('counts the runs that skip the determinism check, and skips none if that check is requested', async () => {
     const options = {
       config: example('averaging'),
       firstSeed: 1,
@@ -84,7 +84,7 @@ describe('a search', () => {
   });
 
   for (const engine of ['sim', 'tcp'] as const) {
-    it(`traces a large state by its changes, and reads it back whole (${engine})`, async () => {
+    it(`stores a large state as patches in the trace, and reconstructs it in full (${engine})`, async () => {
       const base = folder();
       writeFileSync(
         join(base, 'log.mjs'),
@@ -117,7 +117,7 @@ describe('a search', () => {
 describe('a message in the simulator', () => {
   const runProtocol = protocolRunner();
 
-  it('is a copy of its own for each receiver, and is made of lists and objects', async () => {
+  it('is copied for each receiver, using ordinary arrays and objects', async () => {
     const { verdict } = await runProtocol(`export default {
       start(node) { if (node.self === 'n1') { node.broadcast({ list: [1] }); node.decide(); } },
       message(node, m) {

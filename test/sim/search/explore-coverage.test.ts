@@ -1,4 +1,4 @@
-/** Regression tests for runs that the model checker used to miss, and for searches that it couldn't finish. */
+/** Regression tests for runs that a model checker can easily miss, and for state spaces that are hard to exhaust. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, type ExperimentInput, type Explored } from '../../../pkg/lab/index.ts';
@@ -33,7 +33,7 @@ export default {
 
 const requestAt = (atMs: number): object => ({ requests: [{ atMs, node: 'n1', name: 'get' }] });
 
-/** n2 saves only that it has heard the outcome, so it decides differently after a restart. */
+/** n2 saves that it received the outcome, but not the outcome itself, so it decides differently after a restart. */
 const LAST_DECIDER = `
 export default {
   start(node, saved) {
@@ -57,30 +57,30 @@ export default {
   },
 };`;
 
-describe('the runs that the model checker covers', () => {
+describe('the model checker', () => {
   const protocol = inlineProtocols();
 
   for (const atMs of [0, 50]) {
-    it(`include a request at ${atMs} ms arriving before, between, and after the timers`, () => {
+    it(`tries delivering a request scheduled at ${atMs} ms before, between, and after the timers`, () => {
       for (const ticks of [0, 1, 2, 3])
         expectViolation(explore(protocol(ticking(ticks), { protocol: requestAt(atMs) })), 'ready');
       expect(explore(protocol(ticking(4), { protocol: requestAt(atMs) })).verdict).to.equal('pass');
     });
   }
 
-  it('include a request that a pause moves ahead of a timer', () => {
+  it('covers a run in which a pause moves a request ahead of a timer', () => {
     const faults = { schedule: [{ fault: 'pause', nodes: ['n1'], atMs: 5, forMs: 100 }] };
     return expectBothToFail(protocol(ticking(1), { protocol: requestAt(50), faults }), 'ready');
   });
 
-  it('include a restart of the node that decides last', () => {
+  it('covers a restart of the last node to decide', () => {
     const faults = {
       schedule: [{ fault: 'restart', nodes: ['n2'], atMs: 1, after: 'save', forMs: 5 }],
     };
     return expectBothToFail(protocol(LAST_DECIDER, { faults }), 'integrity');
   });
 
-  it("don't fail gossip for coverage when a crash disconnects a line", () => {
+  it("doesn't fail the gossip coverage check when a crash disconnects a line topology", () => {
     const found = explore(
       {
         experiment: 'gossip',
@@ -155,7 +155,7 @@ export default {
   },
 };`;
 
-describe('states that differ only in a hidden place', () => {
+describe('model checker states that differ only in hidden data', () => {
   const protocol = inlineProtocols();
   const fields = { nodes: { count: 1 }, protocol: { forMs: 100 } };
 
@@ -165,7 +165,7 @@ describe('states that differ only in a hidden place', () => {
     });
   }
 
-  it('make the verdict unknown if the place is a built-in object', () => {
+  it('make the result inconclusive if the data is stored on a built-in object', () => {
     const increment = '(Math.ticks = (Math.ticks ?? 0) + 1)';
     const { verdict, leftOut } = explore(protocol(counting({ increment }), fields));
     expect(verdict).to.equal('unknown');
@@ -198,7 +198,7 @@ export default {
   },
 };`;
 
-describe('a search that hits the state limit', () => {
+describe('model checking that hits the state limit', () => {
   const protocol = inlineProtocols();
 
   it('names the node and the field that keep growing', () => {
@@ -208,7 +208,7 @@ describe('a search that hits the state limit', () => {
     expect(found.growth?.localStates).to.be.within(100, 510);
   });
 
-  it('names the timers, and no field, if a short timer runs next to a long one', () => {
+  it('names the timers rather than a field if a short timer repeats while a long one is pending', () => {
     const found = explore(protocol(HEARTBEAT, { nodes: { count: 3 } }), { states: 20_000 });
     expect(found).to.include({ verdict: 'unknown', stoppedBy: 'states' });
     expect(found.growth).not.to.have.property('field');
@@ -237,7 +237,7 @@ describe('timer jitter', () => {
   for (const [name, start, possible, impossible] of [
     ['one timer', `node.after(100 + 50 * Math.random(), 'a')`, ['a'], ['aa']],
     [
-      'a rounded length',
+      'a rounded duration',
       `node.after(10 + Math.floor(20 * node.random()), 'a'); node.after(40, 'b')`,
       ['ab'],
       ['ba'],
@@ -254,7 +254,7 @@ describe('timer jitter', () => {
       ['ab'],
       ['ba'],
     ],
-    // None of the sampled lengths falls between 54 and 56 ms.
+    // None of the sampled durations falls between 54 and 56 ms.
     [
       'a range around two fixed timers',
       `node.after(54, 'a'); node.after(56, 'b'); node.after(100 * Math.random() + 1, 'c')`,
@@ -269,7 +269,7 @@ describe('timer jitter', () => {
     });
   }
 
-  // Wherever there's a forbidden order, it can't happen, but it could if the number were treated as jitter.
+  // Each forbidden order is impossible, but would look possible if the random number were treated as jitter.
   for (const [name, start, forbidden] of [
     ['is also stored in the state', `node.after(10 + (node.state.extra = Math.random()), 'a')`],
     ['is also emitted', `const r = Math.random(); node.after(10 + r, 'a'); node.emit('drew', r)`],
@@ -290,12 +290,12 @@ describe('timer jitter', () => {
       'ba',
     ],
     [
-      'chooses between two lengths',
+      'chooses between two durations',
       `node.after(100, 'a'); node.after(200, 'b'); node.after(Math.random() < 0.5 ? 10 : 500, 'c')`,
       'acb',
     ],
   ] as const) {
-    it(`doesn't include a random number that ${name}`, () => {
+    it(`isn't inferred from a random number that ${name}`, () => {
       const { verdict, leftOut } = exploreRace(start, forbidden);
       expect(verdict).to.equal('unknown');
       expectTold(leftOut.join(' '), 'node.pick');

@@ -1,4 +1,4 @@
-/** Grouping silent steps must never change a verdict, so these tests compare it with the ordinary search. */
+/** Grouping silent steps must never change a verdict, so these tests compare grouped and ungrouped model checking. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
@@ -80,7 +80,7 @@ function searchesOf({ n, fuel, has = '', requests }: FaultClass, bug: object) {
     finishSearch(exploreExperiment(config, 1, { ...bounds, replay }, grouping));
 }
 
-/** Collects what the invariant and the check see during a search. */
+/** Collects the values that the invariant and the check observe during model checking. */
 function viewsDuring(search: () => unknown) {
   const spy = mock.method(CheckModule.prototype, 'call');
   try {
@@ -93,7 +93,7 @@ function viewsDuring(search: () => unknown) {
 
 describe('grouped model checking of random protocols', () => {
   for (const [name, faults] of Object.entries(CLASSES)) {
-    it(`shows the checks everything that the ordinary search does with ${name}`, function () {
+    it(`lets checks observe everything that they do without grouping, with ${name}`, function () {
       this.timeout(tries(120_000, 1_200_000));
       for (let seed = 1; seed <= tries(4, 20); seed++) {
         for (const [index, view] of Object.keys(ODDS).entries()) {
@@ -109,7 +109,7 @@ describe('grouped model checking of random protocols', () => {
       }
     });
 
-    it(`gives the ordinary search's verdict with ${name}`, function () {
+    it(`gives the same verdict as ungrouped model checking, with ${name}`, function () {
       this.timeout(tries(120_000, 1_200_000));
       const reports = [];
       for (let seed = 1; seed <= tries(4, 60); seed++) {
@@ -155,7 +155,7 @@ describe('the fallback from grouped model checking', () => {
   for (const [loop, handlers] of Object.entries({
     'a timer that sends nothing':
       "start: (node) => node.after(1, 't'), timer: (node) => node.after(1, 't')",
-    'a message that bounces':
+    'a message that bounces between two nodes':
       "start(node) { if (node.self === 'n1') node.broadcast(0); }, message: (node) => node.broadcast(0)",
     heartbeats:
       "start: (node) => node.after(1, 't'), timer(node) { node.broadcast(0); node.after(1, 't'); }, message() {}",
@@ -176,7 +176,7 @@ describe('model checking with default limits', function () {
     expect([verdict, covered.twins?.length]).to.deep.equal(['pass', 4]);
   });
 
-  it("finds and replays Bracha's missing amplification, without calling the run the shortest", () => {
+  it("finds and replays Bracha's missing amplification bug, noting that a shorter run may exist", () => {
     const config = load('examples/protocol/bracha.yaml', 'protocol.settings.bug=no amplification');
     const { violation } = finishSearch(exploreExperiment(config, 1));
     expect(violation).to.include({ mayNotBeShortest: true });
@@ -192,7 +192,7 @@ describe('model checking with default limits', function () {
 });
 
 describe('model checking with a slow import', () => {
-  it('stops between two steps of the first state, and names the import', () => {
+  it('can be interrupted while it expands the first state, and names the import', () => {
     const stop = new AbortController();
     const search = exploreExperiment(load('test/fixtures/explore/toolbox.yaml'), 1, {
       signal: stop.signal,

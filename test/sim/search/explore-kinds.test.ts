@@ -1,4 +1,4 @@
-/** The command `explore` on experiments of the built-in kinds: what it covers, and what it says of the rest. */
+/** Model checking of the built-in experiment types: what `explore` covers, and how it reports what it skips. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Process } from '../../../pkg/core/process.ts';
@@ -40,7 +40,7 @@ const broadcast = (variant: string): object => ({
   broadcast: { variant, topology: 'line', rate: 100, loadMs: 40 },
 });
 
-/** Runs a task while nobody hears what n1 says. */
+/** Runs a task while every node ignores messages from n1. */
 function deafened<M, T>(process: Pick<Process<M>, 'step'>, task: () => T): T {
   const { step } = process;
   process.step = function hear(event, now) {
@@ -57,18 +57,18 @@ const scheduled = (fault: string, more = {}) => ({
   faults: { schedule: [{ fault, nodes: ['n1'], atMs: 5, ...more }] },
 });
 
-describe('built-in kinds in small scope', () => {
+describe('model checking of built-in experiment types', () => {
   const holding: Readonly<Record<string, object>> = {
-    'agreement in doubles whose nodes stop by themselves': agreement({ arithmetic: 'float', f: 0 }),
-    'agreement in exact fractions': agreement({ arithmetic: 'rational', stop: 'rounds' }),
-    'rumors that reach all, though the origin may crash': gossip(
+    'floating-point agreement with local termination': agreement({ arithmetic: 'float', f: 0 }),
+    'agreement with rational arithmetic': agreement({ arithmetic: 'rational', stop: 'rounds' }),
+    'rumor spreading when the origin can crash': gossip(
       {},
       { faults: { plan: [{ node: 'n1', afterSends: 1 }] } },
     ),
-    'broadcast along a line': broadcast('flood'),
+    'broadcast on a line topology': broadcast('flood'),
   };
   for (const [what, experiment] of Object.entries(holding)) {
-    it(`holds in all runs: ${what}`, () => {
+    it(`passes ${what}`, () => {
       const { verdict, leftOut, states } = explored(experiment);
       expect({ verdict, leftOut }).to.deep.equal({ verdict: 'pass', leftOut: [] });
       expect(states).to.be.above(50);
@@ -85,19 +85,19 @@ describe('built-in kinds in small scope', () => {
     [/gossip.fanOut/, gossip({ fanOut: 1 })],
     [/1 crash/, { ...flood, ...scheduled('crash') }],
   ] as const) {
-    it(`does not pass what it has left out: ${named.source}`, () => {
+    it(`is inconclusive and names what it didn't cover: ${named.source}`, () => {
       const { verdict, leftOut } = explored(experiment);
       expect(verdict).to.equal('unknown');
       expect(leftOut.join()).to.match(named);
     });
   }
 
-  it('finds what a model does not promise: too many crashes', () => {
+  it('finds a violation when f exceeds what the fault model tolerates', () => {
     const { violation } = explored(agreement({ outsideModel: 'label', epsilon: 0.1 }));
     expect(violation?.text).to.match(/^(?:epsilon-agreement|contraction): /);
   });
 
-  it('finds a rumor, and a value, that a node never gets', () => {
+  it('detects a rumor or a broadcast value that never reaches some nodes', () => {
     const lost = deafened(GossipProcess.prototype, () => explored(gossip({})).violation);
     expect(lost?.text).to.match(/^coverage: /);
     expectTold(lost?.text ?? '', 'n2', 'n3', 'n1:1');
@@ -106,7 +106,7 @@ describe('built-in kinds in small scope', () => {
     expectTold(lacking?.text ?? '', 'n2', 'n3', 0);
   });
 
-  it('says that it has not seen all, when there is too much to see', () => {
+  it('reports an incomplete result when it hits the state limit', () => {
     const { violation, complete } = explored(agreement({ epsilon: 0.01 }, [0, 0, 1, 1]), 1000);
     expect({ violation, complete }).to.deep.equal({ violation: undefined, complete: false });
   });
@@ -119,7 +119,7 @@ describe('built-in kinds in small scope', () => {
     [broadcast('direct'), 'broadcast.variant=flood'],
   ];
   for (const [experiment, advice] of refused) {
-    it(`refuses what depends on time, with advice: ${advice}`, () => {
+    it(`rejects an unsupported experiment and suggests ${advice}`, () => {
       expectRefused(() => explored(experiment), 'ERR_EXPLORE', `--set ${advice}`);
     });
   }

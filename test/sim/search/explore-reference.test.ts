@@ -1,4 +1,7 @@
-/** On drawn protocols, the model checker reaches exactly the outcomes of a search without reductions. */
+/**
+ * On randomly generated protocols, the model checker reaches exactly the same outcomes as a reference implementation
+ * that has no state space reductions.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -19,12 +22,18 @@ const CLASSES: Readonly<Record<string, Omit<TableSettings, 'seed'>>> = {
   timers: { n: 2, fuel: 4, timers: true },
   'a crash': { n: 3, fuel: 2, f: 1 },
   coins: { n: 2, fuel: 3, coins: true },
-  'the order of facts': { n: 2, fuel: 3, facts: true },
-  'facts of a node that crashes': { n: 2, fuel: 2, facts: true, f: 1 },
+  'the order of emitted events': { n: 2, fuel: 3, facts: true },
+  'events emitted by a node that crashes': { n: 2, fuel: 2, facts: true, f: 1 },
   'ordered links': { n: 3, fuel: 4, ordered: true },
   loss: { n: 3, fuel: 2, loss: true },
-  'a duplicate': { n: 2, fuel: 3, duplicate: true },
-  'all faults of ordered links': { n: 2, fuel: 3, ordered: true, loss: true, duplicate: true },
+  'a duplicated message': { n: 2, fuel: 3, duplicate: true },
+  'loss and duplication on ordered links': {
+    n: 2,
+    fuel: 3,
+    ordered: true,
+    loss: true,
+    duplicate: true,
+  },
   'a restart': { n: 2, fuel: 2, restart: true, timers: true },
   'a restart and loss': { n: 2, fuel: 2, restart: true, loss: true },
   'requests and timers': { n: 2, fuel: 2, timers: true, requests: ['n1', 'n2', 'n1'] },
@@ -47,7 +56,7 @@ const CLASSES: Readonly<Record<string, Omit<TableSettings, 'seed'>>> = {
   },
 };
 
-/** Fails if a run has another outcome, and is unknown unless each of the outcomes is reached. */
+/** Fails if a run has an unexpected outcome, and is inconclusive unless every expected outcome is reached. */
 const EXACT_OUTCOMES = `
   checks: { possible: (run) => ALL.includes(outcomeOf(run)) || outcomeOf(run) },
   sometimes: Object.fromEntries(ALL.map((one) => [one, (run) => outcomeOf(run) === one])),`;
@@ -55,7 +64,7 @@ const EXACT_OUTCOMES = `
 const ONLY_MOMENTS =
   'invariants: { possible: (now) => ALL.includes(momentOf(now)) || momentOf(now) }';
 
-describe('the model checker beside its reference', () => {
+describe('the model checker, compared with a reference implementation', () => {
   const folder = temporaryFolders();
 
   /** @param checks The source of the exports to add to the protocol. They can use `ALL`, which holds `values`. */
@@ -94,7 +103,7 @@ describe('the model checker beside its reference', () => {
   }
 
   for (const [name, options] of Object.entries(CLASSES)) {
-    it(`misses and invents no outcome, and has those of the simulator: ${name}`, async () => {
+    it(`reaches exactly the same outcomes, including the simulator's: ${name}`, async () => {
       let total = 0;
       // Requests and notices multiply the reference search's states, so these classes get fewer seeds.
       const seeds = options.requests || options.notices ? tries(3, 30) : tries(6, 100);
@@ -122,7 +131,7 @@ describe('the model checker beside its reference', () => {
   }
 
   for (const name of ['messages', 'a crash', 'a restart', 'a restart and loss']) {
-    it(`shows invariants exactly the possible combinations of states: ${name}`, async () => {
+    it(`evaluates invariants on exactly the reachable global states: ${name}`, async () => {
       for (let seed = 1; seed <= tries(4, 40); seed++) {
         const settings = { ...CLASSES[name]!, seed };
         const moments = referenceMoments(settings);
@@ -132,7 +141,7 @@ describe('the model checker beside its reference', () => {
         expect([verdict, violation?.text], `seed ${seed}`).to.deep.equal(['pass', undefined]);
         const simulated = await run(experiment, { seed, engine: 'sim' });
         expect(simulated.verdict, `seed ${seed}: ${simulated.summary}`).not.to.equal('fail');
-        // The reference search is breadth-first, so the last moments are the hardest to reach.
+        // The reference search is breadth-first, so the last states in its list are the hardest to reach.
         for (const moment of moments.slice(-3)) {
           const others = moments.filter((other) => other !== moment);
           const found = explore(experimentOf(settings, others, ONLY_MOMENTS), limits);

@@ -1,4 +1,4 @@
-/** Protocols whose right result under the model checker is known. Each file says why. */
+/** Protocols with a known model checking verdict. Each protocol's file explains the expected result. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -23,7 +23,7 @@ function explored(
 const bug = (name: string): string => `protocol.settings.bug=${name}`;
 const RESTART = 'faults.schedule=[{fault: restart, nodes: [n2], atMs: 50, forMs: 10}]';
 
-describe('the verdict of the model checker', () => {
+describe('the model checker', () => {
   for (const name of [
     'token',
     'in-order',
@@ -34,7 +34,7 @@ describe('the verdict of the model checker', () => {
     'peterson',
     'ben-or',
   ]) {
-    it(`is pass for ${name}`, () => {
+    it(`passes the "${name}" protocol`, () => {
       expect(explored(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
     });
   }
@@ -66,7 +66,7 @@ describe('the verdict of the model checker', () => {
     ['bracha', 'one value', bug('few echoes')],
     ['ben-or', 'agreement', bug('always toss')],
   ] as const) {
-    it(`is fail for ${[name, ...sets].join(', ')}, and again with its steps`, () => {
+    it(`finds and replays a violation in ${[name, ...sets].join(', ')}`, () => {
       const { violation, states } = explored(name, sets);
       expect(violation?.text).to.match(new RegExp(`^${check}: `));
       const again = explored(name, sets, { replay: violation?.path });
@@ -80,20 +80,20 @@ describe('the verdict of the model checker', () => {
     ['unseen', 'a leader'],
     ['lease', 'reads the clock'],
   ] as const) {
-    it(`is unknown for ${name}, and says why`, () => {
+    it(`is inconclusive for the "${name}" protocol, and explains why`, () => {
       const { verdict, leftOut } = explored(name);
       expect(verdict).to.equal('unknown');
       expectTold(leftOut.join(' '), ...facts);
     });
   }
 
-  it("is unknown for a Byzantine strategy that twins can't stand in for", () => {
+  it("is inconclusive for a Byzantine strategy that twins can't model", () => {
     const { verdict, leftOut } = explored('believe', ['faults.liars.strategy=forge']);
     expect(verdict).to.equal('unknown');
     expectTold(leftOut.join(' '), 'faults.liars');
   });
 
-  it('is unknown if more than f nodes may crash, as they excuse a protocol that hangs', () => {
+  it('is inconclusive if a protocol hangs only when more than f nodes crash', () => {
     const { verdict, leftOut } = explored('relay', [], { crashes: 1 });
     expect(verdict).to.equal('unknown');
     expectTold(leftOut.join(' '), 'protocol.f=1');
@@ -106,7 +106,7 @@ describe('the verdict of the model checker', () => {
     expect(found).to.deep.include({ verdict: 'pass', leftOut: [] });
   });
 
-  it('needs no more states for Paxos than stateright', () => {
+  it('needs no more states for Paxos than Stateright does', () => {
     const { verdict, states, covered } = explored('paxos');
     expect(verdict).to.equal('pass');
     expect(states).to.be.within(1000, 16_668);
@@ -118,7 +118,7 @@ describe('the verdict of the model checker', () => {
     });
   });
 
-  it('says at which step a counterexample stops applying to a corrected protocol', () => {
+  it('reports the step at which a counterexample no longer applies to the fixed protocol', () => {
     const { violation } = explored('two-phase', [bug('impatient')]);
     const { verdict, leftOut } = explored('two-phase', [], { replay: violation?.path });
     expect(verdict).to.equal('unknown');
@@ -131,12 +131,12 @@ describe('the verdict of the model checker', () => {
     ['abd'],
     ['bracha'],
   ] as const) {
-    long(`is pass for ${[name, ...sets].join(', ')}`, () => {
+    long(`passes ${[name, ...sets].join(', ')}`, () => {
       expect(explored(name, sets).verdict).to.equal('pass');
     });
   }
 
-  long('is fail for one of 67,340 pairs of messages', () => {
+  long('finds a bug that only one of 67,340 message pairs triggers', () => {
     expect(explored('pairs').violation?.text).to.match(/^no-errors: /);
   });
 });

@@ -1,4 +1,4 @@
-/** Experiments of every kind are searched, shrunk and swept. */
+/** Every experiment type supports simulation testing, shrinking, and sweeps. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
@@ -21,12 +21,12 @@ import type { ExperimentConfig, KindName, Result } from '../../../pkg/experiment
 import { planRun } from '../../../pkg/lab/planner.ts';
 
 interface Planted {
-  /** Violates the check. */
+  /** An experiment that violates the check. */
   readonly text: string;
   readonly check: string;
-  /** Nodes of the smallest experiment that does. */
+  /** The number of nodes in the shrunk experiment. */
   readonly nodes: number;
-  /** What is not in it any more, though the experiment has it. */
+  /** Matches settings in the original experiment that shrinking must remove. */
   readonly gone: RegExp;
 }
 
@@ -95,7 +95,7 @@ faults: { schedule: [{ fault: pause, nodes: [n4], atMs: 50, forMs: 30 }] }
 
 interface Swept {
   readonly text: string;
-  /** A figure, and what it is by the result of a run. */
+  /** The name of a metric. `of` computes its expected value from a run's result. */
   readonly figure: string;
   readonly of: (result: Result) => unknown;
 }
@@ -182,18 +182,18 @@ async function resultOf(config: ExperimentConfig, seed: number): Promise<Result>
   return buildResult({ plan, resolved: config, records, ending });
 }
 
-describe('every kind of experiment', () => {
+describe('every experiment type', () => {
   for (const kind of KIND_NAMES) {
     const { search } = KINDS[kind];
     const planted = PLANTED[kind];
-    it(`${kind}: a planted violation is found and shrunk`, async () => {
+    it(`supports finding and shrinking a planted violation: ${kind}`, async () => {
       const { check } = planted;
       const counterexample = await hunt({ config: load(planted.text), runs: 50, check });
       expect(counterexample?.check).to.equal(check);
       if (counterexample === undefined) return;
       const { sentence, config } = counterexample;
       expect(sentence).to.match(/\w.*\.$/s);
-      // It tells what happened, and not that it was to be expected.
+      // The message must describe the violation, rather than note that the experiment is outside the fault model.
       const { plan } = planRun(config, config.seed ?? 1).setup;
       const label = 'outsideModel' in plan ? plan.outsideModel : undefined;
       if (label !== undefined) expect(sentence).to.not.include(label);
@@ -208,7 +208,7 @@ describe('every kind of experiment', () => {
     });
 
     const swept = SWEPT[kind];
-    it(`${kind}: a sweep has the figures of its runs`, async () => {
+    it(`reports the same metrics in a sweep as in individual runs: ${kind}`, async () => {
       const config = load(swept.text);
       const expanded = expandSweep(config);
       const { cells } = expanded;
@@ -237,7 +237,7 @@ describe('every kind of experiment', () => {
       expect(Number(first[head.indexOf(`${swept.figure}.mean`)])).to.be.closeTo(mean, 1e-9);
     });
 
-    it(`${kind}: the columns of its sweeps are documented`, () => {
+    it(`has documentation for all of its sweep metrics: ${kind}`, () => {
       const documented = tableRows('docs/reference/results.md', 'Experiment', 'Metric')
         .filter(([of]) => of === 'all' || of === `\`${kind}\``)
         .map(([, figure]) => figure);

@@ -1,4 +1,4 @@
-/** Nodes with services agree again after crashes, pauses, partitions and restarts, whatever their groups were told. */
+/** Nodes converge on the same group state after any sequence of updates, crashes, pauses, partitions, and restarts. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
@@ -9,7 +9,7 @@ import { SimulatedCluster } from '../../support/services/simulated.ts';
 
 const SEEDS = Array.from({ length: tries(8, 400) }, (_, i) => i + 1);
 
-/** A service that answers with what it was made with. */
+/** Creates a service whose `read` method returns the given string. */
 const saying = (text: string) => ({
   text,
   read(take: Take): void {
@@ -17,7 +17,7 @@ const saying = (text: string) => ({
   },
 });
 
-/** A program, and the nodes that it has started in the group `crew`. */
+/** Starts a program that spawns nodes into the group `crew`, and returns the program and those nodes. */
 async function crew(cluster: SimulatedCluster, size: number): Promise<[Member, NodeInfo[]]> {
   const program = await cluster.start();
   await valueOf(cluster, (take) => program.local.groups.put('crew', {}, take));
@@ -32,16 +32,16 @@ async function crew(cluster: SimulatedCluster, size: number): Promise<[Member, N
   return [program, nodes];
 }
 
-describe('what groups were told, in the simulator', () => {
+describe('replicated group state in the simulator', () => {
   for (const seed of SEEDS) {
-    it(`is the same everywhere in the end (seed ${seed})`, async () => {
+    it(`eventually converges on every node (seed ${seed})`, async () => {
       const cluster = new SimulatedCluster({ seed, membership: true });
       await runAgreement(cluster, seed, 40);
       await cluster.end();
     });
   }
 
-  it('is what was told last, though the clock of another program is an hour ahead', async () => {
+  it("reflects the latest update even if an earlier writer's clock is an hour ahead", async () => {
     const fast = 20_001;
     const cluster = new SimulatedCluster({
       membership: true,
@@ -67,10 +67,10 @@ describe('what groups were told, in the simulator', () => {
   });
 
   for (const [what, jobs, bytes] of [
-    ['after thousands have come and gone', 4200, 1],
-    ['larger than a message together', 0, 100_000],
+    ['after thousands of service removals', 4200, 1],
+    ["when the services don't fit in one message", 0, 100_000],
   ] as const) {
-    it(`reaches a node that another program spawns: services ${what}`, async () => {
+    it(`reaches a node spawned by another program ${what}`, async () => {
       const cluster = new SimulatedCluster({ membership: true });
       const [program] = await crew(cluster, 1);
       const { routes } = services(program, 'crew');
@@ -94,7 +94,7 @@ describe('what groups were told, in the simulator', () => {
     });
   }
 
-  it('is known to a process that is started again before it answers the first call', async () => {
+  it('is restored on a restarted process before it responds to its first call', async () => {
     const cluster = new SimulatedCluster({ membership: true });
     const [program, [one, two]] = await crew(cluster, 2);
     if (one === undefined || two === undefined) throw new Error('two were started');

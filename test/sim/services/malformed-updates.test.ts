@@ -1,4 +1,4 @@
-/** A peer whose updates of groups are malformed does not end the node that gets them. */
+/** A malformed group update from a peer must not crash the node that receives it. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
@@ -15,7 +15,7 @@ import { SimulatedCluster, memberOf } from '../../support/services/simulated.ts'
 
 const ANYWHERE = { ip: '10.0.0.1', port: 0 };
 
-/** Spawns a node into a group whose other member gives this answer when it is asked for newer updates. */
+/** Spawns a node into a group whose other member responds with `updates` when it's asked for newer updates. */
 async function spawnBeside(updates: unknown): Promise<Answer> {
   const cluster = new SimulatedCluster();
   const [parent, peer] = [await cluster.start(), cluster.sim.start(ANYWHERE)];
@@ -31,9 +31,9 @@ async function spawnBeside(updates: unknown): Promise<Answer> {
   return answer;
 }
 
-describe('malformed updates of groups', () => {
+describe('malformed group updates', () => {
   for (const lost of [7, [7]]) {
-    it(`are refused if the lost members are ${JSON.stringify(lost)}`, async () => {
+    it(`are rejected if the list of lost members is ${JSON.stringify(lost)}`, async () => {
       const cluster = new SimulatedCluster();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const remote = { node: b.node, service: INTERNAL_RPC.service, method: 'hand' };
@@ -44,12 +44,12 @@ describe('malformed updates of groups', () => {
   }
 
   for (const updates of [7, [7]]) {
-    it(`do not keep a node from being spawned: ${JSON.stringify(updates)}`, async () => {
+    it(`don't prevent a node from being spawned: ${JSON.stringify(updates)}`, async () => {
       expect((await spawnBeside(updates)).error).to.equal(null);
     });
   }
 
-  it('are an error of the caller if their arguments cannot be read to pass them on', async () => {
+  it("make spawn return an error if their arguments can't be decoded for forwarding", async () => {
     const stamp = { gid: 'crew', by: 'peer', at: 1, name: 'crew', sid: '' };
     const { error } = await spawnBeside([{ ...stamp, service: 'groups', method: 'put', args: 7 }]);
     expect(error).to.be.an.instanceOf(Error);

@@ -1,4 +1,4 @@
-/** Membership of simulated nodes with services, in virtual time. */
+/** Membership in the services library, tested on simulated nodes in virtual time. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../pkg/core/random.ts';
@@ -45,17 +45,17 @@ async function crowd(
   };
 }
 
-describe('membership of services in the simulator', () => {
+describe("the services library's membership in the simulator", () => {
   membershipSuite((count) => crowd(count), 15_000);
 
-  it('keeps a node that computes for several seconds, and calls it with the others', async () => {
+  it("keeps a node that's busy for several seconds, and includes it in group calls", async () => {
     const { cluster, first, others, told, pause, resume } = await crowd(4);
     cluster.sim.until(() => false, 5000);
     const [busy] = others;
     if (busy === undefined) throw new Error('unreachable');
     const remote = { service: 'status', method: 'get', timeoutMs: 10_000 };
     for (const busyMs of [1500, 3000, 9000]) {
-      // To others, a machine that is suspended looks as one that computes.
+      // To its peers, a paused machine looks the same as a busy one.
       await pause(busy);
       cluster.sim.until(() => false, busyMs - 1000);
       const answer = ask(cluster, (take) => first.group('all')?.comm.send(['port'], remote, take));
@@ -69,7 +69,7 @@ describe('membership of services in the simulator', () => {
     await cluster.end();
   });
 
-  it('keeps a node for as long as the caller grants it, and takes its answer for a sign of life', async () => {
+  it('keeps a silent node until a pending call times out, and restores it when it responds', async () => {
     const { cluster, first, others, pause, resume } = await crowd(3);
     cluster.sim.until(() => false, 5000);
     const [busy] = others;
@@ -95,7 +95,7 @@ describe('membership of services in the simulator', () => {
     await cluster.end();
   });
 
-  it('says nothing, and sets no timer, where a node knows nobody else', async () => {
+  it('becomes quiescent when a node has no peers', async () => {
     const { cluster } = await crowd(1);
     const before = cluster.sim.now;
     expect(
@@ -105,7 +105,7 @@ describe('membership of services in the simulator', () => {
     expect(cluster.sim.now - before).to.be.at.most(1000);
   });
 
-  it('finds nobody dead who is alive, though a tenth of all messages are lost', async () => {
+  it('declares no live node dead at 10% message loss', async () => {
     const random = Random.fromSeed(7);
     const faults = {
       delay: { kind: 'constant', ms: 0 },
@@ -124,7 +124,7 @@ describe('membership of services in the simulator', () => {
     await cluster.end();
   });
 
-  it('tells every node of the death of one, and no two nodes apart for long', async () => {
+  it('notifies every surviving node of a crash exactly once, within 5 s', async () => {
     const { cluster, others, told, kill } = await crowd(12);
     cluster.sim.until(() => false, 5000);
     const [dead] = others;

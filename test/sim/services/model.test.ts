@@ -1,4 +1,4 @@
-/** Random operations on simulated nodes with services, against a model. */
+/** Model-based tests that run random service operations on simulated nodes. */
 import { describe, it } from 'mocha';
 import { runModel } from '../../support/services/model.ts';
 import { SimulatedCluster } from '../../support/services/simulated.ts';

@@ -19,7 +19,7 @@ function wait(sim: SimCluster, ms: number): void {
   sim.until(() => isOver);
 }
 
-describe('a process that replaces another', () => {
+describe('a process that replaces another at the same address', () => {
   it('only gets responses to its own calls, and never runs an RPC function of its predecessor', () => {
     let [responses, staleCalls] = [0, 0];
     forSeeds(200, (seed, random) => {
@@ -91,14 +91,14 @@ describe('a process that replaces another', () => {
   });
 
   for (const [when, downMs] of [
-    ['at once', 2],
+    ['after an immediate restart', 2],
     ['after it was declared dead', 20_000],
-    ['after membership has forgotten it', 1_500_000],
+    ['after its tombstone has expired', 1_500_000],
   ] as const) {
-    it(`rejoins its groups and gets their services ${when}, whatever its clock says`, () => {
+    it(`rejoins its groups and gets their services ${when}, even if its clock went backward`, () => {
       forSeeds(30, (seed, random) => {
         let clockMs = DAY_MS;
-        // Each process boots with the same time or an earlier one.
+        // Each process boots with a clock reading that's no later than its predecessor's.
         const sim: SimCluster = new SimCluster({
           seed,
           membership: true,

@@ -1,4 +1,4 @@
-/** The services in the simulator. */
+/** Runs the shared services suite in the simulator, along with tests for spawning nodes. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorCode } from '../../../pkg/core/errors.ts';
@@ -10,7 +10,7 @@ import { servicesSuite } from '../../support/services/services-suite.ts';
 describe('services in the simulator', () => {
   servicesSuite((options) => new SimulatedCluster(options));
 
-  it('boot eight nodes at the same time, and the next when one of them is there', () => {
+  it('boot at most eight nodes at once, and start the next as each one becomes ready', () => {
     const sim = new SimCluster({ seed: 1 });
     const ip = '10.0.0.1';
     const { status } = asLocalServices(sim.start({ ip, port: 0 }).local);
@@ -19,13 +19,13 @@ describe('services in the simulator', () => {
       status.spawn({ ip, port: 0 }, () => void bootedAt.push(sim.now));
     }
     expect(sim.until(() => bootedAt.length === 20)).to.equal(true);
-    // A machine takes 50 ms to boot, and what is said about it up to 2.
+    // A machine takes 50 ms to boot, and the related messages take up to 2 ms.
     expect(bootedAt.map((at) => Math.floor(at / 50))).to.deep.equal(
       Array.from({ length: 20 }, (_, i) => 1 + Math.floor(i / 8)),
     );
   });
 
-  it('start a node on another free port when its short id is taken', () => {
+  it('spawn a node on another free port when its short ID is already taken', () => {
     const sim = new SimCluster({ seed: 1 });
     const ip = '10.0.0.1';
     const services = sim.start({ ip, port: 0 });
@@ -39,7 +39,7 @@ describe('services in the simulator', () => {
     expect(answer).to.deep.equal({ ip, port: next + 1 });
   });
 
-  it('start no more nodes when they end', () => {
+  it('reject queued spawns when they shut down', () => {
     const sim = new SimCluster({ seed: 1 });
     const ip = '10.0.0.1';
     const services = sim.start({ ip, port: 0 });
@@ -54,7 +54,7 @@ describe('services in the simulator', () => {
     expect(new Set(answers)).to.deep.equal(new Set(['booted']));
     services.ports.stop();
     sim.until(() => false);
-    // Of eight that were on their way nobody hears any more. Those whose turn had not come are refused.
+    // The eight spawns in progress never call back, and the four that were still queued are rejected.
     expect(answers.slice(8)).to.deep.equal(Array.from({ length: 4 }, () => 'ERR_SPAWN'));
   });
 });

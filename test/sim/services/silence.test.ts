@@ -80,7 +80,7 @@ function runSilence(seed: number, how: 'pause' | 'swallow', membership: boolean)
   group(3).agreement.agree('t/0', 50, OPTIONS, (error, value) => (late = error ?? value));
   wait(TIMEOUT_MS);
   expect(late).to.be.closeTo(decisions[0]![0]!, OPTIONS.epsilon);
-  // Without membership, only TCP repeats an update, and these links do not.
+  // Without membership, only TCP would retransmit a lost update, and these simulated links don't.
   if (membership || how === 'pause') expect(nodes[3]!.routes.get('late')).to.have.property('get');
   expect(cluster.errors).to.deep.equal([]);
 }
@@ -88,7 +88,7 @@ function runSilence(seed: number, how: 'pause' | 'swallow', membership: boolean)
 describe('a silent member in the simulator', () => {
   for (const how of ['pause', 'swallow'] as const) {
     for (const membership of [true, false]) {
-      it(`costs only the calls to it, and catches up: ${how}, membership ${membership}`, () => {
+      it(`affects only the calls sent to it, and catches up afterward (fault: ${how}, membership: ${membership})`, () => {
         for (let seed = 1; seed <= tries(2, 30); seed++) runSilence(seed, how, membership);
       });
     }

@@ -27,7 +27,7 @@ const STALE = {
   'a reassigned function': stepping('function isOk() { return true; }', 'isOk = () => false', '() => isOk()'),
   'an object named like a helper': stepping('const __seen = [];', '__seen.push(1)', '() => __seen.length === 0'),
   'an object named like a namespace': stepping('const vote_exports = {};', 'vote_exports.a = 1', '() => !vote_exports.a'),
-  'an item of a table': stepping('const TABLE = [0];', '[TABLE[0]] = [1]', '() => TABLE[0] === 0'),
+  'an array element': stepping('const TABLE = [0];', '[TABLE[0]] = [1]', '() => TABLE[0] === 0'),
   'a closure variable after ++k': stepping(counter('++k'), 'ids.bump()', '() => ids.get() === 0'),
   'a closure variable after a swap': stepping(counter('[k, other] = [other, k]'), 'ids.bump()', '() => ids.get() === 0'),
   'a closure named like a loader': stepping(`${counter('k++')} const init_ids = make();`, 'init_ids.bump()', '() => init_ids.get() === 0'),
@@ -48,7 +48,7 @@ const CORRECT = {
   'a stored arrow function that uses this': stepping('class Count { n = 0; next() { return () => ++this.n; } }', 'node.state.next()', '() => true', '{ next: new Count().next() }'),
 }; // prettier-ignore
 
-describe("a protocol's coding style", () => {
+describe('protocol checking across coding styles', () => {
   const protocolOf = inlineProtocols();
 
   for (const [expected, cases] of [
@@ -56,7 +56,7 @@ describe("a protocol's coding style", () => {
     ['pass', CORRECT],
   ] as const) {
     for (const [name, code] of Object.entries(cases)) {
-      it(`gives ${expected} for ${name}`, async () => {
+      it(`gives "${expected}" for a protocol that uses ${name}`, async () => {
         const experiment = protocolOf(code);
         const verdicts = [(await run(experiment)).verdict, explore(experiment).verdict];
         expect(verdicts).to.deep.equal([expected, expected]);

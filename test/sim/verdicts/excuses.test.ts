@@ -25,7 +25,7 @@ describe('a fault on one member', () => {
     { fault: 'partition', direction: 'out' },
     { fault: 'loss', share: 1 },
   ]) {
-    it(`doesn't excuse removing another member if it silences that node: ${JSON.stringify(fault)}`, async () => {
+    it(`doesn't excuse removing a different member if the faulty one can't send: ${JSON.stringify(fault)}`, async () => {
       const unrelated = { ...fault, nodes: ['n2'], atMs: 500, forMs: 14_000 };
       const { verdict, falseRemovals } = await membership(HASTY, [OVERLOAD, unrelated], 7);
       expect(verdict).to.equal('fail');
@@ -53,14 +53,14 @@ describe('a fault on one member', () => {
     });
   }
 
-  it('excuses the accusations that a deaf node spreads, but they still count', async () => {
+  it("excuses false suspicions spread by a node that can't receive, but still counts them", async () => {
     const deaf = { fault: 'partition', nodes: ['n2'], direction: 'in', atMs: 500, forMs: 20_000 };
     const { verdict, falseSuspicions } = await membership({}, [deaf], 7);
     expect(verdict).to.equal('pass');
     expect(falseSuspicions).to.be.above(0);
   });
 
-  it('excuses what the two sides of a partition tell each other after it heals', async () => {
+  it('excuses stale accusations that the two sides of a partition exchange after it heals', async () => {
     const split = { fault: 'partition', nodes: ['n1', 'n2', 'n3', 'n4'], atMs: 500, forMs: 9000 };
     for (let seed = 1; seed <= 5; seed++)
       expect((await membership({}, [split], seed)).verdict, `seed ${seed}`).to.equal('pass');
@@ -78,7 +78,7 @@ describe('a fault that never heals', () => {
     [{ fault: 'reorder', share: 1 }, 'fail'],
     [{ fault: 'partition' }, 'unknown'],
   ] as const) {
-    it(`makes a deadlock ${expected}: ${fault.fault}`, async () => {
+    it(`gives a deadlocked run the verdict "${expected}": ${fault.fault}`, async () => {
       const faults = { schedule: [{ ...fault, nodes: ['n1'], atMs: 0 }] };
       expect((await run(experimentWith(STUCK, { faults }))).verdict).to.equal(expected);
     });

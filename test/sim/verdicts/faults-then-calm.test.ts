@@ -1,10 +1,10 @@
-/** What was learned while nodes were in trouble must not slow them down once they are not. */
+/** Timeouts that adapted while nodes were overloaded must not slow recovery after the overload ends. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { simulateGossip } from '../../support/gossip/simulate-gossip.ts';
 
-describe('reliable gossip after all nodes were busy', () => {
-  it('brings everybody what was lost within 8 s, where 30 % of messages are lost, in 4 seeds', async () => {
+describe('reliable gossip after every node was overloaded', () => {
+  it('delivers every rumor to every node within 8 s at 30% message loss', async () => {
     const busyMs = 6000;
     const text = `
       experiment: gossip

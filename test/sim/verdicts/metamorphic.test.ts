@@ -1,4 +1,4 @@
-/** A change to the source, the experiment, or the faults that can't matter must not change a known verdict. */
+/** Irrelevant changes to the source code, the experiment, or the faults must not change a known verdict. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { tries } from '../../support/effort.ts';
@@ -25,7 +25,7 @@ describe('verdicts after irrelevant changes', () => {
   for (const [group, cases] of Object.entries(CASES)) {
     describe(group, () => {
       for (const known of cases) {
-        it(`${nameOf(known)} stays ${known.verdict}`, () =>
+        it(`remain "${known.verdict}" for ${nameOf(known)}`, () =>
           expectSameVerdicts(known, variantsOf(known), newFolder));
       }
     });

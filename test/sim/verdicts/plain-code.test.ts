@@ -1,4 +1,7 @@
-/** Ordinary JavaScript and Python either behave as they would outside Murmuration, or get a warning or an `unknown`. */
+/**
+ * Ordinary JavaScript and Python code either behaves as it would outside Murmuration, or gets a warning or an
+ * inconclusive verdict.
+ */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
@@ -48,7 +51,7 @@ describe('an invariant', () => {
     [600, 'fail'],
     [5000, 'fail'],
   ] as const) {
-    it(`with a 500 ms deadline gives "${verdict}" if nothing changes until ${electedAt} ms`, async () => {
+    it(`gives "${verdict}" for a 500 ms deadline if the state doesn't change until ${electedAt} ms`, async () => {
       const result = await run(
         javascript(`export default {
         start: (node) => node.after(${electedAt}, 'elect'),
@@ -81,7 +84,7 @@ describe('an invariant', () => {
   });
 });
 
-describe('a guessed name', () => {
+describe("a name that isn't part of the protocol API", () => {
   for (const [parts, ...facts] of [
     ['start: (node) => node.n', 'node.n', 'node.ids.length'],
     ['start() {}, checks: { a: ({ nodes }) => nodes.every((it) => !it.alive) }', 'alive', 'dead'],
@@ -190,7 +193,7 @@ describe('a Python protocol', () => {
     expect(result).to.nested.include({ 'nodes[0].state.x': 1, 'nodes[1].state.x': 2 });
   });
 
-  it('gets the line of an endless loop, which is waited for only once', async () => {
+  it("reports the line of an infinite loop, and doesn't wait for the timeout again on a rerun", async () => {
     const usual = { ...userCodeTimeouts };
     Object.assign(userCodeTimeouts, { answerMs: 1000 * crowding(), load: Infinity });
     try {
