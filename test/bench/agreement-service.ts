@@ -1,7 +1,7 @@
 /**
- * `agreement.agree` among processes without faults, against the least that gives every member all values: each
- * calls `comm.send` on the group. Inputs are up to 10 apart, and epsilon is 0.01. f is the largest number
- * that's less than a third of the members.
+ * Benchmarks `agreement.agree` across processes, without faults. The baseline is the cheapest way to give every member
+ * all the values: each member calls `comm.send` on the group. Inputs are up to 10 apart, and epsilon is 0.01. f is the
+ * largest integer that's less than a third of the group size.
  */
 import { createDistribution } from '../../pkg/index.ts';
 import type { GroupServices } from '../../pkg/services/api.ts';
@@ -15,7 +15,7 @@ const PAIRS = 3;
 const MEASURE_MS = 1500;
 const WIDTH = 64;
 
-/** Travels to the members as source code. */
+/** This service is sent to the members as source code. */
 const member = {
   read: () => Math.random() * 10,
   /** Runs `count` instances, `width` at a time. */

@@ -1,10 +1,10 @@
 /**
- * What each algorithm of agreement costs: how long the simulator takes for a run, how long the nodes would
- * (virtual time: delays of up to 20 ms, rounds by the clock of 100 ms), and messages for each decision.
- * Inputs are 1 apart, epsilon is 1/1000 of that; as many faults are tolerated as the condition allows, up to a
- * third of the nodes, and nobody is at fault. The rounds are those that are proven to be enough.
+ * Measures the cost of each agreement algorithm: wall time per simulated run, virtual time (with delays of up to 20 ms
+ * and synchronous rounds of 100 ms), and messages per decision. Inputs span a range of 1, and epsilon is 1/1000. f is
+ * as high as the algorithm allows while staying below a third of the nodes, but no faults are injected. Each run uses
+ * the number of rounds that's proven to be sufficient.
  *
- * `witnessOverTcp`: sixteen nodes, each a process, with reliable broadcast and witnesses.
+ * `witnessOverTcp` runs the witness algorithm, which uses reliable broadcast, on 16 processes.
  */
 import { ALGORITHMS } from '../../pkg/algorithms/agreement/models/registry.ts';
 import type { Algorithm } from '../../pkg/algorithms/agreement/models/algorithm.ts';
@@ -20,21 +20,21 @@ import { planRun } from '../../pkg/lab/planner.ts';
 
 const SIZES = [4, 16, 64, 160];
 
-/** More messages in one run are not tried: the witness algorithm sends 524,160 in a round of 64 nodes. */
+/** We skip runs that need more messages than this. With 64 nodes, the witness algorithm sends 524,160 per round. */
 const MESSAGES_MAX = 2_000_000;
 
-/** Runs are repeated until so much time has passed, at most so often: a large one is run once. */
+/** Runs repeat for `REPEAT_MS`, up to `REPEATS_MAX` times, so a large configuration runs only once. */
 const REPEAT_MS = 300;
 const REPEATS_MAX = 20;
 
-/** What a model needs besides. On a graph more rounds are proven to be enough than any run takes. */
+/** Extra settings that some models need. On a graph, the proven round bound is higher than any run needs. */
 const EXTRAS: Partial<Record<Model, object>> = {
   'sync-fca': { arithmetic: 'rational' },
   'async-delphi': { delphi: { rho0: 0.001, delta: 1 } },
   'sync-graph': { topology: 'complete', stop: 'master', maxRounds: 1000 },
 };
 
-/** Where larger ones take minutes: a run of Delphi decides at many checkpoints. */
+/** Cluster size limits, above which a run takes minutes. Delphi is slow because it decides at many checkpoints. */
 const LARGEST: Partial<Record<Model, number>> = { 'async-delphi': 64 };
 
 export const algorithms: Benchmark = {
@@ -74,7 +74,7 @@ async function costOf(setting: AgreementSetting): Promise<string> {
   for (let seed = 2; seed < 2 + REPEATS_MAX && performance.now() - begun < REPEAT_MS; seed++) {
     times.push((await timed(config, seed)).wallMs);
   }
-  // The first run of a size is slower, as the compiler is still at work.
+  // The first run at each size is slower because the JIT compiler is still warming up.
   const ms = median(times.length === 0 ? [wallMs] : times);
   return (
     `${ms.toPrecision(3)} ms for ${Math.round(virtualMs)} virtual ms, ${count(rounds, 'round')}, ` +
@@ -90,7 +90,7 @@ function fieldsOf({ model, rule, n, f }: AgreementSetting): object {
   };
 }
 
-/** From 0 to 1, evenly unless only these two may be; as fractions where the arithmetic is exact. */
+/** Evenly spaced inputs from 0 to 1. The binary model gets only 0 and 1, and exact arithmetic gets fractions. */
 function inputsOf(model: Model, n: number): readonly (number | string)[] {
   return Array.from({ length: n }, (_, index) => {
     if (model === 'async-binary') return index % 2;
@@ -99,14 +99,14 @@ function inputsOf(model: Model, n: number): readonly (number | string)[] {
 }
 
 interface Cost {
-  /** Of simulating and judging. */
+  /** The time taken to simulate the run and check its results. */
   readonly wallMs: number;
   readonly virtualMs: number;
   readonly rounds: number;
   readonly perDecision: number;
 }
 
-/** One run. @throws when it does not pass. */
+/** Times one run. @throws if the run doesn't pass. */
 async function timed(config: AgreementConfig, seed: number): Promise<Cost> {
   const before = performance.now();
   const { plan, records, outcome, judgement } = await simulate(config, seed, { fast: true });

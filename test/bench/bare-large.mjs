@@ -1,11 +1,12 @@
-// Bare baselines for three large simulations: the same algorithms, sizes and random models as the lab, in typed
-// arrays. They have no codec, trace, report or theory, and their own random numbers.
+// Minimal baselines for three large simulations. They use Murmuration's algorithms, sizes, and random models, but with
+// typed arrays and their own random number generator. They have no codec, trace, report, or theoretical predictions.
 //
-//   node bare-large.mjs agreement NODES ROUNDS   async-crash, mean, f = 3, delays of 0 to 20 ms, with an event queue
-//   node bare-large.mjs graph NODES              push on a random graph of mean degree 8, stop: {heard: 10}
-//   node bare-large.mjs spec NODES               examples/million.yaml
+// Usage: node bare-large.mjs SCENARIO, where SCENARIO is one of these:
+// - `agreement NODES ROUNDS`: async-crash, mean, f = 3, delays of 0 to 20 ms, with an event queue
+// - `graph NODES`: push gossip on a random graph of mean degree 8, stop: {heard: 10}
+// - `spec NODES`: examples/million.yaml
 //
-// Prints one line of JSON. `seconds` is the processor time of the whole process, `workSeconds` is without Node's start.
+// Prints one line of JSON. `seconds` is the total CPU time of the process, and `workSeconds` excludes Node's startup.
 
 let state = 0x2545f491;
 /** Marsaglia's xorshift, in [0, 1). */
@@ -17,7 +18,7 @@ function random() {
 }
 const below = (n) => Math.floor(random() * n);
 
-/** A binary heap of integers by time. */
+/** A binary heap of integers, ordered by time. */
 class Heap {
   size = 0;
   constructor(capacity) {
@@ -52,10 +53,10 @@ class Heap {
   }
 }
 
-/** Every message is an event, with a latency that keeps the order of its link and a delay that does not. */
+/** Treats each message as an event, with a latency that preserves link order and an extra delay that can reorder it. */
 function agreement(n, rounds) {
   const quorum = n - 3;
-  const held = new Float64Array((rounds + 1) * n); // by round and node
+  const held = new Float64Array((rounds + 1) * n); // Indexed by round and node.
   const inbox = new Float64Array(rounds * n * quorum);
   const filled = new Int32Array(rounds * n);
   const roundOf = new Int32Array(n).fill(-1);
@@ -113,7 +114,7 @@ function agreement(n, rounds) {
   return { sent, spread };
 }
 
-/** Nodes take turns in random order. It ends when no teller has a neighbour that lacks the rumor. */
+/** Nodes take turns in random order until no spreading node has an uninformed neighbor. */
 function graph(n) {
   const ends = [];
   const start = new Int32Array(n + 1);
@@ -161,7 +162,7 @@ function graph(n) {
   }
 }
 
-/** Infect and die with 8 different peers, replies, a tenth of the messages lost, and 1000 dead nodes. */
+/** Infect-and-die gossip with 8 distinct peers, replies, 10% message loss, and 1,000 crashed nodes. */
 function spec(n) {
   const [FAN_OUT, KNOWS, DEAD] = [8, 1, 2];
   const states = new Uint8Array(n);

@@ -1,8 +1,9 @@
 /**
- * The rival of `startup`: the least that connects n processes all to all, and lets each pair prove that both know a
- * secret. `bare-mesh.js 50` starts the processes, prints after how many ms all were connected, and ends them.
+ * The baseline for `startup`: a minimal program that connects n processes in a full mesh and authenticates each pair
+ * with a shared secret. `bare-mesh.js 50` starts the processes, prints how many milliseconds they took to connect, and
+ * stops them.
  *
- * A pair exchanges three messages: a nonce, a nonce with an HMAC of both, and the HMAC of the other side.
+ * Each pair exchanges three messages: a nonce, a second nonce with an HMAC of both, and the dialer's HMAC.
  */
 import { spawn } from 'node:child_process';
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
@@ -10,7 +11,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { fileURLToPath } from 'node:url';
 
 const IP = '127.0.0.1';
-/** All call at once. */
+/** The backlog is large because all the processes connect at once. */
 const BACKLOG = 1024;
 const NONCE_BYTES = 16;
 const LENGTH_BYTES = 4;
@@ -107,7 +108,7 @@ function listen(server: Server, listening: (port: number) => void): void {
   });
 }
 
-/** Messages begin with their length. */
+/** Reads length-prefixed messages. */
 function receive(socket: Socket, heard: (message: Buffer) => void): void {
   let rest = Buffer.alloc(0);
   socket.setNoDelay(true);

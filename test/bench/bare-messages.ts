@@ -1,4 +1,4 @@
-/** The floor of `messages`: the same codec and frames on a bare socket, in large writes. */
+/** The baseline for `messages`: the same codec and frames on a raw socket, sent in large writes. */
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { decode, encode } from '../../pkg/wire/codec.ts';
 import { FrameDecoder, HEADER_BYTES, writeHeader } from '../../pkg/wire/frame.ts';
@@ -35,7 +35,7 @@ function send(to: number): void {
     for (let open = true; open && next < MESSAGES;) {
       const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
       let at = 0;
-      // No frame here is nearly as long as the reserve.
+      // Every frame here is much shorter than the 128 bytes that we reserve.
       for (; at < CHUNK_BYTES - 128 && next < MESSAGES; next++) at = write(chunk, at, next);
       open = socket.write(chunk.subarray(0, at));
     }

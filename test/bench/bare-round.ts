@@ -1,6 +1,6 @@
 /**
- * The rival of `round`: one of n processes that exchange the frames of an agreement on bare sockets.
- * Each sends its frame to all others, awaits n - f - 1 of the round, and goes on with the next.
+ * The baseline for `round`: one of n processes that exchange agreement frames over raw sockets. Each process sends its
+ * frame to all the others, waits for n - f - 1 frames from that round, and then starts the next round.
  */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { decode, encode } from '../../pkg/wire/codec.ts';
@@ -11,17 +11,17 @@ const LIMIT_BYTES = 1024;
 
 const [index = 0, count = 0, faulty = 0, rounds = 0, ...marks] = process.argv.slice(2).map(Number);
 const sockets: Socket[] = [];
-/** Frames that came for each round. */
+/** The number of frames received in each round. */
 const heard = Array.from({ length: rounds + 1 }, () => 0);
 let round = -1;
-/** When this process came to the rounds that are asked for. */
+/** The time at which this process reached each round in `marks`. */
 const times: Record<number, number> = {};
 
 const server = createServer((socket) => use(socket));
 server.listen(0, '127.0.0.1', () => {
   process.send?.((server.address() as AddressInfo).port);
 });
-// Of two processes the earlier one dials.
+// In each pair, the process with the lower index opens the connection.
 process.once('message', (ports: number[]) => {
   for (const port of ports.slice(index + 1)) {
     const socket = connect({ host: '127.0.0.1', port }, () => use(socket));

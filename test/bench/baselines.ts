@@ -1,4 +1,7 @@
-/** Searches and large simulations beside bare programs that do the same runs without trace, checks or report. */
+/**
+ * Compares simulation testing and large simulations with minimal programs that do the same runs without a trace,
+ * checks, or a report.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +11,7 @@ import { alternate, comparison, type Benchmark } from './measure.ts';
 
 const PAIRS = 3;
 
-/** Makes a process write its use of resources, that of all its threads, to descriptor 3 when it ends. */
+/** Makes a process write its resource usage, across all threads, to file descriptor 3 on exit. */
 const REPORTER = `data:text/javascript,import fs from 'node:fs';
   process.on('exit', () => fs.writeSync(3, JSON.stringify(process.resourceUsage())));`;
 
@@ -28,7 +31,7 @@ export function measure(args: readonly string[]): Usage {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     },
   );
-  // Some runs of PBFT end `unknown`.
+  // Exit code 2 is allowed because some PBFT runs are inconclusive.
   if (status !== 0 && status !== 2) throw new Error(`${args.join(' ')}: ${stdout}${stderr}`);
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(output[3] ?? '');
   return { seconds: (userCPUTime + systemCPUTime) / 1e6, mib: maxRSS / 1024, stdout };
@@ -43,7 +46,7 @@ export function measureLab(args: readonly string[]): Usage {
   }
 }
 
-/** `ours` and `bare` return processor time in `unit`. */
+/** `ours` and `bare` return CPU time in seconds, which is displayed in `unit`. */
 function beside(
   name: string,
   unit: string,

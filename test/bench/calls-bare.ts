@@ -1,7 +1,7 @@
 /**
- * The floor of `services: calls`: the same frames on a bare socket, numbered requests and replies with
- * the bodies that ours have. Every frame is written when it is made, as a plain program would; with
- * `gather` as the last argument what the frames of one chunk give rise to leaves in one write.
+ * The baseline for `services: calls`: numbered requests and replies on a raw socket, with the same frames and bodies as
+ * ours. By default, each frame is written immediately, as in a simple program. With `gather` as the last argument, all
+ * the frames triggered by one incoming chunk are batched into a single write.
  */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { decode, encode } from '../../pkg/wire/codec.ts';
@@ -17,7 +17,7 @@ const ECHO = { epoch: 1e9, service: 'echo', method: 'echo' };
 const [role, port] = process.argv.slice(2);
 const GATHER = process.argv.at(-1) === 'gather';
 
-/** A socket with frames. */
+/** A socket that sends and receives framed messages. */
 class Wire {
   readonly #socket: Socket;
   #gathered = Buffer.allocUnsafe(LIMIT_BYTES);

@@ -1,4 +1,4 @@
-/** The rival of `services: calls`: an action of Moleculer, called over its TCP transporter. */
+/** The Moleculer side of `services: calls`: an action that's called over Moleculer's TCP transporter. */
 import { loadRival } from './rivals.ts';
 import { answerAt, measureRoundTrips } from './round-trips.ts';
 

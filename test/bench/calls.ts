@@ -1,7 +1,7 @@
 /**
- * Round trips of `comm.send` between two processes, one at a time and 64 at once: against a bare request
- * and reply over our frames, with a write for each frame and with gathered ones, and against the calls of
- * Moleculer over its TCP transporter.
+ * Measures `comm.send` round trips between two processes, one at a time and 64 at once. We compare them with raw
+ * requests and replies in our frame format (with and without batched writes), and with Moleculer calls over its TCP
+ * transporter.
  */
 import { alternate, comparison, type Benchmark, type Row, type Target } from './measure.ts';
 import { ended, forkScript, said } from './processes.ts';
@@ -53,7 +53,7 @@ function compare(
   return { name, run };
 }
 
-/** Two fresh processes each time: what one side teaches the compiler must not help the other. */
+/** Starts two new processes for each measurement, so that neither side benefits from the other's JIT warm-up. */
 async function callsPerSecond({ script, options = [] }: Program, width: number): Promise<number> {
   const answering = forkScript(script, 'answer', ...options);
   const over = ended(answering);

@@ -1,6 +1,7 @@
 /**
- * The floor of the broadcasts: sockets, all of which are told all addresses. The origin writes its text to each, with
- * the length in front. No secret, no repair, no receipts, and nobody notices a failure.
+ * The baseline for the broadcast benchmarks, using raw sockets. Every member is given every address, and the sender
+ * writes a length-prefixed message to each one. There's no authentication, repair, acknowledgment, or failure
+ * detection.
  */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Enter } from './gossip-member.ts';

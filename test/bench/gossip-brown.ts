@@ -1,7 +1,7 @@
 /**
- * A member of the course's reference library: `gossip.send` over HTTP. It has no membership, so each
- * member is given the group; and its default fan-out ceil(ln n) misses somebody in most trials, so it is
- * raised to what its figures in the field were measured with.
+ * A member that uses the Brown course's reference library, which runs `gossip.send` over HTTP. The library has no
+ * membership protocol, so each member is given the whole group. Its default fan-out of ceil(ln n) misses a node in most
+ * trials, so we raise it to the value used for its reported results.
  */
 import { mkdirSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
@@ -34,9 +34,9 @@ const IP = '127.0.0.1';
 const GID = 'gossiping';
 
 export const enter: Enter = async (heard, { nodes }) => {
-  // It looks at everything that a process has.
+  // The library inspects everything in the process, which triggers deprecation warnings.
   process.noDeprecation = true;
-  // Several processes that load it for the first time fail at making this.
+  // Create this directory up front. Otherwise, processes that load the library for the first time race to create it.
   mkdirSync(new URL('node_modules/@brown-ds/distribution/store', RIVALS), { recursive: true });
   const { self, library } = await startLibrary();
   const hear = (text: string, done: Callback): void => {
@@ -71,8 +71,8 @@ export const enter: Enter = async (heard, { nodes }) => {
 };
 
 /**
- * It knows no port 0, and a port that was free may be taken when it listens: of 50 members that start at
- * the same time two often find the same one.
+ * Retries until the library binds a port. It doesn't support port 0, and a free port may be taken before it listens.
+ * When 50 members start at once, two of them often pick the same port.
  */
 async function startLibrary(): Promise<{ readonly self: Node; readonly library: Library }> {
   const load = loadRival('@brown-ds/distribution') as (node: Node) => Library;
@@ -87,7 +87,7 @@ async function startLibrary(): Promise<{ readonly self: Node; readonly library: 
   }
 }
 
-/** What is stated for it: 4 of 6 nodes, 6 of 20, 7 of 50. It may draw itself as well. */
+/** The fan-outs reported for this library: 4 of 6 nodes, 6 of 20, and 7 of 50. A node may also pick itself. */
 function fanOut(nodes: number): number {
   if (nodes <= 6) return 4;
   return nodes <= 20 ? 6 : 7;

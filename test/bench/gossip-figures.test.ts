@@ -6,14 +6,14 @@ import { numberOf, textOf, type Report } from './gossip-member.ts';
 const SCHEDULE = { from: 1000, everyMs: 20, first: 7, count: 3, origins: 2 };
 
 describe('textOf', () => {
-  it('is 256 characters long and tells its number', () => {
+  it('returns a 256-character payload that encodes the message number', () => {
     expect(textOf(1234)).to.have.length(256);
     expect(numberOf(textOf(1234))).to.equal(1234);
   });
 });
 
 describe('sendsOf', () => {
-  it('lets the origins take turns, one message at each tick', () => {
+  it('schedules one message per interval, rotating through the senders', () => {
     expect([...sendsOf(SCHEDULE)]).to.deep.equal([
       [
         0,
@@ -28,7 +28,7 @@ describe('sendsOf', () => {
 });
 
 describe('outcomeOf', () => {
-  it('takes the last arrival, since the message was to leave and since it left', () => {
+  it('measures the last delivery from both the scheduled and the actual send time', () => {
     const { lastMs, coverage } = outcomeOf(SCHEDULE, [
       member({
         sent: [
@@ -56,7 +56,7 @@ describe('outcomeOf', () => {
     expect(coverage).to.equal(1);
   });
 
-  it('has no last arrival for a message that somebody lacks, and counts what came', () => {
+  it('counts the deliveries of a partly delivered message, but reports no latency for it', () => {
     const { lastMs, coverage, deliveries } = outcomeOf(SCHEDULE, [
       member({}),
       member({ heard: [[7, 1003]] }),
@@ -67,7 +67,7 @@ describe('outcomeOf', () => {
     expect(coverage).to.equal(2 / 6);
   });
 
-  it('counts a message that comes again apart, and neither own ones nor those of other schedules', () => {
+  it("counts duplicates separately, and ignores a member's own messages and any outside the schedule", () => {
     const { coverage, doubled } = outcomeOf(SCHEDULE, [
       member({
         heard: [
@@ -95,12 +95,12 @@ describe('percentile', () => {
     { values: [5, 7], percent: 100, want: 7 },
   ];
   for (const { values, percent, want } of cases) {
-    it(`${percent} of ${values.length} values is ${want}`, () => {
+    it(`returns ${want} as the p${percent} of a sample of size ${values.length}`, () => {
       expect(percentile(values, percent)).to.equal(want);
     });
   }
 
-  it('is not a number where there are no values', () => {
+  it('returns NaN for an empty sample', () => {
     expect(Number.isNaN(percentile([], 50))).to.equal(true);
   });
 });

@@ -1,17 +1,17 @@
-/** The arithmetic of the benchmarks of gossip: from what the members have heard to figures. */
+/** Computes the gossip benchmarks' statistics from the members' delivery reports. */
 import type { Report, Send } from './gossip-member.ts';
 
-/** Messages `first`, `first + 1`, … one every `everyMs`, whose origins take turns. */
+/** Schedules messages `first`, `first + 1`, and so on, one every `everyMs`, with the senders taking turns. */
 export interface Schedule {
   readonly from: number;
   readonly everyMs: number;
   readonly first: number;
   readonly count: number;
-  /** Members that send: the first so many. */
+  /** The number of senders, which are the members with the lowest indexes. */
   readonly origins: number;
 }
 
-/** What each member is to send, by its index. */
+/** Maps each member's index to the messages that it should send. */
 export function sendsOf(schedule: Schedule): Map<number, Send[]> {
   const { from, everyMs, first, count, origins } = schedule;
   const sends = new Map<number, Send[]>();
@@ -25,19 +25,19 @@ export function sendsOf(schedule: Schedule): Map<number, Send[]> {
 
 export interface Outcome {
   /**
-   * For each message that all others got, milliseconds until the last of them had it.
-   * `intended`: since it was to leave; an origin that is late makes it longer. `real`: since it left.
+   * For each message that reached every other member, the milliseconds until its last delivery. `intended` is measured
+   * from the scheduled send time, so it includes any lag at the sender. `real` is measured from the actual send time.
    */
   readonly lastMs: { readonly intended: readonly number[]; readonly real: readonly number[] };
-  /** Deliveries to others than the origin; a second one of the same message is not counted. */
+  /** The number of deliveries to members other than the sender, excluding duplicates. */
   readonly deliveries: number;
-  /** The share of those that were due which came. */
+  /** The fraction of the expected deliveries that happened. */
   readonly coverage: number;
-  /** Deliveries of what had been delivered to the same member before. */
+  /** The number of duplicate deliveries. */
   readonly doubled: number;
 }
 
-/** @param reports By index of the member. */
+/** @param reports One report per member, in index order. */
 export function outcomeOf(schedule: Schedule, reports: readonly Report[]): Outcome {
   const { from, everyMs, first, count } = schedule;
   const left = new Map(reports.flatMap(({ sent }) => sent.map(({ k, at }) => [k, at] as const)));
@@ -57,7 +57,7 @@ export function outcomeOf(schedule: Schedule, reports: readonly Report[]): Outco
   };
 }
 
-/** When each message came to each other member that it came to. */
+/** Collects each message's arrival times at members other than its sender, and counts duplicates. */
 function arrivalsOf(
   { first, count, origins }: Schedule,
   reports: readonly Report[],
@@ -78,9 +78,9 @@ function arrivalsOf(
 }
 
 /**
- * The smallest value that at least `percent` of all values do not exceed (nearest rank).
- * @param percent Above 0, at most 100.
- * @returns NaN when there are no values.
+ * Returns the nearest-rank percentile: the smallest value with at least `percent`% of the values at or below it.
+ * @param percent Greater than 0 and at most 100.
+ * @returns NaN if there are no values.
  */
 export function percentile(values: readonly number[], percent: number): number {
   const sorted = values.toSorted((a, b) => a - b);

@@ -1,8 +1,7 @@
 /**
- * The program of `gossip: 100 nodes`: one node starts the others, all at once, and then tells them.
- * Default settings (links authenticated by HMAC, reliable gossip), but for the second argument, which
- * says whether the nodes find out who of them is alive; when they do not, they are given the group. When
- * a node heard of a message is asked afterwards.
+ * The program behind `gossip: 100 nodes`. One node spawns all the others at once and then gossips to them, using the
+ * default settings (HMAC-authenticated links and reliable gossip). The second argument enables the membership protocol.
+ * Without it, each node is given the group. Arrival times are collected at the end.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createDistribution } from '../../pkg/index.ts';
@@ -10,9 +9,9 @@ import { percentile } from './gossip-figures.ts';
 import { now } from './gossip-member.ts';
 
 export interface LaunchTimes {
-  /** Until the last spawn has called back. */
+  /** The time until the last spawn completes. */
   readonly launchMs: number;
-  /** From then on until each node sees all. */
+  /** The additional time until every node sees all the others. */
   readonly seenMs: number;
   readonly firstMs: number;
   readonly laterMs: number;
@@ -22,13 +21,13 @@ export interface LaunchTimes {
 
 const IP = '127.0.0.1';
 const MESSAGES = 21;
-/** Between two messages. */
+/** The pause between messages. */
 const PAUSE_MS = 500;
-/** After the first message: it has to make connections as well. */
+/** The pause after the first message, which takes longer because it also opens connections. */
 const FIRST_MS = 15_000;
 const LAST_MS = 5000;
 const SEEN_MS = 30_000;
-/** Asking all for all that they see takes a while. */
+/** The polling interval. It's long because fetching every node's membership view is slow. */
 const LOOK_MS = 1000;
 
 const count = Number(process.argv[2]);
@@ -63,7 +62,10 @@ const times: LaunchTimes = {
 await new Promise((done) => process.send?.(times, done));
 server.close(() => process.disconnect());
 
-/** Waits until all know all: each is given the group, or was told of who started it and hears of the others. */
+/**
+ * Waits until every node knows all the others. Each node is either given the group, or discovers it through the node
+ * that spawned it.
+ */
 async function sight(): Promise<number> {
   const from = now();
   const group = Object.fromEntries(nodes.map((node) => [distribution.util.id.getSID(node), node]));
@@ -81,11 +83,11 @@ async function sight(): Promise<number> {
   return now() - from;
 }
 
-/** @returns when each message left. */
+/** @returns the time at which each message was sent. */
 async function tell(): Promise<number[]> {
   await distribution.told.routes.put(
     {
-      // Message k is noted at place k.
+      // Stores the arrival time of message k at index k.
       hear(k: number, done: (error: null, value: null) => void): void {
         const state = globalThis as { heardAt?: number[] };
         state.heardAt ??= [];

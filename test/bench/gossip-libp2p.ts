@@ -1,8 +1,10 @@
 /**
- * A member of js-libp2p's gossipsub: TCP, plaintext, unsigned, for ours signs no message either; all else
- * is default (mesh of 6, heartbeat of 1 s, own messages are flooded to all). Of two members one dials the
- * other. Two of its guards are lifted, for here all members are one machine: at most 5 connections a
- * second from one address, and that more than 10 peers with one address are taken for an attack.
+ * A member that uses js-libp2p's gossipsub over plaintext TCP. Messages are unsigned because ours are too. Other
+ * settings are the defaults: a mesh degree of 6, a 1 s heartbeat, and flood publishing. In each pair, only one member
+ * dials.
+ *
+ * Because all members share one machine, we disable two safeguards: the limit of 5 connections per second from one
+ * address, and the penalty for more than 10 peers at the same address.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Enter } from './gossip-member.ts';
@@ -16,7 +18,7 @@ interface PubSub {
     type: 'message',
     listener: (event: { readonly detail: { readonly data: Uint8Array } }) => void,
   ): void;
-  /** Not public: every message comes through it, also one that was there before. */
+  /** A private method that sees every incoming message, including duplicates. */
   handleReceivedMessage(...args: unknown[]): Promise<void>;
 }
 
@@ -64,8 +66,8 @@ export const enter: Enter = async (heard) => {
 };
 
 /**
- * One after the other, and again when it fails: with 190 connections at once most are not negotiated
- * within its time-outs, and it takes longer.
+ * Dials peers one at a time, retrying on failure. Opening 190 connections at once is slower, because most of the
+ * handshakes time out.
  */
 async function dialEach(node: Node, addresses: readonly unknown[]): Promise<void> {
   for (const address of addresses) {
@@ -107,7 +109,7 @@ async function maker(): Promise<() => Promise<Node>> {
     });
 }
 
-/** Packages of libp2p export one function each, of their own name. */
+/** Imports a libp2p package's factory function, which has the same name as the package. */
 async function part(name: string): Promise<(options?: object) => unknown> {
   const parts = (await importRival(`@libp2p/${name}`)) as Record<string, () => unknown>;
   const found = parts[name];
@@ -115,7 +117,7 @@ async function part(name: string): Promise<(options?: object) => unknown> {
   return found;
 }
 
-/** libp2p 3 is for Node 22, which has it. */
+/** Polyfills `Promise.withResolvers`, because libp2p 3 assumes Node.js 22. */
 function lendWithResolvers(): void {
   const constructor = Promise as unknown as Record<string, unknown>;
   constructor['withResolvers'] ??= () => {

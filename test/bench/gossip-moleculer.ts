@@ -1,8 +1,8 @@
 /**
- * A member of Moleculer: `broker.broadcast` over its TCP transporter, defaults but for what follows.
- * Every member knows the addresses of all from the start, as with its option `urls`: without UDP it has
- * no other way. It advertises the first address of the machine, so the loopback one is put in its place.
- * Its limit of 32 connections is lifted, for beyond it closes and opens them all the time.
+ * A member that uses Moleculer's `broker.broadcast` over its TCP transporter. We make three changes to the defaults:
+ * - Every member is given all the addresses, as with the `urls` option, because discovery requires UDP.
+ * - Members advertise the loopback address instead of the machine's first address.
+ * - The limit of 32 connections is raised, because Moleculer keeps closing and reopening connections above it.
  */
 import type { Enter } from './gossip-member.ts';
 import { loadRival } from './rivals.ts';
@@ -66,7 +66,7 @@ export const enter: Enter = async (heard) => {
     name: 'listener',
     events: {
       [EVENT]: {
-        // Otherwise it takes the names of the parameters for what they are.
+        // Without this, Moleculer infers the handler's signature from its parameter names.
         context: true,
         handler: ({ params, nodeID }: { readonly params: string; readonly nodeID: string }) => {
           if (nodeID !== broker.nodeID) heard(params);

@@ -1,7 +1,7 @@
 /**
- * A rumor from one member to all others, 100 times: how long until the last of them has it, and how often
- * all were reached. Against the course's reference library with its fan-out raised, and Moleculer.
- * Rumors are spaced so that each one reaches everyone before the next is sent, and the first 10 are a warm-up.
+ * Spreads 100 rumors from one member, and measures how long each takes to reach the last member and how many reach
+ * everyone. We compare with Moleculer and with the Brown course's reference library (using a higher fan-out). Rumors
+ * are spaced so that they don't overlap, and 10 warm-up rumors are sent first.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GossipCluster, type Library } from './gossip-cluster.ts';
@@ -11,12 +11,12 @@ import type { Benchmark, Row, Target } from './measure.ts';
 import { againstRival } from './rivals.ts';
 
 const TRIALS = 100;
-/** Not counted. */
+/** Warm-up rumors aren't measured. */
 const WARM_UP = 10;
 const JOIN_MS = 100_000;
 const LEAD_MS = 300;
 
-/** Between two rumors, so that one is over before the next begins. */
+/** The interval between rumors, which lets each one finish spreading before the next starts. */
 const EVERY_MS: Readonly<Record<Library, (nodes: number) => number>> = {
   ours: () => 100,
   bare: () => 100,
@@ -26,7 +26,7 @@ const EVERY_MS: Readonly<Record<Library, (nodes: number) => number>> = {
 };
 
 const RIVALS = [
-  // 5 times faster.
+  // Our target is to be 5 times as fast.
   { library: 'brown', title: '@brown-ds/distribution', target: { atMost: 0.2 } },
   { library: 'moleculer', title: 'Moleculer', target: { atMost: 1 } },
 ] as const;
@@ -57,7 +57,7 @@ function compare(name: string, { nodes, library, target }: Comparison): Benchmar
   return { name, run };
 }
 
-/** @returns how long it took to the last, for each rumor that has reached all. */
+/** @returns the time to the last delivery, for each rumor that reached every member. */
 async function measure(library: Library, nodes: number): Promise<readonly number[]> {
   return GossipCluster.with(library, { nodes, loss: 0 }, async (cluster) => {
     await cluster.join(JOIN_MS);

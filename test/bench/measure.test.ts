@@ -10,14 +10,14 @@ describe('median', () => {
     { values: [4, 1, 2, 100], want: 3 },
   ];
   for (const { values, want } of cases) {
-    it(`of ${values.join(', ')} is ${want}`, () => {
+    it(`returns ${want} for [${values.join(', ')}]`, () => {
       expect(median(values)).to.equal(want);
     });
   }
 });
 
 describe('alternate', () => {
-  it('pairs neighbours, and lets each side begin in turn', async () => {
+  it('pairs consecutive measurements and alternates which side goes first', async () => {
     const order: string[] = [];
     const measured = (name: string) => (): Promise<number> => {
       order.push(name);
@@ -33,7 +33,7 @@ describe('alternate', () => {
 });
 
 describe('meets', () => {
-  it('counts the bound itself as met', () => {
+  it('treats the target as an inclusive bound', () => {
     expect(meets(1.5, { atMost: 1.5 })).to.equal(true);
     expect(meets(0.8, { atLeast: 0.8 })).to.equal(true);
     expect(meets(1.51, { atMost: 1.5 })).to.equal(false);
@@ -42,7 +42,7 @@ describe('meets', () => {
 });
 
 describe('table', () => {
-  it('shows medians of both sides and of the ratios of the pairs', () => {
+  it('shows the median for each side and the median of the pairwise ratios', () => {
     const pairs = [
       { ours: 2, rival: 1 },
       { ours: 3, rival: 2 },
@@ -56,7 +56,7 @@ describe('table', () => {
     expect(cells).to.deep.equal(['speed', '3', '2', '1.50', '1.00..2.00', '<= 1.5', 'yes']);
   });
 
-  it('leaves the comparison out where there is none', () => {
+  it('leaves the comparison columns empty when a row has no baseline', () => {
     const lines = table([{ name: 'memory', ours: '46 MiB' }]).split('\n');
     expect(lines[2]?.split(/ *\| */).filter(Boolean)).to.deep.equal(['memory', '46 MiB']);
     expect(new Set(lines.map((line) => line.length)).size).to.equal(1);

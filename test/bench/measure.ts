@@ -1,21 +1,21 @@
 /**
- * What a measurement is here: two programs that do the same, run alternately on the same machine, and
- * the median of the ratios of neighbours. Absolute times say little where others compute as well.
+ * A measurement runs two equivalent programs alternately on the same machine, and takes the median ratio of
+ * back-to-back runs. Absolute times mean little on a shared machine.
  */
 
-/** One benchmark: a name for `--only`, and a function that measures. */
+/** A benchmark has a name, which `--only` matches, and a function that takes the measurements. */
 export interface Benchmark {
   readonly name: string;
   readonly run: () => Promise<readonly Row[]>;
 }
 
-/** One line of the table. */
+/** One row of the results table. */
 export interface Row {
   readonly name: string;
   readonly ours: string;
-  /** What it is compared with; absent for figures that are only reported. */
+  /** The result for the baseline or competitor, if there is one. */
   readonly rival?: string;
-  /** Ratios ours / rival of neighbouring runs. */
+  /** The ratio `ours / rival` for each pair of back-to-back runs. */
   readonly ratios?: readonly number[];
   readonly target?: Target | undefined;
 }
@@ -28,8 +28,8 @@ export interface Pair {
 }
 
 /**
- * Measures both sides `count` times. Who comes first changes from pair to pair, so that a machine
- * that grows slower or faster favours neither.
+ * Measures both sides `count` times. They take turns going first, so that drift in the machine's speed doesn't favor
+ * either one.
  */
 export async function alternate(
   count: number,
@@ -49,7 +49,7 @@ export async function alternate(
   return pairs;
 }
 
-/** The line that compares: medians of both sides, and the ratios of the pairs. */
+/** Builds a comparison row from the median for each side and the pairwise ratios. */
 export function comparison(
   name: string,
   pairs: readonly Pair[],
@@ -64,7 +64,7 @@ export function comparison(
   };
 }
 
-/** @param values At least one, in any order. */
+/** @param values One or more values, in any order. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = sorted.length >> 1;

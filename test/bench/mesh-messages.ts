@@ -7,7 +7,7 @@ const SENDER = nodeId('n1');
 const RECEIVER = nodeId('n2');
 const NO_HOLD = millis(0);
 const IDENTITY = { ip: '127.0.0.1', port: 0, run: 'bench', secret: 'known to both processes' };
-/** Sent between two looks at the queue. */
+/** The number of messages to send between congestion checks. */
 const BURST = 1000;
 
 const [role, port] = process.argv.slice(2);

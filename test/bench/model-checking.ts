@@ -19,7 +19,7 @@ interface Figures {
   readonly bytes: number;
 }
 
-/** Memory is the peak beyond that of a search that stops at once. */
+/** Runs the model checker, and subtracts the time and peak memory of a run that stops after one state. */
 function explore(name: string, ...sets: string[]): Figures {
   const args = [
     'cmd/murmuration.js',

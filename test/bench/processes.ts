@@ -1,18 +1,18 @@
-/** Processes that a benchmark starts, bounded in time. */
+/** Helpers for running a benchmark's child processes with a timeout. */
 import { fork, spawn, type ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** Nothing that is measured here takes nearly as long. */
+/** This timeout is much longer than any measurement should take. */
 const BOUND_MS = 120_000;
 
-/** Starts one of the scripts beside this file, with a channel for messages to and from it. */
+/** Starts a script from this directory with an IPC channel. */
 export function forkScript(script: string, ...args: string[]): ChildProcess {
   const path = fileURLToPath(new URL(script, import.meta.url));
   return fork(path, args, { timeout: BOUND_MS, killSignal: 'SIGKILL' });
 }
 
-/** Starts Node with stdout ignored. SIGTERM when it takes too long: the lab then ends its nodes. */
+/** Starts Node.js with stdout ignored. On timeout, it sends SIGTERM so that Murmuration can stop its nodes. */
 export function spawnNode(...args: string[]): ChildProcess {
   return spawn(process.execPath, args, {
     stdio: ['ignore', 'ignore', 'inherit'],
@@ -21,7 +21,7 @@ export function spawnNode(...args: string[]): ChildProcess {
   });
 }
 
-/** @returns the first message of the process. Rejects when it ends before it has said anything. */
+/** @returns the next IPC message from the process. Rejects if the process exits first. */
 export function said(child: ChildProcess): Promise<unknown> {
   return new Promise((resolve, reject) => {
     child.once('message', resolve);
@@ -30,7 +30,7 @@ export function said(child: ChildProcess): Promise<unknown> {
   });
 }
 
-/** @returns the exit code, null for a process that was killed. */
+/** @returns the exit code, or null if the process was killed. */
 export function ended(child: ChildProcess): Promise<number | null> {
   return new Promise((resolve, reject) => {
     child.once('error', reject);
@@ -38,12 +38,12 @@ export function ended(child: ChildProcess): Promise<number | null> {
   });
 }
 
-/** Processes that this one has started and that live; empty where there is no /proc. */
+/** Lists the running children of a process. The list is empty on systems without /proc. */
 export function childrenOf(pid: number): number[] {
   return readProc(`${pid}/task/${pid}/children`).split(' ').filter(Boolean).map(Number);
 }
 
-/** The most resident memory that a living process has had, in bytes; 0 for one that has ended. */
+/** Returns the peak resident memory of a process in bytes, or 0 if it has exited. */
 export function peakBytes(pid: number): number {
   return 1024 * Number(/^VmHWM:\s+(\d+) kB/m.exec(readProc(`${pid}/status`))?.[1] ?? 0);
 }

@@ -1,22 +1,22 @@
-/** What all sides of the benchmark `services: calls` do: questions that are answered with themselves. */
+/** The echo workload that every implementation in the `services: calls` benchmark shares. */
 
-/** Not measured: connecting, and the compiler at work. */
+/** An unmeasured period for connecting and JIT warm-up. */
 const WARM_UP_MS = 1000;
 const MEASURED_MS = 1500;
 
-/** A value of the agreement. */
+/** The request, which is modeled on an agreement message. */
 export interface Question {
   readonly kind: 'value';
   readonly round: number;
   readonly value: number;
 }
 
-/** Sends one question; `answered` gets the answer. */
+/** Sends one request, and calls `answered` with the response. */
 export type Ask = (question: Question, answered: (answer: unknown) => void) => void;
 
 /**
- * Keeps as many questions under way as the arguments say; every answer lets the next one go. Tells the
- * parent how many a second were answered, and ends the process.
+ * Keeps a fixed number of requests in flight, as set on the command line, by sending a new one after each response.
+ * Then reports the responses per second to the parent process and exits.
  */
 export function measureRoundTrips(ask: Ask): void {
   const width = Number(process.argv[4]);
@@ -44,7 +44,7 @@ export function measureRoundTrips(ask: Ask): void {
   for (let i = 0; i < width; i++) next();
 }
 
-/** Tells the parent where it answers, and goes on until the parent has had enough. */
+/** Reports the server's port to the parent process, and keeps running until the parent disconnects. */
 export function answerAt(port: number): void {
   process.once('disconnect', () => process.exit());
   process.send?.(port);

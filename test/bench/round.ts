@@ -1,6 +1,6 @@
 /**
- * One round of agreement among sixteen nodes, against the same exchange of frames on bare sockets: in a young
- * process, whose code is still being compiled, and in one that has run for a while.
+ * Compares one round of agreement among 16 nodes with the same exchange of frames on raw sockets, both during and after
+ * JIT warm-up.
  */
 import { MASTER } from '../../pkg/core/ids.ts';
 import { loadConfig } from '../../pkg/config/load.ts';
@@ -13,14 +13,14 @@ const NODES = 16;
 const FAULTY = 5;
 const PAIRS = 5;
 
-/** Each side runs once and is measured in both spans, the ends of which are rounds. */
+/** The ranges of rounds to time. A single run covers both ranges. */
 const SPANS = [
   { name: 'the first 1000', from: 0, to: 1000 },
   { name: 'compiled', from: 4000, to: 5000 },
 ] as const;
 const ROUNDS = 5000;
 
-/** Milliseconds a round, by span. */
+/** Milliseconds per round, for each entry in `SPANS`. */
 type Times = readonly number[];
 
 export const round: Benchmark = {
@@ -28,7 +28,7 @@ export const round: Benchmark = {
   run: async () => {
     const ours: Times[] = [];
     const theirs: Times[] = [];
-    // The numbers of `alternate` are not needed, its order is.
+    // We use `alternate` only to order the runs, and ignore its results.
     await alternate(
       PAIRS,
       async () => ours.push(await lab()),
@@ -54,9 +54,9 @@ const EXPERIMENT = {
 async function lab(): Promise<Times> {
   const config = loadConfig({ file: 'bench', text: JSON.stringify(EXPERIMENT), overrides: {} });
   const { setup, nodes } = planRun(config, 1);
-  // No valid configuration runs so long: a double has no room for so much precision.
+  // Override the plan, because no valid configuration runs this many rounds. A double doesn't have enough precision.
   const plan = { ...setup.plan, stop: 'rounds' as const, rounds: ROUNDS, maxRounds: ROUNDS };
-  /** When the nodes ended a round. */
+  /** For each round, the times at which the nodes finished it. */
   const ends = Array.from({ length: ROUNDS }, (): number[] => []);
   const master = await listenOverTcp({
     setup: { ...setup, plan },
@@ -86,7 +86,7 @@ async function lab(): Promise<Times> {
   );
 }
 
-/** From when the first has come to a round until the last has ended one. */
+/** Averages the time per round, from when the first node enters a span until the last node finishes it. */
 function timesOf(first: (round: number) => number, last: (round: number) => number): Times {
   return SPANS.map(({ from, to }) => (last(to) - first(from)) / (to - from));
 }

@@ -11,7 +11,7 @@ import { alternate, comparison, median, type Benchmark } from './measure.ts';
 const FOLDER = 'test/bench/simulations';
 const PAIRS = 5;
 
-/** Runs a script, and then prints its processor time. */
+/** Runs a script, and then prints its CPU time. */
 const TIMED = `import runpy, sys, time
 sys.argv = sys.argv[1:]
 runpy.run_path(sys.argv[0])
@@ -19,7 +19,7 @@ print(time.process_time())`;
 
 const show = (seconds: number): string => `${seconds.toPrecision(3)} s`;
 
-/** @param file With `--set` for each further word. */
+/** Runs an experiment. The first item is its file, and the rest are passed as `--set` options. */
 function lab([file = '', ...sets]: readonly string[]): ReturnType<typeof measureLab> {
   const jobs = file.includes('sweep') ? ['--jobs', '1'] : [];
   return measureLab([
@@ -55,7 +55,7 @@ function pair(
   };
 }
 
-/** A Python with SimPy. Debian's packages belong to its own, which need not be the first on the path. */
+/** Finds a Python with SimPy. Debian's packages are for the system Python, which may not be first on the PATH. */
 const python = (): string | undefined =>
   ['python3', '/usr/bin/python3'].find(
     (program) => spawnSync(program, ['-c', 'import simpy, networkx']).status === 0,

@@ -1,10 +1,11 @@
 /**
- * How fast the simulator is.
+ * Simulator speed benchmarks.
  *
- * `events`: a rumor is pushed with fan-out 4 among a thousand nodes; an event is the delivery of a message to its host
- * and process, with the sends that follow. Without a trace.
- * `rumor`, `averaging`: the examples with a million nodes, and with fewer, from the plan to the last record.
- * `agreement`: seeded runs of an experiment from its plan to its verdict.
+ * `events` pushes a rumor through 1,000 nodes with a fan-out of 4 and no trace. An event is one message delivery,
+ * including the sends that it triggers.
+ *
+ * `rumor` and `averaging` run the million-node examples at several sizes, from planning to the last trace record.
+ * `agreement` times seeded runs of an experiment, from planning to the verdict.
  */
 import { join } from 'node:path';
 import { nodeId, type NodeId } from '../../pkg/core/ids.ts';
@@ -26,7 +27,7 @@ export interface BenchRow {
 
 const NODES = 1000;
 const FAN_OUT = 4;
-/** Rumors are spread until there were so many events, so that starting up does not count. */
+/** We keep spreading rumors until we reach this many events, so that startup costs are negligible. */
 const EVENTS_MIN = 400_000;
 
 interface Rumor {
@@ -35,7 +36,7 @@ interface Rumor {
 
 const RUMOR: Rumor = { kind: 'rumor' };
 
-/** Whoever hears the rumor for the first time tells it to four others. */
+/** A node forwards the rumor to four random nodes when it first receives it. */
 class Gossip implements Process<Rumor> {
   readonly #ids: readonly NodeId[];
   readonly #self: number;
@@ -64,7 +65,7 @@ class Gossip implements Process<Rumor> {
   }
 }
 
-/** One rumor among `ids`. @returns the events; the time is that of the spreading alone. */
+/** Spreads one rumor among `ids`. @returns the number of events and the time taken, excluding setup. */
 function spreadRumor(
   ids: readonly NodeId[],
   seed: number,
@@ -88,7 +89,7 @@ function spreadRumor(
   return { events, ms: performance.now() - before };
 }
 
-/** Events of a thousand nodes; messages are encoded and decoded. */
+/** Measures the time per event with 1,000 nodes, including message encoding and decoding. */
 export async function eventTimes(): Promise<readonly BenchRow[]> {
   const ids = Array.from({ length: NODES }, (_, index) => nodeId(`n${index + 1}`));
   spreadRumor(ids, 0);
@@ -111,7 +112,7 @@ export function averaging(sizes = SIZES): Promise<readonly BenchRow[]> {
   return examples('million-average', sizes);
 }
 
-/** Runs an example with more and more nodes. The memory is the most that the process has needed so far. */
+/** Runs an example at increasing sizes. The reported memory is the process's peak so far. */
 async function examples(name: string, sizes: readonly number[]): Promise<readonly BenchRow[]> {
   const rows: BenchRow[] = [];
   for (const size of sizes) {
@@ -143,7 +144,7 @@ async function examples(name: string, sizes: readonly number[]): Promise<readonl
 
 const RUNS = 10_000;
 
-/** config.yaml, but for exactly ten rounds: inputs 1 apart, halved in each, as 2^-10 < 0.001. */
+/** Like config.yaml, but takes exactly ten rounds: the spread starts at 1 and halves each round, and 2^-10 < 0.001. */
 const EXPERIMENT = experimentOf({
   nodes: { count: 7, inputs: [0.3, 0.4, 0.5, 1, 0, 0.75, 0.2] },
   agreement: { model: 'async-crash', rule: 'midpoint', f: 2, epsilon: 0.001, stop: 'rounds' },
@@ -151,7 +152,7 @@ const EXPERIMENT = experimentOf({
   faults: { crash: { probability: 0.03 } },
 });
 
-/** Seeded runs of agreement, from the plan to the verdict, on one core. */
+/** Times seeded agreement runs on one core, from planning to the verdict. */
 export async function agreement(runs = RUNS): Promise<readonly BenchRow[]> {
   const before = performance.now();
   for (let seed = 0; seed < runs; seed++) {

@@ -1,4 +1,4 @@
-/** The floor of `services: spawn`: Node processes that do nothing. */
+/** The baseline for `services: spawn`: Node.js processes that do nothing. */
 import { ended, spawnNode } from './processes.ts';
 import { measureSpawns } from './spawn-times.ts';
 

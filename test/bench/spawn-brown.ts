@@ -1,8 +1,8 @@
 /**
- * The rival of `services: spawn`: the reference library of the course whose handout ours follows.
+ * The competitor for `services: spawn`: the reference library for the Brown course whose handout our API follows.
  *
- * It names a callback by a hash of its source, so of several spawns at once the last callback gets all
- * answers. Here all spawns therefore share one, which answers them in turn.
+ * It identifies a callback by a hash of its source, so with concurrent spawns, the last callback gets every response.
+ * To work around that, all spawns share one callback, which resolves them in order.
  */
 import { createRequire } from 'node:module';
 import type { ChildProcess } from 'node:child_process';
@@ -27,7 +27,7 @@ interface Starter {
 }
 
 const IP = '127.0.0.1';
-/** The nodes that it starts outlive it, so they are killed by hand. */
+/** The library's nodes outlive their parent, so we track them and kill them ourselves. */
 const children: ChildProcess[] = [];
 const module = createRequire(import.meta.url)('node:child_process') as Starter;
 const spawn = module.spawn.bind(module);
@@ -36,7 +36,7 @@ module.spawn = (...args) => {
   children.push(child);
   return child;
 };
-// It looks at everything that a process has.
+// The library inspects everything in the process, which triggers deprecation warnings.
 process.noDeprecation = true;
 process.on('exit', () => {
   for (const child of children) child.kill('SIGKILL');
@@ -58,7 +58,7 @@ await measureSpawns(async () => {
 process.disconnect();
 process.exit();
 
-/** It knows no port 0. All are open at the same time, so that none is given twice. */
+/** Finds free ports, because the library doesn't support port 0. Holding them all open at once prevents duplicates. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const found = await Promise.all(

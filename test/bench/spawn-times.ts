@@ -1,6 +1,6 @@
-/** What all sides of the benchmark `services: spawn` do. */
+/** The timing code that every implementation in the `services: spawn` benchmark shares. */
 
-/** Starts as many nodes as the arguments say, as they say, and tells the parent how long it took. */
+/** Spawns nodes using the mode and count from the command line, and reports the elapsed time to the parent. */
 export async function measureSpawns(spawn: () => Promise<unknown>): Promise<void> {
   const [mode, count] = process.argv.slice(2);
   const each = Array.from({ length: Number(count) });

@@ -1,18 +1,18 @@
-/** What both sides of the benchmark `messages` send and count. */
+/** The workload that both sides of the `messages` benchmark share. */
 
-/** Not measured: the compiler is at work. */
+/** These messages warm up the JIT compiler and aren't measured. */
 const WARM_UP = 200_000;
 const MEASURED = 800_000;
 
-/** All that is sent. */
+/** The total number of messages to send. */
 export const MESSAGES = WARM_UP + MEASURED;
 
-/** The message number `i`: a value of the agreement. */
+/** Builds message `i`, which is modeled on an agreement message. */
 export function messageAt(i: number): unknown {
   return { kind: 'value', round: i, value: i / MESSAGES };
 }
 
-/** Counts arrivals and checks that none is missing; tells the parent the rate at the end. */
+/** Counts incoming messages, checks that none are missing, and reports the final rate to the parent process. */
 export function counter(): (body: unknown) => void {
   let count = 0;
   let begin = 0;

@@ -3,7 +3,7 @@ import { meets, median, type Row, type Target } from './measure.ts';
 
 const TITLES = ['name', 'ours', 'floor or rival', 'ratio', 'lowest..highest', 'target', 'met'];
 
-/** Columns as wide as their widest cell; a Markdown table, to be pasted into a report. */
+/** Formats the rows as an aligned Markdown table that can be pasted into a report. */
 export function table(rows: readonly Row[]): string {
   const cells = rows.map(line);
   const widths = TITLES.map((title, column) =>

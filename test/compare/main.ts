@@ -110,7 +110,7 @@ async function outputsOf(
   };
 }
 
-/** Searches and sweeps say how many seconds they took, and print their progress at intervals. */
+/** Removes the elapsed times and periodic progress lines that `sim`, `explore`, and sweeps print. */
 function withoutWallTime(output: string): string {
   return output
     .replaceAll(/^[\d,]+ of [\d,]+ runs\b.*\n/gm, '')

@@ -36,7 +36,7 @@ const OUTPUTS: readonly (readonly [string, string, string, ...string[]])[] = [
   ['config.yaml', '# old\nseed: 1', '# new\nseed: 1', '# old\nseed: 2'],
 ];
 
-describe('comparing the outputs of two versions', () => {
+describe('output comparison between two versions', () => {
   for (const [name, original, reworded, ...changed] of OUTPUTS) {
     const compare = (other: string, ignoreWording: boolean) =>
       differences(

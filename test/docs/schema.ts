@@ -1,12 +1,18 @@
-/** The JSON schema of an experiment file for editors; what stands in several places is written once. */
+/** Builds the experiment file's JSON Schema for editors. Repeated definitions are shared through `$ref`. */
 import * as z from 'zod';
 import { experimentSchema } from '../../pkg/config/schema.ts';
 import { isRecord } from '../../pkg/core/json.ts';
 
 export function editorSchema(): z.core.JSONSchema.BaseSchema {
-  const schema = z.toJSONSchema(experimentSchema, { io: 'input', target: 'draft-7', reused: 'ref' });
+  const schema = z.toJSONSchema(experimentSchema, {
+    io: 'input',
+    target: 'draft-7',
+    reused: 'ref',
+  });
   return JSON.parse(
-    JSON.stringify(schema, (key, value) => (isSummary(key, value) ? undefined : withoutSiblingsOfRef(value))),
+    JSON.stringify(schema, (key, value) =>
+      isSummary(key, value) ? undefined : withoutSiblingsOfRef(value),
+    ),
   );
 }
 

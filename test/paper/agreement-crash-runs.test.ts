@@ -1,7 +1,6 @@
 /**
- * Whole runs of sync-crash, by trying every distribution of crashes and of what is still delivered.
- * The first inputs are 0 and 1: all there is to try for the mean, which is linear, and enough to
- * attain the bound for the others.
+ * Checks multi-round sync-crash runs by enumerating every pattern of crashes and partial deliveries. The inputs are 0
+ * and 1. That's exhaustive for `mean`, which is linear, and it's enough to attain the bound for the other rules.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -12,7 +11,7 @@ import { worstCaseSpread } from '../../pkg/algorithms/agreement/bounds/contracti
 import { nextValue } from '../../pkg/algorithms/agreement/rules.ts';
 import { setting } from '../support/experiments/settings.ts';
 
-describe('whole runs of sync-crash', () => {
+describe('worstCaseSpread for sync-crash', () => {
   const sizes: readonly (readonly [n: number, f: number])[] = [
     [3, 1],
     [4, 1],
@@ -24,7 +23,7 @@ describe('whole runs of sync-crash', () => {
   ];
   for (const rule of AVERAGES) {
     for (const [n, f] of sizes) {
-      it(`of ${rule} with (${n},${f}) end as badly as worstCaseSpread says (A1, A2)`, () => {
+      it(`matches an exhaustive search of all runs of ${rule} with n = ${n}, f = ${f}`, () => {
         const given = setting('sync-crash', rule, n, f);
         for (let rounds = 1; rounds <= f + 1; rounds++) {
           const [found, proven] = [worstRun(given, rounds), worstCaseSpread(given, rounds)!];
@@ -35,7 +34,7 @@ describe('whole runs of sync-crash', () => {
   }
 });
 
-/** The vectors of values that survivors may hold after a round from `before`, by crashes left. */
+/** Lists every combination of values that the survivors can hold after a round in which `crashing` nodes crash. */
 function successors(
   given: AgreementSetting,
   before: readonly Rational[],

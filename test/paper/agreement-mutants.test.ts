@@ -1,6 +1,6 @@
 /**
- * Rules broken on purpose: the exhaustive adversary must tell each from the right one, or it would
- * not tell a bug either.
+ * Mutation tests for the exhaustive adversary. If it can't tell a deliberately broken rule from the correct one, it
+ * wouldn't catch a real bug either.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -14,7 +14,7 @@ import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-roun
 import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/experiments/settings.ts';
 import { builtInNextValue } from '../support/built-in-rules.ts';
 
-/** How a rule goes wrong: from the setting and what a correct node would average. */
+/** Builds a broken averaging rule for the given setting. */
 type Mutant = (given: AgreementSetting) => NextValue;
 
 const select =
@@ -39,8 +39,8 @@ const caught = (given: AgreementSetting, mutant: Mutant, crashing = given.f): bo
   return !found.valid || compare(found.factor, correct.factor) > 0;
 };
 
-describe('a mutant of a rule is caught by the exhaustive adversary (2.3, P5)', () => {
-  it('accepts the rule itself, written once more', () => {
+describe('mutation testing with the exhaustive adversary', () => {
+  it('accepts a correct reimplementation of select', () => {
     for (const model of STEADY_MODELS) {
       for (const given of settingsUpTo(12, model, 'select')) {
         expect(caught(given, select(0, 0)), label(given)).to.equal(false);
@@ -48,7 +48,7 @@ describe('a mutant of a rule is caught by the exhaustive adversary (2.3, P5)', (
     }
   });
 
-  it('trimming one less breaks validity in every Byzantine setting', () => {
+  it('finds a validity violation in every Byzantine setting when a rule trims one value too few', () => {
     for (const model of ['sync-byzantine', 'async-byzantine'] as const) {
       for (const given of settingsUpTo(12, model, 'select')) {
         expect(worstRound(given, select(-1, 0)(given)).valid, label(given)).to.equal(false);
@@ -56,7 +56,7 @@ describe('a mutant of a rule is caught by the exhaustive adversary (2.3, P5)', (
     }
   });
 
-  it('trimming one side only breaks validity in every Byzantine setting', () => {
+  it('finds a validity violation in every Byzantine setting when a rule trims only the low end', () => {
     for (const model of ['sync-byzantine', 'async-byzantine'] as const) {
       for (const given of settingsUpTo(12, model, 'mean')) {
         expect(worstRound(given, lowTrimOnly(given)).valid, label(given)).to.equal(false);
@@ -65,14 +65,14 @@ describe('a mutant of a rule is caught by the exhaustive adversary (2.3, P5)', (
   });
 
   const wrongSteps: readonly (readonly [name: string, Mutant])[] = [
-    ['a step one too long', select(0, 1)],
-    ['a step one too short', select(0, -1)],
-    ['starting at the second value', select(0, 0, 1)],
-    ['trimming one more', select(1, 0)],
+    ["uses a step that's too large by one", select(0, 1)],
+    ["uses a step that's too small by one", select(0, -1)],
+    ['starts at the second value', select(0, 0, 1)],
+    ['trims one value too many', select(1, 0)],
   ];
   for (const [name, mutant] of wrongSteps) {
     for (const model of STEADY_MODELS) {
-      it(`selecting with ${name} contracts less in some setting of ${model}`, () => {
+      it(`catches a select rule that ${name}, in at least one ${model} setting`, () => {
         const settings = settingsUpTo(12, model, 'select').filter(({ f }) => f >= 2);
         expect(settings.some((given) => caught(given, mutant))).to.equal(true);
       });
@@ -80,18 +80,18 @@ describe('a mutant of a rule is caught by the exhaustive adversary (2.3, P5)', (
   }
 
   for (const rule of ['mean', 'select'] as const) {
-    it(`leaving out the own value contracts less in some setting of async-crash (${rule})`, () => {
+    it(`catches a ${rule} rule that omits the node's own value, in at least one async-crash setting`, () => {
       const settings = settingsUpTo(12, 'async-crash', rule);
       expect(settings.some((given) => caught(given, ownLeftOut))).to.equal(true);
     });
 
-    it(`counting a sender twice contracts less in some setting of async-crash (${rule})`, () => {
+    it(`catches a ${rule} rule that counts the node's own value twice, in at least one async-crash setting`, () => {
       const settings = settingsUpTo(12, 'async-crash', rule);
       expect(settings.some((given) => caught(given, doubled))).to.equal(true);
     });
   }
 
-  it('leaving out or doubling the own value shows in a synchronous round without crashes', () => {
+  it("catches a rule that omits or double-counts the node's own value in a crash-free synchronous round", () => {
     for (const given of settingsUpTo(9, 'sync-crash', 'mean')) {
       expect(caught(given, ownLeftOut, 0), label(given)).to.equal(true);
       expect(caught(given, doubled, 0), label(given)).to.equal(true);

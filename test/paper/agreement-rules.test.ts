@@ -1,5 +1,5 @@
 /**
- * The contraction of every rule against an exhaustive adversary, the values of the table, and the
+ * Checks each rule's contraction factor against an exhaustive adversary and against reference values. Also tests the
  * estimation round.
  */
 import { expect } from 'chai';
@@ -38,7 +38,7 @@ const N_MAX = 16;
 describe('the exhaustive adversary', () => {
   for (const model of REPEATING_MODELS) {
     for (const rule of AVERAGES) {
-      it(`finds the proven factor of ${rule} in ${model}, n <= ${N_MAX} (1.0, A3..A12)`, () => {
+      it(`finds exactly the proven factor for ${rule} in ${model}, for n <= ${N_MAX}`, () => {
         for (const given of settingsUpTo(N_MAX, model, rule)) {
           const found = worstRound(given, builtInNextValue(given));
           const proven = provenFactor(given) ?? ONE;
@@ -50,7 +50,7 @@ describe('the exhaustive adversary', () => {
   }
 
   for (const rule of AVERAGES) {
-    it(`finds the factor of ${rule} for every number of crashes in a round (1.0, A1, A2)`, () => {
+    it(`finds exactly the proven factor for ${rule} in sync-crash, for any number of crashes in a round`, () => {
       for (let f = 1; f <= 7; f++) {
         for (let alive = 2; alive <= N_MAX; alive++) {
           for (let crashing = 0; crashing <= Math.min(f, alive - 1); crashing++) {
@@ -66,7 +66,7 @@ describe('the exhaustive adversary', () => {
     });
   }
 
-  it('finds that the Byzantine median need not converge (1.0, A9)', () => {
+  it('prevents median from converging in sync-byzantine, unless f = 1 and n is even', () => {
     for (const given of settingsUpTo(N_MAX, 'sync-byzantine', 'median')) {
       const found = toText(worstRound(given, builtInNextValue(given)).factor);
       const exception = given.f === 1 && given.n % 2 === 0;
@@ -74,7 +74,7 @@ describe('the exhaustive adversary', () => {
     }
   });
 
-  it('finds no contraction or no validity where the model ends (1.9)', () => {
+  it("prevents convergence when there's one node fewer than the model requires", () => {
     for (let f = 1; f <= 4; f++) {
       for (const rule of AVERAGES) {
         const crash = setting('async-crash', rule, 2 * f, f);
@@ -88,7 +88,7 @@ describe('the exhaustive adversary', () => {
   });
 });
 
-describe('the values of the table', () => {
+describe('provenFactor', () => {
   const rows: readonly (readonly [Model, n: number, f: number, s: string, m: string, a: string])[] =
     [
       ['sync-byzantine', 4, 1, '1/2', '1/2', '1/2'],
@@ -103,7 +103,7 @@ describe('the values of the table', () => {
       ['async-crash', 16, 1, '1/15', '1/2', '1/15'],
     ];
   for (const [model, n, f, select, midpoint, mean] of rows) {
-    it(`hold for ${model} (${n},${f}) (1.0, "some values"; 1.9)`, () => {
+    it(`matches the reference values for ${model} with n = ${n}, f = ${f}`, () => {
       const factors = (['select', 'midpoint', 'mean'] as const).map((rule) =>
         toText(provenFactor(setting(model, rule, n, f))!),
       );
@@ -111,7 +111,7 @@ describe('the values of the table', () => {
     });
   }
 
-  it('equal 1/(ceil(n/f) - 1) for select in async-crash (1.0, A5)', () => {
+  it('equals 1/(ceil(n/f) - 1) for select in async-crash', () => {
     for (const given of settingsUpTo(N_MAX, 'async-crash', 'select')) {
       const want = fraction(1n, BigInt(Math.ceil(given.n / given.f) - 1));
       expect(provenFactor(given), label(given)).to.deep.equal(want);
@@ -120,7 +120,7 @@ describe('the values of the table', () => {
 });
 
 describe('mixed-mode trimming', () => {
-  it('has the factors of an exhaustive search, for every mix of faults of up to 12 nodes (1.3)', () => {
+  it('has proven factors that match an exhaustive search, across fault mixes with up to 12 nodes', () => {
     let cells = 0;
     for (const rule of ['mean', 'midpoint', 'select'] as const) {
       for (const mixed of mixes(4)) {
@@ -139,7 +139,7 @@ describe('mixed-mode trimming', () => {
     expect(cells).to.be.above(300);
   });
 
-  it('needs n > 3a + 2s + b: with one node less agreement is not certain', () => {
+  it("can't guarantee agreement with n = 3a + 2s + b (asymmetric, symmetric, and benign faults)", () => {
     for (const mixed of mixes(3).filter(({ asymmetric }) => asymmetric > 0)) {
       const { asymmetric, symmetric, benign } = mixed;
       const f = asymmetric + symmetric + benign;
@@ -152,7 +152,7 @@ describe('mixed-mode trimming', () => {
   });
 });
 
-/** Every way to have up to so many faults of each kind. */
+/** Lists every mix with fewer than `most` faults of each kind. */
 function mixes(most: number): readonly FaultMix[] {
   const counts = Array.from({ length: most }, (_, count) => count);
   return counts.flatMap((asymmetric) =>
@@ -160,10 +160,10 @@ function mixes(most: number): readonly FaultMix[] {
   );
 }
 
-describe('a fixed adversary', () => {
+describe('an adversary that splits the nodes into two fixed groups', () => {
   for (const model of STEADY_MODELS) {
     for (const rule of ['mean', 'midpoint', 'select'] as const) {
-      it(`attains the factor of ${rule} in every round in ${model} (1.0; 2.2, 1 to 3)`, () => {
+      it(`attains the proven factor for ${rule} in every round of ${model}`, () => {
         for (const given of settingsUpTo(13, model, rule)) {
           const correct = given.n - (model === 'async-crash' ? 0 : given.f);
           const best = Array.from({ length: correct - 1 }, (_, index) => ratios(given, index + 1));
@@ -178,7 +178,7 @@ describe('a fixed adversary', () => {
 describe('the estimation round', () => {
   const models: readonly Model[] = ['sync-crash', ...STEADY_MODELS];
   for (const model of models) {
-    it(`keeps every later value in the range that every node saw in ${model} (1.1, lemma)`, () => {
+    it(`keeps each new value within the range that every node observed in ${model}`, () => {
       for (const rule of AVERAGES) {
         for (let n = 2; n <= 12; n++) {
           for (let f = 1; f <= maxTolerableFaults(model, n, 'local'); f++) {
@@ -192,7 +192,7 @@ describe('the estimation round', () => {
       }
     });
 
-    it(`would not with one value less trimmed in ${model} (1.1, lemma)`, () => {
+    it(`can leave a node's observed range in ${model} if it trims one value too few`, () => {
       for (let n = 2; n <= 12; n++) {
         for (let f = 1; f <= maxTolerableFaults(model, n, 'local'); f++) {
           const given = setting(model, 'mean', n, f);
@@ -208,7 +208,7 @@ describe('the estimation round', () => {
 const fill = (value: Rational, count: number): Rational[] =>
   Array.from({ length: count }, () => value);
 
-/** What a node of the high group hears when all goes for it; the low group's is its mirror. */
+/** The values that a node receives when the adversary gives it as many as possible from its own group (high or low). */
 function heard(
   given: AgreementSetting,
   own: Rational,
@@ -227,7 +227,7 @@ function heard(
   return [...fill(up ? high : low, mine), ...fill(up ? low : high, size - mine)];
 }
 
-/** The ratio of each of 12 rounds when m correct nodes start high and the others low. */
+/** The contraction factors for up to 12 rounds, when m correct nodes start high and the rest start low. */
 function ratios(given: AgreementSetting, m: number): string[] {
   let [low, high] = [ZERO, ONE];
   const seen: string[] = [];

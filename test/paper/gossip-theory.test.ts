@@ -1,6 +1,6 @@
 /**
- * The theory of the program against the theory of the tests, and both against what can be counted by
- * hand. The figures of the reference on theory in `docs` stand here as a cross-check only.
+ * Checks Murmuration's gossip predictions against the test suite's independent derivations, and checks both against
+ * brute-force enumeration of small cases. The reference values serve only as an extra cross-check.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -27,7 +27,7 @@ const STOPS = (['counter', 'coin'] as const).flatMap((kind) =>
   [true, false].flatMap((feedback) => [1, 2, 3].map((k) => ({ kind, k, feedback }))),
 );
 
-/** The largest difference between two lists, of which one may be longer. */
+/** The largest element-wise difference between two lists. Missing entries count as 0. */
 function difference(one: ArrayLike<number>, other: ArrayLike<number>): number {
   let largest = 0;
   for (let i = 0; i < Math.max(one.length, other.length); i++) {
@@ -38,12 +38,12 @@ function difference(one: ArrayLike<number>, other: ArrayLike<number>): number {
 
 const sum = (values: Probabilities): number => values.reduce((total, value) => total + value, 0);
 
-/** The test of two cells that are off by as much as this statistic says. */
+/** The p-value for two equally likely bins whose counts give this chi-square statistic. */
 const two = (square: number): number =>
   chiSquare([100 + Math.sqrt(square * 50), 100 - Math.sqrt(square * 50)], [0.5, 0.5]);
 
-describe('the theory of infect-and-die', () => {
-  it('agrees with all cases of up to five nodes, counted one by one', () => {
+describe('infectAndDieReach', () => {
+  it('matches brute-force enumeration for up to five nodes', () => {
     for (let n = 2; n <= 5; n++) {
       for (let fanOut = 0; fanOut <= n; fanOut++) {
         const given = `n ${n} fan-out ${fanOut}`;
@@ -56,7 +56,7 @@ describe('the theory of infect-and-die', () => {
     }
   });
 
-  it('agrees with all cases of up to four nodes with loss', () => {
+  it('matches brute-force enumeration for up to four nodes under message loss', () => {
     for (let n = 2; n <= 4; n++) {
       for (let fanOut = 1; fanOut < n; fanOut++) {
         const byHand = reachedByHand(n, fanOut, 0.3);
@@ -66,7 +66,7 @@ describe('the theory of infect-and-die', () => {
     }
   });
 
-  it('agrees with the argument by sets that are closed, in whole numbers, up to 100 nodes', () => {
+  it('matches an independent derivation in exact arithmetic for up to 100 nodes', () => {
     for (const n of [5, 10, 20, 50, 100]) {
       for (let fanOut = 1; fanOut <= 7; fanOut++) {
         for (const lost of [0, 1, 3]) {
@@ -82,7 +82,7 @@ describe('the theory of infect-and-die', () => {
     }
   });
 
-  it('gives the cells that the reference has: coverage', () => {
+  it('matches the reference values for coverage and for the probability of reaching every node', () => {
     for (const [n, fanOut, coverage, all] of [
       [10, 3, 0.97405, 0.776452],
       [10, 4, 0.995345, 0.954765],
@@ -92,14 +92,14 @@ describe('the theory of infect-and-die', () => {
       expect(reach.coverage).closeTo(coverage, 1e-6);
       expect(reach.all).closeTo(all, 1e-6);
     }
-    // Coverage of large networks: pi = 1 - e^(-f pi).
+    // In large networks, the coverage pi satisfies pi = 1 - e^(-f pi).
     expect(infectAndDieReach({ n: 2000, fanOut: 7, loss: 0 }).coverage).closeTo(0.99908, 2e-5);
   });
 });
 
-describe('the theory of rounds', () => {
+describe('roundsToInformAll', () => {
   for (const mode of MODES) {
-    it(`agrees with all calls of up to five nodes, counted one by one: ${mode}`, () => {
+    it(`matches brute-force enumeration for ${mode} with up to five nodes`, () => {
       for (let n = 2; n <= 5; n++) {
         const byHand = roundsByHand(mode, n, 30);
         const chain = roundsToInformAll({ mode, n, loss: 0 }).slice(0, 31);
@@ -110,7 +110,7 @@ describe('the theory of rounds', () => {
       }
     });
 
-    it(`agrees with inclusion and exclusion in whole numbers up to 100 nodes: ${mode}`, () => {
+    it(`matches an exact inclusion-exclusion calculation for ${mode} with up to 100 nodes`, () => {
       for (const n of [10, 20, 50, 100]) {
         const chain = roundsToInformAll({ mode, n, loss: 0 });
         expect(difference(chain.slice(0, 41), roundsToAllKnow(mode, n, 40)), `n ${n}`).below(1e-11);
@@ -119,7 +119,7 @@ describe('the theory of rounds', () => {
     });
   }
 
-  it('gives the cells that the reference has: rounds', () => {
+  it('matches the reference means, standard deviations, and quantiles', () => {
     for (const [mode, n, mean, sigma, median, last] of [
       ['push', 10, 6.0471, 1.269, 6, 10],
       ['push', 100, 12.3045, 1.332, 12, 16],
@@ -136,7 +136,7 @@ describe('the theory of rounds', () => {
     }
   });
 
-  it('has formulas that are short of the chain by less than 1.3 rounds', () => {
+  it('has a mean that exceeds the asymptotic formula by at most 1.3 rounds', () => {
     for (const mode of MODES) {
       for (const n of [10, 100, 400]) {
         const short = meanOf(roundsToInformAll({ mode, n, loss: 0 })) - roundsFormula(mode, n);
@@ -146,8 +146,8 @@ describe('the theory of rounds', () => {
   });
 });
 
-describe('the theory of whom mongering misses', () => {
-  it('agrees with the chain that goes telling by telling', () => {
+describe('pushMongeringReach', () => {
+  it('matches a Markov chain that models one message at a time', () => {
     for (const stop of STOPS) {
       for (const n of [2, 3, 10, 40]) {
         for (const loss of [0, 0.2]) {
@@ -160,7 +160,7 @@ describe('the theory of whom mongering misses', () => {
     }
   });
 
-  it('comes to s = e^{-(k+1)(1-s)} with feedback: 20 % and 6 % (Demers et al. 1987, 1.4)', () => {
+  it('approaches the residue s = e^{-(k+1)(1-s)} with feedback (Demers et al. 1987, section 1.4)', () => {
     expect(asymptoticResidue(1)).closeTo(0.2032, 1e-4);
     expect(asymptoticResidue(2)).closeTo(0.0595, 1e-4);
     for (const kind of ['counter', 'coin'] as const) {
@@ -175,7 +175,7 @@ describe('the theory of whom mongering misses', () => {
     }
   });
 
-  it('gives what Demers et al. simulated, blind with coins, 1000 sites (1987, table 2)', () => {
+  it('matches the published residues for 1,000 nodes with the blind coin rule (Demers et al. 1987, table 2)', () => {
     for (const [k, missed] of [
       [1, 0.96],
       [2, 0.2],
@@ -187,20 +187,20 @@ describe('the theory of whom mongering misses', () => {
   });
 });
 
-describe('the tests of agreement', () => {
-  it('have the levels of the tables', () => {
-    // Chi-square above 15.507 has probability 5 % with 8 degrees of freedom: nine cells of 100.
+describe('chiSquare and binomialTest', () => {
+  it('return the p-values listed in standard statistical tables', () => {
+    // Nine bins with 100 expected in each give 8 degrees of freedom, where the 5% critical value is 15.507.
     const expected = Array.from({ length: 9 }, () => 1 / 9);
     const counts = (off: number): number[] =>
       expected.map((_, index) => 100 + (index === 0 ? off : index === 1 ? -off : 0));
     expect(chiSquare(counts(0), expected)).closeTo(1, 1e-12);
-    // Off by d in two cells: 2 d^2 / 100.
+    // If two bins are each off by d, the statistic is 2 d^2 / 100.
     expect(chiSquare(counts(Math.sqrt(15.507 * 50)), expected)).closeTo(0.05, 1e-5);
-    // One degree of freedom: 3.841 is exceeded in 5 %, 15.137 in 0.01 %.
+    // With one degree of freedom, the critical values are 3.841 at 5% and 15.137 at 0.01%.
     expect(two(3.8415)).closeTo(0.05, 1e-5);
     expect(two(15.137)).closeTo(1e-4, 1e-7);
     expect(chiSquare([10, 1], [1, 0])).equal(0);
-    // Five heads of five: 2 / 32.
+    // Five heads in five flips has a two-sided p-value of 2/32.
     expect(binomialTest(5, 5, 0.5)).closeTo(2 / 32, 1e-12);
     expect(binomialTest(0, 10, 1)).equal(0);
   });

@@ -34,7 +34,7 @@ describe('a standard experiment', () => {
 
   for (const file of files) {
     const name = basename(file, '.yaml');
-    it(`takes two commands to draw ${name}`, () => {
+    it(`runs and plots ${name}.yaml with the two commands in its header`, () => {
       const cwd = folder();
       for (const part of ['cmd', 'examples', 'test']) symlinkSync(join(TOP, part), join(cwd, part));
       const commands = readFileSync(file, 'utf8').match(/(?<=^# {3})node .*/gm)!;

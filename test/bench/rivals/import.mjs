@@ -1,2 +1,2 @@
-/** Imports what is installed here for who lives elsewhere: names are looked up from this folder. */
+/** Lets code in other directories import the packages installed here, by resolving names from this directory. */
 export const importHere = (name) => import(name);

@@ -1,6 +1,6 @@
 /**
- * Every adversary against every algorithm: the worst factor that any round had. What is measured may
- * never exceed what is proven, which the check `contraction` of each run demands.
+ * Runs every adversary against every algorithm and records the worst contraction factor in any round. Each run's
+ * `contraction` check verifies that the measured factor never exceeds the proven one.
  */
 import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
 import type { GraphRate } from '../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
@@ -8,46 +8,49 @@ import type { Model, AgreementSetting } from '../../../pkg/algorithms/agreement/
 import { ONE, ZERO, compare, max, type Rational } from '../../../pkg/core/rational.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../pkg/faults/adversaries/names.ts';
-import { whyLiarUnusable, whySchedulerUnusable } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
+import {
+  whyLiarUnusable,
+  whySchedulerUnusable,
+} from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { measure, paceOf } from './measure.ts';
 import { exactExperiment, worstInputs } from './worst-case.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
-/** What adversaries are measured against. */
+/** An algorithm configuration that adversaries are measured against. */
 export interface Column {
   readonly setting: AgreementSetting;
-  /** What is proven: the largest factor of so many rounds; undefined: nothing below 1. */
+  /** The proven contraction factor and the number of rounds it covers, or undefined if no factor below 1 is proven. */
   readonly proven: GraphRate | undefined;
 }
 
-/** One adversary against one algorithm. */
+/** The result of running one adversary against one algorithm. */
 export interface Cell extends Column {
-  /** Undefined: the adversary is refused there. */
+  /** The worst measured factor, or undefined if the adversary doesn't apply to this algorithm. */
   readonly factor: Rational | undefined;
-  /** Every check of every run passed. */
+  /** Whether every check passed in every run. */
   readonly sound: boolean;
 }
 
-/** One adversary against all algorithms of its table. */
+/** One adversary's results against all the algorithms in its table. */
 export interface Row {
   readonly adversary: string;
-  /** What the algorithms tolerate. */
+  /** The kind of fault that these algorithms tolerate. */
   readonly tolerates: 'crashes' | 'lies';
-  /** The same columns in all rows of a table. */
+  /** Every row in a table has the same columns. */
   readonly cells: readonly Cell[];
 }
 
 interface Size {
   readonly n: number;
   readonly f: number;
-  /** What else the algorithm needs, where its rounds have no factor below 1 to end by. */
+  /** Extra settings for an algorithm that has no per-round factor below 1 to derive its round count from. */
   readonly agreement?: object;
 }
 
-/** Where no factor tells how many rounds there are, the run goes on until the master sees agreement. */
+/** When no factor determines the number of rounds, the run continues until the master observes agreement. */
 const UNTIL_NEAR = { stop: 'master', epsilon: '1/16', maxRounds: 60 };
 
-/** Sizes at which the proven factors of the rules differ, so that one cannot be taken for another. */
+/** At these sizes, the rules have different proven factors, so one rule can't be mistaken for another. */
 const SIZES: Readonly<Record<Model, Size>> = {
   'sync-crash': { n: 7, f: 3 },
   'async-crash': { n: 8, f: 3 },
@@ -74,10 +77,10 @@ const SIZES: Readonly<Record<Model, Size>> = {
 const ROUNDS = 4;
 const SEED = 1;
 
-/** How long messages take where inputs are drawn and nothing limits it. */
+/** The message delay for runs with random inputs in asynchronous models. */
 const DELAY = { delayMs: { mean: 10 } };
 
-/** Everything; takes some seconds, as it runs what it tells. */
+/** Measures every row. This takes several seconds because it runs the simulations. */
 export async function allRows(): Promise<readonly Row[]> {
   const [lies, crashes] = [columnsOf('lies'), columnsOf('crashes')];
   return [
@@ -88,7 +91,7 @@ export async function allRows(): Promise<readonly Row[]> {
   ];
 }
 
-/** The algorithms that tolerate what the faults of a table do, with each rule by which they converge. */
+/** Lists the algorithms that tolerate the given kind of fault, once for each rule under which they converge. */
 function columnsOf(tolerates: Row['tolerates']): readonly Column[] {
   return Object.values(ALGORITHMS).flatMap((algorithm) => {
     if ((algorithm.tolerates === 'crashes') !== (tolerates === 'crashes')) return [];
@@ -105,7 +108,7 @@ function provenOf(setting: AgreementSetting): GraphRate | undefined {
   return paceOf(planRun(exactExperiment(quiet), SEED).setup.plan);
 }
 
-/** All liars against all algorithms that tolerate lies. */
+/** Runs every Byzantine strategy against every algorithm that tolerates Byzantine faults. */
 function liarRows(columns: readonly Column[]): Promise<readonly Row[]> {
   return inTurn(LIAR_NAMES, async (strategy) => ({
     adversary: strategy,
@@ -121,7 +124,7 @@ function liarRows(columns: readonly Column[]): Promise<readonly Row[]> {
   }));
 }
 
-/** Schedulers alone, with nobody at fault. */
+/** Runs each adversarial scheduler without any faulty nodes. */
 function schedulerRows(
   tolerates: Row['tolerates'],
   columns: readonly Column[],
@@ -140,7 +143,7 @@ function schedulerRows(
   }));
 }
 
-/** Crashes against all algorithms that tolerate no more. */
+/** Runs the crash adversaries against the algorithms that tolerate only crashes. */
 async function crashRows(columns: readonly Column[]): Promise<readonly Row[]> {
   const ladder = await inTurn(columns, (column) =>
     attack(
@@ -157,12 +160,15 @@ async function crashRows(columns: readonly Column[]): Promise<readonly Row[]> {
   ];
 }
 
-/** All at once is the worst first round of the mean; one at a time is as bad for the others, and lasts. */
+/**
+ * For `mean`, the worst first round has all f nodes crash at once. For the other rules, one crash per round is just as
+ * bad and affects more rounds.
+ */
 function worstLadder({ rule, f }: AgreementSetting): readonly number[] {
   return rule === 'mean' ? [f] : Array.from({ length: f }, () => 1);
 }
 
-/** @param faults False: they are refused. */
+/** @param faults The faults to inject, or false if the adversary doesn't apply to this algorithm. */
 async function attack(column: Column, faults: object | false): Promise<Cell> {
   if (faults === false) return { ...column, factor: undefined, sound: true };
   const { setting } = column;
@@ -184,7 +190,7 @@ async function attack(column: Column, faults: object | false): Promise<Cell> {
   };
 }
 
-/** What all runs of a column share. */
+/** The settings that all runs in a column share. */
 function stageOf(setting: AgreementSetting): {
   readonly setting: AgreementSetting;
   readonly rounds: number;
@@ -193,14 +199,16 @@ function stageOf(setting: AgreementSetting): {
   return { setting, rounds: ROUNDS, agreement: SIZES[setting.model].agreement };
 }
 
-/** Any of 0, 0.01, ..., 1: with more digits fractions only get longer. In async-binary 0 or 1. */
+/**
+ * Random inputs from 0, 0.01, ..., 1, or just 0 and 1 for async-binary. More digits would only lengthen the fractions.
+ */
 function drawn({ model, n }: AgreementSetting): readonly number[] {
   const random = Random.fromSeed(SEED).fork('inputs');
   const steps = model === 'async-binary' ? 1 : 100;
   return Array.from({ length: n }, () => random.integer(steps + 1) / steps);
 }
 
-/** One after the other: each keeps the processor busy. */
+/** Runs the tasks sequentially, because they're CPU-bound. */
 async function inTurn<T, R>(items: readonly T[], task: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];
   for (const item of items) results.push(await task(item));

@@ -1,7 +1,10 @@
-/** By how much each round of a run brought the nodes together, exactly. */
+/** Measures the exact contraction factor of each round in a run. */
 import { provenFactor } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import { fcaSpreadBound } from '../../../pkg/algorithms/agreement/fca.ts';
-import { provenGraphRate, type GraphRate } from '../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
+import {
+  provenGraphRate,
+  type GraphRate,
+} from '../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
 import { settingOfPlan, type AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
 import { ZERO, compare, div, type Rational } from '../../../pkg/core/rational.ts';
 import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
@@ -15,20 +18,20 @@ import { planRun } from '../../../pkg/lab/planner.ts';
 
 export interface Measured extends Judgement {
   /**
-   * spread(r + k) / spread(r) of the honest nodes, for each round r that began with a spread above 0, with
-   * the k of `paceOf`. In sync-fca it is d_r, the bound on spread(r), of which a factor is proven.
+   * spread(r + k) / spread(r) among the honest nodes, for each round r that starts with a nonzero spread, where k comes
+   * from `paceOf`. For sync-fca, we divide by d_r, the bound on spread(r), because that's what its proof covers.
    */
   readonly factors: readonly Rational[];
 }
 
-/** In how many rounds the nodes of a run come nearer, and by what; undefined where no factor below 1 is proven. */
+/** Returns the proven contraction factor and the rounds it covers, or undefined if no factor below 1 is proven. */
 export function paceOf(plan: AgreementPlan): GraphRate | undefined {
   if (plan.model === 'sync-graph') return provenGraphRate(plan);
   const factor = provenFactor(settingOfPlan(plan));
   return factor === undefined ? undefined : { rounds: 1, factor };
 }
 
-/** Runs an experiment in the simulator, judges it and measures it. */
+/** Simulates an experiment, checks the results, and measures the contraction factors. */
 export async function measure(config: AgreementConfig, seed: number): Promise<Measured> {
   const plan = planRun(config, seed);
   const records: TraceRecord[] = [];

@@ -1,8 +1,8 @@
 /**
- * The experiment in which an algorithm does as badly as it may: inputs, sides and adversary that attain
- * its proven factor in every round. Also the stage on which all other adversaries are measured.
+ * Builds each algorithm's worst-case experiment: the inputs, split, and adversary that attain its proven factor in
+ * every round. The other adversaries are measured with the same setup.
  *
- * `test/paper/agreement-attained.test.ts` demands equality.
+ * `test/paper/agreement-attained.test.ts` checks that the measured and proven factors are equal.
  */
 import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
 import type { AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -12,10 +12,10 @@ import { invariant } from '../../../pkg/core/errors.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
-/** Below every spread that may be left but 0. */
+/** An epsilon that's smaller than any nonzero spread these runs can produce. */
 const TINY = '1e-300';
 
-/** Who starts with 0 and who with 1, the faulty nodes last. */
+/** Assigns each node an input of 0 or 1, with the faulty nodes last. */
 export function worstInputs(setting: AgreementSetting): readonly number[] {
   const { model, n, f } = setting;
   if (model !== 'sync-omission') return splitInputs(n, lowNodes(setting));
@@ -24,16 +24,21 @@ export function worstInputs(setting: AgreementSetting): readonly number[] {
 }
 
 /**
- * How many of the s = n - f sound and of the f faulty nodes start with 0 in sync-omission under `own-side`.
- * The low side then averages the values of the sound nodes and of its own faulty ones, the high side likewise,
- * and afterwards each is where its values were, so that the next round is as bad.
+ * Returns how many of the s = n - f correct nodes and the f faulty nodes start with 0 in sync-omission under
+ * `own-side`. Each side (low or high) averages the values from the correct nodes and from its own faulty nodes. Every
+ * node stays on its side, so the next round is just as bad.
  *
- * - mean and midpoint: the sound nodes are low, the faulty ones high. Low: 0. High: f/n, and 1/2.
- * - select: with q, r and both cases of `selectCrashFactor` (`algorithms/agreement/models/factors.ts`).
- *   2/(q + 1): (q - 1)f sound and one faulty node are low. Low: s + 1 <= qf values, q selected, all 0. High:
- *   s + f - 1 > qf values, q + 1 selected, of them q - 1 times 0.
- *   1/q or 1/(q + 1): one faulty node alone is low. Low: s + 1 values, one 0 among those selected. High: 1.
- * - median: halves of the sound nodes, so that one faulty node at either end, or two at one, moves the middle.
+ * For `mean` and `midpoint`, the correct nodes are low and the faulty ones are high. The low side computes 0, and the
+ * high side computes f/n or 1/2, respectively.
+ *
+ * For `select`, q, r, and the two cases come from `selectCrashFactor` (`algorithms/agreement/models/factors.ts`). To
+ * attain 2/(q + 1), (q - 1)f correct nodes and one faulty node are low. The low side sees s + 1 <= qf values and
+ * selects q, all of them 0. The high side sees s + f - 1 > qf values and selects q + 1, of which q - 1 are 0. To attain
+ * 1/q or 1/(q + 1), only one faulty node is low. The low side sees s + 1 values and its selection includes a single 0,
+ * while the high side computes 1.
+ *
+ * For `median`, the correct nodes are split in half, so that one faulty node at each end, or two at the same end, can
+ * move the median.
  */
 function omissionLows({ rule, n, f }: AgreementSetting): { sound: number; faulty: number } {
   const s = n - f;
@@ -44,29 +49,29 @@ function omissionLows({ rule, n, f }: AgreementSetting): { sound: number; faulty
   return { sound: s, faulty: 0 };
 }
 
-/** How many of the nodes that do not lie start with 0, the others with 1. */
+/** Returns how many non-Byzantine nodes start with 0. The rest start with 1. */
 function lowNodes(setting: AgreementSetting): number {
-  // What the low side sees trimmed is 0 alone, and of all as much 0 as 1.
+  // After trimming, the low side sees only 0s, while a node that receives every value sees both 0 and 1.
   if (setting.model === 'async-witness') return setting.n - 2 * setting.f;
-  // A lie is believed where as many correct values are near.
+  // A forged value is accepted only if it's close to this many correct values.
   if (setting.model === 'sync-fca') return setting.n - 2 * setting.f;
   const honest = ALGORITHMS[setting.model].tolerates === 'lies' ? setting.n - setting.f : setting.n;
   return {
-    // The lowest value is always selected; the highest only where the step meets it.
+    // The lowest value is always selected, but the highest is selected only if the step lands on it.
     select: 1,
     midpoint: 1,
-    // In so many values two nodes may differ: all of them shall be low for one side and high for the other.
+    // Two nodes' views can differ in this many values. Make them all low for one side and high for the other.
     mean: ALGORITHMS[setting.model].selectStep(setting) || setting.f,
     median: Math.floor(honest / 2),
-    // Neighbours hold either side where it is.
+    // With an even split, each node's neighbors keep it on its own side.
     'w-msr': Math.floor(honest / 2),
     iabc: Math.floor(honest / 2),
-    // None is known that is the worst for any rule of a user.
+    // No known split is the worst case for every custom rule.
     own: Math.floor(honest / 2),
   }[setting.rule];
 }
 
-/** Which faults attain what is proven, where every round may be as bad as any other. */
+/** Returns the faults that attain the proven factor, for models whose worst case can recur in every round. */
 export function worstFaults({ model, f }: AgreementSetting): object {
   if (model === 'async-witness') return { scheduler: { strategy: 'core-split' } };
   if (model === 'sync-fca') return { liars: { nodes: f, strategy: 'fringe' } };
@@ -78,11 +83,11 @@ export function worstFaults({ model, f }: AgreementSetting): object {
 }
 
 /**
- * An exact experiment of this setting in the simulator, of so many rounds: those that its factor takes
- * to get from 1 to `factor^rounds`, or, where it does not converge, after which it gives up.
- * In sync-crash it has f + 1 rounds, after which all agree.
+ * Builds a simulated experiment that uses exact arithmetic and lasts `rounds` rounds. If the rule converges, epsilon is
+ * `factor^rounds`. Otherwise, the run stops at the round limit. The exception is sync-crash, which runs f + 1 rounds
+ * and ends in exact agreement.
  *
- * @param agreement What else the section says, or says otherwise.
+ * @param agreement Additions to or overrides for the `agreement` section.
  */
 export function exactExperiment(options: {
   readonly setting: AgreementSetting;
@@ -110,7 +115,7 @@ export function exactExperiment(options: {
   return config;
 }
 
-/** 0 for so many nodes, 1 for all others. */
+/** Gives the first `lows` nodes an input of 0, and the rest an input of 1. */
 export function splitInputs(n: number, lows: number): readonly number[] {
   return Array.from({ length: n }, (_, index) => (index < lows ? 0 : 1));
 }

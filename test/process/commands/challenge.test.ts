@@ -1,4 +1,4 @@
-/** `challenge` and `grade` as learners and teachers type them. */
+/** Tests `challenge` and `grade` from the command line, as students and teachers would use them. */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect } from 'chai';
@@ -22,7 +22,7 @@ function gradesIn(cwd: string): readonly Grade[] {
   return JSON.parse(readFileSync(join(cwd, 'out/grades.json'), 'utf8')).grades;
 }
 
-describe('challenges', () => {
+describe('the challenge and grade commands', () => {
   const folder = temporaryFolders();
 
   /** A folder with a teacher's copy of `rounds`. */
@@ -34,7 +34,7 @@ describe('challenges', () => {
     return cwd;
   }
 
-  it('lead from the start over a story and a hint to the solution', async () => {
+  it("explain the starter file's failure with a hint, and pass the file once it's fixed", async () => {
     const cwd = withCopy();
     expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(0);
     const failed = await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1');
@@ -47,7 +47,7 @@ describe('challenges', () => {
     expect((await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1')).code).to.equal(0);
   });
 
-  it('grade each submission, whatever the others do', async () => {
+  it('grade each submission independently, even when others hang or crash', async () => {
     const cwd = withCopy();
     const names = ['loops.mjs', 'garbage.py', 'crashes.py', 'clock.py', 'wrong.mjs', 'right.mjs'];
     const ended = await lab(
@@ -68,7 +68,7 @@ describe('challenges', () => {
     expect(readFileSync(join(cwd, 'out/grades.csv'), 'utf8').trim().split('\n')).to.have.length(7);
   });
 
-  it('grade files of any name, folders and zip files, and do not fail what cannot be run', async () => {
+  it("accept any file name, folders, and zip files, and mark submissions that can't run as inconclusive", async () => {
     const cwd = folder();
     const [js, py] = ['mjs', 'py'].map((ending) =>
       readFileSync(join(TOP, `examples/challenges/1-hello/solution.${ending}`)),
@@ -101,7 +101,7 @@ describe('challenges', () => {
     expectTold(gradesIn(cwd)[9]!.reason, 'typo.py:1', 'SyntaxError');
   });
 
-  it('give each student of an export one row, which names the file', async () => {
+  it("write one row per student in a course platform's export, naming the file that was graded", async () => {
     const cwd = folder();
     const files = {
       'moodle_1/hw1.zip': zipSync({ 'work/hello.mjs': fileOfHello('solution.mjs') }),
@@ -153,7 +153,7 @@ describe('challenges', () => {
     expectTold(gradesIn(cwd)[2]!.reason, 'hw1.tar.gz');
   });
 
-  it('do not fail a submission for being slow', async () => {
+  it('mark a submission that exceeds the time limit as inconclusive instead of failing it', async () => {
     const cwd = withCopy();
     const { code } = await lab(
       cwd,
@@ -168,7 +168,7 @@ describe('challenges', () => {
     expect([code, gradesIn(cwd)[0]?.verdict]).to.deep.equal([2, 'unknown']);
   });
 
-  it('do not blame a submission for a mistake of the challenge', async () => {
+  it("report an error in the challenge's own code instead of failing the submission", async () => {
     const cwd = withCopy();
     edit(join(cwd, 'own/checks.mjs'), 'export default', 'export defaults');
     const { code, stderr } = await lab(cwd, 'grade', './own', submission('right.mjs'));
@@ -176,7 +176,7 @@ describe('challenges', () => {
     expectTold(stderr, 'checks.mjs');
   });
 
-  it('say what may be meant', async () => {
+  it('suggest a correction for a misspelled challenge name, and report an unknown key in challenge.mjs', async () => {
     const cwd = withCopy('rnus: 3,');
     expectTold((await lab(cwd, 'challenge', 'rouns')).stderr, 'did you mean rounds');
     expectTold((await lab(cwd, 'challenge', './own')).stderr, 'challenge.mjs', 'rnus');

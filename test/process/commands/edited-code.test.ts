@@ -1,4 +1,4 @@
-/** Stored runs belong to the content of the user's code and tables, wherever these lie. */
+/** Stored runs are matched to the user's code and data files by content, not by location. */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -16,7 +16,7 @@ const SEARCH =
 const runCase = (cwd: string) =>
   call('run', ['--config', 'case/shrunk.yaml', '--out', 'again'], { cwd });
 
-describe('after an edit', () => {
+describe('stored runs', () => {
   const folder = temporaryFolders();
   const project = (code = RIGHT): string => {
     const path = join(folder(), 'project');
@@ -42,7 +42,7 @@ describe('after an edit', () => {
     ['part.mjs', BROKEN, 'part.mjs'],
     ['inputs.csv', 'value\n1\n2\n4\n', 'nodes.inputs'],
   ] as const) {
-    it(`of ${file}, a sweep does not reuse its runs, and says what differs`, async () => {
+    it(`aren't reused by a sweep after ${file} changes, and the error names the change`, async () => {
       const cwd = project();
       expect((await commands.sweep(cwd, '--out', 'same')).code).to.equal(0);
       writeFileSync(join(cwd, file), text);
@@ -53,7 +53,7 @@ describe('after an edit', () => {
   }
 
   for (const [name, command] of Object.entries(commands)) {
-    it(`the parts of a ${name} are not merged, though those of equal files in two folders are`, async () => {
+    it(`merge across ${name} shards in different folders only if the code is identical`, async () => {
       const [one, other] = [project(), project()];
       await command(one, '--shard', '1/2', '--out', 'part');
       await command(other, '--shard', '2/2', '--out', 'part');
@@ -66,7 +66,7 @@ describe('after an edit', () => {
     });
   }
 
-  it('a smallest case tests the code of the checkout in which it lies', async () => {
+  it('replay a shrunk test case against the code in the checkout that contains it', async () => {
     const [first, second] = [project(BROKEN), join(folder(), 'copy')];
     expect((await commands.search(first, '--out', 'case')).code).to.equal(1);
     expect(readFileSync(join(first, 'case/shrunk.yaml'), 'utf8')).to.include('file: ../mine.mjs');

@@ -1,4 +1,4 @@
-/** What only the command `explore` does: files, the command that repeats a failure, and Ctrl-C. */
+/** Tests the command-line side of `explore`: output files, the replay command, and Ctrl-C. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -9,7 +9,7 @@ import { TOP } from '../../support/repository.ts';
 
 const example = (name: string): string => join(TOP, 'examples/model-checking', `${name}.yaml`);
 
-describe('the command explore', () => {
+describe('the explore command', () => {
   let bench: Bench;
   beforeEach(() => void (bench = new Bench()));
   afterEach(() => bench.clear());
@@ -17,7 +17,7 @@ describe('the command explore', () => {
   const start = (...args: string[]) =>
     bench.start(process.execPath, [join(TOP, 'cmd/murmuration.js'), 'explore', ...args]);
 
-  it('prints a command that repeats its counterexample, also as Windows saves it', async () => {
+  it("prints a command that replays the counterexample, even if it's saved with a BOM and CRLF line endings", async () => {
     const args = ['--config', example('two-phase'), '--set', 'protocol.settings.bug=impatient'];
     const first = start(...args, '--json', '--out', 'found');
     expect((await first.end()).code).to.equal(1);
@@ -39,7 +39,7 @@ describe('the command explore', () => {
     expect(readFileSync(bench.path('found/counterexample.txt'), 'utf8')).not.to.equal('');
   });
 
-  it('shows its progress, and says how far it got after Ctrl-C', async () => {
+  it('shows its progress, and reports an inconclusive result after Ctrl-C', async () => {
     const command = start(
       '--config',
       example('paxos'),

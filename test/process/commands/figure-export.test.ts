@@ -31,13 +31,13 @@ describe('report --to svg', () => {
   });
   after(() => rmSync(folder, { recursive: true }));
 
-  it('writes one quantity in the size that is asked for, without title and background', async () => {
+  it('plots one metric at the requested size, with the title and background turned off', async () => {
     const svg = await svgOf('sweep --y sent --width 85mm --height 55mm --no-title --no-background');
     expect(svg).to.include('width="85mm" height="55mm"').and.include('>total messages sent</text>');
     expect(svg).not.to.match(/<rect|by rewire<\/text>/);
   });
 
-  it('gives 0 a place of its own on a logarithmic axis', async () => {
+  it('gives 0 its own position on a logarithmic axis', async () => {
     const svg = await svgOf('sweep --y sent');
     const [zero, a, b, c] = ['0', '0.001', '0.01', '0.1'].map((text) => placeOf(svg, text));
     expect(a! - zero!).to.be.above(50);
@@ -50,7 +50,7 @@ describe('report --to svg', () => {
     expect(svg).to.include('rewire = 0.01');
   });
 
-  it('refuses a file that is no SVG, and a height in which the figure does not fit', async () => {
+  it("rejects a non-SVG output file, and a height that's too small for the figure", async () => {
     expect((await command('report sweep --to svg --y sent --out x.pdf')).stderr).to.include(
       'rsvg-convert',
     );
@@ -60,7 +60,7 @@ describe('report --to svg', () => {
     expect(cramped.stderr).to.match(/at least \d+mm/);
   });
 
-  it('draws the graph of a run', async () => {
+  it('draws the network graph of a single run', async () => {
     await command('run --config e.yaml --set sweep=null --out run');
     const svg = await svgOf('run --figure 3');
     expect(svg).to.include('16 nodes and 32 links');
@@ -73,7 +73,7 @@ describe('report --to svg', () => {
     ['--width 8', '85mm'],
     ['--figure 9', 'by rewire'],
   ]) {
-    it(`refuses ${options}, and says what is possible`, async () => {
+    it(`rejects ${options} and suggests a valid value`, async () => {
       const { code, stderr } = await command(`report sweep --to svg ${options}`);
       expect(code).to.equal(64);
       expect(stderr).to.include(hint);

@@ -11,13 +11,13 @@ const init = (file: string): Promise<Said> => call('murmuration', ['init', '--pr
 describe('init --protocol', () => {
   const folder = temporaryFolders();
 
-  // Nodes get a bundle, whatever its source was.
+  // TypeScript needs no TCP run here, because nodes receive it as a bundle, just like JavaScript.
   for (const [name, engines] of [
     ['averaging.ts', ['sim']],
     ['averaging.py', ['sim', 'tcp']],
     ['my own.mjs', ['sim', 'tcp']],
   ] as const) {
-    it(`writes ${name} and an experiment that passes: ${engines.join(', ')}`, async () => {
+    it(`creates "${name}" and an experiment that passes (engines: ${engines.join(', ')})`, async () => {
       const file = join(folder(), name);
       const experiment = file.replace(/\.\w+$/, '.yaml');
       const { code, stdout, stderr } = await init(file);
@@ -42,7 +42,7 @@ describe('init --protocol', () => {
     });
   }
 
-  it('writes a check that can fail', async () => {
+  it("generates a check that fails when the values haven't converged", async () => {
     const file = join(folder(), 'averaging.mjs');
     await init(file);
     const settings = ['--set', 'protocol.settings.rounds=1', '--set', 'protocol.settings.within=0'];
@@ -54,7 +54,7 @@ describe('init --protocol', () => {
   });
 
   for (const taken of ['averaging.mjs', 'averaging.yaml']) {
-    it(`overwrites no ${taken}, and writes nothing then`, async () => {
+    it(`writes nothing when ${taken} already exists`, async () => {
       const here = folder();
       writeFileSync(join(here, taken), 'mine');
       const { code, stderr } = await init(join(here, 'averaging.mjs'));
@@ -65,7 +65,7 @@ describe('init --protocol', () => {
     });
   }
 
-  it('refuses a language that it has no example of', async () => {
+  it('rejects an unsupported file extension and lists the supported ones', async () => {
     const here = folder();
     const { code, stderr } = await init(join(here, 'averaging.rb'));
     expectTold(stderr, '.mjs', '.js', '.ts', '.mts', '.py');

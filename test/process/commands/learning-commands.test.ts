@@ -1,4 +1,4 @@
-/** One short run each of `explore`, `challenge` and `grade`. Slower tests cover their details. */
+/** Smoke tests for `explore`, `challenge`, and `grade`. Slower tests cover the details. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -7,7 +7,7 @@ import { expectTold } from '../../support/facts.ts';
 import { Bench } from '../../support/processes/lab-process.ts';
 import { TOP } from '../../support/repository.ts';
 
-describe('the command', () => {
+describe('the murmuration command', () => {
   let bench: Bench;
   beforeEach(() => void (bench = new Bench()));
   afterEach(() => bench.clear());
@@ -18,7 +18,7 @@ describe('the command', () => {
     return command.stdout;
   }
 
-  it('`explore` passes a correct algorithm', async () => {
+  it('passes a correct algorithm with `explore`', async () => {
     const file = bench.experiment('small.yaml', {
       experiment: 'agreement',
       nodes: { inputs: [0, 0.5, 1] },
@@ -27,12 +27,12 @@ describe('the command', () => {
     expectTold(await lab(0, 'explore', '--config', file), 'PASS');
   });
 
-  it('`challenge` writes a file to start from, which fails', async () => {
+  it('creates a starter file with `challenge`, and gives a hint when that file fails', async () => {
     await lab(0, 'challenge', 'crash', '--start', 'mine.mjs');
     expectTold(await lab(1, 'challenge', 'crash', 'mine.mjs', '--seed', '1'), 'Hint');
   });
 
-  it('`grade` gives a wrong solution no points', async () => {
+  it('gives an incorrect solution no points with `grade`', async () => {
     const wrong = join(TOP, 'test/fixtures/submissions/wrong.mjs');
     await lab(0, 'grade', 'rounds', wrong, '--seed', '1', '--out', 'out');
     const { grades } = JSON.parse(readFileSync(bench.path('out/grades.json'), 'utf8'));

@@ -1,4 +1,4 @@
-/** Sweeps and searches in parts, from outside: merged they are the whole. */
+/** End-to-end tests for sharded sweeps and `sim` searches. Merged shards must match the unsharded result. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { TOP } from '../../support/repository.ts';
 import { call, type Said } from '../../support/processes/tcp-run-command.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
-/** Some runs fail: a round or two are not always enough. */
+/** Some of these runs fail, because one or two rounds aren't always enough. */
 const SWEEP = `
 experiment: agreement
 engine: sim
@@ -21,13 +21,13 @@ sweep: { repeat: 5, agreement.maxRounds: [1, 2, 30] }
 `;
 
 const SPLIT = join(TOP, 'examples/controls/async-crash-split.yaml');
-/** Fails after some seeds. */
+/** This search finds a failure after several seeds. */
 const SEARCH = ['--config', SPLIT, '--check', 'epsilon-agreement', '--seed', '2', '--runs', '60'];
 
-/** One is enough for a few runs, and starts sooner than many. */
+/** One worker is enough for a few runs, and it starts faster than several. */
 const ALONE = ['--jobs', '1'];
 
-describe('parts of sweeps and searches', () => {
+describe('sharding', () => {
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'murmuration-parts-'));
@@ -41,13 +41,13 @@ describe('parts of sweeps and searches', () => {
   const run = (...args: readonly string[]): Promise<Said> =>
     here('run', ['--config', 'sweep.yaml', '--seed', '7', ...args]);
 
-  /** What `search.json` says, but for the time and the folder. */
+  /** Reads `search.json`, leaving out the elapsed time and the folder name. */
   const found = (out: string): unknown => {
     const report = JSON.parse(text(out, 'search.json').replaceAll(`${out}/`, '')) as object;
     return { ...report, seconds: undefined };
   };
 
-  /** Does all parts, and returns their folders. */
+  /** Runs every shard and returns the output folders. */
   async function inParts(
     name: 'run' | 'sim',
     args: readonly string[],
@@ -62,12 +62,12 @@ describe('parts of sweeps and searches', () => {
     return parts;
   }
 
-  it('of a search continue where they were killed, unless the search has changed', async () => {
+  it('resumes a killed sim shard from its checkpoint, unless the options have changed', async () => {
     const args = ['--config', join(TOP, 'config.yaml'), '--seed', '1', ...ALONE];
     const part = (runs: number, out: string) =>
       here('sim', [...args, '--runs', `${runs}`, '--shard', '1/2', '--out', out]);
     await part(120, 'unbroken');
-    // What a kill leaves of a part with 60 seeds is the checkpoint of its first ones.
+    // Imitate a killed 60-seed shard, which leaves behind only a checkpoint of its first seeds.
     await part(40, 'killed');
     const checkpoint = JSON.parse(text('killed', 'checkpoint.json'));
     writeFileSync(
@@ -85,7 +85,7 @@ describe('parts of sweeps and searches', () => {
     expect(JSON.parse(text('killed', 'search.json')).seconds).to.be.below(500);
   });
 
-  it('give the same files as the complete sweep, with any number of cores', async () => {
+  it('produces the same files after merging as an unsharded sweep does', async () => {
     const whole = await run('--out', 'whole');
     expect(whole.code, whole.stderr).to.equal(1);
     for (const of of tries([2], [2, 4])) {
@@ -98,7 +98,7 @@ describe('parts of sweeps and searches', () => {
     }
   });
 
-  it('go on after an interruption, and end well when their own runs pass', async () => {
+  it('resumes an interrupted sweep shard, and merges only complete, matching shards', async () => {
     const sets = ['--set', 'agreement.epsilon=1'];
     const part = (of: string): readonly string[] => [
       ...sets,
@@ -111,7 +111,7 @@ describe('parts of sweeps and searches', () => {
     const all = ['--config', 'sweep.yaml', '--seed', '7'];
     const first = await call('run', [...all, ...part('1')], {
       cwd: folder,
-      // As the terminal does when it is closed. What stands there then is the heading.
+      // Simulate closing the terminal as soon as the heading is printed.
       heard: once(() => process.emit('SIGHUP', 'SIGHUP')),
     });
     expect(first.code, first.stderr).to.equal(2);
@@ -122,7 +122,7 @@ describe('parts of sweeps and searches', () => {
       expect(stdout).to.match(VERDICT_LINES.pass);
       expectTold(stdout, `${of}/2`);
     }
-    // As if it had been interrupted after three of its eight runs.
+    // Simulate an interruption after three of the shard's eight runs.
     const lines = text('i1', 'runs.jsonl').trimEnd().split('\n');
     expect(lines).to.have.length(1 + 8);
     const known = `${lines.slice(0, 1 + 3).join('\n')}\n`;
@@ -144,7 +144,7 @@ describe('parts of sweeps and searches', () => {
     expect(merged.stdout).to.match(VERDICT_LINES.pass);
   });
 
-  it('of a search find the smallest failure of the whole', async () => {
+  it('finds the same shrunk test case after merging as an unsharded sim command does', async () => {
     const whole = await here('sim', [...SEARCH, '--out', 'searched']);
     expect(whole.code, whole.stderr).to.equal(1);
     for (const of of tries([2], [2, 3])) {
@@ -164,7 +164,7 @@ describe('parts of sweeps and searches', () => {
     expectTold(other.stderr, 'ERR_PARTS', 'sim-1-of-2');
   });
 
-  it('need options that fit together', async () => {
+  it('rejects invalid or conflicting --shard and --jobs options', async () => {
     const seeded = ['--config', 'sweep.yaml', '--seed', '7'];
     const refused: readonly (readonly [args: readonly string[], ...tells: Fact[]])[] = [
       [['--config', 'sweep.yaml', '--shard', '1/2'], '--seed'],
@@ -183,7 +183,7 @@ describe('parts of sweeps and searches', () => {
   });
 });
 
-/** Does something the first time only. */
+/** Wraps `act` so that it runs only on the first call. */
 function once(act: () => void): () => void {
   let isDone = false;
   return () => {

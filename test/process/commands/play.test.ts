@@ -1,4 +1,4 @@
-/** `murmuration play`, as a user starts it. */
+/** Tests `murmuration play` from the command line. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** What a page got. */
+/** Extracts the launch data that's embedded in a page. */
 function dataOf(page: string): PlayLaunch {
   const [, packed = ''] = /id="data">([^<]*)</.exec(page) ?? [];
   return JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
@@ -27,13 +27,13 @@ async function fetched(url: string): Promise<PlayLaunch> {
   return dataOf(await answer.text());
 }
 
-/** What the page gets when the command is called like this. */
+/** Runs `play` with these arguments and returns the launch data that it serves. */
 async function opened(...args: readonly string[]): Promise<PlayLaunch> {
   let data: Promise<PlayLaunch> | undefined;
   const { code, stderr } = await call('murmuration', ['play', ...args], {
     heard: (stdout) => {
       const [url = ''] = stdout.split('\n');
-      // As if the terminal was closed.
+      // Stop the server by simulating a closed terminal.
       data ??= fetched(url).finally(() => process.emit('SIGHUP', 'SIGHUP'));
     },
   });
@@ -45,7 +45,7 @@ async function opened(...args: readonly string[]): Promise<PlayLaunch> {
 describe('murmuration play', () => {
   const folder = temporaryFolders();
 
-  it('opens an experiment file until Ctrl-C, and names the command that runs it', async () => {
+  it('serves an experiment file, along with the command to run it, until Ctrl-C', async () => {
     const args = ['cmd/murmuration.js', 'play', 'config.yaml'];
     const child = spawn(process.execPath, args, { cwd: TOP });
     let said = '';
@@ -61,7 +61,7 @@ describe('murmuration play', () => {
     });
   });
 
-  it('opens a run folder, and tells what came of a run over TCP', async () => {
+  it("serves the experiment and summary from a TCP run's folder", async () => {
     const out = join(folder(), 'run');
     const two = { experiment: 'agreement', nodes: { inputs: [0, 1] }, agreement: { f: 0 } };
     await tcpRun(two, out);
@@ -71,14 +71,14 @@ describe('murmuration play', () => {
     expect(overTcp).to.equal(summary);
   });
 
-  it('records a run of a user in Node, as browsers cannot make it', async () => {
+  it("records a custom protocol's run in Node.js, because the browser can't run it", async () => {
     const { recorded } = await opened(join('examples', 'protocol', 'averaging.yaml'));
     expect(recorded?.page.verdict).to.equal('pass');
     expect(recorded?.steps.kept.length).to.be.above(10);
     expect(recorded?.steps.kept.some(({ state = '' }) => state.includes('state'))).to.equal(true);
   });
 
-  it('runs no code of a file before somebody has agreed, and names it', async () => {
+  it("shows which program an experiment would run, and doesn't run it without confirmation", async () => {
     const base = folder();
     const mark = join(base, 'it-ran');
     const program = ['node', '-e', `require('fs').writeFileSync(${JSON.stringify(mark)}, '')`];
@@ -103,7 +103,7 @@ describe('murmuration play', () => {
   });
 
   for (const [path, ...tells] of [['no.yaml'], ['docs', 'config.yaml']]) {
-    it(`refuses what is no run and no experiment: ${path}`, async () => {
+    it(`rejects "${path}", which is neither a run folder nor an experiment file`, async () => {
       const { code, stderr } = await call('murmuration', ['play', path!]);
       expect(code).to.equal(65);
       expectTold(stderr, path!, ...tells);

@@ -1,4 +1,4 @@
-/** `report.html` from outside: where it is named, how it is opened, and that a run does not need it. */
+/** End-to-end tests for `report.html`: printing its path, opening it, and finishing a run when it can't be written. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { expect } from 'chai';
@@ -28,7 +28,7 @@ describe('report.html', () => {
     return said;
   }
 
-  it('is named in the footer, and has the summary as its title', async () => {
+  it("is listed in the terminal output, and uses the run's summary as its title", async () => {
     const { stdout } = await run('named');
     expectTold(/^ +Report:.*/m.exec(stdout)?.[0] ?? '', 'named/report.html');
     const { summary }: { summary: string } = JSON.parse(
@@ -38,7 +38,7 @@ describe('report.html', () => {
     expect(page).to.include(`<title>${summary}</title>`);
   });
 
-  it('is refused for a run whose files were changed, and says so', async () => {
+  it("can't be regenerated when result.json is missing a required field", async () => {
     await run('changed');
     const result = bench.path('changed', 'result.json');
     const { checks: _, ...rest } = JSON.parse(readFileSync(result, 'utf8'));
@@ -48,8 +48,8 @@ describe('report.html', () => {
     expectTold(stderr, 'ERR_NO_RUN', 'changed');
   });
 
-  it('is opened with --open, by the program that the system has for it', async () => {
-    // Programs of this name stand for those of Linux and macOS.
+  it("opens in the system's default browser with --open", async () => {
+    // Stub the programs that open files on Linux and macOS.
     const opened = bench.path('opened.txt');
     mkdirSync(bench.path('bin'));
     for (const name of ['xdg-open', 'open']) {
@@ -61,14 +61,14 @@ describe('report.html', () => {
     expect(readFileSync(opened, 'utf8')).to.equal(`${bench.path('a folder', 'report.html')}\n`);
   });
 
-  it('says where it is when there is no browser to open it with', async () => {
+  it("has its path printed when --open can't find a browser", async () => {
     process.env['PATH'] = bench.path('nothing');
     const { stderr } = await run('alone', '--open', '--quiet');
     expect(stderr.trimEnd().split('\n')).to.have.length(1);
     expectTold(stderr, bench.path('alone', 'report.html'));
   });
 
-  it('changes no verdict when it cannot be written, which is one line on stderr', async () => {
+  it("causes a one-line warning, but doesn't change the verdict, when it can't be written", async () => {
     mkdirSync(bench.path('full', 'report.html', 'in the way'), { recursive: true });
     const { stdout, stderr } = await run('full', '--quiet');
     expect(stdout).to.match(VERDICT_LINES.pass);

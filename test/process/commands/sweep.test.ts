@@ -1,4 +1,4 @@
-/** A sweep from outside: table, files, going on after Ctrl-C, and what it refuses. */
+/** End-to-end tests for sweeps: the results table, output files, resuming after Ctrl-C, and errors. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
@@ -19,9 +19,9 @@ agreement: { model: async-crash, rule: mean, f: 1 }
 sweep: { repeat: 3, nodes.count: [4, 7] }
 `;
 
-describe('node cmd/run.js, given a sweep', () => {
+describe('a sweep on the command line', () => {
   let bench: Bench;
-  /** A sweep that is done. */
+  /** The output of a finished sweep. */
   let done: Said;
   before(async () => {
     bench = new Bench();
@@ -30,7 +30,7 @@ describe('node cmd/run.js, given a sweep', () => {
   });
   after(() => bench.clear());
 
-  /** On one core: these few runs are done before others would have started. */
+  /** Uses one worker, because these few runs finish before more workers could start. */
   const sweep = (...args: readonly string[]): Promise<Said> =>
     call('run', ['--config', 'small.yaml', '--jobs', '1', ...args], { cwd: bench.folder });
 
@@ -49,7 +49,7 @@ describe('node cmd/run.js, given a sweep', () => {
     expect(table).to.have.nested.property('rows.length', 2);
   });
 
-  it('has its figures and its table as files', async () => {
+  it('can be exported as SVG figures and CSV files with the report command', async () => {
     const { code, stdout, stderr } = await call('report', ['a', '--to', 'svg'], {
       cwd: bench.folder,
     });
@@ -67,7 +67,7 @@ describe('node cmd/run.js, given a sweep', () => {
     );
   });
 
-  it('goes on after Ctrl-C, and ends with one JSON document', async () => {
+  it('stops promptly on Ctrl-C, and can then be resumed in the same folder', async () => {
     const many = ['--config', 'small.yaml', '--out', 'b', '--set', 'sweep.repeat=9999'];
     const env = { CI: 'true', FORCE_COLOR: '1' };
     const first = bench.lab('run', many, { env });
@@ -84,7 +84,7 @@ describe('node cmd/run.js, given a sweep', () => {
     expect(report).to.have.nested.property('cells[1].runs', 20);
   });
 
-  it('prints the verdict alone with --quiet, and refuses to go on with a sweep that has changed', async () => {
+  it("prints only the verdict with --quiet, and won't resume if its settings have changed", async () => {
     const { stdout } = await sweep('--out', 'a', '--quiet');
     expect(stdout).to.match(VERDICT_LINES.pass);
     expect(stdout.trimEnd().split('\n')).to.have.length(1);
@@ -93,7 +93,7 @@ describe('node cmd/run.js, given a sweep', () => {
     expectTold(stderr, 'runs.jsonl');
   });
 
-  it('exits with 1 when a run fails, and says with which values and seed', async () => {
+  it('exits with 1 when a run fails, and prints a command that reproduces the failure', async () => {
     const broken = ['agreement.maxRounds=1', 'agreement.epsilon=0.00001'];
     const sets = broken.flatMap((set) => ['--set', set]);
     const { code, stdout } = await sweep('--out', 'd', ...sets);
@@ -106,10 +106,10 @@ describe('node cmd/run.js, given a sweep', () => {
     expect(again.stdout).to.match(VERDICT_LINES.fail);
   });
 
-  it('runs what is missing when sweep.repeat was raised, and makes no place for a second process', async () => {
+  it('adds only the missing runs when sweep.repeat is raised, unless another process holds the lock', async () => {
     const lock = bench.path('a', 'sweep.lock');
     expect(existsSync(lock)).to.equal(false);
-    // Some other process that lives.
+    // Use the parent's PID so that the lock belongs to another live process.
     writeFileSync(lock, `${process.ppid} ${crypto.randomUUID()}\n`);
     const more = ['--out', 'a', '--set', 'sweep.repeat=4'];
     const refused = await sweep(...more);
@@ -125,7 +125,7 @@ describe('node cmd/run.js, given a sweep', () => {
     expect(runs()).to.have.length(known.length + 2);
   });
 
-  it('is not for the commands that run one experiment', async () => {
+  it('is rejected by sim and master, which suggest the run command instead', async () => {
     for (const name of ['sim', 'master'] as const) {
       const { code, stderr } = await call(name, ['--config', bench.path('small.yaml')]);
       expect(code, name).to.equal(65);

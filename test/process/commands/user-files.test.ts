@@ -70,7 +70,7 @@ describe("a folder with the user's files", () => {
   });
 
   for (const [command, canRepeat] of COMMANDS) {
-    it(`survives ${command}`, async () => {
+    it(`keeps those files intact when it's the target of "${command}"`, async () => {
       const own = newFolder();
       const first = await type(command, own);
       // An existing `secret` is used as it is.
@@ -108,7 +108,7 @@ describe("a folder with the user's files", () => {
     ['sim mine.yaml --shard 1/2 --out', 'search.lock'],
     [`maelstrom test -w echo --bin ${join(TOP, 'cmd/glomers/echo.js')} --out`, 'results.edn'],
   ] as const) {
-    it(`keeps its ${name} when ${command.split(' ', 1).join('')} needs that name`, async () => {
+    it(`keeps the user's ${name} when the ${command.split(' ', 1).join('')} command needs that file name`, async () => {
       const folder = folderWith([name]);
       expectTold((await type(command, folder)).stderr, name);
       expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
@@ -121,7 +121,7 @@ describe("a folder with the user's files", () => {
     expect(contentsOf(join(cwd, 'run'))).to.include({ 'report.html': USER_TEXT });
   });
 
-  it("keeps an earlier search's failure when another search reuses the folder", async () => {
+  it('keeps a backup of shrunk.yaml when a second sim command reuses the folder', async () => {
     const folder = newFolder();
     await type('sim mine.yaml --runs 1 --jobs 1 --out', folder);
     const first = contentsOf(folder)['shrunk.yaml'];

@@ -1,4 +1,4 @@
-/** The manual's test is only useful if it notices a wrong page. */
+/** The manual's tests are useful only if they catch mistakes in a page. */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect } from 'chai';
@@ -13,22 +13,38 @@ const block = (language: string, ...lines: string[]): string =>
 const PRINT = block('sh', 'echo one 1; echo two 2; echo three 3');
 const SAVE = block('js', '// a.mjs', 'console.log(1);');
 
-describe('the reader of the manual', () => {
+describe("the checker for the manual's examples", () => {
   const folder = temporaryFolders();
 
   for (const [name, problems, ...blocks] of [
-    ['omitted lines', 0, PRINT, block('text', 'one 1', '[...]', 'three 3')],
-    ['lines that are omitted silently', 1, PRINT, block('text', 'one 1', 'three 3')],
-    ['lines in the wrong order', 1, PRINT, block('text', 'three 3', '[...]', 'one 1')],
-    ['part of a line', 1, PRINT, block('text', 'one')],
-    ['a wrong number', 1, PRINT, block('text', 'two 5')],
-    ['a number that varies', 0, PRINT, '<!-- test: numbers vary -->', block('text', 'two 5')],
-    ['an unexpected exit code', 1, block('sh', 'false', 'true')],
-    ['a quoted failure that exits with 0', 1, block('sh', 'echo FAIL x'), block('text', 'FAIL x')],
-    ['an outdated quote from an example', 1, block('yaml', '# config.yaml', 'name: other')],
-    ['a diff that matches nothing', 1, SAVE, block('diff', '-console.log(2);')],
     [
-      'a diff that changes the output',
+      'omitted output lines that are marked with [...]',
+      0,
+      PRINT,
+      block('text', 'one 1', '[...]', 'three 3'),
+    ],
+    ["omitted output lines that aren't marked", 1, PRINT, block('text', 'one 1', 'three 3')],
+    ['output lines in the wrong order', 1, PRINT, block('text', 'three 3', '[...]', 'one 1')],
+    ['a partially quoted output line', 1, PRINT, block('text', 'one')],
+    ['a wrong number in the quoted output', 1, PRINT, block('text', 'two 5')],
+    [
+      'a different number in output that\'s marked "numbers vary"',
+      0,
+      PRINT,
+      '<!-- test: numbers vary -->',
+      block('text', 'two 5'),
+    ],
+    ['an unexpected exit code', 1, block('sh', 'false', 'true')],
+    [
+      'a command that exits with 0 when its quoted output shows a failure',
+      1,
+      block('sh', 'echo FAIL x'),
+      block('text', 'FAIL x'),
+    ],
+    ['an outdated quote from an example', 1, block('yaml', '# config.yaml', 'name: other')],
+    ["a diff that doesn't apply to the file", 1, SAVE, block('diff', '-console.log(2);')],
+    [
+      'output that reflects an earlier diff',
       0,
       SAVE,
       block('diff', '-console.log(1);', '+console.log(2);'),

@@ -1,4 +1,4 @@
-/** Faults that are short, early, late or come together must give the simulator's verdict over TCP. */
+/** Brief, early, late, or overlapping faults must give the same verdict over TCP as in the simulator. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
@@ -31,16 +31,16 @@ describe('a run over TCP', () => {
 
   const cases = [
     ['with pauses of 1 ms', 'short-pauses'],
-    ['with a partition from before the first message', 'at-zero'],
-    ['with a pause from before the first message', 'at-zero', 'faults.schedule[0].fault=pause'],
-    ['with a crash of a node that waits for its restart', 'down-twice'],
+    ['when a partition starts before the first message', 'at-zero'],
+    ['when a pause starts before the first message', 'at-zero', 'faults.schedule[0].fault=pause'],
+    ["when a crash hits a node that's waiting to restart", 'down-twice'],
     ['with a crash while a receiver is paused', 'late-death'],
     ['with a crash just before the end', 'crash-at-end'],
     ['with a restart just before the end', 'restart-at-end'],
-    ['with megabytes for a node that is paused for long', 'pause-with-traffic'],
-    ['with a pause of a booting node', 'pause-while-booting'],
-    ['with a setup that is larger than a frame', 'frame-setup'],
-    ['with a record that is larger than a frame', 'frame-state'],
+    ['when megabytes of messages are queued for a node during a long pause', 'pause-with-traffic'],
+    ['when a node is paused during startup', 'pause-while-booting'],
+    ['when the setup message is larger than a frame', 'frame-setup'],
+    ['when a trace record is larger than a frame', 'frame-state'],
   ] as const;
   for (const [title, name, ...sets] of cases) {
     it(`passes ${title}`, async () => {
@@ -53,14 +53,14 @@ describe('a run over TCP', () => {
     });
   }
 
-  it('starts a node with a fixed port again that was killed while it booted', async () => {
+  it("restarts a node on its fixed port after it's killed during startup", async () => {
     const nodes = (await freePorts(3)).map((port, i) => ({ id: `n${i + 1}`, port, input: i }));
     const { code, out, said } = await run('restart-fixed-port', `nodes=${JSON.stringify(nodes)}`);
     expect(code, said).to.equal(0);
     expect(readTrace(out).filter(({ kind }) => kind === 'decide')).to.have.length(3);
   });
 
-  it('is unknown, and names the limit, when too much waits for a paused node', async () => {
+  it('is inconclusive, and names the limit, when the queue for a paused node overflows', async () => {
     const { out } = await run(
       'pause-with-traffic',
       'network={frameBytesMax: 200000, queueBytesMax: 1000000}',
@@ -70,14 +70,14 @@ describe('a run over TCP', () => {
     expectTold(cause, 'n1', 'n3', 'network.queueBytesMax');
   });
 
-  it('is refused if the protocol takes longer than the run may', async () => {
+  it('is rejected when protocol.forMs exceeds master.runMs', async () => {
     const { code, said } = await run('longer-than-run');
     expect(code).to.equal(65);
     expectTold(said, 'protocol.forMs', 'master.runMs');
   });
 
   for (const kind of SMALL_KINDS.filter((each) => each !== 'clocks')) {
-    it(`agrees with the simulator on a random experiment: ${kind}`, async () => {
+    it(`matches the simulator on a random ${kind} experiment`, async () => {
       expect((await runPair(drawPair(kind, 1), true)).faults).to.deep.equal([]);
     });
   }

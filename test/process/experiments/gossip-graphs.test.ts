@@ -1,4 +1,4 @@
-/** Runs on a graph end by themselves between real processes as well. */
+/** Gossip on a graph must terminate on its own over TCP, as it does in the simulator. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
@@ -8,7 +8,7 @@ describe('gossip on a graph over TCP', () => {
     const { measures } = await run<'gossip'>({
       experiment: 'gossip',
       nodes: { count: 4 },
-      // The second rumor begins long after every node has heard of the cut.
+      // The second rumor starts long after every node has been notified of the cut.
       gossip: {
         mode: 'push',
         topology: ['n2 <> n3', 'n3 <> n4'],
@@ -19,7 +19,7 @@ describe('gossip on a graph over TCP', () => {
     expect(measures.rumors?.graph?.cutOff).to.equal(3 + 2);
   });
 
-  it('averages until all estimates are near enough', async () => {
+  it('runs push-sum on a ring until the estimates converge', async () => {
     const { measures } = await run<'gossip'>({
       experiment: 'gossip',
       nodes: { count: 4, inputs: [0, 1, 2, 5] },

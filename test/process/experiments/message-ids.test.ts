@@ -1,4 +1,4 @@
-/** Over TCP: each receipt in a trace names its sending, though both ends only count. */
+/** Over TCP, each receive in a trace must have the ID of its send, even though each end derives IDs by counting. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -7,10 +7,10 @@ import { demandLinked } from '../../support/network/links.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('the ids of messages over TCP', () => {
+describe('message IDs over TCP', () => {
   const folder = temporaryFolders();
 
-  it('link receipts with sendings, also when both ends are started anew and faults double messages', async () => {
+  it('match each receive to its send, even when both nodes restart and messages are duplicated', async () => {
     const schedule = [
       { fault: 'restart', nodes: ['n1'], atMs: 50, forMs: 50 },
       { fault: 'restart', nodes: ['n2'], atMs: 60, forMs: 100 },

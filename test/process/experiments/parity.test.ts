@@ -1,4 +1,4 @@
-/** Runs over TCP, played again without it: the same deliveries give the same values and decisions. */
+/** Replays TCP runs without a network. The same deliveries must produce the same values and decisions. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -16,10 +16,10 @@ const INPUTS = [0.3, 0.4, 0.5, 0.9, 0.1, 0.75, 0.2];
 const nodes = (count: number) => ({ count, inputs: INPUTS.slice(0, count) });
 const crash = (afterSends: number) => ({ plan: [{ node: 'n2', afterSends }] });
 
-/** What each experiment is about, and the kinds of records that must occur for it to show that. */
+/** Each case has a description, the record kinds that prove it exercised that scenario, and the experiment. */
 const CASES: readonly (readonly [name: string, occurs: readonly string[], experiment: object])[] = [
   [
-    'async-crash in exact fractions, messages twice and out of order, a crash in a broadcast',
+    'exact async-crash with duplicates, reordering, and a crash',
     ['crash'],
     {
       nodes: nodes(5),
@@ -29,7 +29,7 @@ const CASES: readonly (readonly [name: string, occurs: readonly string[], experi
     },
   ],
   [
-    'async-crash stopped by the oracle',
+    'async-crash with stop: master',
     ['crash'],
     {
       nodes: nodes(5),
@@ -39,7 +39,7 @@ const CASES: readonly (readonly [name: string, occurs: readonly string[], experi
     },
   ],
   [
-    'async-crash with estimates of its own',
+    'async-crash with stop: local',
     [],
     {
       nodes: nodes(7),
@@ -48,7 +48,7 @@ const CASES: readonly (readonly [name: string, occurs: readonly string[], experi
     },
   ],
   [
-    'sync-crash, where a deadline ends the round of the crash',
+    'sync-crash when a crash makes a round time out',
     ['crash', 'missing'],
     {
       nodes: nodes(4),
@@ -66,7 +66,7 @@ function planOf(records: readonly TraceRecord[]): AgreementPlan {
 
 const SEEDS = tries([1], [1, 2]);
 
-describe('a run over TCP, played again in the order of its deliveries', () => {
+describe('replaying a TCP run in delivery order', () => {
   const folder = temporaryFolders();
 
   /** Runs an experiment over TCP, with real processes. @returns its trace. */
@@ -79,7 +79,7 @@ describe('a run over TCP, played again in the order of its deliveries', () => {
 
   for (const [name, occurs, experiment] of CASES) {
     for (const seed of SEEDS) {
-      it(`gives every node the same rounds, sends and decisions: ${name} (seed ${seed})`, async () => {
+      it(`reproduces each node's trace for ${name} (seed ${seed})`, async () => {
         const records = await runOverTcp(experiment, seed);
         const plan = planOf(records);
         const recorded = factsByNode(plan, records);
@@ -87,7 +87,7 @@ describe('a run over TCP, played again in the order of its deliveries', () => {
         for (const id of plan.ids) expect(replayed.get(id), id).to.deep.equal(recorded.get(id));
         const kinds = [...recorded.values()].flat().map(({ kind }) => kind);
         expect(kinds).to.include.members(['round', 'decide', 'send', 'receive', ...occurs]);
-        // It shows something only if nodes that average otherwise part from the record.
+        // As a control, check that a replay with a different averaging rule diverges from the recording.
         const rule = plan.rule === 'mean' ? 'midpoint' : 'mean';
         expect(replay({ ...plan, rule }, recorded)).not.to.deep.equal(recorded);
       });

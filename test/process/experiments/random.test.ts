@@ -1,4 +1,4 @@
-/** A few drawn experiments of every kind. Many more, as a user would run them: `npm run random`. */
+/** Runs a few random experiments of each kind. `npm run random` runs many more, through the command line. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -8,11 +8,11 @@ import { runDrawn } from '../../random/run-drawn.ts';
 import { expectSameAgain, keptRun } from '../../support/experiments/kept-runs.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('drawn experiments', () => {
+describe('randomly generated experiments', () => {
   const folder = temporaryFolders();
 
   for (const kind of KINDS) {
-    it(`${kind}: no wrong verdict, and the same again from the run folder`, async () => {
+    it(`don't fail any checks, and are reproducible from the run folder (${kind})`, async () => {
       const config = configOf(drawExperiment(kind, 1, 'sim'), { folder: '.' });
       const run = await keptRun(config, 1, join(folder(), 'run'));
       expect(run.result.verdict, JSON.stringify(run.result.checks)).to.not.equal('fail');
@@ -21,7 +21,7 @@ describe('drawn experiments', () => {
   }
 
   for (const engine of ['sim', 'tcp'] as const) {
-    it(`are valid for the engine ${engine}, whatever the seed`, () => {
+    it(`are valid for the ${engine} engine with each of 20 seeds`, () => {
       for (const kind of kindsOn(engine)) {
         for (let seed = 1; seed <= 20; seed++) {
           expect(() => drawExperiment(kind, seed, engine), `${kind} ${seed}`).not.to.throw();
@@ -30,7 +30,7 @@ describe('drawn experiments', () => {
     });
   }
 
-  it('over TCP: no wrong verdict, and no process is left', async () => {
+  it('run over TCP without a wrong verdict or leftover processes', async () => {
     const { faults } = await runDrawn(drawExperiment('agreement', 1, 'tcp'), 'tcp');
     expect(faults).to.deep.equal([]);
   });

@@ -1,4 +1,4 @@
-/** Delays by region, as messages meet them: simulated, and between processes. */
+/** Measures the message delays between regions, in the simulator and over TCP. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
@@ -11,7 +11,7 @@ b;0;900;0
 c;300;600;900
 `;
 
-/** The same by link. They are so far apart that a busy machine does not take one for the next. */
+/** The same delays, listed by link. They differ enough to be distinguishable even on a busy machine. */
 const LINKS = [
   ['n1', 'n2', 300],
   ['n1', 'n3', 600],
@@ -45,7 +45,7 @@ describe('messages between regions', () => {
   }
 
   for (const engine of ['sim', 'tcp']) {
-    it(`take as long as the table says (${engine})`, async () => {
+    it(`are delayed by the latencies in the CSV file (${engine})`, async () => {
       writeFileSync(bench.path('latencies.csv'), TABLE);
       const experiment = {
         experiment: 'agreement',
@@ -58,14 +58,14 @@ describe('messages between regions', () => {
       };
       await pass(bench.experiment('regions.yaml', experiment), 'out');
       for (const [from, to, ms] of LINKS) {
-        // Clocks of processes are compared to about a millisecond.
+        // The processes' clocks are aligned only to within about a millisecond.
         const shortest = Math.min(...times('out', from, to));
         expect(shortest, `${from} to ${to}`).to.be.within(ms - 5, ms + 250);
       }
     });
   }
 
-  it('take as long in a run that is repeated without the table', async () => {
+  it('have the same delays when the run is repeated after the CSV file is deleted', async () => {
     writeFileSync(bench.path('latencies.csv'), TABLE);
     const experiment = {
       experiment: 'gossip',

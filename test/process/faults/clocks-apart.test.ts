@@ -1,4 +1,4 @@
-/** Runs over TCP whose processes disagree on the time, as those of several hosts do. */
+/** Tests TCP runs whose processes have skewed clocks, as they would on separate hosts. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -7,7 +7,7 @@ import { run } from '../../../pkg/lab/index.ts';
 import { readTrace } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** Preloaded into every node: it is up to two seconds off, each by another time. */
+/** A preload script that shifts each node's clock by up to two seconds, depending on its PID. */
 const SKEW = `if ((process.argv[1] ?? '').endsWith('node.cjs')) {
   const origin = performance.timeOrigin + (((process.pid * 37) % 11) - 5) * 400;
   Object.defineProperty(performance, 'timeOrigin', { value: origin, configurable: true });
@@ -27,13 +27,13 @@ describe('nodes whose clocks are seconds apart', () => {
     else process.env['NODE_OPTIONS'] = usual;
   });
 
-  it('write times that compare, so that nobody seems to know too early', async () => {
+  it("have their timestamps corrected, so that rumors don't appear to arrive before they're sent", async () => {
     const out = join(folder(), 'run');
     const messages = { count: 30, perSecond: 60 };
     const experiment = { experiment: 'gossip', nodes: { count: 4 }, gossip: { messages } } as const;
     const result = await run<'gossip'>(experiment, { seed: 5, out });
     expect(result.verdict, result.summary).to.equal('pass');
-    // Not even the clocks of a busy machine are wrong by as much as these were.
+    // Even on a busy machine, the remaining error is smaller than the injected skew.
     for (const { atMs, lastMs } of result.rumors) expect(atMs - lastMs!).below(400);
     const clocks = readTrace(out).find(({ kind }) => kind === 'clocks');
     const offsets = Object.values(clocks?.['offsets'] as Record<string, { offsetMs: number }>);

@@ -1,6 +1,6 @@
 /**
- * Runs that cannot come to their end: each ends in bounded time, with exit code 2 and a message that
- * names the cause, with the verdict `unknown` in the run folder, and with no process left behind.
+ * Tests runs that can't finish. Each must exit with 2 in bounded time, name the cause, save an `unknown` verdict in the
+ * run folder, and leave no processes behind.
  */
 import { mkdirSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, getPriority } from 'node:os';
@@ -30,16 +30,16 @@ import { PROGRESS } from '../../support/texts.ts';
 /** An interrupted run ends within 1 s on an idle machine. */
 const INTERRUPTED_MS = 2000;
 
-/** On a machine with many processors so many nodes are no crowd, and stay as they are. */
+/** Caps the cluster size. If the machine has enough cores for this many nodes, their priority isn't lowered. */
 const LARGE_SCALE_MAX = 40;
 
-/** A run that goes on for minutes: every message takes 300 ms, and thousands of rounds are asked for. */
+/** A run that's slow enough to interrupt, because every message takes 300 ms and epsilon is tiny. */
 const ENDLESS = {
   agreement: { model: 'async-crash', rule: 'mean', f: 1, epsilon: 1e-9, stop: 'master' },
   network: { delayMs: 300 },
 };
 
-describe('a run that is interrupted', () => {
+describe("a TCP run that's interrupted or hits an error", () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
@@ -51,7 +51,7 @@ describe('a run that is interrupted', () => {
     return bench.lab('run', ['--config', file, '--out', 'out', ...options]);
   };
 
-  /** Demands exit code 2, verdict unknown, the cause in words, no process and no listener left. */
+  /** Asserts exit code 2, an `unknown` verdict, the given cause, and no leftover processes or listening port. */
   async function expectUnknown(run: Command, ...cause: readonly Fact[]): Promise<Result> {
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
     const result = readResult(bench.path('out'));
@@ -76,16 +76,16 @@ describe('a run that is interrupted', () => {
     expect(performance.now() - pressedAt).to.be.below(INTERRUPTED_MS * crowding());
   }
 
-  it('by Ctrl-C while the nodes start', async () => {
+  it('exits promptly on Ctrl-C while the nodes are starting', async () => {
     const run = start(ENDLESS);
     await run.said(PROGRESS.listening);
     await expectPromptEnd(run, 'SIGINT');
     expect(readTrace(bench.path('out')).map(({ kind }) => kind)).to.deep.equal(['run', 'end']);
   });
 
-  // One is enough: `listenForInterrupt` listens to all of them, which has a test of its own.
+  // One signal is usually enough, because a separate test checks that `listenForInterrupt` handles them all.
   for (const signal of tries(['SIGTERM'] as const, ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)) {
-    it(`by ${signal} while it runs`, async () => {
+    it(`exits promptly on ${signal} and keeps the partial trace`, async () => {
       const run = start(ENDLESS);
       await run.said(PROGRESS.round(1));
       await expectPromptEnd(run, signal);
@@ -96,7 +96,7 @@ describe('a run that is interrupted', () => {
     });
   }
 
-  it('by Ctrl-C with --json: the result is printed all the same', async () => {
+  it('still prints the --json result after Ctrl-C', async () => {
     const run = start(ENDLESS, '--json', '--quiet');
     await until('the trace begins', () => existsSync(bench.path('out', 'trace.jsonl')));
     run.kill('SIGINT');
@@ -106,10 +106,10 @@ describe('a run that is interrupted', () => {
     expectTold(result.cause, 'SIGINT');
   });
 
-  it('by Ctrl-C twice: it ends at once, and kills its nodes', async () => {
+  it('exits and kills its nodes on a second Ctrl-C', async () => {
     const run = start(ENDLESS);
     await run.said(PROGRESS.round(1));
-    // A stopped node keeps an interrupted run waiting for its accounts, for 0.3 s and more.
+    // Pausing a node makes the shutdown wait at least 0.3 s for its message counts.
     process.kill(pidOf(run, 'n2'), 'SIGSTOP');
     run.kill('SIGINT');
     await run.said(PROGRESS.ending);
@@ -119,7 +119,7 @@ describe('a run that is interrupted', () => {
     expect(readResult(bench.path('out')).verdict).to.equal('unknown');
   });
 
-  it('by Ctrl-C while the nodes crowd the processors, which they leave to the master', async () => {
+  it('responds to Ctrl-C when the nodes overload the CPU, because they run at a lower priority', async () => {
     const processors = availableParallelism();
     const count = Math.min(8 * processors + 1, LARGE_SCALE_MAX);
     const run = start({ ...ENDLESS, nodes: { count, inputs: { uniform: { min: 0, max: 1 } } } });
@@ -130,16 +130,16 @@ describe('a run that is interrupted', () => {
     await expectUnknown(run, 'SIGINT');
   });
 
-  it('by its time: master.runMs', async () => {
+  it('times out after master.runMs and lists the nodes that it was waiting for', async () => {
     const network = { delayMs: 60_000 };
     const run = start({ network, master: { runMs: 500 } });
     const result = await expectUnknown(run, 500, 'n1', 'n2', 'n3', 'n4', 'n5');
-    // They are named once as those that it waited for, and once with what is known of them.
+    // Each node appears twice: once in the list of pending nodes, and once with its last known status.
     expect(result.cause.match(/\bn[1-5]\b/g)).to.have.length(10);
     expect(result.timing.runMs).to.be.within(490, 490 + PATIENCE_MS);
   });
 
-  it('by a port that is taken: the master', async () => {
+  it("reports the address when the master's port is already in use", async () => {
     const taken = await occupyPort();
     const run = start({ master: { ip: '127.0.0.1', port: taken.port } });
     const address = `127.0.0.1:${taken.port}`;
@@ -148,7 +148,7 @@ describe('a run that is interrupted', () => {
     await taken.close();
   });
 
-  it('by a port that is taken: a node', async () => {
+  it("reports the node and address when a node's port is already in use", async () => {
     const taken = await occupyPort();
     const inputs = [0, 1, 2];
     const nodes = inputs.map((input) => ({ input, port: input === 1 ? taken.port : 0 }));
@@ -158,25 +158,25 @@ describe('a run that is interrupted', () => {
     await taken.close();
   });
 
-  it('by a node that is killed before the start', async () => {
+  it('reports the node and signal when a node is killed during startup', async () => {
     const run = start(ENDLESS);
     await until('n3 is launched', () => running(run).some(({ node }) => node === 'n3'));
     process.kill(pidOf(run, 'n3'), 'SIGKILL');
     await expectUnknown(run, 'n3', 'SIGKILL');
   });
 
-  it('by a node that cannot be launched', async () => {
+  it("reports the node and error when a node can't be launched", async () => {
     mkdirSync(bench.path('out', 'logs', 'n2.log'), { recursive: true });
     await expectUnknown(start({}), 'n2', 'EISDIR');
   });
 
-  it('not by a log of the master that cannot be written', async () => {
+  it("still passes when the master's log can't be written", async () => {
     mkdirSync(bench.path('out', 'logs', 'master.log'), { recursive: true });
     const run = start({});
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
   });
 
-  it('by its folder being removed: the verdict is told, and that it could not be kept', async () => {
+  it('prints the verdict, but exits with 2, when its folder is deleted mid-run', async () => {
     const run = start({ network: { delayMs: 100 } }, '--json');
     await run.said(PROGRESS.round(0));
     rmSync(bench.path('out'), { recursive: true });
@@ -187,7 +187,7 @@ describe('a run that is interrupted', () => {
     expect(running(run)).to.deep.equal([]);
   });
 
-  it('by a bug of its own: exit code 70, and no node is left', async () => {
+  it('exits with 70 and leaves no nodes running after an internal error', async () => {
     const bomb = bench.path('bomb.cjs');
     writeFileSync(bomb, THROW_WHEN_RUNNING);
     const file = bench.experiment('test.yaml', fiveNodes(ENDLESS));
@@ -200,7 +200,7 @@ describe('a run that is interrupted', () => {
   });
 });
 
-/** Loaded before the program: throws where nobody catches as soon as it prints that it is running. */
+/** A preload script that throws an uncaught error as soon as the command prints that the run has started. */
 const THROW_WHEN_RUNNING = `
 if (process.argv[1].endsWith('run.js')) {
   const write = process.stdout.write;
@@ -210,7 +210,7 @@ if (process.argv[1].endsWith('run.js')) {
   };
 }`;
 
-/** Nodes give a master that is gone 2 s, and their own links 1 s to end. */
+/** Nodes wait 2 s for a lost master, and then 1 s for their peer links to close. */
 const orphansMs = (): number => 5000 * crowding();
 
 describe('a master that is killed', () => {
@@ -220,7 +220,7 @@ describe('a master that is killed', () => {
   });
   afterEach(() => bench.clear());
 
-  it('leaves nodes that end by themselves, and a folder that says so', async () => {
+  it('leaves an inconclusive result, and its nodes exit on their own', async () => {
     const file = bench.experiment('test.yaml', fiveNodes(ENDLESS));
     const run = bench.lab('run', ['--config', file, '--out', 'out']);
     const [, ip = '', port = ''] = await run.said(PROGRESS.listening);
@@ -239,12 +239,12 @@ describe('a master that is killed', () => {
     expect(trace.filter(({ kind }) => kind === 'round')).to.have.length.above(5);
     for (const node of ['n1', 'n5']) {
       const log = readFileSync(bench.path('out', 'logs', `${node}.log`), 'utf8');
-      // Whichever it has noticed first.
+      // The logged reason depends on whether the node first noticed the lost connection or the parent's exit.
       expect(log).to.match(/"level":"error".*"why":".*\b(master|process)\b/);
     }
   });
 
-  it('leaves no node that the schedule had stopped', async () => {
+  it("doesn't leave behind a node that the fault schedule had paused", async () => {
     const schedule = [{ fault: 'pause', nodes: ['n2'], atMs: 0, forMs: 60_000 }];
     const file = bench.experiment('test.yaml', fiveNodes({ ...ENDLESS, faults: { schedule } }));
     const run = bench.lab('run', ['--config', file, '--out', 'out']);
@@ -255,7 +255,7 @@ describe('a master that is killed', () => {
     await until('all processes have ended', () => running(run).length === 0, orphansMs());
   });
 
-  it('leaves no node that was still on its way to it', async () => {
+  it("doesn't leave behind a node that was still starting up", async () => {
     const file = bench.experiment('test.yaml', fiveNodes(ENDLESS));
     const run = bench.lab('run', ['--config', file, '--out', 'out']);
     await until('n1 is launched', () => running(run).some(({ node }) => node === 'n1'));

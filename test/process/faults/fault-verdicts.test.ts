@@ -1,4 +1,4 @@
-/** The small experiments of `sim/fault-verdicts.test.ts` that need a command, or real processes. */
+/** The cases from `sim/fault-verdicts.test.ts` that need the command line or real processes. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
@@ -11,12 +11,12 @@ const fixture = (name: string): string => join(TOP, 'test/fixtures/verdicts', `$
 
 describe('verdicts under faults over TCP', () => {
   const cases = [
-    ['agreement with a node that is paused for good', 'after-the-end-agreement'],
-    ['a rumor with a node that is paused for good', 'paused-for-good'],
-    ['a restarted node that must learn who is dead', 'up'],
+    ['for agreement with a permanently paused node', 'after-the-end-agreement'],
+    ['for gossip with a permanently paused node', 'paused-for-good'],
+    ['when a restarted node must learn which peers have crashed', 'up'],
   ] as const;
   for (const [title, name] of cases) {
-    it(`are those of the simulator: ${title}`, async () => {
+    it(`match the simulated verdicts ${title}`, async () => {
       const [tcp, sim] = [
         await run(fixture(name), { engine: 'tcp' }),
         await run(fixture(name), { engine: 'sim' }),
@@ -29,7 +29,7 @@ describe('verdicts under faults over TCP', () => {
   }
 });
 
-describe('the table and the plots of a sweep', () => {
+describe("a sweep's table and plots", () => {
   let bench: Bench;
   beforeEach(() => void (bench = new Bench()));
   afterEach(() => bench.clear());
@@ -40,7 +40,7 @@ describe('the table and the plots of a sweep', () => {
     return { table: command.stdout, figures: readReport(bench.path('out/report.html')).figures };
   }
 
-  it('tell long values apart that begin alike', async () => {
+  it('use distinct labels for long values that share a prefix', async () => {
     const { figures } = await sweep('sweep-long-values');
     const names = figures.flatMap((figure) =>
       figure.kind === 'lines' ? [figure.series.map(({ name }) => name)] : [],
@@ -49,11 +49,11 @@ describe('the table and the plots of a sweep', () => {
     expect(names[0]?.join()).to.match(/50.*900/);
   });
 
-  it('do not round a coverage below 1 up to 1', async () => {
+  it("don't round incomplete coverage up to 1", async () => {
     expect((await sweep('sweep-coverage')).table).to.match(/│ 8 .*│ 0\.999\d/);
   });
 
-  it('say in how many runs a death was noticed', async () => {
+  it('show how many runs detected a crash when only some did', async () => {
     expect((await sweep('sweep-detection')).table).to.match(/in only [1-3] of 4/);
   });
 });

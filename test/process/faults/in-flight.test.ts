@@ -1,4 +1,4 @@
-/** Over TCP: messages that were sent before a death arrive, though their receiver is stopped meanwhile. */
+/** Over TCP, messages sent before a crash must still arrive, even if the receiver is paused at the time. */
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { Bench, PATIENCE_MS, fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
@@ -10,7 +10,10 @@ describe('messages in flight', () => {
   });
   afterEach(() => bench.clear());
 
-  /** n5 is stopped for longer than anybody waits for a connection; n2 dies meanwhile. */
+  /**
+   * Pauses n5 for longer than the connection timeout while n2 crashes. Returns how many messages n2 sent to n5, and how
+   * many arrived.
+   */
   async function flow(plan: readonly object[], others: readonly object[]): Promise<number[]> {
     const pause = { fault: 'pause', nodes: ['n5'], atRound: 0, forMs: 3000 };
     const changes = {
@@ -32,17 +35,17 @@ describe('messages in flight', () => {
     return [sent.length, came.length];
   }
 
-  it('survive a planned crash of their sender', async () => {
-    // The last of four sends of each round goes to n5.
+  it("reach a paused receiver after their sender's planned crash", async () => {
+    // The last of the four sends in each round goes to n5.
     const [sent, came] = await flow([{ node: 'n2', afterSends: 12 }], []);
     expect(sent).to.equal(3);
     expect(came).to.equal(sent);
   });
 
-  it('survive that their sender is killed', async () => {
+  it('reach a paused receiver after their sender is killed', async () => {
     const [sent = 0, came] = await flow([], [{ fault: 'crash', nodes: ['n2'], atRound: 3 }]);
     expect(sent).to.be.above(1);
-    // The master learns of a message before it is sent, so the kill may come in between.
+    // A send is reported to the master before it happens, so the node may be killed in between.
     expect(came).to.be.within(sent - 1, sent);
   });
 });

@@ -1,4 +1,4 @@
-/** Faults that somebody causes while a run goes on: they take effect, and belong to the experiment from then on. */
+/** Faults that are injected during a run must take effect and be saved as part of the experiment. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -15,10 +15,10 @@ import type { Result } from '../../../pkg/experiment/experiment.ts';
 
 const [N1, N2, N3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 
-describe('faults that are added to a run', () => {
+describe('faults injected during a run', () => {
   const folder = temporaryFolders();
 
-  /** @param react Is told each record, and may cause faults. */
+  /** @param react Receives each trace record, and may inject faults. */
   async function run(
     experiment: object,
     react: (record: TraceRecord, faults: FaultControl) => void,
@@ -43,10 +43,10 @@ describe('faults that are added to a run', () => {
     return { result, path: out.path };
   }
 
-  it('stand in the schedule of its folder with their times', async () => {
+  it("are saved, with their timing, in the fault schedule in the run's config.yaml", async () => {
     let isCut = false;
     const { result, path } = await run(fiveNodes(), ({ kind, round, node }, faults) => {
-      // Whoever is cut off cannot go on until it is healed.
+      // The partitioned nodes can't make progress until the partition heals.
       if (kind === 'round' && round === 1 && !isCut) {
         isCut = true;
         faults.inject({ kind: 'partition', direction: 'both' }, [N1, N2]);
@@ -64,7 +64,7 @@ describe('faults that are added to a run', () => {
     expect(result.config.faults.schedule).to.deep.equal(schedule);
   });
 
-  it('label a run that had more of them than its model allows', async () => {
+  it('mark the run as outside its model when they exceed the fault budget', async () => {
     const few = fiveNodes({
       agreement: { model: 'sync-crash', f: 0, epsilon: 0.001, stop: 'master' },
       network: { roundMs: 200 },

@@ -1,4 +1,4 @@
-/** Nodes that are killed or stopped from outside, within the budget and beyond it. */
+/** Tests nodes that are killed or paused by an external signal, both within and beyond the fault budget. */
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
@@ -20,7 +20,7 @@ import { PROGRESS } from '../../support/texts.ts';
 /** Seven rounds of 250 ms leave time to signal a node in the middle, even on a busy machine. */
 const SLOW = { network: { delayMs: 250 } };
 
-describe('a node that somebody kills', () => {
+describe('a killed node', () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
@@ -43,7 +43,7 @@ describe('a node that somebody kills', () => {
     return readResult(bench.path('out'));
   }
 
-  it('is tolerated within the budget: the others decide, and the result says what happened', async () => {
+  it('is tolerated within the fault budget, and is reported in the result', async () => {
     const run = await runningLab({});
     process.kill(pidOf(run, 'n3'), 'SIGKILL');
     const result = await ending(run, 0);
@@ -62,7 +62,7 @@ describe('a node that somebody kills', () => {
     expectTold(JSON.stringify(gone[0]?.['cause']), 'SIGKILL');
   });
 
-  it('is tolerated with the oracle stop too, which does not wait for it any more', async () => {
+  it('is tolerated with stop: master, because the master stops waiting for it', async () => {
     const agreement = { model: 'async-crash', rule: 'select', f: 2, epsilon: 1e-6 };
     // The values can be equal after one round, which ends the run, so the kill must come earlier.
     const run = await runningLab({ agreement, network: { delayMs: 1500 } }, 0);
@@ -71,7 +71,7 @@ describe('a node that somebody kills', () => {
     expect(result.faults[0]).to.include({ kind: 'killed', node: 'n1' });
   });
 
-  it('after the schedule has started it anew dies without having been told to', async () => {
+  it('is recorded as an unplanned crash when the kill follows a scheduled restart', async () => {
     const schedule = [{ fault: 'restart', nodes: ['n3'], atRound: 1, forMs: 1 }];
     // The run has to outlast the start of a new process.
     const run = await runningLab({ faults: { schedule }, network: { delayMs: 1000 } });
@@ -87,7 +87,7 @@ describe('a node that somebody kills', () => {
     ]);
   });
 
-  it('by the schedule comes back on the port that it is given', async () => {
+  it('rejoins on its fixed port when the kill is part of a scheduled restart', async () => {
     const port = await freePort();
     const nodes = [0, 0.25, 0.5, 0.75, 1].map((input, i) =>
       i === 0 ? { input, port } : { input },
@@ -97,7 +97,7 @@ describe('a node that somebody kills', () => {
     expect(result.nodes.map(({ fate }) => fate)).to.not.include('crashed');
   });
 
-  it('counts once when it was a liar', async () => {
+  it('counts only once against the fault budget if it was already Byzantine', async () => {
     const run = await runningLab({
       nodes: { count: 4, inputs: [0, 0.4, 0.6, 1] },
       agreement: { model: 'sync-byzantine', rule: 'select', f: 1, epsilon: 0.01 },
@@ -112,7 +112,7 @@ describe('a node that somebody kills', () => {
     ]);
   });
 
-  it('ends the run beyond the budget, which names the budget and the dead', async () => {
+  it('ends the run when the fault budget is exceeded, with a message that names the limit and the nodes', async () => {
     const run = await runningLab({});
     const pids = ['n1', 'n2', 'n3'].map((node) => pidOf(run, node));
     for (const pid of pids) process.kill(pid, 'SIGKILL');
@@ -123,16 +123,16 @@ describe('a node that somebody kills', () => {
     expect(result.faults.map(({ kind }) => kind)).to.deep.equal(['killed', 'killed', 'killed']);
   });
 
-  it('ends the run when its death and the planned ones exceed the budget together', async () => {
-    // The planned crashes come last: in round 4 or so of 7, at 250 ms each.
+  it('ends the run when it and the planned crashes together exceed the fault budget', async () => {
+    // The planned crashes come after the kill, in about round 4 of 7, with each round taking 250 ms.
     const plan = [
       { node: 'n1', afterSends: 18 },
       { node: 'n2', afterSends: 18 },
     ];
     const run = await runningLab({ faults: { plan } });
     process.kill(pidOf(run, 'n3'), 'SIGKILL');
-    // Two nodes are left, which wait for a third one: without an end of its own the run would last
-    // for master.runMs, two minutes.
+    // The two survivors are stuck waiting for a third node. If the master didn't end the run, it would last for all of
+    // master.runMs (two minutes).
     const result = await ending(run, 2);
 
     expectTold(result.cause, 'n3', 3, 'limit: 2');
@@ -141,15 +141,15 @@ describe('a node that somebody kills', () => {
   });
 });
 
-describe('a node that somebody stops (SIGSTOP)', () => {
+describe("a node that's frozen by an external SIGSTOP", () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
   });
   afterEach(() => bench.clear());
 
-  it('and does not answer any more is tolerated within the budget', async () => {
-    // As a host that has lost its power: no connection is closed.
+  it('is treated as killed, and is tolerated within the fault budget', async () => {
+    // This imitates a host that loses power, because no connections are closed.
     const file = bench.experiment('test.yaml', fiveNodes(SLOW));
     const run = bench.lab('run', ['--config', file, '--out', 'silent']);
     await run.said(PROGRESS.round(0));
