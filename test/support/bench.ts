@@ -10,7 +10,7 @@ import type { Effect, Event, Fact } from '../../pkg/core/process.ts';
 
 export type Step = Effect<AgreementMessage>;
 
-/** Node n1, and what came of the events it was given. */
+/** Drives a single agreement node, n1, and returns the effects of each event. */
 export class Bench {
   readonly #node;
   #now = 0;
@@ -32,7 +32,7 @@ export class Bench {
     return this.#step({ kind: 'command', name: 'stop', args: { round } });
   }
 
-  /** Its one timer fires, at a time. */
+  /** Advances the clock to `now` and fires the node's timer. */
   fire(timer: string, now: number): Step[] {
     this.#now = now;
     return this.#step({ kind: 'timer', timer });

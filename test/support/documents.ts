@@ -1,7 +1,7 @@
-/** Documents as data: the commands, links, paths and tables that stand in them. */
+/** Extracts commands, links, paths, and tables from the documentation. */
 import { filesBelow, read } from './repository.ts';
 
-/** Every document for people. */
+/** The paths of all documentation pages. */
 export const DOCUMENTS: readonly string[] = [
   'README.md',
   'CONTRIBUTING.md',
@@ -10,16 +10,16 @@ export const DOCUMENTS: readonly string[] = [
   ...filesBelow('docs').filter((path) => path.endsWith('.md')),
 ];
 
-/** A command that a document prints. */
+/** A command that appears in a document. */
 export interface Printed {
   readonly document: string;
-  /** As printed, in one line. */
+  /** The command as written, joined into one line. */
   readonly text: string;
-  /** Split as a shell would split it. */
+  /** The command's words, split as a shell would split them. */
   readonly words: readonly string[];
 }
 
-/** All commands of the given program (`node`, `npm`) in shell blocks and in code within a line. */
+/** Returns every command for the given program (`node`, `npm`) in shell blocks and inline code. */
 export function printedCommands(document: string, program: string): Printed[] {
   const text = read(document);
   const blocks = [...text.matchAll(/^ *```sh\n([^]*?)^ *```/gm)].map((match) => match[1] ?? '');
@@ -31,7 +31,7 @@ export function printedCommands(document: string, program: string): Printed[] {
     .filter(({ words }) => words[0] === program && words.length > 1);
 }
 
-/** Words of a command line; single and double quotes keep a word together. */
+/** Splits a command line into words, respecting single and double quotes. */
 export function shellWords(line: string): string[] {
   const words = line.match(/(?:[^\s'"]+|'[^']*'|"[^"]*")+/g) ?? [];
   return words.map((word) => word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'));
@@ -45,7 +45,7 @@ export function optionValues(words: readonly string[], name: string): string[] {
   });
 }
 
-/** Targets of the links of a document that lead into the repository. */
+/** Returns the targets of a document's links that point inside the repository. */
 export function linksOf(document: string): string[] {
   const text = read(document).replaceAll(/^ *```[^]*?^ *```/gm, '');
   return [...text.matchAll(/\]\(([^)\s]+)\)/g)]
@@ -53,7 +53,7 @@ export function linksOf(document: string): string[] {
     .filter((target) => !/^[a-z]+:/.test(target));
 }
 
-/** The anchors of a document's headings, as the usual sites form them. */
+/** Returns the GitHub-style anchors for a document's headings. */
 export function anchorsOf(document: string): string[] {
   return [...read(document).matchAll(/^#+ (.*)$/gm)].map((match) =>
     (match[1] ?? '')
@@ -63,7 +63,7 @@ export function anchorsOf(document: string): string[] {
   );
 }
 
-/** The rows of the first table whose header begins with these cells; cells are trimmed. */
+/** Returns the rows of the first table whose header starts with these cells. Each cell is trimmed. */
 export function tableRows(document: string, ...header: readonly string[]): string[][] {
   const lines = read(document).split('\n');
   const start = lines.findIndex((line) => {

@@ -1,18 +1,20 @@
 /**
- * How much a test tries. Usually it tries what finds a mistake within minutes; `npm run test:long` tries all:
- * at night, before a release, and after changes of what a test guards.
+ * Controls how thorough tests are. By default, they try enough cases to find a bug within minutes. `npm run test:long`
+ * tries every case, and is meant to run nightly, before a release, and after changes to the code that a test covers.
  */
 import { Random } from '../../pkg/core/random.ts';
 import { it, type PendingTestFunction, type TestFunction } from 'mocha';
 
 const isLong = process.env['TEST_LONG'] !== undefined;
 
-/** How many seeds, runs or nodes, or which. */
+/**
+ * Chooses between the default and the `test:long` value of a parameter, such as the number of seeds, runs, or nodes.
+ */
 export function tries<T>(usual: T, long: T): T {
   return isLong ? long : usual;
 }
 
-/** Runs a scenario for so many seeds; usually for a fifth of them, and four at least. */
+/** Runs a scenario with `count` seeds under `test:long`. Otherwise, it uses a fifth of them, but at least four. */
 export function forSeeds(count: number, run: (seed: number, random: Random) => void): void {
   const seeds = tries(Math.min(count, Math.max(4, Math.ceil(count / 5))), count);
   for (let seed = 1; seed <= seeds; seed++) {
@@ -25,5 +27,8 @@ export function forSeeds(count: number, run: (seed: number, random: Random) => v
   }
 }
 
-/** A test that takes long, and protects no more than a smaller one beside it is likely to. */
+/**
+ * Declares a test that runs only under `test:long`. Use it for slow tests that add little coverage beyond a smaller
+ * test.
+ */
 export const long: TestFunction | PendingTestFunction = isLong ? it : it.skip;

@@ -1,4 +1,4 @@
-/** Virtual time: callbacks in order of their time, ties in order of their scheduling. */
+/** A virtual clock that runs callbacks in time order. Ties run in the order in which they were scheduled. */
 import { millis, type Millis } from '../../pkg/core/ids.ts';
 import { PriorityQueue } from '../../pkg/core/priority-queue.ts';
 import type { Clock } from '../../pkg/host/transport.ts';
@@ -21,7 +21,7 @@ export class EventQueue implements Clock {
     };
   }
 
-  /** Runs the next callback; false when there is none. */
+  /** Runs the next callback, or returns false if there isn't one. */
   runNext(): boolean {
     const at = this.#tasks.nextAt;
     const task = this.#tasks.pop();

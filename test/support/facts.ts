@@ -1,30 +1,33 @@
 /**
- * What a sentence for people must tell. The wording may change at any time, and tests must not mind; that it names
- * the right node, number and setting is the promise.
+ * Assertions about human-readable messages. The wording can change at any time, so tests check only that a message
+ * mentions the right nodes, numbers, and settings.
  */
 import { expect } from 'chai';
 import type { Finding } from '../../pkg/checkers/check.ts';
 
-/** A name, a setting, a code or a quoted value as it stands; or a number, in whichever unit it is told. */
+/** Something that a message must mention: a literal name, setting, code, or quoted value, or a number in any unit. */
 export type Fact = string | number;
 
-/** Numbers that stand alone: not those in names, such as `n2`. */
+/** Matches standalone numbers, but not digits in names such as `n2`. */
 const NUMBERS = /(?<![\w.])([-+]?\d[\d,]*(?:\.\d+)?(?:e[-+]?\d+)?)\s?(%|ms\b|s\b|min\b)?/gi;
 
-/** What one of a unit is in the unit in which the program computes: milliseconds, and parts of one. */
+/** The factors that convert each unit to the ones used internally: milliseconds and fractions. */
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, min: 60_000, '%': 0.01 };
 
-/** Sentences round to three digits. */
+/** The relative tolerance, because messages round numbers to three significant digits. */
 const ROUNDING = 0.005;
 
-/** Demands that a sentence, or several, tell all of these. Without any fact only the verdict or code is tested: leave it out. */
+/**
+ * Asserts that the text mentions every item in `facts`, which must not be empty. To test only a verdict or code, omit
+ * this call.
+ */
 export function expectTold(sentence: string, ...facts: readonly Fact[]): void {
   expect(facts, 'facts to look for').to.not.have.length(0);
   const missing = facts.filter((fact) => !tells(sentence, fact));
   expect(missing, `not told: ${sentence}`).to.deep.equal([]);
 }
 
-/** All that a check says. */
+/** Returns the full text of a check's finding. */
 export function detailsOf({ detail, more = '' }: Pick<Finding, 'detail' | 'more'>): string {
   return `${detail} ${more}`;
 }
@@ -38,7 +41,7 @@ function names(sentence: string, name: string): boolean {
   return new RegExp(String.raw`(?<![\w])${whole}(?![\w])`, 'i').test(sentence);
 }
 
-/** Each number as it stands, and in the program's unit. */
+/** Returns each number in the text, both as written and converted to internal units. */
 function numbersIn(sentence: string): number[] {
   return [...sentence.matchAll(NUMBERS)].flatMap(([, digits = '', unit = '']) => {
     const number = Number(digits.replaceAll(',', ''));

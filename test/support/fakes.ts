@@ -1,10 +1,13 @@
-/** Stand-ins for what a host works with: a clock that tests turn, and a wire that they watch. */
+/** Fakes for a host's dependencies: a clock that tests advance, and a transport that they inspect. */
 import { millis, nodeId, type Millis, type NodeId } from '../../pkg/core/ids.ts';
 import type { Clock, Transport, TransportHandlers } from '../../pkg/host/transport.ts';
 
 export const ids = (...names: string[]): NodeId[] => names.map(nodeId);
 
-/** Time stands still until `advance`. Callbacks of the same time run in the order of their setting. */
+/**
+ * A clock that moves only when a test advances it. Callbacks that are due together run in the order in which they were
+ * scheduled.
+ */
 export class FakeClock implements Clock {
   #now = 0;
   #timers: { readonly at: number; readonly callback: () => void }[] = [];
@@ -21,12 +24,12 @@ export class FakeClock implements Clock {
     };
   }
 
-  /** How many callbacks are still to come. */
+  /** The number of callbacks that haven't run yet. */
   get pending(): number {
     return this.#timers.length;
   }
 
-  /** Moves on to the next callback, and runs it; false when there is none. */
+  /** Advances to the next callback and runs it, or returns false if there isn't one. */
   runNext(): boolean {
     const [next] = this.#timers.toSorted((a, b) => a.at - b.at);
     if (next === undefined) return false;
@@ -54,12 +57,12 @@ export class FakeClock implements Clock {
   }
 }
 
-/** Keeps what was sent; every frame counts 10 bytes. */
+/** A transport that records sent messages. Every frame counts as 10 bytes. */
 export class FakeTransport<M> implements Transport<M> {
   readonly sent: { readonly to: NodeId; readonly body: M; readonly holdMs: number }[] = [];
   readonly pauses: boolean[] = [];
   full = false;
-  /** Absent: messages have no ids. */
+  /** Assigns message IDs. If this isn't set, messages have no IDs. */
   nextId?: (to: NodeId) => number;
   #handlers: TransportHandlers<M> | undefined;
   readonly #onSend: (to: NodeId, body: M) => void;

@@ -1,11 +1,14 @@
-/** Graphs as fields of a plan. */
+/** Converts topologies to the corresponding fields of an agreement plan. */
 import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
 import { buildTopology } from '../../pkg/algorithms/topology/build.ts';
 import { propagationRounds } from '../../pkg/algorithms/topology/propagation.ts';
 import type { TopologySpec } from '../../pkg/algorithms/topology/spec.ts';
 import { idsOf } from './agreement/plans.ts';
 
-/** Who speaks to whom on n nodes; with f given, of a graph that tolerates f liars, how fast news crosses it. */
+/**
+ * Returns the outgoing neighbors of each of n nodes. Given f, it also returns the rounds needed to propagate across the
+ * graph, which must tolerate f Byzantine nodes.
+ */
 export function wiring(
   spec: TopologySpec,
   n: number,

@@ -1,4 +1,4 @@
-/** Runs the checks of agreement on a trace. */
+/** Runs the agreement checks on a trace. */
 import { judgeHistory } from '../../pkg/kinds/agreement/checks/registry.ts';
 import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
@@ -6,8 +6,8 @@ import type { Judgement } from '../../pkg/checkers/check.ts';
 import { AgreementHistory } from '../../pkg/kinds/agreement/checks/history.ts';
 
 /**
- * Judges a run.
- * @param records The whole trace. Those of one node in its order; nodes may interleave in any way.
+ * Checks a run against its plan.
+ * @param records The whole trace. Each node's records must be in order, but nodes may be interleaved in any way.
  */
 export function judgeAgreement(plan: AgreementPlan, records: Iterable<TraceRecord>): Judgement {
   return judgeHistory(AgreementHistory.of(plan, records));

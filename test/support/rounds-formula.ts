@@ -1,7 +1,10 @@
 /** The published formulas that tests and the manual compare the exact distribution with. */
 import type { MongeringMode } from '../../pkg/algorithms/gossip/mongering/settings.ts';
 
-/** The expected number of rounds for any number of nodes, by formula, up to a constant. `theory/rounds.ts` gives the sources. */
+/**
+ * Returns the asymptotic expected number of rounds for n nodes, up to an additive constant. See `theory/rounds.ts` for
+ * sources.
+ */
 export function roundsFormula(mode: MongeringMode, n: number): number {
   switch (mode) {
     case 'push':

@@ -1,6 +1,6 @@
 /**
- * Property tests try the same values in every run, so that a failure can be repeated. `PROPERTY_SEED` takes
- * others. Loaded by `.mocharc.yaml`.
+ * Fixes the seed for property tests so that failures are reproducible. Set `PROPERTY_SEED` to try other values. Loaded
+ * by `.mocharc.yaml`.
  */
 import { configureGlobal } from 'fast-check';
 

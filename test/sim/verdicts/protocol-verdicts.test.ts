@@ -1,4 +1,6 @@
-/** Small experiments whose right result is known, in `test/fixtures/protocol-verdicts`. The protocols say why. */
+/**
+ * Runs the small experiments in `test/fixtures/protocol-verdicts`. Each protocol there explains its expected result.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -33,7 +35,7 @@ describe('the verdict of a run', () => {
     ['notices', 'pass', 'all are up'],
     ['own-weight', 'pass', 'validity', 0, 1],
   ] as const) {
-    it(`is ${verdict} for ${name}`, async () => {
+    it(`is "${verdict}" for the ${name} fixture`, async () => {
       const result = await run(load(name));
       expect(result.verdict, result.summary).to.equal(verdict);
       expect(saidBy(result, check)).to.match(new RegExp(`^${verdict}`));
@@ -42,7 +44,7 @@ describe('the verdict of a run', () => {
     });
   }
 
-  it('fails every run of a Paxos without a disk in which two values were decided', async () => {
+  it('is "fail" for diskless Paxos if and only if two different values were decided', async () => {
     const config = load('paxos', 'sweep=null');
     const verdicts = { split: new Set<string>(), same: new Set<string>() };
     for (let seed = 1; seed <= 60; seed++) {
@@ -56,11 +58,11 @@ describe('the verdict of a run', () => {
   });
 });
 
-describe('the ledger', () => {
+describe('decision and request tracking', () => {
   const simulate = protocolRunner();
   const restart = { schedule: [{ fault: 'restart', nodes: ['n1'], atMs: 50, forMs: 10 }] };
 
-  it('leaves the name integrity, and the first decision, to a check of the user', async () => {
+  it('gives a custom "integrity" check the first decision, and reports the built-in check separately', async () => {
     const result = await simulate(
       `export default {
         start: (node) => node.decide(node.now > 50),
@@ -72,7 +74,7 @@ describe('the ledger', () => {
     expect(saidBy(result, 'integrity (built in)')).to.match(/^fail/);
   });
 
-  it('holds a stale read against a node that corrects it later', async () => {
+  it('fails linearizability on a stale read, even if the node then sends a correct response', async () => {
     const requests = [
       { atMs: 10, node: 'n1', name: 'write', args: { key: 'k', value: 1 } },
       { atMs: 20, node: 'n1', name: 'read', args: { key: 'k' } },
@@ -84,7 +86,7 @@ describe('the ledger', () => {
     expect(saidBy(result, 'linearizable')).to.match(/^fail/);
   });
 
-  it('lets a client that is behind its plan go on after a restart', async () => {
+  it("lets a client that's behind schedule keep sending requests after a restart", async () => {
     const fault = '{fault: restart, nodes: [n1], atMs: 1100, forMs: 1}';
     const config = load('clients-deadline', `faults.schedule=[${fault}]`);
     const { result, records } = await simulateResult(config, 1);
@@ -93,7 +95,7 @@ describe('the ledger', () => {
     expect([ids.length, new Set(ids).size]).to.deep.equal([99, 99]);
   });
 
-  it('does not check integrity if the restart came before the decision', async () => {
+  it('skips the integrity check if the node restarted before it decided', async () => {
     const result = await simulate(
       'export default { start: (node) => node.after(100, "t"), timer: (node) => node.decide(1) };',
       { faults: restart },
@@ -102,7 +104,7 @@ describe('the ledger', () => {
     expect(result.exercised?.checks).not.to.have.property('integrity');
   });
 
-  it('lets a waiting client go on when another node has answered', async () => {
+  it('unblocks a waiting client when a different node responds to its request', async () => {
     const result = await simulate(
       'export default { request: (node, { id }) => node.send("n3", { id }), message: (node, r) => node.answer(r) };',
       { protocol: { load: { rate: 1000, forMs: 20, clients: 2, operations: { add: 1 } } } },
@@ -113,14 +115,14 @@ describe('the ledger', () => {
 });
 
 describe('random faults', () => {
-  it('all begin, as many as were named', async () => {
+  it('start as many restarts as the experiment specifies', async () => {
     for (let seed = 1; seed <= 5; seed++) {
       const { exercised } = await run(load('missing-restarts'), { seed });
       expect(exercised?.faults.restart).to.include({ planned: 5, began: 5 });
     }
   });
 
-  it('count as restarts only where a node came back', async () => {
+  it('count a restart as effective only if the node came back', async () => {
     const counts = new Set<number>();
     for (let seed = 1; seed <= 10; seed++) {
       const config = load('no-fault-begins', 'faults.random={restarts: 5}');
@@ -132,19 +134,19 @@ describe('random faults', () => {
     expect(counts.size).to.be.above(1);
   });
 
-  it('fall inside a run of two milliseconds, where they break a protocol that never repeats', async () => {
+  it('occur even in a 2 ms run, and break a protocol that never retransmits', async () => {
     const found = await search(load('no-fault-begins'), { runs: 20, shrink: false });
     expect(found.verdict).to.equal('fail');
   });
 
-  it('leave room for faults.crash beside churn on all nodes', async () => {
+  it('leave room for faults.crash when churn affects all nodes', async () => {
     const sets = ['faults.random={churn: {stayMs: 100, awayMs: 10}}', 'faults.crash.probability=1'];
     const { exercised } = await run(load('missing-restarts', ...sets));
     expect(exercised?.faults.crash?.effective).to.equal(1);
     expect(exercised?.faults.restart?.effective).to.be.above(3);
   });
 
-  it('are refused if f leaves no room for a crash that they name', () => {
+  it("are rejected if they include a crash that protocol.f doesn't allow", () => {
     expectRefused(
       () => load('missing-crash', 'protocol.f=0', 'faults.schedule=[]'),
       'ERR_CONFIG',
@@ -153,7 +155,7 @@ describe('random faults', () => {
     );
   });
 
-  it('do not count a restart that the end of the run interrupts against f', async () => {
+  it("don't count a restart against f if the run ends before the node comes back", async () => {
     const schedule = '[{fault: restart, nodes: [n1, n2], atMs: 4990, forMs: 50}]';
     const result = await run(load('missing-restarts', `faults={schedule: ${schedule}}`));
     expect(result.checks.find(({ name }) => name === 'crash-budget'))
@@ -162,11 +164,11 @@ describe('random faults', () => {
   });
 });
 
-describe('what was tested', () => {
+describe('vacuity detection', () => {
   const simulate = protocolRunner();
   const late = 'faults={schedule: [{fault: pause, nodes: [n2], atMs: 500, forMs: 5}]}';
 
-  it('makes a run unknown whose faults never began', async () => {
+  it('marks a run as unknown if its faults never started', async () => {
     const result = await run(load('no-fault-begins', late));
     expect(result.verdict).to.equal('unknown');
     expectTold(saidBy(result, 'faults'), 'atMs');
@@ -174,26 +176,26 @@ describe('what was tested', () => {
   });
 
   for (const [what, sets, ...facts] of [
-    ['a fault that never began', [late], 'pauses', 'faults.schedule[0]'],
+    ['a fault that never started', [late], 'pauses', 'faults.schedule[0]'],
     [
-      'random faults that come too late',
+      'random faults that are scheduled too late',
       ['faults.random={pauses: 1, fromMs: 50}'],
       'faults.random.fromMs',
     ],
     [
-      'a partition that touched no message',
+      'a partition that affected no messages',
       ['protocol.forMs=99', 'faults={schedule: [{fault: partition, nodes: [n2], atMs: 50}]}'],
       'partitions',
     ],
     [
-      'one of two pauses',
+      'a second pause that never started',
       [
         'faults={schedule: [{fault: pause, nodes: [n2], atMs: 0, forMs: 5}, {fault: pause, nodes: [n2], atMs: 500}]}',
       ],
       'faults.schedule[1]',
     ],
     [
-      'one of two partitions',
+      'a second partition that had no effect',
       [
         'protocol.forMs=99',
         'faults={schedule: [{fault: partition, nodes: [n2], atMs: 0, forMs: 5}, {fault: partition, nodes: [n3], atMs: 50, forMs: 5}]}',
@@ -210,12 +212,12 @@ describe('what was tested', () => {
       'protocol.settleMs',
     ],
     [
-      'a restart that waits for a save',
+      'a restart whose save trigger never fires',
       ['faults={schedule: [{fault: restart, nodes: [n2], atMs: 0, after: save, forMs: 1}]}'],
       'faults.schedule[0].after',
     ],
     [
-      'a clock jump of a dead node',
+      'a clock jump on a crashed node',
       [
         'protocol.forMs=99',
         'protocol.f=1',
@@ -224,25 +226,25 @@ describe('what was tested', () => {
       'clock jumps',
     ],
     [
-      'a crash after too many messages',
+      'a crash whose send count is never reached',
       ['faults={plan: [{node: n1, afterSends: 9}]}'],
       'faults.plan[0].afterSends',
     ],
     [
-      'crashes for which f leaves no room',
+      "crashes that f doesn't allow",
       ['protocol.f=0', 'faults={crash: {probability: 1}}'],
       'protocol.f',
     ],
-    ['a loss that lost nothing', ['faults={}', 'network.loss=1e-9'], 'network.loss'],
+    ['a loss rate that dropped no messages', ['faults={}', 'network.loss=1e-9'], 'network.loss'],
   ] as const) {
-    it(`makes a search unknown, and names the setting, for ${what}`, async () => {
+    it(`makes a simulation test unknown and reports ${what}`, async () => {
       const found = await search(load('no-fault-begins', ...sets), { runs: 5, jobs: 1 });
       expect(found.verdict).to.equal('unknown');
       expectTold(found.gaps.join(' '), ...facts);
     });
   }
 
-  it('keeps the verdicts of the runs in which a liar told no lie, and passes if one did', async () => {
+  it('counts runs with no forged messages as vacuous, but passes overall if other runs had some', async () => {
     const found = await search(load('idle-liar'), { runs: 40, jobs: 1 });
     const lied = found.exercised.faults.lie?.effective ?? 0;
     expect(lied).to.be.within(1, 39);
@@ -253,7 +255,7 @@ describe('what was tested', () => {
     });
   });
 
-  it('does not pass a check that was skipped in every run', async () => {
+  it('makes a simulation test unknown if the selected check was skipped in every run', async () => {
     const sets = ['agreement.rule=median', 'agreement.maxRounds=20'];
     const config = loadConfig({ file: join(TOP, 'examples/byzantine.yaml'), overrides: { sets } });
     const found = await search(config, { runs: 3, seed: 1, check: 'contraction', jobs: 1 });
@@ -261,7 +263,7 @@ describe('what was tested', () => {
     expectTold(found.gaps.join(' '), 'contraction');
   });
 
-  it('does not pass the checks of a run that an error has ended', async () => {
+  it('marks the other checks as unknown when an error ends the run', async () => {
     const broken = code('heartbeat').replace("node.after(0, 'beat');", 'node.missing();');
     const result = await simulate(broken, { protocol: { settleMs: 100 } });
     const verdicts = ['no-errors', 'right view', 'termination'].map(

@@ -15,22 +15,22 @@ const storeWith = (accepts: string): string => `export default {
   },
 };`;
 
-/** Writes 1, and then sends each cas. */
+/** Builds requests that write 1 and then perform each compare-and-set (cas). */
 const requestsFor = (...swaps: (readonly [number, number])[]) =>
   [
     { name: 'write', args: { key: 'k', value: 1 } },
     ...swaps.map(([from, to]) => ({ name: 'cas', args: { key: 'k', from, to } })),
   ].map((request, i) => ({ ...request, node: 'n1', atMs: 20 * i }));
 
-describe('a cas that returns false', () => {
+describe('a compare-and-set that returns false', () => {
   const experimentWith = inlineProtocols();
   const NOTE = 'would have accepted it';
 
   for (const [what, accepts, swaps, verdict, isNoted] of [
-    ['because the value differs', 'state.value === from', [[5, 2]], 'pass', false],
-    ['from a store that accepts none', 'false', [[1, 2]], 'unknown', true],
+    ["the stored value doesn't match", 'state.value === from', [[5, 2]], 'pass', false],
+    ['the store rejects every valid swap', 'false', [[1, 2]], 'unknown', true],
     [
-      'from a store that accepts some',
+      'the store rejects only some valid swaps',
       'state.value === from && to === 2',
       [
         [1, 2],
@@ -40,7 +40,7 @@ describe('a cas that returns false', () => {
       true,
     ],
   ] as const) {
-    it(`${what} gives ${verdict}`, async () => {
+    it(`results in "${verdict}" if ${what}`, async () => {
       const protocol = { requests: requestsFor(...swaps) };
       const experiment = experimentWith(storeWith(accepts), { protocol, nodes: { count: 1 } });
       const [result, explored] = [await run(experiment), explore(experiment)];
@@ -51,7 +51,7 @@ describe('a cas that returns false', () => {
     });
   }
 
-  it('makes a search unknown if no cas ever succeeds', async () => {
+  it('makes a simulation test unknown if no swap ever succeeds', async () => {
     const protocol = {
       load: { rate: 50, forMs: 200, keys: 1, operations: { read: 1, write: 1, cas: 2 } },
     };
@@ -65,28 +65,28 @@ describe('a cas that returns false', () => {
   });
 });
 
-describe('messages at the end of a run', () => {
+describe('the note about endless message loops', () => {
   const experimentWith = inlineProtocols();
   const NOTE = 'no timer or request behind them';
 
   for (const [what, handlers, isNoted] of [
     [
-      'acknowledge acknowledgments',
+      "nodes acknowledge each other's acknowledgments",
       "start: (node) => node.broadcast('hi'), message: (node, _, from) => node.send(from, 'ack')",
       true,
     ],
     [
-      'acknowledge heartbeats',
+      'nodes only acknowledge heartbeats',
       "start: (node) => node.self === 'n1' && node.after(1, 't'), timer(node) { node.broadcast('hi'); node.after(1, 't'); }, message: (node, body, from) => body === 'hi' && node.send(from, 'ack')",
       false,
     ],
     [
-      'stopped bouncing long ago',
+      'the exchange stopped long before the run ended',
       'start: (node) => node.broadcast(12), message: (node, n, from) => n > 0 && node.send(from, n - 1)',
       false,
     ],
   ] as const) {
-    it(`${isNoted ? 'get' : "don't get"} a note if they ${what}`, async () => {
+    it(`${isNoted ? 'appears' : "doesn't appear"} if ${what}`, async () => {
       const experiment = experimentWith(`export default { ${handlers} };`, {
         protocol: { forMs: 500 },
       });
@@ -99,7 +99,7 @@ describe('messages at the end of a run', () => {
     });
   }
 
-  it("don't get a note if they stopped bouncing just before the end", async () => {
+  it("doesn't appear if the exchange stopped just before the run ended", async () => {
     const code = `export default {
       start: (node) => node.self === 'n1' && node.broadcast(13),
       message: (node, n, from) => n > 0 && node.send(from, n - 1),

@@ -1,4 +1,7 @@
-/** Drawn experiments with protocols, before an independent judge. Thousands of them: `npm run random -- --kind protocol`. */
+/**
+ * Compares random protocol experiments with an independent checker. To run thousands, use `npm run random -- --kind
+ * protocol`.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { drawProtocolExperiment } from '../../random/protocols/draw.ts';
@@ -6,10 +9,10 @@ import { tryMany, tryRun } from '../../random/protocols/try.ts';
 import { tries } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('drawn experiments with protocols', () => {
+describe('random protocol experiments', () => {
   const folder = temporaryFolders();
 
-  it('have no wrong verdict or sentence, and the judge sees runs pass and fail', async () => {
+  it('report verdicts and explanations that match an independent checker, in passing and failing runs', async () => {
     const verdicts = new Set<string>();
     for (let seed = 7; seed <= tries(60, 600); seed++) {
       const { verdict, found } = await tryRun(drawProtocolExperiment(seed), folder());
@@ -20,7 +23,7 @@ describe('drawn experiments with protocols', () => {
   });
 
   for (let seed = 1; seed <= tries(3, 30); seed++) {
-    it(`give in a search, its parts and a sweep what single runs give: seed ${seed}`, async () => {
+    it(`give the same results in single runs, a simulation test, its shards, and a sweep (seed ${seed})`, async () => {
       expect((await tryMany(drawProtocolExperiment(seed), folder())).found).to.deep.equal([]);
     });
   }

@@ -1,11 +1,11 @@
-/** Failures of our own that were found once: each must never come back. */
+/** Replays the experiments in `test/regressions`, each of which exposed a bug in Murmuration and must keep passing. */
 import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
 
-describe('failures found by the search stay mended', () => {
+describe('regression cases from simulation testing', () => {
   for (const name of readdirSync('test/regressions')) {
     it(name, async () => {
       const file = `test/regressions/${name}`;

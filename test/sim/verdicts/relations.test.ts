@@ -1,4 +1,7 @@
-/** A few small experiments of every kind, changed in ways that must not matter. Many more: `npm run random`. */
+/**
+ * Transforms a few small experiments of each kind in ways that must not affect the result. To run more, use `npm run
+ * random`.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { testRelations } from '../../random/relations.ts';
@@ -7,7 +10,7 @@ import { tries } from '../../support/effort.ts';
 
 describe('metamorphic relations', () => {
   for (const kind of SMALL_KINDS) {
-    it(`hold for random experiments of the kind ${kind}`, async () => {
+    it(`hold for random ${kind} experiments`, async () => {
       const broken: string[] = [];
       const tested = new Set<string>();
       for (let seed = 1; seed <= tries(2, 50); seed++) {

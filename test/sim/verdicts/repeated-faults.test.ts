@@ -1,4 +1,4 @@
-/** Several faults of the schedule on one node: each pair of them, also while the first one lasts. */
+/** Schedules every pair of faults on a single node, both in sequence and overlapping. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
@@ -17,7 +17,7 @@ type Fault = (typeof COMMON_FAULTS)[number];
 const entry = (fault: Fault, atMs: number, forMs: number): object =>
   faultOf(fault, { atMs, forMs });
 
-/** Five nodes that need some 200 ms, one of which may fail: n1, as often as it likes. */
+/** Runs five nodes that take about 200 ms to agree. Only n1 may fail, but it may fail any number of times. */
 function run(schedule: readonly object[], changes: object = {}): Promise<Simulated> {
   const experiment = experimentOf({
     nodes: { count: 5, inputs: [0, 0.25, 0.5, 0.75, 1] },
@@ -33,18 +33,18 @@ const deciders = ({ records }: Simulated): string[] =>
 
 const ALL = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-describe('a node that fails more than once', () => {
-  const apart = { name: 'one after the other', second: 90 };
-  const overlapping = { name: 'at the same time', second: 40 };
+describe('agreement with repeated faults on one node', () => {
+  const apart = { name: 'in sequence', second: 90 };
+  const overlapping = { name: 'overlapping', second: 40 };
   for (const { name, second } of [apart, overlapping]) {
     for (const first of COMMON_FAULTS) {
-      it(`tolerates ${first} and then any other fault, ${name}`, async () => {
+      it(`tolerates a ${first} fault followed by any second fault (${name})`, async () => {
         for (const next of COMMON_FAULTS) {
           const ran = await run([entry(first, 20, 60), entry(next, second, 60)]);
           const what = `${first}, ${next}: ${ran.outcome.cause}`;
           expect(ran.outcome.orderly, what).to.equal(true);
           expect(ran.judgement.verdict, JSON.stringify(ran.judgement)).to.equal('pass');
-          // Dead for good is who was crashed and not restarted after that.
+          // A node stays down if it crashed and wasn't restarted afterward.
           const isDead = next === 'crash' || (first === 'crash' && next !== 'restart');
           expect(deciders(ran), what).to.deep.equal(isDead ? ALL.slice(1) : ALL);
         }
@@ -52,7 +52,7 @@ describe('a node that fails more than once', () => {
     }
   }
 
-  it('counts once against f, and comes back from each death', async () => {
+  it('counts the node once against f, and brings it back after each crash', async () => {
     const crashLoop = [20, 60, 100, 140].map((atMs) => entry('restart', atMs, 15));
     const ran = await run(crashLoop);
     expect(ran.judgement.verdict).to.equal('pass');
@@ -61,14 +61,14 @@ describe('a node that fails more than once', () => {
     expect(ends.map(({ kind }) => kind)).to.deep.equal(crashLoop.flatMap(() => ['gone', 'back']));
   });
 
-  it('is not waited for when it would come back only if the others went on', async () => {
+  it("doesn't wait for a crashed node whose restart is scheduled for a round that's never reached", async () => {
     const back = { fault: 'restart', nodes: ['n1'], atRound: 900, forMs: 10 };
     const ran = await run([entry('crash', 20, 0), back], { maxRounds: 1000 });
     expect(ran.outcome.orderly, ran.outcome.cause).to.equal(true);
     expect(deciders(ran)).to.deep.equal(ALL.slice(1));
   });
 
-  it('stays stopped as long as it is paused, though it is busy as well', async () => {
+  it('keeps the node paused for the full duration when a CPU burn overlaps the pause', async () => {
     const ran = await run([entry('pause', 20, 900), entry('burn', 30, 300)]);
     const own = ran.records.filter(({ node }) => node === 'n1');
     expect(own.filter(({ at }) => at >= 919)).to.not.have.length(0);
@@ -81,7 +81,7 @@ describe('a node that fails more than once', () => {
 describe('the same fault twice on the same node', () => {
   for (const [name, experiment] of Object.entries(experimentsWith(5))) {
     for (const fault of COMMON_FAULTS) {
-      it(`is tolerated by ${name}: ${fault}`, async () => {
+      it(`is tolerated in the ${name} experiment (${fault})`, async () => {
         const fields = { ...experiment, engine: 'sim', faults: { schedule: twice(fault) } };
         const config = loadConfig({ file: 'test.yaml', text: JSON.stringify(fields) });
         const { result, records } = await simulateResult(config, 3);

@@ -1,4 +1,4 @@
-/** What a result says about its run must be true, and the advice that it gives must work. */
+/** A result must describe its run accurately, and the advice that it gives must work. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
@@ -79,8 +79,8 @@ describe('the message counts of a simulated run', () => {
   });
 });
 
-describe('the advice of a run', () => {
-  /** Each case is a random experiment, and the check that may give advice. */
+describe("the advice in a run's result", () => {
+  /** Maps each check that can give advice to a generator of random experiments. */
   const CASES: Readonly<Record<string, (random: Random) => object>> = {
     faults: (random) => ({
       ...pick(
@@ -128,7 +128,7 @@ describe('the advice of a run', () => {
   };
 
   for (const [check, experimentOf] of Object.entries(CASES)) {
-    it(`is accepted, and resolves the check ${check}`, async () => {
+    it(`suggests valid settings that resolve the "${check}" check`, async () => {
       let advised = 0;
       for (let seed = 1; seed <= tries(12, 200); seed++) {
         const experiment = experimentOf(Random.fromSeed(seed));
@@ -159,20 +159,20 @@ describe('a rumor that takes longer than five seconds', () => {
         ),
       );
 
-    it(`is simulated to its end (${level})`, async () => {
+    it(`is simulated until it reaches every node (trace level ${level})`, async () => {
       const { result } = await line({});
       expect(result).to.have.nested.property('measures.rumors.coverage', 1);
       expect(result).not.to.have.nested.property('measures.rumors.truncated');
     });
 
-    it(`is marked if a time limit ends it (${level})`, async () => {
+    it(`is marked as truncated if a time limit ends the run (trace level ${level})`, async () => {
       const { result } = await line({ settleMs: 2000 });
       expect(result).to.have.nested.property('measures.rumors.truncated', true);
       expectTold(result.summary ?? '', 'still spreading');
     });
   }
 
-  it('is simulated to its end with reliable gossip', async () => {
+  it('is simulated until it reaches every node with reliable gossip', async () => {
     const { result } = await simulate(
       rumorOf(60, { mode: 'reliable', fanOut: 2 }, { network: { delayMs: 2000 } }),
     );
@@ -197,28 +197,28 @@ describe('a run with a time limit', () => {
   const pause = { fault: 'pause', nodes: ['n2'], atMs: 0, forMs: 3000 };
   for (const [name, gossip, more] of [
     [
-      'a pause holds the rumor up',
+      'a pause delays the rumor',
       { mode: 'pull', topology: 'line' },
       { forMs: 2000, faults: { schedule: [pause] } },
     ],
     [
-      'copies are in flight',
+      'copies of the rumor are still in flight',
       { mode: 'push', roundsMax: 3, settleMs: 650 },
       { network: { delayMs: 1000 } },
     ],
     [
-      'reliable gossip is unfinished',
+      "reliable gossip hasn't finished",
       { mode: 'reliable', fanOut: 2 },
       { forMs: 150, network: { delayMs: 100 } },
     ],
   ] as const) {
-    it(`is truncated if ${name}`, async () => {
+    it(`is marked as truncated if ${name}`, async () => {
       const { result } = await simulate(rumorOf(30, gossip, more));
       expect(result).to.have.nested.property('measures.rumors.truncated', true);
     });
   }
 
-  it('has as many rounds with sums as without', async () => {
+  it('runs no extra rounds, whether the trace level is "facts" or "sums"', async () => {
     for (const level of ['facts', 'sums']) {
       const { result } = await simulate(
         rumorOf(200, { mode: 'push' }, { forMs: 300, trace: { level } }),
@@ -229,7 +229,7 @@ describe('a run with a time limit', () => {
   });
 });
 
-describe('a theoretical value', () => {
+describe('the theoretical prediction for a rumor', () => {
   for (const [name, gossip, more] of [
     ['roundsMax ends spreading early', { mode: 'push', stop: { counter: 3 }, roundsMax: 4 }, {}],
     [
@@ -243,7 +243,7 @@ describe('a theoretical value', () => {
       {},
     ],
   ] as const) {
-    it(`is left out if ${name}`, async () => {
+    it(`is omitted if ${name}`, async () => {
       const usual = { ...gossip, roundsMax: undefined, messages: { count: 1 } };
       const [run, control] = [
         await simulate(rumorOf(50, gossip, more)),
@@ -256,7 +256,7 @@ describe('a theoretical value', () => {
 });
 
 describe('averaging with overlapping exchanges', () => {
-  it("doesn't fail if two nodes swap their values", async () => {
+  it('is unknown rather than failing if two nodes swap their values', async () => {
     const fields = { experiment: 'gossip', nodes: { inputs: [0, 1] }, averaging: {} };
     const { result } = await simulate({ ...fields, network: { delayMs: 24 } });
     expect(result.verdict).to.equal('unknown');
@@ -277,7 +277,7 @@ describe('a Byzantine node on a graph', () => {
   const circle = { kind: 'chord', offsets: [1, 2, 3, 4, 5] };
 
   for (const strategy of ['split-brain', 'equivocate', 'fringe']) {
-    it(`lies with ${strategy} to nodes that it doesn't hear`, async () => {
+    it(`uses the ${strategy} strategy on nodes that it receives no messages from`, async () => {
       const { result } = await simulate({
         experiment: 'agreement',
         nodes: { count: 12, inputs: INPUTS },
@@ -305,7 +305,7 @@ describe('a Byzantine node on a graph', () => {
 });
 
 describe('the summary of a run', () => {
-  it('names the check that failed although the nodes agreed', async () => {
+  it('names the failed check even if the nodes agreed', async () => {
     const { result } = await simulate(
       {
         experiment: 'agreement',
@@ -318,7 +318,7 @@ describe('the summary of a run', () => {
     expectTold(result.summary ?? '', 'validity');
   });
 
-  it('is unknown if no node survives', async () => {
+  it('reports an unknown verdict if no node survives', async () => {
     const faults = { schedule: [{ fault: 'crash', nodes: 'all', atMs: 1 }] };
     for (const level of ['facts', 'sums']) {
       const more = { faults, network: { delayMs: 10 }, trace: { level } };
@@ -328,7 +328,7 @@ describe('the summary of a run', () => {
     }
   });
 
-  it("names nodes that don't find each other after a long partition", async () => {
+  it('reports that live nodes are still considered dead after a long partition', async () => {
     const { result } = await simulate({
       experiment: 'gossip',
       nodes: { count: 4 },
@@ -342,7 +342,7 @@ describe('the summary of a run', () => {
     expectTold(result.summary ?? '', 'live nodes were still considered dead');
   });
 
-  it('says so if and only if the seed chose none of the random faults', async () => {
+  it('says that no random faults were chosen if and only if the seed chose none', async () => {
     const outcomes = new Set<boolean>();
     for (let seed = 1; seed <= 60; seed++) {
       const faults = { random: { all: 1 } };

@@ -46,7 +46,13 @@ const CASES = [
     '!n2 || n1',
     'pass',
   ],
-  ['passes the same node in a final check', SEND + ASSIGN, 'checks', '!n2 || n1', 'pass'],
+  [
+    'passes a final check on a node that releases a lock just after sending it',
+    SEND + ASSIGN,
+    'checks',
+    '!n2 || n1',
+    'pass',
+  ],
   [
     'fails a node that sends a lock and keeps it',
     `${SEND} node.state.other = 1;`,
@@ -59,7 +65,7 @@ const CASES = [
 const PLANNED = { plan: [{ node: 'n1', afterSends: 1 }] };
 const SCHEDULED = { schedule: [{ fault: 'crash', nodes: ['n1'], atMs: 5, after: 'send' }] };
 
-describe('a crash between two sends', () => {
+describe('checking a run with a crash between two sends', () => {
   const protocolOf = inlineProtocols();
 
   for (const [title, handler, group, property, expected] of CASES) {

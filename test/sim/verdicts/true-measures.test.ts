@@ -1,4 +1,6 @@
-/** Figures count what their definitions say, for all nodes and to the end; and bounds hold where they are proven. */
+/**
+ * Metrics must match their definitions and cover all nodes for the whole run. Bounds apply only where they're proven.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
@@ -20,21 +22,21 @@ const verdictsOf = ({ checks }: Pick<Result, 'checks'>): Readonly<Record<string,
 const detailOf = ({ checks }: Pick<Result, 'checks'>, name: string): string =>
   detailsOf(checks.find((check) => check.name === name) ?? { detail: '' });
 
-/** How long the others of five nodes took to notice that n2 had stopped. */
+/** Returns how long the other four nodes took to detect that n2 had stopped. */
 async function detectionOfN2(...schedule: readonly object[]) {
   const fields = { nodes: { count: 5 }, membership: {}, faults: { schedule } };
   return (await simulated('gossip', fields)).measures.membership?.detectionMs['n2'];
 }
 
-/** Messages for each node that hears a rumor, when others lose interest after so many vain attempts. */
+/** Returns the messages sent per delivery when nodes stop spreading a rumor after `counter` redundant attempts. */
 async function cost(counter: number): Promise<number> {
   const gossip = { mode: 'pull', roundMs: 100, stop: { counter }, messages: { count: 4 } };
   const { measures } = await simulated('gossip', { nodes: { count: 100 }, gossip });
   return measures.rumors?.payloadsPerDelivery ?? 0;
 }
 
-describe('the figures of gossip', () => {
-  it('count nodes that were cut off among those that did not hear', async () => {
+describe('gossip experiments', () => {
+  it('count partitioned nodes as not having received the rumor', async () => {
     const { measures, verdict } = await simulated('gossip', {
       nodes: { count: 6 },
       gossip: { messages: { count: 12, perSecond: 20 } },
@@ -44,7 +46,7 @@ describe('the figures of gossip', () => {
     expect(measures.rumors).to.include({ coverage: 0.5, all: 0 });
   });
 
-  it('have the time of a death for all who noticed, whatever befell them later or before', async () => {
+  it("measure crash detection time at every observer, even one that's affected by another fault", async () => {
     const crash = { fault: 'crash', nodes: ['n2'], atMs: 0 };
     const later = { fault: 'delay', atMs: 2900, forMs: 10, ms: 1 };
     const stopped = { fault: 'pause', nodes: ['n5'], atMs: 500, forMs: 7500 };
@@ -54,13 +56,13 @@ describe('the figures of gossip', () => {
     expect((await detectionOfN2(crash, stopped))?.max).to.be.above(7000);
   });
 
-  it('have all that a rumor costs, also after everybody has heard', async () => {
-    // Demers et al. 1987, table 3: 2.7, 4.5 and 6.1 messages for each site.
+  it('count all messages for a rumor, including those sent after every node has received it', async () => {
+    // Demers et al. 1987, table 3, reports 2.7, 4.5, and 6.1 messages per site.
     expect(await cost(1)).to.be.closeTo(2.7, 0.3);
     expect(await cost(3)).to.be.closeTo(6.1, 0.5);
   });
 
-  it('compare push-sum with what theory says of it', async () => {
+  it('measure a push-sum convergence factor that matches the theoretical value', async () => {
     const { measures } = await simulated('gossip', {
       nodes: { count: 200, inputs: { uniform: { min: 0, max: 1 } } },
       averaging: { protocol: 'push-sum', cycles: 10 },
@@ -70,7 +72,7 @@ describe('the figures of gossip', () => {
     expect(factor).to.be.closeTo(3 - 2 * Math.exp(1 / 4), 0.03);
   });
 
-  it('reach as many as fanOut asks for, though messages are lost', async () => {
+  it('reach the coverage that fanOut.missing specifies despite message loss', async () => {
     const { measures } = await simulated('gossip', {
       nodes: { count: 80 },
       network: { loss: 0.3 },
@@ -79,13 +81,13 @@ describe('the figures of gossip', () => {
     expect(measures.rumors?.all).to.be.at.least(0.98);
   });
 
-  it('have times among thousands of nodes, too', async () => {
+  it('report delivery times even with 2,000 nodes', async () => {
     const gossip = { mode: 'push', messages: { count: 2 } };
     const { measures } = await simulated('gossip', { nodes: { count: 2000 }, gossip });
     expect(measures.rumors?.lastDeliveryMs?.max).to.be.above(0);
   });
 
-  it('pass where one of two nodes dies and the other notices', async () => {
+  it('pass when one of two nodes crashes and the other detects it', async () => {
     const schedule = [{ fault: 'crash', nodes: ['n2'], atMs: 0 }];
     const fields = { nodes: { count: 2 }, membership: {}, faults: { schedule } };
     expect((await simulated('gossip', fields)).verdict).to.equal('pass');
@@ -103,7 +105,7 @@ describe('verdicts', () => {
     expectTold(detailOf(result, 'nothing-lost'), 'broadcast.recoveryMs');
   });
 
-  it('hold no run to a bound that is proven for fewer liars', async () => {
+  it("don't enforce a contraction bound that's only proven for fewer Byzantine nodes", async () => {
     const result = await simulated('agreement', {
       nodes: { inputs: [0, 0, 0, 1, 1, 1, 0, 0, 0, 0] },
       agreement: { model: 'sync-byzantine', rule: 'mean', f: 1 },
@@ -113,7 +115,7 @@ describe('verdicts', () => {
     expectTold(detailOf(result, 'contraction'), 2, 1);
   });
 
-  it('do not blame a node for values that others could not vouch for', async () => {
+  it('pass integrity when a partition keeps other nodes from confirming a gradecast value', async () => {
     const result = await simulated('agreement', {
       nodes: { inputs: [0, 1, 2, 3] },
       agreement: {
@@ -134,7 +136,7 @@ describe('verdicts', () => {
     expect(result.checks.find(({ name }) => name === 'synchrony')).to.include({ skipped: true });
   });
 
-  it('are sure where nothing can happen any more', async () => {
+  it('fail termination when the nodes are undecided and no further event is possible', async () => {
     const result = await simulated('agreement', {
       nodes: { inputs: [0, 1, 1] },
       agreement: { model: 'async-binary', f: 1, outsideModel: 'label' },
@@ -144,7 +146,7 @@ describe('verdicts', () => {
     expectTold(detailOf(result, 'termination'), 'n1');
   });
 
-  it('take no account of the clock of a liar', async () => {
+  it("ignore a Byzantine node's clock", async () => {
     const result = await simulated('clocks', {
       nodes: [{ id: 'A' }, { id: 'B' }, { id: 'C' }, { id: 'client' }],
       clocks: { f: 1, offsetsMs: [-60, 60, 43_080, 0] },
@@ -154,7 +156,7 @@ describe('verdicts', () => {
     expect(result.verdict).to.equal('pass');
   });
 
-  it('hold for omissions by more than half of the nodes, with the rules that tolerate them', async () => {
+  it('report no failure for the mean and midpoint rules when most nodes omit messages', async () => {
     for (const rule of ['mean', 'midpoint']) {
       const result = await simulated('agreement', {
         nodes: { inputs: [0, 1, 0.5] },
@@ -166,9 +168,9 @@ describe('verdicts', () => {
   });
 });
 
-describe('a model', () => {
+describe('an agreement model', () => {
   for (const model of ['async-witness', 'async-binary', 'sync-gradecast']) {
-    it(`has a rule of its own where the file has none: ${model}`, async () => {
+    it(`uses its default rule if the experiment doesn't set one (${model})`, async () => {
       const inputs = model === 'async-binary' ? [0, 1, 1, 0] : [0, 1, 2, 3];
       const { verdict } = await simulated('agreement', {
         nodes: { inputs },

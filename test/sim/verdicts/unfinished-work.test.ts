@@ -78,7 +78,7 @@ describe('linearizability with unanswered requests', () => {
     expect(findingOf(result, 'linearizable').verdict).to.equal('fail');
   });
 
-  it('gets a definite verdict from a search for that check alone', async () => {
+  it('gets a definite verdict when simulation testing selects only that check', async () => {
     const found = await search(protocol(SINGLE_COPY, partitioned()), {
       check: 'linearizable',
       runs: 5,

@@ -1,7 +1,10 @@
-/** The conditions on graphs as their papers state them, tried on every partition. For a few nodes only. */
+/**
+ * Checks graph conditions exactly as their papers define them, by trying every partition. This is only practical for a
+ * few nodes.
+ */
 import type { Graph } from '../../../pkg/algorithms/topology/graph.ts';
 
-/** Every way to give each of n nodes one of `groups` labels. */
+/** Yields every way to assign one of `groups` labels to each of n nodes. */
 function* labellings(n: number, groups: number): Generator<readonly number[], void> {
   for (let code = 0; code < groups ** n; code++) {
     yield Array.from({ length: n }, (_, i) => Math.floor(code / groups ** i) % groups);
@@ -12,7 +15,7 @@ function nodesOf(labels: readonly number[], ...wanted: readonly number[]): reado
   return labels.flatMap((label, i) => (wanted.includes(label) ? [i] : []));
 }
 
-/** How many nodes of a set speak to node i. */
+/** Counts the nodes in `among` that have an edge to node i. */
 function heard(graph: Graph, i: number, among: readonly number[]): number {
   return among.filter((j) => graph[j]?.includes(i) === true).length;
 }
@@ -35,7 +38,9 @@ export function isRobust(graph: Graph, r: number, s: number): boolean {
   return true;
 }
 
-/** The condition of Vaidya, Tseng, Liang 2012, theorem 1 (threshold f + 1), over all F, L, C, R. */
+/**
+ * Checks the condition in Vaidya, Tseng, and Liang 2012, theorem 1 (threshold f + 1), for every partition F, L, C, R.
+ */
 export function bearsByzantine(graph: Graph, f: number, threshold: number): boolean {
   const [L, C, R, F] = [0, 1, 2, 3];
   for (const labels of labellings(graph.length, 4)) {
@@ -49,7 +54,10 @@ export function bearsByzantine(graph: Graph, f: number, threshold: number): bool
   return true;
 }
 
-/** The rounds in which, for any at most f liars and any split of the others, one part reaches the other. */
+/**
+ * Returns the worst-case number of rounds for one group of honest nodes to propagate to the other, over all sets of at
+ * most f Byzantine nodes and all ways to split the rest.
+ */
 export function roundsToCross(graph: Graph, f: number): number {
   const [ONE_PART, OTHER, LIAR] = [0, 1, 2];
   let most = 0;

@@ -1,4 +1,4 @@
-/** Runs of clock synchronization in the simulator: by the book, or with nodes that are handed something else. */
+/** Simulates clock synchronization, either as planned or with a mutated plan. */
 import type { ClocksPlan } from '../../../pkg/algorithms/clocks/plan.ts';
 import { ClocksHistory } from '../../../pkg/kinds/clocks/history.ts';
 import { judgeClocks } from '../../../pkg/kinds/clocks/checks.ts';
@@ -19,14 +19,14 @@ export interface ClockRun {
   readonly failed: readonly string[];
 }
 
-/** Loads what must be an experiment of clocks. */
+/** Loads a clock synchronization experiment, and throws if the file describes another kind. */
 export function clocksConfig(options: LoadOptions): ClocksConfig {
   const config = loadConfig(options);
   if (config.experiment !== 'clocks') throw new Error(`${options.file} is of another kind`);
   return config;
 }
 
-/** @param mutate What the nodes are handed in place of the plan; they are judged by the plan. */
+/** @param mutate Changes the plan that the nodes receive. The run is still checked against the original plan. */
 export async function runClocks(
   config: ClocksConfig,
   seed: number,
@@ -58,7 +58,7 @@ export function judged(
   return { history, judgement, failed: failed.map(({ name }) => name) };
 }
 
-/** A plan of n1, n2, ... whose clocks are ahead by so much. */
+/** Builds a plan for nodes n1, n2, ... whose clocks are ahead by `offsetsMs`. */
 export function clocksPlan(
   offsetsMs: readonly number[],
   fields: Partial<ClocksPlan> = {},

@@ -1,11 +1,11 @@
-/** Breaks traces on purpose, to show that the checks notice. The records given are not modified. */
+/** Corrupts traces on purpose, to show that the checks detect it. The original records aren't modified. */
 import type { Json, JsonObject } from '../../../pkg/core/json.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 
 type Trace = readonly TraceRecord[];
 
-/** Which record: the first whose fields have these values. */
+/** Selects the first record whose fields have these values. */
 export type Match = Readonly<Record<string, Json>>;
 
 export function find(trace: Trace, match: Match): TraceRecord {
@@ -24,28 +24,28 @@ export function edit(
   return trace.with(index, { ...record, ...fields });
 }
 
-/** Takes one record out and closes the gap. */
+/** Removes one record and renumbers the rest. */
 export function remove(trace: Trace, match: Match): TraceRecord[] {
   return renumber(trace.toSpliced(indexOf(trace, match), 1));
 }
 
-/** Puts a record after another one: the same again, but for these fields. */
+/** Inserts a copy of the matching record right after it, with `fields` overridden. */
 export function insert(trace: Trace, after: Match, fields: JsonObject): TraceRecord[] {
   const index = indexOf(trace, after);
   return renumber(trace.toSpliced(index + 1, 0, { ...trace[index]!, ...fields } as TraceRecord));
 }
 
-/** The master's word on a death, in an otherwise untouched trace. */
+/** Adds the master's record of a node's crash, and leaves the rest of the trace unchanged. */
 export function declareDead(trace: Trace, node: string, planned: boolean): TraceRecord[] {
   return insert(trace, { kind: 'run' }, { kind: 'gone', id: node, planned, cause: 'SIGKILL' });
 }
 
-/** The same trace, of a run that was broken off by SIGTERM. */
+/** Marks the trace as that of a run interrupted by SIGTERM. */
 export function interrupt(trace: Trace): TraceRecord[] {
   return edit(trace, { kind: 'end' }, { orderly: false, cause: 'interrupted (SIGTERM)' });
 }
 
-/** Replaces the value that `from` is said to have sent, in the list behind one value. */
+/** Replaces the entry for the sender `from` in a record's list of received values. */
 export function mishear(trace: Trace, match: Match, from: string, pair: Json[]): TraceRecord[] {
   return edit(trace, match, (record) => {
     const heard = record['heard'] as readonly (readonly Json[])[];
@@ -54,7 +54,7 @@ export function mishear(trace: Trace, match: Match, from: string, pair: Json[]):
   });
 }
 
-/** Who was heard, in the list behind one value. */
+/** Returns the senders in a record's list of received values. */
 export function heardBy(trace: Trace, match: Match): string[] {
   return (find(trace, match)['heard'] as readonly (readonly string[])[]).map(([from]) => from!);
 }
@@ -67,7 +67,7 @@ function indexOf(trace: Trace, match: Match): number {
   return index;
 }
 
-/** Closes the gaps in the numbers of the records. */
+/** Renumbers each node's records so that its sequence numbers have no gaps. */
 export function renumber(trace: Trace): TraceRecord[] {
   const next = new Map<string, number>();
   return trace.map((record) => {

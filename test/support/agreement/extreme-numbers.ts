@@ -1,4 +1,4 @@
-/** Numbers at which arithmetic in doubles goes wrong: equal, huge, tiny, next to each other, or cancelling. */
+/** Generates floating-point edge cases: numbers that are equal, huge, tiny, or adjacent, or that cancel out. */
 import { type Random, pick } from '../../../pkg/core/random.ts';
 
 const MAX = Number.MAX_VALUE;
@@ -17,7 +17,7 @@ const FAMILIES: readonly ((random: Random) => () => number)[] = [
   (random) => () => random.uniform(-1, 1) * 10 ** (random.integer(40) - 20),
 ];
 
-/** A source of numbers of one family. */
+/** Picks one family of edge cases and returns a generator for it. */
 export function extremeNumbers(random: Random): () => number {
   return pick(FAMILIES, random)(random);
 }

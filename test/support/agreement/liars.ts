@@ -1,4 +1,4 @@
-/** Liars of a test, each with what it has heard. */
+/** Builds Byzantine strategy instances that have already observed given values. */
 import { float, type Arithmetic } from '../../../pkg/algorithms/agreement/arithmetic.ts';
 import type { AgreementMessage } from '../../../pkg/algorithms/agreement/protocol.ts';
 import type { Model } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -12,13 +12,13 @@ import { agreementLens } from '../../../pkg/kinds/agreement/lens.ts';
 
 export type Message = AgreementMessage;
 
-/** The node of this number. */
+/** Returns the ID of the node with this number. */
 export const n = (index: number): NodeId => nodeId(`n${index}`);
 
-/** On what a liar stands. */
+/** The context that a Byzantine strategy runs in. */
 export interface Stage<V> {
   readonly arithmetic: Arithmetic<V>;
-  /** What the liar has heard of n1, n2, ... */
+  /** The values that the Byzantine node has observed from n1, n2, and so on. */
   readonly values: readonly V[];
   readonly seed?: number;
   readonly sides?: Sides;
@@ -27,7 +27,7 @@ export interface Stage<V> {
   readonly lastRound?: number;
 }
 
-/** A liar, n9, that has heard these values. */
+/** Creates the strategy for a Byzantine node, n9, that has observed `stage.values`. */
 export function liar<V>(name: LiarName, stage: Stage<V>): StrategyInstance<Message> {
   const {
     arithmetic,
@@ -59,16 +59,16 @@ export function liar<V>(name: LiarName, stage: Stage<V>): StrategyInstance<Messa
   });
 }
 
-/** A value that is plainly sent. */
+/** Builds a plain value message. */
 export const value = (number: number | string, round = 0): Message => ({
   kind: 'value',
   round,
   value: number,
 });
-/** How a node begins a broadcast. */
+/** Builds the message that starts a broadcast. */
 export const init = (round = 0): Message => ({ kind: 'init', origin: n(9), round, value: 0.25 });
 
-/** What a liar in doubles tells one node in place of 0.25. */
+/** Returns the value that a strategy sends to one node instead of 0.25, using floating-point arithmetic. */
 export function told(name: LiarName, values: readonly number[], to: NodeId, seed = 1): unknown {
   const [said] = liar(name, { arithmetic: float, values, seed }).send(to, value(0.25));
   return said !== undefined && 'value' in said ? said.value : undefined;

@@ -1,4 +1,4 @@
-/** A node that lies around an honest half which follows a script. */
+/** Builds a Byzantine node that wraps a scripted honest process. */
 import { float, rational, type ValueJson } from '../../../pkg/algorithms/agreement/arithmetic.ts';
 import type { ValueMessage } from '../../../pkg/algorithms/agreement/rounds/value-message.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
@@ -17,23 +17,23 @@ export const CORRECT = ids('n1', 'n2', 'n3');
 export const LIAR = nodeId('n4');
 export const NOW = millis(0);
 
-/** A value that is plainly sent. */
+/** Builds a plain value message. */
 export const value = (round: number, number: ValueJson): Message => ({
   kind: 'value',
   round,
   value: number,
 });
-/** It hears a value. */
+/** Builds the event for receiving a value. */
 export const hears = (from: string, round: number, number: ValueJson): Event<Message> => ({
   kind: 'message',
   from: nodeId(from),
   body: value(round, number),
 });
-/** A value to each of these. */
+/** Builds the effects that send a value to each receiver. */
 export const toAll = (round: number, number: ValueJson, receivers = CORRECT): Effects =>
   receivers.map((to) => ({ kind: 'send', to, body: value(round, number) }));
 
-/** An honest half that answers each event with the next of these effects. */
+/** Creates an honest process that responds to each event with the next list of effects. */
 export function scripted(...answers: readonly Effects[]): Process<Message> {
   const left = [...answers];
   return { step: () => left.shift() ?? [], view: () => ({ inside: true }) };
@@ -46,7 +46,10 @@ interface LiarSettings {
   readonly seed?: number;
 }
 
-/** A liar around a node that speaks of values only says nothing else. */
+/**
+ * Wraps a process in a Byzantine node. The casts are safe because, if the process sends only value messages, so does
+ * the wrapper.
+ */
 export function lyingNode(honest: Process<Message>, settings: LiarSettings = {}): Process<Message> {
   const { strategy = 'split-brain', rush = 'at-once', arithmetic = 'float', seed = 1 } = settings;
   const rest = {
@@ -68,7 +71,7 @@ export function lyingNode(honest: Process<Message>, settings: LiarSettings = {})
       }) as Process<Message>);
 }
 
-/** `n1 r0 0.5` for every send. */
+/** Formats each send as its receiver, round, and value, such as `n1 r0 0.5`. */
 export const sends = (effects: Effects): string[] =>
   effects.flatMap((effect) =>
     effect.kind === 'send' ? `${effect.to} r${effect.body.round} ${effect.body.value}` : [],

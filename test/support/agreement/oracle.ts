@@ -3,7 +3,7 @@ import { compare, type Rational } from '../../../pkg/core/rational.ts';
 import { exactReader, spread } from '../../../pkg/algorithms/agreement/spread.ts';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 
-/** Sees all values at once and names the first round in which the living lie within epsilon. */
+/** Observes every node's values and finds the first round in which all live nodes are within epsilon of each other. */
 export class Oracle {
   stop: number | undefined;
   readonly #read: (json: unknown) => Rational | undefined;
@@ -20,7 +20,10 @@ export class Oracle {
     if (exact !== undefined) (this.#rounds[round] ??= new Map()).set(id, exact);
   }
 
-  /** @param round Only this one is new; absent: somebody died, so any may be the first now. */
+  /**
+   * @param round The only round with new values. Omit it after a crash, when any round could be the first with
+   * agreement.
+   */
   ask(living: readonly NodeId[], round?: number): number | undefined {
     const agreed = (values: ReadonlyMap<NodeId, Rational> | undefined): boolean => {
       const held = living.map((id) => values?.get(id)).filter((value) => value !== undefined);

@@ -1,4 +1,4 @@
-/** Plans for tests: whole ones from the few fields that a test is about. */
+/** Builds complete agreement plans from the few fields that a test cares about. */
 import {
   withArithmetic,
   type ArithmeticName,
@@ -17,7 +17,10 @@ export type PlanFields = Partial<Omit<AgreementPlan, 'ids' | 'inputs'>> & {
   readonly inputs: readonly number[];
 };
 
-/** One node per input. Under `stop: rounds`, R is what the bounds say, as the lab computes it. */
+/**
+ * Builds a plan with one node per input. With `stop: rounds`, the round count comes from the proven bounds, as in a
+ * real run.
+ */
 export function planOf({ inputs, ...fields }: PlanFields): AgreementPlan {
   const ids = idsOf(inputs.length);
   const plan: AgreementPlan = {
@@ -49,7 +52,7 @@ function roundsOf({ arithmetic, inputs, ids, model, rule, f, epsilon, maxRounds 
   });
 }
 
-/** Inputs with two decimals, so that floats and fractions can be compared by eye. */
+/** Generates inputs with two decimal places, so that floats and fractions are easy to compare by eye. */
 export function randomInputs(n: number, random: Random): number[] {
   return Array.from({ length: n }, () => Math.round(random.uniform(-100, 100)) / 100);
 }

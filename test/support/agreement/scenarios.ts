@@ -1,4 +1,4 @@
-/** Sound runs, one for each way of working, that tests of the checks start from. */
+/** Correct runs, one for each kind of algorithm, that serve as starting points for testing the checks. */
 import { expect } from 'chai';
 import { it } from 'mocha';
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -22,8 +22,8 @@ const INPUTS = [0.3, 0.4, 0.5, 0.9, 0.1, 0.75, 0.2];
 const [N2, N5, N6, N7] = ['n2', 'n5', 'n6', 'n7'].map(nodeId) as [never, never, never, never];
 
 /**
- * Delays of these runs: up to 20 ms, one draw for each message. Not those of `faults/`, since the
- * expectations of a hundred tests hang on these very draws.
+ * Delays each message by up to 20 ms, using one random number per message. We don't use the delays in `faults/`,
+ * because about a hundred tests depend on this exact random sequence.
  */
 function delays({ from, to }: Link, random: Random): readonly LinkRule[] {
   const stream = random.fork(`link:${from}>${to}`).fork('delay');
@@ -34,7 +34,7 @@ export function scenario(options: Omit<MemoryRunOptions, 'seed'> & { seed?: numb
   return { plan: options.plan, records: memoryRun({ seed: 7, rules: delays, ...options }).records };
 }
 
-/** async-crash, select; n2 dies in round 1, n5 in round 3; all others decide in round 4. */
+/** async-crash with the select rule. n2 crashes in round 1 and n5 in round 3, and the others decide in round 4. */
 export const asyncCrash: Scenario = scenario({
   plan: planOf({
     inputs: INPUTS,
@@ -46,12 +46,12 @@ export const asyncCrash: Scenario = scenario({
   }),
 });
 
-/** The same in exact fractions, without crashes, and with a fixed number of rounds. */
+/** Like `asyncCrash`, but with exact fractions, no crashes, and a fixed number of rounds. */
 export const exactRounds: Scenario = scenario({
   plan: planOf({ inputs: INPUTS, f: 2, arithmetic: 'rational', stop: 'rounds' }),
 });
 
-/** Everybody estimates by itself when to halt: who has not heard n7 does so rounds earlier. */
+/** Each node estimates on its own when to halt. Nodes that haven't heard from n7 halt several rounds earlier. */
 export const localHalts: Scenario = scenario({
   plan: planOf({
     inputs: [...INPUTS.slice(0, 6), 40],
@@ -62,7 +62,7 @@ export const localHalts: Scenario = scenario({
   }),
 });
 
-/** sync-crash, mean; n2 dies in round 0. Exact fractions, three rounds. */
+/** sync-crash with the mean rule and exact fractions, for three rounds. n2 crashes in round 0. */
 export const syncCrash: Scenario = scenario({
   plan: planOf({
     inputs: INPUTS,
@@ -75,7 +75,9 @@ export const syncCrash: Scenario = scenario({
   }),
 });
 
-/** sync-byzantine, midpoint; n6 and n7 lie, and have inputs far outside the others'. */
+/**
+ * sync-byzantine with the midpoint rule. n6 and n7 are Byzantine, and their inputs are far outside the honest range.
+ */
 export const syncByzantine: Scenario = scenario({
   plan: planOf({
     inputs: [...INPUTS.slice(0, 5), 50, -50],
@@ -86,13 +88,13 @@ export const syncByzantine: Scenario = scenario({
   }),
 });
 
-/** sync-byzantine with a silent liar, so that own values stand in for missing ones. */
+/** sync-byzantine with a silent Byzantine node, so each node substitutes its own value for the missing one. */
 export const silentLiar: Scenario = scenario({
   strategy: 'silent',
   plan: planOf({ inputs: INPUTS, model: 'sync-byzantine', rule: 'mean', f: 2, liars: [N7] }),
 });
 
-/** sync-graph, iabc, on a graph in which everybody speaks to the next three; n7 lies. */
+/** sync-graph with the iabc rule, on a graph in which each node sends to the next three. n7 is Byzantine. */
 export const graphRounds: Scenario = scenario({
   plan: planOf({
     inputs: INPUTS,
@@ -105,7 +107,7 @@ export const graphRounds: Scenario = scenario({
   }),
 });
 
-/** async-binary; n7 lies. All end round 0 with both values, and the later ones with one. */
+/** async-binary, where n7 is Byzantine. Every node ends round 0 with both values, and each later round with one. */
 export const binaryRounds: Scenario = scenario({
   plan: planOf({
     inputs: [0, 1, 0, 1, 0, 1, 0],
@@ -118,7 +120,7 @@ export const binaryRounds: Scenario = scenario({
   }),
 });
 
-/** sync-fca; n6 and n7 lie, and inputs of the others are 4/5 apart. */
+/** sync-fca, where n6 and n7 are Byzantine and the honest inputs span 4/5. */
 export const fcaRounds: Scenario = scenario({
   strategy: 'random',
   plan: planOf({
@@ -134,7 +136,7 @@ export const fcaRounds: Scenario = scenario({
   }),
 });
 
-/** async-delphi; n7 lies, and inputs are up to 4/5 apart. */
+/** async-delphi, where n7 is Byzantine and the inputs are up to 4/5 apart. */
 export const delphiRounds: Scenario = scenario({
   strategy: 'split-brain',
   plan: planOf({
@@ -163,7 +165,7 @@ export const SOUND: Readonly<Record<string, Scenario>> = {
   delphiRounds,
 };
 
-/** What one check says about a trace. */
+/** Returns the named check's finding for a trace. */
 export function finding(name: string, plan: AgreementPlan, records: readonly TraceRecord[]) {
   const found: Finding | undefined = judgeAgreement(plan, records).checks.find(
     (check) => check.name === name,
@@ -172,20 +174,20 @@ export function finding(name: string, plan: AgreementPlan, records: readonly Tra
   return found;
 }
 
-const VERBS = { pass: 'passes', fail: 'fails', unknown: 'cannot tell' } as const;
+const VERBS = { pass: 'passes', fail: 'fails', unknown: 'is inconclusive' } as const;
 
 export interface Case {
   /** Completes the sentence "<check> fails when ...". */
   readonly name: string;
   readonly from: Scenario;
-  /** The trace's injury; none: as it is. */
+  /** Corrupts the trace. If omitted, the trace is checked unchanged. */
   readonly doctor?: (records: readonly TraceRecord[]) => readonly TraceRecord[];
   readonly plan?: Partial<AgreementPlan>;
-  /** What the detail must tell; none where the verdict says it all. */
+  /** The names and numbers that the finding must mention. Omit this if the verdict is enough. */
   readonly tells?: readonly Fact[];
 }
 
-/** Declares one test for every doctored trace: the check must give this verdict and evidence. */
+/** Declares one test per case, which asserts that the check gives this verdict and mentions the expected evidence. */
 export function itJudges(check: string, verdict: Verdict, cases: readonly Case[]): void {
   for (const { name, from, doctor, plan, tells } of cases) {
     it(`${VERBS[verdict]} when ${name}`, () => {

@@ -1,4 +1,4 @@
-/** Experiments of vectors in the simulator. */
+/** Runs vector agreement experiments in the simulator. */
 import type { VectorsResult } from '../../../pkg/kinds/vectors/result.ts';
 import { simulateResult } from '../experiments/simulate-result.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';

@@ -1,4 +1,4 @@
-/** Tables of small traces, written by hand, that lie just inside and just outside the limit of a check. */
+/** Helpers for table-driven tests whose small, explicit traces fall just inside or just outside a check's limit. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Judgement, Outcome } from '../../../pkg/checkers/check.ts';
@@ -10,10 +10,10 @@ import { sortRecords, type TraceRecord } from '../../../pkg/trace/record.ts';
 import { detailsOf, expectTold, type Fact } from '../facts.ts';
 import { actionOf, Trace } from './records.ts';
 
-/** A record without its number. */
+/** A trace record without its sequence number. */
 export type Line = readonly [node: string, kind: string, fields: JsonObject, at?: number];
 
-/** `skipped`: the check says that it does not apply. `absent`: it is not listed. */
+/** `skipped` means that the check reports that it doesn't apply, and `absent` means that it isn't listed at all. */
 type Expected = Outcome['verdict'] | 'skipped' | 'absent';
 export type LimitRow<R> = readonly [want: Expected, when: string, run: R, ...facts: Fact[]];
 
@@ -22,7 +22,7 @@ export function itGives<R>(
   rows: readonly LimitRow<R>[],
 ): void {
   for (const [want, when, run, ...facts] of rows) {
-    it(`${want}: ${when}`, () => {
+    it(`is "${want}" when ${when}`, () => {
       const found = judge(run);
       const told = found === undefined ? '' : detailsOf(found);
       expect(found?.skipped === true ? 'skipped' : (found?.verdict ?? 'absent'), told).to.equal(
@@ -33,14 +33,14 @@ export function itGives<R>(
   }
 }
 
-/** @returns a function that declares the table of one check of a kind. */
+/** Returns a function that declares a table of tests for one of an experiment kind's checks. */
 export function tablesOf<R, H extends { readonly damage: string | undefined }>(
   historyOf: (run: R) => H,
   judge: (history: H) => Judgement,
 ): (check: string, rows: readonly LimitRow<R>[]) => void {
   const findingOf = (check: string, run: R): Outcome | undefined => {
     const history = historyOf(run);
-    // A slip in a row would make every check unknown, and so satisfy the rows that expect that.
+    // A malformed trace would make every check unknown, so rows that expect that verdict would pass by accident.
     expect(history.damage).to.equal(undefined);
     return judge(history).checks.find(({ name }) => name === check);
   };
@@ -52,7 +52,7 @@ export function plannedAs<K extends KindName>(experiment: K, fields: object): Ex
   return planRun(config, 1).setup.plan as ExperimentPlan<K>;
 }
 
-/** The lines in the order of time. Unless one of them is the end, the run ends in order after the last. */
+/** Converts lines to records in time order. If there's no `end` line, appends an orderly end after the last line. */
 export function recordsOf(lines: readonly Line[]): readonly TraceRecord[] {
   const trace = new Trace();
   const sorted = lines.toSorted((a, b) => (a[3] ?? 0) - (b[3] ?? 0));
@@ -79,14 +79,14 @@ export const dies = (id: string, at = 0, planned = true): Line => [
   at,
 ];
 
-/** The master has measured the clock of a node with this error. */
+/** Records that the master measured a node's clock with an uncertainty of `errorMs`. */
 export const clockError = (id: string, errorMs: number): Line => [
   'master',
   'clocks',
   { offsets: { [id]: { offsetMs: 0, errorMs } } },
 ];
 
-/** An entry of the schedule. Without `to` it lasts until the end. */
+/** Builds the records for a scheduled fault. Without `to`, the fault lasts until the end of the run. */
 export function faultOf(kind: string, id: string, from: number, to?: number): Line[] {
   const fields = { action: actionOf(kind), nodes: [id] };
   const isRestart = kind === 'restart';
@@ -97,7 +97,7 @@ export function faultOf(kind: string, id: string, from: number, to?: number): Li
   return lines;
 }
 
-/** The last record of a node that has exchanged no message, unless the fields say so. */
+/** Builds a node's final `counts` record. All message counts are zero unless `fields` overrides them. */
 export function countsOf(id: string, fields: JsonObject = {}): Line {
   const none = { sent: 0, received: 0, droppedByFault: 0, duplicatedByFault: 0, bytes: 0 };
   return [id, 'counts', { ...none, byKind: {}, peers: {}, ...fields }, 1e5];

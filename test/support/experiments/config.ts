@@ -1,4 +1,4 @@
-/** Small experiments as YAML text, and what the lab says about them. */
+/** Small YAML experiments, and helpers for asserting on configuration errors. */
 import { expect } from 'chai';
 import { ConfigError, type ConfigIssue } from '../../../pkg/core/errors.ts';
 import { loadConfig, type LoadOptions } from '../../../pkg/config/load.ts';
@@ -7,7 +7,10 @@ import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import type { GossipConfig } from '../../../pkg/kinds/gossip/schema.ts';
 import { expectTold, type Fact } from '../facts.ts';
 
-/** The smallest valid experiment: line 3 is `count`, 4 `inputs`, 6 `f`; more may be appended. */
+/**
+ * The smallest valid experiment. `count` is on line 3, `inputs` on line 4, and `f` on line 6. Tests can append more
+ * lines.
+ */
 export const SMALL = `experiment: agreement
 nodes:
   count: 3
@@ -16,40 +19,40 @@ agreement:
   f: 1
 `;
 
-/** The smallest experiment of gossip that spreads rumors: line 2 is `nodes`; more may be appended. */
+/** The smallest rumor-spreading experiment. `nodes` is on line 2. Tests can append more lines. */
 export const SMALL_GOSSIP = `experiment: gossip
 nodes: {count: 4}
 gossip: {}
 `;
 
-/** Loads what must be an experiment of agreement. */
+/** Loads an agreement experiment, and throws if the file describes another kind. */
 export function agreementConfig(options: LoadOptions): AgreementConfig {
   const config = loadConfig(options);
   if (config.experiment !== 'agreement') throw new Error(`${options.file} is of another kind`);
   return config;
 }
 
-/** Loads what must be an experiment of gossip. */
+/** Loads a gossip experiment, and throws if the file describes another kind. */
 export function gossipConfig(options: LoadOptions): GossipConfig {
   const config = loadConfig(options);
   if (config.experiment !== 'gossip') throw new Error(`${options.file} is of another kind`);
   return config;
 }
 
-/** The lines of the error that a text causes, in a file called x.yaml; empty when it is valid. */
+/** Loads `text` as x.yaml and returns the lines of the error message, or an empty list if it's valid. */
 export function complaints(text: string, overrides: Overrides = {}): readonly string[] {
   const error = refusalOf(() => loadConfig({ file: 'x.yaml', text, overrides }));
   return error?.message.split('\n') ?? [];
 }
 
 /**
- * One thing that is wrong: where it stands, with the value found there, and what the sentence about it must tell.
- * `5: agreement.f = 4` is on line 5, `6:1` in column 1 of line 6, `nodes` on no line, and '' is the whole file.
- * What came from an option begins with it: `--seed -1: seed = -1`.
+ * An expected configuration issue: its location and value, followed by what its message must mention. For example, `5:
+ * agreement.f = 4` is on line 5, `6:1` is at line 6, column 1, `nodes` has no line number, and '' means the whole file.
+ * An issue caused by a command-line option starts with that option, as in `--seed -1: seed = -1`.
  */
 export type Issue = readonly [place: string, ...facts: readonly Fact[]];
 
-/** Demands that the text is refused for exactly these reasons, in this order. */
+/** Asserts that the YAML text is rejected with exactly these issues, in this order. */
 export function expectRefused(
   text: string,
   want: readonly Issue[],
@@ -58,7 +61,7 @@ export function expectRefused(
   expectIssues(() => loadConfig({ file: 'x.yaml', text, overrides }), want);
 }
 
-/** The same of whatever loads an experiment. */
+/** Asserts that `load` rejects its experiment with exactly these issues, in this order. */
 export function expectIssues(load: () => unknown, want: readonly Issue[]): void {
   const found = refusalOf(load)?.issues ?? [];
   expect(found.map(placeOf)).to.deep.equal(want.map(([place]) => place));
@@ -85,15 +88,15 @@ function refusalOf(load: () => unknown): ConfigError | undefined {
 }
 
 export interface ScheduleText {
-  /** Entries of `faults.schedule` as YAML, the first on line 6. */
+  /** The entries of `faults.schedule` as YAML. The first is on line 6. */
   readonly entries: readonly string[];
   readonly agreement?: string;
   readonly nodes?: number;
-  /** What follows: more of `faults` when indented by two, otherwise more sections. */
+  /** YAML to append. Lines indented by two spaces extend `faults`, and unindented lines start new sections. */
   readonly more?: string;
 }
 
-/** An experiment with a schedule: seven nodes in async-crash with f = 2 unless said otherwise. */
+/** Builds an experiment with a fault schedule. By default, it runs async-crash on seven nodes with f = 2. */
 export function scheduleText(parts: ScheduleText): string {
   const { entries, agreement = 'f: 2', nodes = 7, more = '' } = parts;
   return `experiment: agreement

@@ -1,4 +1,4 @@
-/** Experiments of every kind, drawn from a seed: whatever a file may hold, within a small run. */
+/** Generates small random experiments of every kind from a seed, covering the settings that a file can contain. */
 import { Random, pick } from '../../../pkg/core/random.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { validate } from '../../../pkg/config/validate.ts';
@@ -8,7 +8,7 @@ import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
 type Kind = ExperimentConfig['experiment'];
 
-/** Draws until an experiment is valid: about half of them are. */
+/** The maximum number of attempts to generate a valid experiment. About half of all attempts succeed. */
 const ATTEMPTS_MAX = 1000;
 
 const BASE: AgreementConfig = experimentOf({
@@ -17,7 +17,7 @@ const BASE: AgreementConfig = experimentOf({
   agreement: { f: 1, epsilon: 0.01 },
 });
 
-/** The experiment of one seed. */
+/** Generates the experiment for a seed. */
 export function drawnExperiment(kind: Kind, seed: number): ExperimentConfig {
   if (kind === 'agreement') return swarm(BASE, seed);
   const root = Random.fromSeed(seed).fork(kind);
@@ -132,7 +132,7 @@ const DRAWS: Readonly<Record<Exclude<Kind, 'agreement'>, (random: Random) => obj
   }),
 };
 
-/** Two regions, from one of which the way is longer than back. */
+/** Two regions with a longer delay in one direction than in the other. */
 const REGIONAL = { regions: { east: [0, 4], west: [2, 1] }, jitter: 0.5 };
 
 function drawPointLiars(random: Random): object {
@@ -140,7 +140,7 @@ function drawPointLiars(random: Random): object {
   return { liars: { nodes: pick([1, ['n3']], random), strategy } };
 }
 
-/** One faulty node at most: a liar, one that may crash, or one that does. */
+/** Chooses at most one faulty node, which is Byzantine, crashes at random, or crashes at a planned point. */
 function drawFaults(liars: object, random: Random): object {
   const plan = [{ node: 'n1', afterSends: 1 + random.integer(9) }];
   return pick([liars, liars, { crash: { probability: 0.2 } }, { plan }], random);

@@ -1,4 +1,4 @@
-/** Simulated runs with all that can be seen of them, and the same again from what they have left. */
+/** Saves simulated runs with all their output, and reproduces them from the saved files. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -18,7 +18,7 @@ export interface KeptRun extends RunReport {
   readonly folder: string;
 }
 
-/** @param folder Where it is to be kept; there must be nothing yet. */
+/** @param folder Where to save the run. Nothing may exist there yet. */
 export async function keptRun(
   config: ExperimentConfig,
   seed: number,
@@ -40,7 +40,7 @@ export async function keptRun(
   return { ...report, plan: (await resolveRun(config, seed)).setup.plan, records, folder };
 }
 
-/** The config.yaml of a run folder says all that the run was made of: it gives the same run again, to the byte. */
+/** Asserts that a run folder's config.yaml is enough to reproduce the run byte for byte. */
 export async function expectSameAgain({ folder, result }: KeptRun): Promise<void> {
   const resolved = loadConfig({ file: join(folder, 'config.yaml') });
   expect(resolved.seed).to.equal(result.seed);
@@ -48,7 +48,7 @@ export async function expectSameAgain({ folder, result }: KeptRun): Promise<void
   for (const name of LEFT) {
     const [text, other] = [folder, again.folder].map((of) => readFileSync(join(of, name), 'utf8'));
     if (text === other) continue;
-    // The first line that differs: equality of megabytes would print them.
+    // Compare only the first line that differs, because a failed comparison of whole files would print megabytes.
     const [lines = [], others = []] = [text, other].map((whole) => whole?.split('\n'));
     const at = lines.findIndex((line, place) => line !== others[place]);
     expect(others[at], `line ${at + 1} of ${name}`).to.equal(lines[at]);

@@ -1,6 +1,6 @@
 /**
- * A whole experiment in memory and in virtual time, for tests: the real hosts, engines, liars and link
- * faults over a transport that is a queue. It yields the trace that a master would gather.
+ * Runs a whole experiment in memory and in virtual time. It uses the real hosts, engines, Byzantine strategies, and
+ * link faults, with a queue as the transport, and produces the trace that a master would collect.
  */
 import { expect } from 'chai';
 import { byzantineNodesOf } from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
@@ -36,26 +36,26 @@ export interface MemoryRunOptions {
   readonly seed: number;
   readonly strategy?: LiarName;
   readonly faults?: Partial<NetworkFaults>;
-  /** In place of the rules that `faults` asks for. */
+  /** Overrides the link rules that `faults` would create. */
   readonly rules?: (link: Link, random: Random) => readonly LinkRule[];
-  /** How long a message takes; by default up to 1 ms. Between two nodes order is kept. */
+  /** The message latency, which is up to 1 ms by default. Messages between two nodes stay in order. */
   readonly latency?: (from: NodeId, to: NodeId, random: Random) => number;
-  /** Replaces or wraps the process of a node: for mutants. */
+  /** Replaces or wraps a node's process, for mutation tests. */
   readonly wrap?: (honest: Node, id: NodeId) => Node;
-  /** Processes killed from outside, without a word, at a time. */
+  /** The processes to kill without warning, and when to kill them. */
   readonly kills?: readonly { readonly node: NodeId; readonly at: number }[];
-  /** Ends the run in disorder at this time. */
+  /** Interrupts the run at this time, without an orderly shutdown. */
   readonly interruptAt?: number;
   readonly full?: boolean;
 }
 
 export interface MemoryRun {
   readonly records: readonly TraceRecord[];
-  /** Virtual time when the last node had decided. */
+  /** The virtual time at which the last node decided. */
   readonly endedAt: number;
 }
 
-/** More events than any test needs: a run that gets here would never end. */
+/** No test needs this many events, so we assume that a run that reaches the limit would never end. */
 const EVENTS_MAX = 2_000_000;
 
 export function memoryRun(options: MemoryRunOptions): MemoryRun {
@@ -126,7 +126,7 @@ class Experiment {
     return { records: this.#records, endedAt };
   }
 
-  /** Delivers what is still on its way. */
+  /** Delivers the messages that are still in flight. */
   #drain(): void {
     while (this.#queue.runNext());
   }
@@ -189,7 +189,7 @@ class Experiment {
     return lyingProcess(honest, { self: id, plan, adversary: { strategy }, random });
   }
 
-  /** In order between two nodes, never paused: hosts of this rig are always fast enough. */
+  /** Creates a transport with FIFO links. It never pauses, because the hosts in this harness always keep up. */
   #transportOf(from: NodeId): Transport<AgreementMessage> {
     const latency = this.#options.latency ?? ((_from, _to, random) => random.float());
     const random = this.#random.fork(`latency:${from}`);
@@ -257,7 +257,7 @@ class Experiment {
   }
 }
 
-/** Runs, demands that every check passes, and gives the trace. */
+/** Runs the experiment, asserts that every check passes, and returns the trace. */
 export function passingRun(options: MemoryRunOptions): readonly TraceRecord[] {
   const { records } = memoryRun(options);
   const { verdict, checks } = judgeAgreement(options.plan, records);

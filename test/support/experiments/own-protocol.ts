@@ -1,4 +1,4 @@
-/** Protocols that a test writes as text, simulated. */
+/** Simulates custom protocols that tests supply as source code. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProtocolResult } from '../../../pkg/kinds/protocol/result.ts';
@@ -7,19 +7,17 @@ import { detailsOf } from '../facts.ts';
 import { temporaryFolders } from '../temporary.ts';
 
 export interface OwnProtocol {
-  /** Without `protocol.file`. */
+  /** The `protocol` section, except for `protocol.file`. */
   readonly protocol?: object;
   readonly nodes?: object;
   readonly seed?: number;
   readonly faults?: object;
   readonly network?: object;
-  /** Further files beside the protocol, by name. */
+  /** Extra files to write next to the protocol, keyed by name. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/**
- * @returns a function that runs a protocol: the text of a module, or of a Python program.
- */
+/** Returns a function that simulates a protocol, given the source of a JavaScript module or a Python program. */
 export function protocolRunner(): (code: string, more?: OwnProtocol) => Promise<ProtocolResult> {
   const folder = temporaryFolders();
   return async (code, { protocol, nodes = { count: 3 }, seed = 1, files = {}, ...more } = {}) => {
@@ -45,7 +43,7 @@ export function protocolRunner(): (code: string, more?: OwnProtocol) => Promise<
   };
 }
 
-/** What a check says, with its verdict in front. */
+/** Returns a check's message, prefixed with its verdict. */
 export function saidBy({ checks }: Pick<ProtocolResult, 'checks'>, name: string): string {
   const found = checks.find((check) => check.name === name);
   return found === undefined ? 'nothing' : `${found.verdict}: ${detailsOf(found)}`;

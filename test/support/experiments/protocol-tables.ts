@@ -1,4 +1,6 @@
-/** Tables for the checks of a user's protocol, on three nodes of which one may fail. */
+/**
+ * Helpers for table-driven tests of the checks on custom protocols. The plan has three nodes, one of which may fail.
+ */
 import type { Json } from '../../../pkg/core/json.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { ProtocolHistory } from '../../../pkg/kinds/protocol/checks/history.ts';
@@ -11,7 +13,7 @@ export interface ProtocolRun extends Partial<ProtocolPlan> {
   readonly clock?: 'wall';
 }
 
-/** Written out, as the planner would bundle a file. */
+/** The plan is a literal because calling the planner would bundle a protocol file. */
 const PLAN: ProtocolPlan = {
   experiment: 'protocol',
   ids: ['n1', 'n2', 'n3'].map(nodeId),

@@ -1,9 +1,9 @@
-/** Traces of small runs, written by hand. */
+/** Builds small traces one record at a time. */
 import { nodeId } from '../../../pkg/core/ids.ts';
 import type { Json, JsonObject } from '../../../pkg/core/json.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 
-/** Numbers the records of every node from 0. */
+/** A trace builder that numbers each node's records from 0. */
 export class Trace {
   readonly records: TraceRecord[] = [];
   readonly #seq = new Map<string, number>();
@@ -15,7 +15,7 @@ export class Trace {
     return this;
   }
 
-  /** One round in which the given nodes hold these values. */
+  /** Adds a round in which the given nodes hold these values. */
   round(round: number, values: Readonly<Record<string, Json>>): this {
     for (const [node, value] of Object.entries(values)) {
       this.add(node, 'round', { round, value, heard: [] });
@@ -24,7 +24,7 @@ export class Trace {
   }
 }
 
-/** A complete action of this kind, as a `fault` record has it. */
+/** Returns a complete action of this kind, as it appears in a `fault` record. */
 export function actionOf(kind: string): JsonObject {
   const sizes: Readonly<Record<string, JsonObject>> = {
     partition: { direction: 'both' },
@@ -37,7 +37,7 @@ export function actionOf(kind: string): JsonObject {
   return { kind, ...sizes[kind] };
 }
 
-/** The fields of an `average` record of a node that has exchanged nothing. */
+/** Returns the fields of an `average` record for a node that hasn't exchanged anything. */
 export function averageOf(cycle: number, value: number): JsonObject {
   return { cycle, value, mass: value, weight: 1, sentMass: 0, receivedMass: 0 };
 }

@@ -1,6 +1,6 @@
 /**
- * A model checker without any reduction, for the protocols of `test/fixtures/explore/table.mjs`. It shares no code with
- * the lab: it copies whole states, and tries every event, every tick of each clock, and every fault at every point.
+ * A model checker without state space reduction, for the protocols in `test/fixtures/explore/table.mjs`. It shares no
+ * code with the real checker. It copies whole states, and tries every event, clock tick, and fault at every point.
  */
 import { join } from 'node:path';
 import { TOP } from '../repository.ts';
@@ -11,7 +11,7 @@ const { default: protocol, outcomeOf, momentOf } = await import(TABLE_FILE);
 export interface TableSettings {
   readonly seed: number;
   readonly n: number;
-  /** How many messages and timers a process may make. */
+  /** How many messages and timers a process may create. */
   readonly fuel: number;
   readonly f?: number;
   readonly timers?: boolean;
@@ -30,7 +30,7 @@ export interface TableSettings {
 interface Node {
   life: 'new' | 'on' | 'off' | 'dead';
   timers: [name: string, ticks: number][];
-  /** A crashed node keeps its state at the crash point, but only if the search collects moments. */
+  /** A crashed node keeps its state at the crash point, but only when we collect states for `referenceMoments`. */
   state: unknown;
   decision: unknown;
   saved?: unknown;
@@ -48,7 +48,10 @@ interface World {
   duplicates: number;
 }
 
-/** Messages can arrive between two milliseconds, and between two such messages. */
+/**
+ * Each millisecond is subdivided so that a message can arrive between two whole milliseconds, or between two such
+ * arrivals.
+ */
 const TICKS_PER_MS = 3;
 
 const notifyPeers = (world: World, from: number, notice: Notice): void => {
@@ -56,7 +59,7 @@ const notifyPeers = (world: World, from: number, notice: Notice): void => {
     if (to !== from && (life === 'new' || life === 'on')) world.net.push([from, to, notice]);
 };
 
-/** All outcomes of runs that have come to rest. */
+/** Returns the outcomes of all runs that become quiescent. */
 export function referenceOutcomes(settings: TableSettings): readonly string[] {
   return search(settings, false).outcomes;
 }

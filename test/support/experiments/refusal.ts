@@ -1,9 +1,9 @@
-/** What the program says when it refuses something: a code for scripts, and a sentence that tells the facts. */
+/** Assertions for errors, which have a code for scripts and a message for people. */
 import { expect } from 'chai';
 import { LabError } from '../../../pkg/core/errors.ts';
 import { expectTold, type Fact } from '../facts.ts';
 
-/** Demands an error with this code that tells these facts. */
+/** Asserts that the error has this code and that its message mentions each item in `told`. */
 export function expectRefusal(error: unknown, code: string, ...told: readonly Fact[]): LabError {
   if (!(error instanceof LabError)) throw new Error(`no refusal: ${String(error)}`);
   expect(error.code).to.equal(code);
@@ -11,7 +11,7 @@ export function expectRefusal(error: unknown, code: string, ...told: readonly Fa
   return error;
 }
 
-/** Demands that this throws such an error. */
+/** Asserts that `body` throws an error with this code, and that its message mentions each item in `told`. */
 export function expectRefused(
   body: () => unknown,
   code: string,

@@ -1,8 +1,8 @@
-/** Faults of the schedule that hit a node twice, in every kind of experiment that has a schedule. */
+/** Schedules the same fault twice on one node, in every kind of experiment that supports a fault schedule. */
 import { type ScheduledAction, ACTION_KINDS } from '../../../pkg/faults/schedule.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 
-/** What an entry needs besides, by its kind. */
+/** The extra settings that each kind of fault requires. */
 const SETTINGS: Readonly<Record<string, object>> = {
   cut: { edges: 0.5 },
   loss: { share: 0.5 },
@@ -11,7 +11,7 @@ const SETTINGS: Readonly<Record<string, object>> = {
   delay: { ms: 30 },
 };
 
-/** An entry of the schedule; it is healed unless it is a crash. */
+/** Builds a schedule entry. Every fault except a crash heals after `forMs`. */
 export function faultOf(
   fault: ScheduledAction['kind'],
   when: { readonly node?: string; readonly atMs: number; readonly forMs: number },
@@ -21,12 +21,12 @@ export function faultOf(
   return { fault, nodes: [node], atMs, ...lasting, ...SETTINGS[fault] };
 }
 
-/** The same fault twice, with time between them to recover. */
+/** Schedules the same fault twice, with time to recover in between. */
 export function twice(fault: ScheduledAction['kind'], node = 'n1'): object[] {
   return [100, 700].map((atMs) => faultOf(fault, { node, atMs, forMs: 200 }));
 }
 
-/** Experiments that last longer than both faults, and as long as it takes to make up for them. */
+/** Returns experiments that run long enough to recover from both faults. */
 export function experimentsWith(count: number): Readonly<Record<string, object>> {
   const nodes = { count, inputs: Array.from({ length: count }, (_, index) => index) };
   return {
@@ -52,7 +52,7 @@ export function experimentsWith(count: number): Readonly<Record<string, object>>
   };
 }
 
-/** Who is dead in the end. */
+/** Returns the nodes that are down at the end of the run. */
 export function deadIn(records: readonly TraceRecord[]): unknown[] {
   const dead = new Set<unknown>();
   for (const { kind, id } of records) {
@@ -62,5 +62,5 @@ export function deadIn(records: readonly TraceRecord[]): unknown[] {
   return [...dead];
 }
 
-/** The faults that experiments of every kind have. Only protocols read the time of day or run as twins. */
+/** The faults that every kind of experiment supports. Only custom protocols read the time of day or run as twins. */
 export const COMMON_FAULTS = ACTION_KINDS.filter((kind) => kind !== 'clock' && kind !== 'twins');

@@ -1,7 +1,6 @@
 /**
- * Plays a recorded run again: the same hosts and processes, without sockets and clocks. Every node gets
- * its events in the order in which its trace says that it had them; what it hears is what the others
- * say in the replay, not what the trace says that they said.
+ * Replays a recorded run with the same hosts and processes, but without sockets or clocks. Each node gets its events in
+ * the order that its trace shows. A message is delivered only if its sender actually sends it during the replay.
  */
 import { STOP_COMMAND } from '../../../pkg/algorithms/agreement/rounds/round-process.ts';
 import {
@@ -16,13 +15,13 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 
 const NO_HOLD = millis(0);
 
-/** A record without what depends on clocks, on links, and on records that are left out. */
+/** Strips the fields of a record that depend on clocks, links, or omitted records. */
 export function bare({ seq: _seq, at: _at, node: _node, ...fact }: TraceRecord): Fact {
   const { id: _id, copies: _copies, ...message } = { id: 0, copies: 1, ...fact };
   return message;
 }
 
-/** What each node recorded, without its accounts and what came after the end. */
+/** Returns each node's events, except for its message counts and anything recorded after the run ended. */
 export function factsByNode(
   plan: AgreementPlan,
   records: readonly TraceRecord[],
@@ -36,17 +35,17 @@ export function factsByNode(
 }
 
 /**
- * @param recorded The facts of every node, sends and receives among them (trace level `full`).
- * @returns the same of the replay: as far as it went, should it part from what was recorded.
+ * @param recorded Each node's events, including sends and receives (trace level `full`).
+ * @returns Each node's events in the replay, which may stop early if it diverges from the recording.
  */
 export function replay(
   plan: AgreementPlan,
   recorded: ReadonlyMap<NodeId, readonly Fact[]>,
 ): Map<NodeId, Fact[]> {
-  /** Everything that was sent so far; a link that duplicates delivers it twice. */
+  /** Every message sent so far. Messages stay here after delivery, because a link may deliver them twice. */
   const sent = new Set<string>();
   const nodes = plan.ids.map((id) => new ReplayedNode(id, plan, recorded.get(id) ?? [], sent));
-  // A node that waits for a message can go on once its sender has.
+  // Repeat until no node makes progress, because a node may be waiting for a message that hasn't been sent yet.
   while (nodes.map((node) => node.advance()).includes(true));
   return new Map(nodes.map(({ id, facts }) => [id, facts]));
 }
@@ -89,7 +88,7 @@ class ReplayedNode {
     });
   }
 
-  /** Takes as many events as it can. @returns whether there was any. */
+  /** Processes as many events as possible, and returns whether there were any. */
   advance(): boolean {
     let moved = false;
     for (;;) {
@@ -101,7 +100,7 @@ class ReplayedNode {
     }
   }
 
-  /** Makes the event happen whose first consequence was this fact. */
+  /** Triggers the input that originally produced this recorded event. */
   #cause(fact: Fact): void {
     const { kind, from, body, round } = fact;
     if (kind === 'round' && round === 0) this.#host.start();

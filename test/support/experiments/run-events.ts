@@ -1,4 +1,4 @@
-/** What a run tells its watchers, written by hand, and the lines that come of it. */
+/** Builds the events that a run sends to its observers, and checks the output lines that they produce. */
 import { expect } from 'chai';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import type { Json, JsonObject } from '../../../pkg/core/json.ts';
@@ -20,7 +20,7 @@ export const connected = (id: string, count: number, of: number): RunEvent => ({
   of,
 });
 
-/** From the first launch to the beginning of the experiment. */
+/** Returns the events from the first launch to the start of the experiment. */
 export function startUp(of: number): RunEvent[] {
   const numbers = Array.from({ length: of }, (_, index) => index + 1);
   return [
@@ -31,14 +31,14 @@ export function startUp(of: number): RunEvent[] {
   ];
 }
 
-/** One record of a node or of the master. */
+/** Builds the event for one record from a node or the master. */
 export function record(node: string, kind: string, fields: JsonObject = {}): RunEvent[] {
   return new Trace()
     .add(node, kind, fields)
     .records.map((each) => ({ kind: 'record', record: each }));
 }
 
-/** One round in which the given nodes hold these values. */
+/** Builds the events for a round in which the given nodes hold these values. */
 export function round(number: number, values: Readonly<Record<string, Json>>): RunEvent[] {
   return new Trace()
     .round(number, values)
@@ -47,7 +47,10 @@ export function round(number: number, values: Readonly<Record<string, Json>>): R
 
 export const ending = (cause: string): RunEvent => ({ kind: 'ending', cause });
 
-/** Demands one line for each of these, in this order: the facts that it tells, or a text that must stay. */
+/**
+ * Asserts that there's one line per expectation, in order. Each is either a pattern or a list of things that the line
+ * must mention.
+ */
 export function expectLines(
   lines: readonly string[],
   ...wanted: readonly (RegExp | readonly Fact[])[]

@@ -1,4 +1,4 @@
-/** Searching in tests: in this thread, with the program as it is or with a mutant of it. */
+/** Runs simulation tests in the current thread, against either the real code or a mutant. */
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { minimize, type Counterexample } from '../../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
@@ -13,7 +13,7 @@ export interface Hunt {
   readonly run?: Runner;
 }
 
-/** The smallest form of the first failure; undefined when nothing fails. */
+/** Finds and shrinks the first failure, or returns undefined if every run passes. */
 export async function hunt({
   config,
   runs = 300,
@@ -29,7 +29,7 @@ export async function hunt({
     : minimize({ config, seed: failed, run: runner, ...only });
 }
 
-/** Runs a body while a method of a class is another one: a mutant of the program. */
+/** Returns a runner that replaces one method of a class with a mutant for the duration of each run. */
 export function mutated<T extends object, K extends keyof T>(
   prototype: T,
   name: K,
@@ -47,12 +47,12 @@ export function mutated<T extends object, K extends keyof T>(
   };
 }
 
-/** A small experiment of agreement from YAML text. */
+/** Loads a small agreement experiment from YAML text. */
 export function experiment(text: string): AgreementConfig {
   return agreementConfig({ file: 'x.yaml', text });
 }
 
-/** An experiment that is known to be of agreement. */
+/** Narrows a configuration to an agreement experiment, and throws if it's another kind. */
 export function agreementOf(config: ExperimentConfig): AgreementConfig {
   if (config.experiment === 'agreement') return config;
   throw new Error(`expected agreement, found ${config.experiment}`);

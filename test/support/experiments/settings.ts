@@ -1,4 +1,4 @@
-/** Settings to try rules on. */
+/** Agreement settings for testing the update rules. */
 import type { Model, RuleName, AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
 import { ONE, ZERO, compare } from '../../../pkg/core/rational.ts';
 import type { Rational } from '../../../pkg/core/rational.ts';
@@ -8,20 +8,20 @@ export function setting(model: Model, rule: RuleName, n: number, f: number): Agr
   return { model, rule, n, f };
 }
 
-/** The models in which every round may be as bad as any other. */
+/** The models in which the worst case can occur in every round. */
 export const STEADY_MODELS = [
   'async-crash',
   'sync-byzantine',
   'async-byzantine',
 ] as const satisfies readonly Model[];
 
-/** Those, and the one in which faulty nodes have good values and must agree as well. */
+/** `STEADY_MODELS` plus sync-omission, in which faulty nodes hold valid values and must also agree. */
 export const REPEATING_MODELS = [
   ...STEADY_MODELS,
   'sync-omission',
 ] as const satisfies readonly Model[];
 
-/** The models in which a node averages what was plainly sent to it, one round at a time. */
+/** The models in which a node averages the values sent directly to it, one round at a time. */
 export const PLAIN_MODELS = [
   'sync-crash',
   'async-crash',
@@ -30,7 +30,7 @@ export const PLAIN_MODELS = [
   'sync-omission',
 ] as const satisfies readonly Model[];
 
-/** Every setting inside the model with at least one fault and at most `nMax` nodes. */
+/** Returns every setting that the model allows with at least one fault and at most `nMax` nodes. */
 export function settingsUpTo(nMax: number, model: Model, rule: RuleName): AgreementSetting[] {
   return Array.from({ length: nMax }, (_, index) => index + 1).flatMap((n) =>
     Array.from({ length: maxTolerableFaults(model, n, 'rounds') }, (__, index) =>
@@ -39,12 +39,12 @@ export function settingsUpTo(nMax: number, model: Model, rule: RuleName): Agreem
   );
 }
 
-/** For messages: "async-crash mean (4,1)". */
+/** Formats a setting for assertion messages, as in "async-crash mean (4,1)". */
 export function label({ model, rule, n, f }: AgreementSetting): string {
   return `${model} ${rule} (${n},${f})`;
 }
 
-/** The sorted exact values of a multiset of 0 and 1. */
+/** Converts a multiset of zeros and ones to sorted rational numbers. */
 export function exactBits(bits: readonly number[]): Rational[] {
   return bits.map((bit) => (bit === 0 ? ZERO : ONE)).toSorted(compare);
 }

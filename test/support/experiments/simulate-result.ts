@@ -1,4 +1,4 @@
-/** Experiments of any kind in the simulator: from a configuration to the result that a user gets. */
+/** Simulates an experiment of any kind, and returns the result that a user would get. */
 import { buildResult } from '../../../pkg/lab/result.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';

@@ -1,4 +1,4 @@
-/** Experiments of agreement in the simulator, for tests and benchmarks: from a configuration to a verdict. */
+/** Simulates and checks agreement experiments, for tests and benchmarks. */
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
 import type { Judgement } from '../../../pkg/checkers/check.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
@@ -17,7 +17,7 @@ export interface Simulated {
   readonly judgement: Judgement;
 }
 
-/** @param fields The experiment as an object; JSON is YAML. */
+/** @param fields The experiment as an object. It's serialized as JSON, which is valid YAML. */
 export function experimentOf(fields: object): AgreementConfig {
   const text = JSON.stringify({ experiment: 'agreement', engine: 'sim', ...fields });
   return agreementConfig({ file: 'test.yaml', text });

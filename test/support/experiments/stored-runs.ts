@@ -1,4 +1,4 @@
-/** Run folders of simulated experiments. */
+/** Creates run folders from simulated experiments. */
 import { join } from 'node:path';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
@@ -30,7 +30,7 @@ export function configOf(fields: object): ExperimentConfig {
   return loadConfig({ file: 'test.yaml', text: JSON.stringify(data) });
 }
 
-/** Four nodes agree; one is started anew, and another one cut off for a while. */
+/** Agreement among four nodes, where one restarts and another is temporarily partitioned. */
 export const AGREEMENT = {
   experiment: 'agreement',
   nodes: { count: 4, inputs: [0, 0.3, 0.6, 1] },

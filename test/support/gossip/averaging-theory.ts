@@ -1,41 +1,43 @@
 /**
- * By how much averaging brings nodes nearer to each other in a cycle, from first principles: expected
- * values for many nodes, where two that meet have had nothing to do with each other before.
+ * Derives the per-cycle convergence factors of gossip averaging from first principles. These are expected values for
+ * large clusters, assuming that the two nodes in an exchange have independent values.
  */
 
 /**
- * Push-pull with an order drawn anew in every cycle: a node takes part in its own exchange and in a
- * Poisson number, of mean 1, of others, and each halves its share of the variance:
- * E(2^-(1 + Poisson(1))) = (1/2) e^(-1/2). Jelasity, Montresor, Babaoglu 2005, section 3.
+ * The factor for push-pull when the node order is reshuffled every cycle. A node takes part in its own exchange and in
+ * a Poisson-distributed number of others (mean 1), and each exchange halves its share of the variance:
+ * E(2^-(1 + Poisson(1))) = (1/2) e^(-1/2). See Jelasity, Montresor, and Babaoglu 2005, section 3.
  */
 export const PUSH_PULL_FACTOR = 1 / (2 * Math.sqrt(Math.E));
 
 /**
- * Pairwise: each of `contacts` exchanges takes 1/(n - 1) of the sum of squared distances from the mean,
- * exactly, for any n: E((x - y)^2) / 2 over all pairs.
+ * Returns the factor for pairwise averaging. Each of the `contacts` exchanges removes E((x - y)^2) / 2, taken over all
+ * pairs. For any n, that's exactly 1/(n - 1) of the sum of squared distances from the mean.
  */
 export function pairwiseFactor(n: number, contacts: number): number {
   return (1 - 1 / (n - 1)) ** contacts;
 }
 
 /**
- * Push-sum with an order drawn anew in every cycle, for the sum of squares of u = mass - weight * mean.
- * A share x of the nodes has spoken. One that has not yet holds a(x) = a(0) e^(x/4), as others send to it;
- * one that speaks keeps a quarter of its square and gives a quarter to a random node. Those that have
- * spoken hold S in all: dS = a (1 + x) / 4 dx, and S(1) = (3 - 2 e^(1/4)) a(0).
+ * The factor for push-sum when the node order is reshuffled every cycle. It applies to the sum of squares of
+ * u = mass - weight * mean.
+ *
+ * Suppose that a fraction x of the nodes have sent. A node that hasn't sent yet holds a(x) = a(0) e^(x/4), because
+ * others send to it. A sender keeps a quarter of its square and gives a quarter to a random node. If the nodes that
+ * have sent hold S in total, then dS = a (1 + x) / 4 dx, so S(1) = (3 - 2 e^(1/4)) a(0).
  */
 export const PUSH_SUM_FACTOR = 3 - 2 * Math.exp(1 / 4);
 
 /**
- * Push-pull where all nodes have their turns in the same order every time: late ones meet others that
- * have met many already. The variance of each of n nodes in turn, carried through cycles until their
- * shares no longer change. @returns the factor of a cycle.
+ * Returns the per-cycle factor for push-pull when nodes always take turns in the same order, so late nodes meet peers
+ * that have already made many exchanges. It tracks the variance of each of the n nodes over many cycles, until their
+ * shares of the total stop changing.
  */
 export function fixedOrderFactor(n: number): number {
   let variances = Array.from({ length: n }, () => 1);
   let factor = 0;
   for (let cycle = 0; cycle < 40; cycle++) {
-    // Of node j: scale * at[j] + shift, so that what happens to all is done to two numbers.
+    // Node j's variance is scale * at[j] + shift, so updating every node only takes changing two numbers.
     const at = variances;
     let [scale, shift] = [1, 0];
     let sum = at.reduce((total, variance) => total + variance, 0);

@@ -1,4 +1,4 @@
-/** Nodes that average on simulated machines, and their accounts. */
+/** Runs gossip averaging on simulated machines, and tracks each node's mass and weight. */
 import { nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Fact } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
@@ -22,11 +22,11 @@ export interface AveragingRun {
   readonly cycleMs?: number;
   readonly latencyMs?: { readonly min: number; readonly max: number };
   readonly loss?: number;
-  /** After how many sends nodes crash, by number from 0. */
+  /** Maps a node's zero-based index to the number of sends after which it crashes. */
   readonly crashes?: Readonly<Record<number, number>>;
 }
 
-/** The figures of an account. */
+/** The mass and weight totals that each node tracks. */
 export type Figure =
   'mass' | 'weight' | 'sentMass' | 'sentWeight' | 'receivedMass' | 'receivedWeight';
 
@@ -66,7 +66,7 @@ export class AveragingRig {
     for (const host of this.#hosts) host.start();
   }
 
-  /** Runs to the end, or until a time. */
+  /** Runs to completion, or until the given time. */
   run(until = Infinity): void {
     const { queue } = this.#network;
     while (queue.nextAt < until) if (!queue.runNext()) return;
@@ -76,12 +76,12 @@ export class AveragingRig {
     return this.inputs.reduce((sum, input) => sum + input, 0) / this.inputs.length;
   }
 
-  /** The estimates of those that live. */
+  /** Returns the estimates of the live nodes. */
   values(): number[] {
     return this.processes.filter((_, index) => !this.crashed.has(index)).map(({ value }) => value);
   }
 
-  /** A figure summed over all nodes, or over those that live. */
+  /** Sums a quantity over all nodes, or only over the live ones. */
   sum(figure: Figure, which: 'all' | 'living' = 'all'): number {
     return this.processes.reduce(
       (sum, process, index) =>

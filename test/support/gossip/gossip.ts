@@ -1,6 +1,6 @@
 /**
- * Simulated nodes that gossip, and everything that can be seen of them: one rig for all protocols of
- * `pkg/algorithms/gossip`. Faults are link rules and a switch, as in the lab; machines are killed, paused and resumed.
+ * A test harness that simulates and observes any protocol in `pkg/algorithms/gossip`. As in real runs, network faults
+ * use link rules and a `LinkSwitch`. Machines can also be killed, paused, and resumed.
  */
 import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Json } from '../../../pkg/core/json.ts';
@@ -29,12 +29,12 @@ export interface GossipRigOptions<M extends HostMessage> {
   readonly fanOut?: FanOutPolicy;
   readonly latencyMs?: { readonly min: number; readonly max: number };
   readonly faults?: Partial<NetworkFaults>;
-  /** Bodies are handed over as they are, and facts are only counted, unless they are kept. */
+  /** Passes messages without serializing them, and only counts events unless `keepsFacts` is set. */
   readonly fast?: boolean;
   readonly keepsFacts?: boolean;
-  /** How much longer a message is on its way than others, in ms. */
+  /** Returns the extra delay for a message, in milliseconds. */
   readonly slow?: (body: M) => number;
-  /** Sees every message as it is sent, before faults. */
+  /** Called for every message as it's sent, before faults are applied. */
   readonly onSend?: (message: { from: NodeId; to: NodeId; body: M; at: number }) => void;
 }
 
@@ -45,7 +45,7 @@ const NO_FAULTS: NetworkFaults = {
   reorder: 0,
 };
 
-/** One node's part of the rig. */
+/** The components of one simulated node. */
 export interface GossipNode<M extends HostMessage> {
   readonly id: NodeId;
   readonly machine: SimNode<M>;
@@ -63,14 +63,14 @@ export class GossipRig<M extends HostMessage> {
   readonly ids: readonly NodeId[];
   readonly network: SimNetwork<M>;
   readonly nodes = new Map<NodeId, GossipNode<M>>();
-  /** All facts but those of nodes that count them only, in order. */
+  /** All recorded events, in order. This stays empty if events are only counted. */
   readonly facts: Seen[] = [];
   readonly #about = new Map<RumorId, Seen[]>();
-  /** How many facts of each kind there were. */
+  /** The number of events of each kind. */
   readonly counted = new Map<string, number>();
   /** How many messages of each kind were sent. */
   readonly sent = new Map<string, number>();
-  /** Link faults that begin and end while the rig runs. */
+  /** Controls link faults that start and end during the simulation. */
   readonly switch = new LinkSwitch();
   readonly #options: GossipRigOptions<M>;
   readonly #random: Random;
@@ -93,7 +93,10 @@ export class GossipRig<M extends HostMessage> {
     for (const id of this.ids) this.add(id);
   }
 
-  /** A new node, or a new process in place of a dead one. @param peers Whom it knows. */
+  /**
+   * Adds a node, or replaces a crashed node's process.
+   * @param peers The nodes that it knows about.
+   */
   add(id: NodeId, peers: readonly NodeId[] = this.ids): GossipNode<M> {
     const { make, fanOut = { kind: 'log2' } } = this.#options;
     const machine = this.network.add(id);
@@ -116,7 +119,7 @@ export class GossipRig<M extends HostMessage> {
     return node;
   }
 
-  /** Starts a rumor. @returns its id. */
+  /** Starts a rumor and returns its ID. */
   publish(id: NodeId, payload: Json = 'news'): RumorId {
     const { host } = this.get(id);
     let named: RumorId = '';
@@ -125,7 +128,7 @@ export class GossipRig<M extends HostMessage> {
     return named;
   }
 
-  /** Tells nodes who takes part. */
+  /** Sends the list of peers to the nodes in `to`. */
   tellPeers(peers: readonly NodeId[], to: readonly NodeId[] = this.living()): void {
     for (const id of to) this.get(id).host.command(PEERS, { ids: peers });
   }
@@ -138,19 +141,19 @@ export class GossipRig<M extends HostMessage> {
     return [...this.nodes.values()].filter(({ machine }) => !machine.dead).map(({ id }) => id);
   }
 
-  /** Runs until a time, or until nothing is left to happen. */
+  /** Runs until the given time, or until no events remain. */
   runUntil(at: number): void {
     while (this.network.queue.nextAt <= at) this.network.queue.runNext();
   }
 
-  /** Runs for a while longer: exactly until then, whatever happens. */
+  /** Advances the simulation by exactly `ms`, even if it runs out of events earlier. */
   runFor(ms: number): void {
     const at = this.now + ms;
     this.network.queue.schedule(at, () => {});
     this.runUntil(at);
   }
 
-  /** Runs until nothing is left to happen. @throws after so many events. */
+  /** Runs until no events remain, and throws if that takes more than `eventsMax` events. */
   runOut(eventsMax = 5_000_000): void {
     for (let events = 0; this.network.queue.runNext(); events++) {
       if (events > eventsMax)
@@ -158,35 +161,35 @@ export class GossipRig<M extends HostMessage> {
     }
   }
 
-  /** Runs until a number of facts of a kind were seen. @returns whether they were. */
+  /** Runs until `count` events of this kind have occurred. Returns false if the simulation ends first. */
   runToCount(kind: string, count: number): boolean {
     while ((this.counted.get(kind) ?? 0) < count) if (!this.network.queue.runNext()) return false;
     return true;
   }
 
-  /** The facts of a kind about one rumor, or about all. */
+  /** Returns the events of one kind, optionally filtered by rumor. */
   of(kind: string, rumor?: RumorId): Seen[] {
     const facts = rumor === undefined ? this.facts : this.about(rumor);
     return facts.filter(({ fact }) => fact.kind === kind);
   }
 
-  /** All facts about one rumor, in order. */
+  /** Returns all events for one rumor, in order. */
   about(rumor: RumorId): readonly Seen[] {
     return this.#about.get(rumor) ?? [];
   }
 
-  /** Drops all facts so far, but not their numbers. */
+  /** Discards the recorded events, but keeps their counts. */
   forget(): void {
     this.facts.length = 0;
     this.#about.clear();
   }
 
-  /** Who has delivered a rumor, in order, each as often as it has. */
+  /** Returns the nodes that delivered a rumor, in order, with one entry per delivery. */
   whoDelivered(rumor: RumorId): NodeId[] {
     return this.of('deliver', rumor).map(({ node }) => node);
   }
 
-  /** How often messages of a kind were sent. */
+  /** Returns how many messages of this kind were sent. */
   count(kind: string): number {
     return this.sent.get(kind) ?? 0;
   }
@@ -238,7 +241,7 @@ export class GossipRig<M extends HostMessage> {
   }
 }
 
-/** A transport that holds some messages longer. */
+/** Wraps a transport to add extra delay to some messages. */
 function slowly<M>(transport: Transport<M>, slow: (body: M) => number): Transport<M> {
   return {
     send: (to, body, holdMs) => transport.send(to, body, millis(holdMs + slow(body))),

@@ -1,14 +1,14 @@
 /**
- * All that can happen to what two nodes believe of a third, the subject, by the rules of `claims.ts`: every
- * reachable state, with incarnations up to a bound.
+ * Models what two observers believe about a third node, the subject, under the rules in `claims.ts`. It enumerates
+ * every reachable state, up to a maximum incarnation number.
  *
- * A claim ever made may arrive at anybody at any time, any number of times, or never: `said` is the set of
- * them. Anybody may accuse the subject at any time, end its suspicion, and start anew with an empty memory;
- * the subject may crash, leave, and start anew with any incarnation, also a lower one.
+ * `said` is the set of all claims made so far. Each claim may reach any node at any time, any number of times, or
+ * never. At any time, an observer may suspect the subject, declare the suspect dead, or restart with no memory. The
+ * subject may crash, leave, or restart with any incarnation number, even a lower one.
  *
- * Of three nodes each is subject once. Claims about different subjects do not touch each other (the rules
- * read and write claims about one), so the states of all three views are the product of the three factors;
- * what happens to one factor in the product can happen to it alone, and is explored here.
+ * In a three-node cluster, every node is a subject. Claims about different subjects are independent, because each rule
+ * reads and writes claims about only one. The full state space is therefore the product of three copies of this model,
+ * and exploring one copy covers everything that can happen to it in the product.
  */
 import {
   deadClaim,
@@ -22,7 +22,7 @@ import {
 
 const STATES: readonly MemberState[] = ['alive', 'suspect', 'dead', 'left'];
 
-/** A claim as a number: 4 * incarnation + rank; -1 for nothing known. */
+/** A claim encoded as 4 * incarnation + rank, or -1 if nothing is known. */
 export type Code = number;
 
 export const NOTHING: Code = -1;
@@ -30,7 +30,7 @@ export const NOTHING: Code = -1;
 export const codeOf = (claim: MemberClaim | undefined): Code =>
   claim === undefined ? NOTHING : 4 * claim.incarnation + STATES.indexOf(claim.state);
 
-/** All claims that fit into a set of bits. */
+/** All claims whose codes fit in a 32-bit set. */
 const CLAIMS: readonly MemberClaim[] = Array.from({ length: 32 }, (_, code) => ({
   state: STATES[code % 4]!,
   incarnation: Math.floor(code / 4),
@@ -39,24 +39,27 @@ const CLAIMS: readonly MemberClaim[] = Array.from({ length: 32 }, (_, code) => (
 export const claimOf = (code: Code): MemberClaim => CLAIMS[code]!;
 
 export interface MachineState {
-  /** What the subject claims of itself; `NOTHING` while it does not run. */
+  /** The subject's claim about itself, or `NOTHING` while it's down. */
   readonly own: Code;
-  /** What the two others believe. */
+  /** What the two observers believe about the subject. */
   readonly views: readonly [Code, Code];
-  /** All claims ever made, as a set of bits. */
+  /** All claims made so far, as a bit set. */
   readonly said: number;
 }
 
 export interface Step {
   readonly name: string;
   readonly to: MachineState;
-  /** Which of the two believes something else, if one does and has not just started anew. */
+  /** The observer whose view this step updates. It's unset for restarts and for the subject's steps. */
   readonly observer?: 0 | 1;
-  /** What it heard, if it did. */
+  /** The claim that the observer received, if any. */
   readonly heard?: Code;
 }
 
-/** Nobody knows of the subject, which runs in its first incarnation; others may have been told of it. */
+/**
+ * Initially, the subject is in its first incarnation. Neither observer knows about it yet, but either may be told about
+ * it.
+ */
 export const START: MachineState = {
   own: codeOf({ state: 'alive', incarnation: 1 }),
   views: [NOTHING, NOTHING],
@@ -67,12 +70,12 @@ export function bit(code: Code): number {
   return code === NOTHING ? 0 : 1 << code;
 }
 
-/** What an observer believes after hearing a claim. */
+/** Returns an observer's view after it receives a claim. */
 export function heardBy(view: Code, heard: Code): Code {
   return codeOf(applyClaim(view === NOTHING ? undefined : claimOf(view), claimOf(heard)).known);
 }
 
-/** What the subject claims after hearing a claim about itself. */
+/** Returns the subject's own claim after it receives a claim about itself. */
 export function heardBySubject(own: Code, heard: Code): Code {
   return own === NOTHING ? own : codeOf(applyClaimAboutSelf(claimOf(own), claimOf(heard)).known);
 }
@@ -83,7 +86,7 @@ export function claimsIn(said: number): readonly Code[] {
   return codes;
 }
 
-/** Every state that can follow, with no incarnation above the bound. */
+/** Returns every possible next step that stays within `incarnationMax`. */
 export function stepsFrom(state: MachineState, incarnationMax: number): readonly Step[] {
   const steps: Step[] = [...subjectSteps(state, incarnationMax)];
   for (const observer of [0, 1] as const) steps.push(...observerSteps(state, observer));
@@ -128,7 +131,7 @@ function observerSteps(state: MachineState, observer: 0 | 1): readonly Step[] {
   return steps;
 }
 
-/** Everybody tells everybody what it believes, until nobody learns anything. */
+/** Exchanges views among all nodes until none of the views change. */
 export function exchanged(state: MachineState): MachineState {
   let [own, [a, b]] = [state.own, state.views];
   for (;;) {
@@ -143,7 +146,7 @@ export function exchanged(state: MachineState): MachineState {
   }
 }
 
-/** The subject does not answer: whoever believes it alive accuses it, and buries it. */
+/** Models an unresponsive subject. Each observer that considers it alive suspects it and then declares it dead. */
 export function detected(state: MachineState): MachineState {
   return { ...state, views: [endOf(state.views[0]), endOf(state.views[1])] };
 }
@@ -152,7 +155,10 @@ function endOf(view: Code): Code {
   return view !== NOTHING && isLiving(claimOf(view)) ? codeOf(deadClaim(claimOf(view))) : view;
 }
 
-/** Every reachable state, each once. @param visit Is told each step, also to states that are known. */
+/**
+ * Returns every distinct reachable state.
+ * @param visit Called for every step, including steps to states that were already visited.
+ */
 export function explore(
   incarnationMax: number,
   visit: (from: MachineState, step: Step) => void,
@@ -172,7 +178,7 @@ export function explore(
   return states;
 }
 
-/** The two observers are alike, so states that differ by their names only are one. */
+/** The observers are symmetric, so states that differ only by swapping them get the same key. */
 function keyOf({ own, views: [a, b], said }: MachineState): string {
   return `${own} ${Math.min(a, b)} ${Math.max(a, b)} ${said}`;
 }

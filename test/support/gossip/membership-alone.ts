@@ -1,4 +1,4 @@
-/** One process of membership alone, told what happens to it event by event. */
+/** Drives a single membership process one event at a time. */
 import { millis, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Json } from '../../../pkg/core/json.ts';
 import type { Effect, Event } from '../../../pkg/core/process.ts';
@@ -16,10 +16,10 @@ import {
 } from '../../../pkg/algorithms/membership/settings.ts';
 import { idOf } from './membership.ts';
 
-/** What others claim of themselves. */
+/** The default status that other nodes report for themselves. */
 export const ME: MemberStatus = { state: 'alive', incarnation: 7, info: { port: 2 } };
 
-/** Everything that it says and asks for can be looked at. It is `n1`, in incarnation 5. */
+/** Runs node `n1` at incarnation 5, and exposes its messages, events, and timers. */
 export class Alone {
   readonly process: Membership;
   readonly #due = new Map<string, number>();
@@ -61,13 +61,13 @@ export class Alone {
     return this.step({ kind: 'message', from, body: { ...purpose, me, updates } });
   }
 
-  /** The time of a timer comes, or has come a while ago. */
+  /** Fires a timer at its deadline, or `lateMs` after it. */
   fires(timer: string, lateMs = 0): this {
     this.now = this.#due.get(timer)! + lateMs;
     return this.step({ kind: 'timer', timer });
   }
 
-  /** What was sent in the last step: `ping n2 [n3 dead@4]`. */
+  /** The messages sent in the last step, formatted like `ping n2 [n3 dead@4]`. */
   get sent(): readonly string[] {
     return this.effects.flatMap((effect) => {
       if (effect.kind !== 'send') return [];
@@ -81,7 +81,7 @@ export class Alone {
     return this.effects.flatMap((effect) => (effect.kind === 'send' ? [effect.body] : []));
   }
 
-  /** What was told in the last step: `n2 alive@7`, `health 1`. */
+  /** The events emitted in the last step, formatted like `n2 alive@7` or `health 1`. */
   get facts(): readonly string[] {
     return this.effects.flatMap((effect) => {
       if (effect.kind !== 'emit') return [];
@@ -100,7 +100,7 @@ export class Alone {
     );
   }
 
-  /** Begins a probe of the only other member, or of one of them. @returns whom. */
+  /** Starts a probe and returns the member that it targets. */
   probes(): NodeId {
     this.fires('period');
     const ping = this.effects.find(({ kind }) => kind === 'send');
@@ -109,7 +109,7 @@ export class Alone {
   }
 }
 
-/** `says(n2, 'suspect@5', [n3])`: a claim about n2. */
+/** Builds a claim about node `id` from a string such as `suspect@5`. */
 export const says = (id: NodeId, words: string, by: readonly NodeId[] = []): MemberUpdate => {
   const [state, incarnation] = words.split('@');
   const info = { of: id };

@@ -1,4 +1,7 @@
-/** Simulated clusters of `Membership`: nodes that stop, burn, die and start anew, on links with faults. */
+/**
+ * Simulates `Membership` clusters with faulty links, and with nodes that pause, stall under CPU load, crash, and
+ * restart.
+ */
 import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Json, JsonObject } from '../../../pkg/core/json.ts';
 import type { Fact } from '../../../pkg/core/process.ts';
@@ -19,7 +22,7 @@ import { SimNetwork } from '../../../pkg/sim/sim-network.ts';
 import type { SimNode } from '../../../pkg/sim/sim-node.ts';
 import { BusyMachine } from '../processes/busy-machine.ts';
 
-/** A fact of a node, with the time of the simulation at which it was told. */
+/** An event from a node, with the simulated time at which it was emitted. */
 export interface Noted {
   readonly at: number;
   readonly by: NodeId;
@@ -31,7 +34,7 @@ interface Machine {
   readonly host: Host<MembershipMessage>;
   readonly node: SimNode<MembershipMessage>;
   readonly busy: BusyMachine<MembershipMessage>;
-  /** The incarnation with which it was started. */
+  /** The incarnation number that the process started with. */
   readonly own: number;
 }
 
@@ -40,11 +43,11 @@ export interface MembershipRigOptions {
   readonly seed: number;
   readonly settings?: Partial<MembershipSettings>;
   readonly latencyMs?: { readonly min: number; readonly max: number };
-  /** Of the first processes; absent: the virtual time. */
+  /** The incarnation number of the initial processes. By default, it's based on the virtual time. */
   readonly incarnation?: number;
-  /** Notes every message as a fact `send`, `drop` or `receive`. */
+  /** Records every message as a `send`, `drop`, or `receive` event. */
   readonly recordMessages?: boolean;
-  /** Encodes, decodes and parses every message, as over TCP. */
+  /** Encodes, decodes, and parses every message, as a TCP run does. */
   readonly encode?: boolean;
 }
 
@@ -75,7 +78,7 @@ export class MembershipRig {
   readonly #recordMessages: boolean;
   readonly #blocked = new Set<string>();
   #listener: (update: MemberUpdate) => void = () => {};
-  /** Messages sent by processes that are gone. */
+  /** The number of messages sent by processes that have since been replaced. */
   #sentBefore = 0;
 
   constructor(options: MembershipRigOptions) {
@@ -108,7 +111,9 @@ export class MembershipRig {
     return sent;
   }
 
-  /** Starts a process, in place of a dead one of that id. Absent incarnation: the virtual time. */
+  /**
+   * Starts a process, replacing any crashed one with the same ID. The default incarnation is based on the virtual time.
+   */
   boot(
     id: NodeId,
     incarnation = Math.floor(this.now) + 1,
@@ -151,19 +156,19 @@ export class MembershipRig {
     this.#machine(id).host.command(name, args);
   }
 
-  /** Tells a node of others. */
+  /** Tells a node about other members. */
   join(id: NodeId, others: readonly NodeId[]): void {
     const members = others.map((other) => ({ id: other, info: addressOf(other) }));
     this.command(id, 'join', { members });
   }
 
-  /** Tells everybody of everybody, and lets news settle. */
+  /** Introduces all nodes to each other, and waits for the updates to propagate. */
   together(settleMs = 5000): void {
     for (const id of this.ids) this.join(id, this.ids);
     this.run(settleMs);
   }
 
-  /** A message arrives that was on its way for long, or that somebody makes up. */
+  /** Injects a message, to simulate one that's forged or long delayed. */
   hear(id: NodeId, from: NodeId, updates: readonly Partial<MemberUpdate>[]): void {
     const { own } = this.#machine(from);
     this.#machine(id).host.message(
@@ -177,7 +182,7 @@ export class MembershipRig {
     );
   }
 
-  /** From now on these are all claims about others that arrive anywhere; with `encode` only. */
+  /** Calls `listener` for every membership update that any node receives from now on. Requires the `encode` option. */
   listen(listener: (update: MemberUpdate) => void): void {
     this.#listener = listener;
   }
@@ -194,7 +199,7 @@ export class MembershipRig {
     this.#machine(id).node.resume();
   }
 
-  /** A node whose event loop is blocked: it handles what happens only every so often. */
+  /** Blocks a node's event loop, so that it handles events only once every `lateMs`. */
   burn(id: NodeId, { lateMs, forMs }: { readonly lateMs: number; readonly forMs: number }): void {
     const { busy } = this.#machine(id);
     const until = this.now + forMs;
@@ -212,17 +217,17 @@ export class MembershipRig {
     this.links.set(faults);
   }
 
-  /** Every message is lost with this probability. */
+  /** Drops each message with this probability. */
   lose(share: number): void {
     this.faults({ action: { kind: 'loss', share }, nodes: this.ids });
   }
 
-  /** Cuts some off from the others. */
+  /** Partitions these nodes from the rest. */
   cut(nodes: readonly NodeId[], direction: 'both' | 'in' | 'out' = 'both'): void {
     this.faults({ action: { kind: 'partition', direction }, nodes });
   }
 
-  /** Nothing that one node sends arrives at another. */
+  /** Drops every message from one node to another. */
   block(from: NodeId, to: NodeId): void {
     this.#blocked.add(`${from} ${to}`);
   }
@@ -231,14 +236,14 @@ export class MembershipRig {
     const until = this.now + forMs;
     const { queue } = this.network;
     while (queue.nextAt <= until) queue.runNext();
-    // So that time goes on where nothing happens.
+    // Schedule a no-op so that time advances even if there are no events.
     queue.schedule(until, () => {});
     while (queue.now < until) queue.runNext();
   }
 
   /**
-   * Runs until something holds, which is looked at whenever a node has told a fact.
-   * @returns how long that took, or undefined when it took too long.
+   * Runs until a condition holds, rechecking it whenever a node emits an event.
+   * @returns The elapsed time, or undefined on timeout.
    */
   runUntil(holds: () => boolean, forMs: number): number | undefined {
     const [from, until] = [this.now, this.now + forMs];
@@ -251,14 +256,14 @@ export class MembershipRig {
     return this.now - from;
   }
 
-  /** Whom a node takes for alive, or suspects. */
+  /** Returns the members that a node considers alive or suspect. */
   living(id: NodeId): readonly NodeId[] {
     return this.process(id)
       .members.map((member) => member.id)
       .toSorted();
   }
 
-  /** Whether all of these see exactly each other. */
+  /** Returns whether each of these nodes lists all the others as members, and no one else. */
   agree(ids: readonly NodeId[] = this.ids): boolean {
     const wanted = new Set(ids);
     return ids.every((id) => {
@@ -267,7 +272,7 @@ export class MembershipRig {
     });
   }
 
-  /** What these nodes noted about the state of these members, since a time. */
+  /** Returns the events that reported a member in `about` as being in this state, from time `since` onward. */
   states(
     state: string,
     { since = 0, about = this.ids }: { since?: number; about?: readonly NodeId[] } = {},

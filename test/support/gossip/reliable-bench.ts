@@ -1,4 +1,4 @@
-/** One node of reliable gossip, `a`, fed by hand; it knows `b` and `c`. */
+/** Drives a single reliable gossip node one event at a time. */
 import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Effect } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
@@ -57,7 +57,7 @@ export function rumor(counter: number, more: object = {}): ReliableMessage {
 
 export const ids = (origin: string, ...runs: readonly number[]) => [{ origin, runs }];
 
-/** What is sent, as `to kind`, facts as `! kind`. */
+/** Formats each send as `to kind` and each emitted event as `! kind`. */
 export function texts(effects: readonly Effect<ReliableMessage>[]): string[] {
   return effects.flatMap((effect) => {
     if (effect.kind === 'send') return [`${effect.to} ${effect.body.kind}`];

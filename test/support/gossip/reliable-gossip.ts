@@ -1,4 +1,4 @@
-/** Reliable gossip in the rig, and what is demanded of it. */
+/** Setup and assertions for testing reliable gossip with `GossipRig`. */
 import { expect } from 'chai';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import type { Random } from '../../../pkg/core/random.ts';
@@ -37,7 +37,7 @@ export function pick<T>(random: Random, items: readonly T[]): T {
   return item;
 }
 
-/** Some rumors of some nodes, at some times within half a second. */
+/** Publishes six rumors from random nodes, at random times within half a second. */
 export function publishSome(
   rig: Rig,
   random: Random,
@@ -51,7 +51,7 @@ export function publishSome(
   return rumors;
 }
 
-/** Demands that all of these have a rumor, each exactly once, and none of the others twice. */
+/** Asserts that every node in `by` has the rumor, and that no node delivered it twice. */
 export function expectHeard(rig: Rig, rumor: RumorId, by: readonly NodeId[]): void {
   const heard = rig.whoDelivered(rumor);
   expect(heard.length, `${rumor}: deliveries`).to.equal(new Set(heard).size);
@@ -63,7 +63,7 @@ export function expectHeard(rig: Rig, rumor: RumorId, by: readonly NodeId[]): vo
   ).to.deep.equal([]);
 }
 
-/** Demands that an origin calls a rumor complete, once, and not before all of these have it. */
+/** Asserts that the origin reports the rumor as complete exactly once, and only after every node in `by` has it. */
 export function expectComplete(rig: Rig, rumor: RumorId, by: readonly NodeId[]): void {
   expect(rig.of('complete', rumor).length, `${rumor}: complete`).to.equal(1);
   expectNotTooSoon(rig, rumor, by);
@@ -78,7 +78,7 @@ export function expectNotTooSoon(rig: Rig, rumor: RumorId, by: readonly NodeId[]
   }
 }
 
-/** Payload messages for each delivery since the rig was last asked. */
+/** Returns a function that measures the payload messages per delivery since its previous call. */
 export function copiesPerDelivery(rig: Rig): () => number {
   const now = (): [number, number] => [rig.count('rumor'), rig.counted.get('deliver') ?? 0];
   let [copies, deliveries] = now();
@@ -89,7 +89,7 @@ export function copiesPerDelivery(rig: Rig): () => number {
   };
 }
 
-/** Rumors of one node, `everyMs` apart. */
+/** Publishes `count` rumors from one node, `everyMs` apart. */
 export function publishMany(rig: Rig, from: NodeId, count: number, everyMs = 50): void {
   for (let i = 0; i < count; i++) {
     rig.publish(from, i);

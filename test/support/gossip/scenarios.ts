@@ -1,4 +1,4 @@
-/** Sound runs of gossip in the simulator, that tests of the checks start from. */
+/** Correct simulated gossip runs that serve as starting points for testing the checks. */
 import { expect } from 'chai';
 import { it } from 'mocha';
 import { GossipHistory } from '../../../pkg/kinds/gossip/checks/history.ts';
@@ -9,33 +9,33 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { detailsOf, expectTold, type Fact } from '../facts.ts';
 import { simulateGossip, type SimulatedGossip } from './simulate-gossip.ts';
 
-/** A run that is made when it is first asked for. */
+/** Simulates a run on first use, and caches it. */
 function once(fields: object): () => Promise<SimulatedGossip> {
   let run: Promise<SimulatedGossip> | undefined;
-  // JSON is YAML.
+  // JSON is valid YAML.
   const text = JSON.stringify({ experiment: 'gossip', engine: 'sim', ...fields });
   return () => (run ??= simulateGossip(text, 7));
 }
 
 const RUMORS = { messages: { count: 6, perSecond: 20 } };
 
-/** Five nodes; rumors n1:1 to n5:1 and n1:2, which everyone hears. */
+/** Five nodes publish rumors n1:1 through n5:1 and n1:2, and every node receives all of them. */
 export const reliable = once({ nodes: { count: 5 }, gossip: RUMORS });
 
-/** The same, and n5 is cut off from 100 ms to the end: it has heard n1:1 and n2:1 alone. */
+/** Like `reliable`, but n5 is partitioned from 100 ms onward, so it receives only n1:1 and n2:1. */
 export const cutOff = once({
   nodes: { count: 5 },
   gossip: RUMORS,
   faults: { schedule: [{ fault: 'partition', nodes: ['n5'], atMs: 100 }] },
 });
 
-/** The handout's gossip: 200 rumors among 12 nodes, so few to tell that some are missed. */
+/** Infect-and-die (`spec`) with 200 rumors and 12 nodes. The fan-out is low enough that some nodes miss rumors. */
 export const spec = once({
   nodes: { count: 12 },
   gossip: { mode: 'spec', fanOut: 3, messages: { count: 200, perSecond: 200 } },
 });
 
-/** n2 is killed after a second; n3 is stopped from 2 s to 5 s. */
+/** n2 crashes after 1 s, and n3 is paused from 2 s to 5 s. */
 export const membership = once({
   nodes: { count: 5 },
   membership: { detectMs: 2500 },
@@ -47,20 +47,20 @@ export const membership = once({
   },
 });
 
-/** n1 dies at its first send; without membership the others do not learn that. */
+/** n1 crashes on its first send. There's no membership protocol, so the other nodes never find out. */
 export const oneDead = once({
   nodes: { count: 5 },
   gossip: RUMORS,
   faults: { plan: [{ node: 'n1', afterSends: 1 }] },
 });
 
-/** Push-sum: mass and weight go around. */
+/** Push-sum averaging, in which nodes exchange mass and weight. */
 export const averaging = once({
   nodes: { count: 6, inputs: [1, 2, 3, 4, 5, 9] },
   averaging: { protocol: 'push-sum', cycles: 30 },
 });
 
-/** What one check says about a trace. */
+/** Returns the named check's finding for a trace. */
 export function gossipFinding(name: string, { plan, records }: SimulatedGossip): Finding {
   const { checks } = judgeGossip(GossipHistory.of(plan, records));
   const found = checks.find((check) => check.name === name);
@@ -68,20 +68,20 @@ export function gossipFinding(name: string, { plan, records }: SimulatedGossip):
   return found;
 }
 
-const VERBS = { pass: 'passes', fail: 'fails', unknown: 'cannot tell' } as const;
+const VERBS = { pass: 'passes', fail: 'fails', unknown: 'is inconclusive' } as const;
 
 export interface GossipCase {
   /** Completes the sentence "<check> fails when ...". */
   readonly name: string;
   readonly from: () => Promise<SimulatedGossip>;
-  /** The trace's injury; none: as it is. */
+  /** Corrupts the trace. If omitted, the trace is checked unchanged. */
   readonly doctor?: (records: readonly TraceRecord[]) => readonly TraceRecord[];
   readonly plan?: Partial<GossipPlan>;
-  /** What the detail must tell; none where the verdict says it all. */
+  /** The names and numbers that the finding must mention. Omit this if the verdict is enough. */
   readonly tells?: readonly Fact[];
 }
 
-/** Declares one test for every doctored trace: the check must give this verdict and evidence. */
+/** Declares one test per case, which asserts that the check gives this verdict and mentions the expected evidence. */
 export function itJudgesGossip(
   check: string,
   verdict: Verdict,

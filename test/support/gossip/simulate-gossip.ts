@@ -1,4 +1,4 @@
-/** Experiments of gossip in the simulator, for tests of the checks. */
+/** Simulates gossip experiments, for testing the checks. */
 import type { GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';

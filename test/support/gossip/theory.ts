@@ -1,22 +1,22 @@
 /**
- * What gossip should do, from first principles, to hold the program and its own theory to: by looking at
- * every case where there are few nodes, and in whole numbers, by arguments that the program does not
- * use, where there are many.
+ * Computes gossip's expected behavior from first principles, as a reference for both the implementation and its theory
+ * code. For small clusters, it enumerates every case. For larger ones, it uses exact integer arithmetic and derivations
+ * that the implementation doesn't use.
  */
 
 type Mode = 'push' | 'pull' | 'push-pull';
 
 const DIGITS = 10n ** 20n;
 
-/** @returns numerator / denominator to about 20 digits behind the point. */
+/** Returns numerator / denominator, computed to about 20 decimal places. */
 function ratio(numerator: bigint, denominator: bigint): number {
   return Number((numerator * DIGITS) / denominator) / Number(DIGITS);
 }
 
-/** Pascal's triangle, as far as it was needed. */
+/** Pascal's triangle, extended on demand. */
 const triangle: bigint[][] = [[1n]];
 
-/** The number of ways to choose k of n; 0 where there are none. */
+/** Returns the binomial coefficient C(n, k), or 0 if k is out of range. */
 function choose(n: number, k: number): bigint {
   while (triangle.length <= n) {
     const above = triangle.at(-1)!;
@@ -26,22 +26,22 @@ function choose(n: number, k: number): bigint {
 }
 
 /**
- * How many know in the end, with infect-and-die, by entries 0 to n. The loss is `lost` of ten messages.
+ * Returns the distribution of the number of nodes that infect-and-die reaches, indexed from 0 to n. The loss rate is
+ * `lost` / 10.
  *
- * Let every node draw its peers before anything happens, and every message its fate: then those that know
- * in the end are those that can be reached from the origin by arrows that are not lost. For a set S of m
- * nodes with the origin in it, let g(m) be the probability that all arrows of one of them that are not
- * lost stay inside. If all m stay inside, what is reached is some T within S, of j nodes, whose arrows
- * stay inside T, while the other m - j may do what they like within S:
+ * Suppose that every node's targets and every message loss are chosen in advance. The informed nodes are then those
+ * reachable from the origin along surviving edges. For a set S of m nodes that includes the origin, let g(m) be the
+ * probability that all of one member's surviving edges stay inside S. If that holds for all m members, the reached set
+ * is some subset T with j nodes whose edges stay inside T, and the other m - j nodes may point anywhere in S:
  *
- *   g(m)^m = sum over j of C(m - 1, j - 1) Q(j) g(m)^(m - j),
+ * g(m)^m = sum over j of C(m - 1, j - 1) Q(j) g(m)^(m - j),
  *
- * where Q(j) is the probability that a given T is what is reached. That gives Q(1), Q(2), ... one after
- * another, and the answer is C(n - 1, m - 1) Q(m).
+ * where Q(j) is the probability that a given T is exactly the reached set. We solve for Q(1), Q(2), and so on in turn,
+ * and the result is C(n - 1, m - 1) Q(m).
  */
 export function reached(n: number, fanOut: number, lost = 0): number[] {
   const f = Math.min(fanOut, n - 1);
-  // b arrows that are not lost have a common denominator: 10^f times the product of all C(n - 1, b).
+  // The probabilities for b surviving edges have a common denominator: 10^f times the product of all C(n - 1, b).
   const ways = Array.from({ length: f + 1 }, (_, b) => choose(n - 1, b));
   const unit = ways.reduce((product, way) => product * way, 10n ** BigInt(f));
   const weight = ways.map((way, b) => {
@@ -66,7 +66,9 @@ export function reached(n: number, fanOut: number, lost = 0): number[] {
   return result;
 }
 
-/** The same by trying all choices of all nodes one after another, and all fates of their messages. */
+/**
+ * Computes the infect-and-die distribution by enumerating every choice of targets and every pattern of message loss.
+ */
 export function reachedByHand(n: number, fanOut: number, loss = 0): number[] {
   const result = Array.from({ length: n + 1 }, () => 0);
   const speak = (known: number, spoken: number, probability: number): void => {
@@ -88,15 +90,16 @@ export function reachedByHand(n: number, fanOut: number, loss = 0): number[] {
 }
 
 /**
- * After how many rounds all know, with every node calling one other in each: entries 0 to `roundsMax`.
+ * Returns the distribution of the number of rounds needed to inform every node, indexed from 0 to `roundsMax`. Each
+ * node calls one peer per round.
  *
- * Of the u nodes that do not know at the start of a round, w given ones still do not at its end, whatever
- * becomes of the others, if no call of those c that know goes to one of them (push), and none of theirs
- * to one that knows (pull). Exactly j of u hear, by inclusion and exclusion, with
+ * Suppose that a round starts with c informed and u uninformed nodes. A given set of w uninformed nodes stays
+ * uninformed if no informed node calls any of them (push) and none of them calls an informed node (pull). Let a(w) be
+ * the probability of that. By inclusion-exclusion, exactly j of the u nodes become informed with probability
  *
- *   C(u, j) sum over i of (-1)^i C(j, i) a(u - j + i),
+ * C(u, j) sum over i of (-1)^i C(j, i) a(u - j + i).
  *
- * where a(w) is the probability of that. All in whole numbers, over (n - 1)^n.
+ * The sum is computed in integers, over the common denominator (n - 1)^n.
  */
 export function roundsToAllKnow(mode: Mode, n: number, roundsMax: number): number[] {
   const others = BigInt(n - 1);
@@ -130,7 +133,10 @@ export function roundsToAllKnow(mode: Mode, n: number, roundsMax: number): numbe
   return result;
 }
 
-/** The same by trying all calls of all nodes in a round; what is asked and told can be lost. */
+/**
+ * Computes the distribution of rounds by enumerating every node's call in each round. Both requests and rumors can be
+ * lost.
+ */
 export function roundsByHand(mode: Mode, n: number, roundsMax: number, loss = 0): number[] {
   const all = 2 ** n - 1;
   let known = new Map([[1, 1]]);
@@ -149,7 +155,7 @@ export function roundsByHand(mode: Mode, n: number, roundsMax: number, loss = 0)
   return result;
 }
 
-/** What a round can make of a set of nodes that know, call by call. */
+/** Returns the distribution of the informed set after one round, applying one call at a time. */
 function roundsOf(mode: Mode, n: number, set: number, loss: number): Map<number, number> {
   let states = new Map([[set, 1]]);
   for (let caller = 0; caller < n; caller++) {
@@ -180,14 +186,14 @@ export interface Stopping {
 }
 
 /**
- * How many know in the end with push mongering of fan-out 1, telling by telling, until nearly all
- * probability has come to rest: entries 0 to n.
+ * Returns the distribution of the number of nodes that push rumor mongering reaches with a fan-out of 1, indexed from 0
+ * to n. It advances one push at a time until the probability that the rumor is still spreading is negligible.
  */
 export function mongered(n: number, { kind, k, feedback }: Stopping, loss = 0): number[] {
   const result = Array.from({ length: n + 1 }, () => 0);
   const units = kind === 'counter' ? k : 1;
   const strike = kind === 'counter' ? 1 : 1 / k;
-  // By how many know and how much interest is left.
+  // States are keyed by the number of informed nodes and the sum of their remaining stop counters.
   let states = new Map([[key(1, units), 1]]);
   for (let rest = 1; rest > 1e-13;) {
     const next = new Map<number, number>();
@@ -224,7 +230,7 @@ const KEYS = 100_000;
 
 const key = (know: number, left: number): number => know * KEYS + left;
 
-/** The numbers 0 to n - 1 but one. */
+/** Returns the numbers from 0 to n - 1, except for `node`. */
 const without = (n: number, node: number): number[] =>
   Array.from({ length: n }, (_, index) => index).filter((index) => index !== node);
 
@@ -238,7 +244,7 @@ function subsets(items: readonly number[], size: number): number[][] {
   );
 }
 
-/** All ways in which messages to some nodes can be lost: who hears, and how likely it is. */
+/** Enumerates the loss patterns for messages to these nodes. Each entry lists the nodes reached and the probability. */
 function fates(told: readonly number[], loss: number): (readonly [number[], number])[] {
   if (loss === 0) return [[[...told], 1]];
   return Array.from({ length: 2 ** told.length }, (_, set) => {

@@ -1,4 +1,6 @@
-/** Generates small protocols and crash schedules, and records what the product passes to their invariants and checks. */
+/**
+ * Generates small protocols and crash schedules, and records what Murmuration passes to their invariants and checks.
+ */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { configOf } from '../../../pkg/config/load.ts';
@@ -45,7 +47,7 @@ export function drawScenario(seed: number): Scenario {
   return { source, inputs: { n1: 1, n2: 2, ...(isLarge && { n3: 3 }) } };
 }
 
-/** Draws one crash and at most one restart, each at a fixed time or in the middle of a handler. */
+/** Generates one crash and at most one restart, each at a fixed time or in the middle of a handler. */
 export function drawCrashSchedule({ inputs }: Scenario, random: Random): object {
   const [first, second] = random.shuffle(Object.keys(inputs));
   const when = () => ({
@@ -87,7 +89,7 @@ export function experimentFor(
   );
 }
 
-/** Records the arguments of every call that the product makes during `task`, without consecutive repeats. */
+/** Records the argument of every invariant and check call during `task`, without consecutive repeats. */
 export async function spyOnChecks(task: () => unknown): Promise<SeenArguments> {
   const seen: SeenArguments = { moments: [], ends: [] };
   const original = Reflect.get(CheckModule.prototype, 'call');

@@ -30,7 +30,7 @@ interface LiveNode {
 export interface World {
   readonly nodes: Record<string, LiveNode>;
   readonly saved: Record<string, unknown>;
-  /** The messages and timers that are on their way. */
+  /** The in-flight messages and pending timers. */
   pending: Action[];
 }
 

@@ -1,4 +1,4 @@
-/** What the report says of a run that is given by its history and messages. */
+/** Generates the report's explanation for a Maelstrom run from its history and messages. */
 import { expect } from 'chai';
 import type { BigJson, BigJsonObject } from '../../../pkg/maelstrom/json.ts';
 import { checkAvailability, checkStats } from '../../../pkg/maelstrom/workbench/results.ts';
@@ -26,7 +26,10 @@ const CHECKERS: Readonly<Record<string, (history: OperationHistory) => CheckResu
   'txn-list-append': (history) => checkListAppend(history, { consistencyModels: ['serializable'] }),
 };
 
-/** The lines of the explanation. @param more What the run says beside its checkers. */
+/**
+ * Returns the lines of the explanation.
+ * @param more Result fields to add to those from the checkers.
+ */
 export function linesFor(
   workload: string,
   {
@@ -47,19 +50,19 @@ export function linesFor(
   );
 }
 
-/** Demands a line of evidence that tells all of these. */
+/** Asserts that at least one line mentions every item in `facts`. */
 export function expectEvidence(lines: readonly string[], ...facts: readonly Fact[]): void {
   const found = lines.filter((line) => facts.every((fact) => tells(line, fact)));
   expect(found, `${facts.join(', ')} in:\n${lines.join('\n')}`).to.not.have.length(0);
 }
 
-/** What is said after the first sentence: how the mistake came about. */
+/** Returns the text after the first sentence, which explains how the failure happened. */
 export function storyOf(text = ''): string {
   const [, ...story] = text.split(/(?<=\.) /);
   return story.join(' ');
 }
 
-/** One call at a node: it begins and ends at these milliseconds. */
+/** Builds the invocation and completion of one operation on a node, at the given times in milliseconds. */
 export function call(
   node: string,
   f: string,

@@ -1,4 +1,4 @@
-/** The command `maelstrom` as users run it. */
+/** Runs the `maelstrom` command in a child process, as a user would. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { TOP } from '../repository.ts';
@@ -7,21 +7,21 @@ export interface Ran {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** From the first match of `until` to the end. */
+  /** The time from the first match of `until` until the process exited. */
   readonly endedMs: number;
   readonly cwd: string;
 }
 
 export interface RunOptions {
   readonly cwd?: string;
-  /** Sends this signal when the output matches. */
+  /** Sends `signal` when the output matches this pattern. */
   readonly until?: RegExp;
   readonly signal?: NodeJS.Signals;
 }
 
 type Maelstrom = (args: readonly string[], options?: RunOptions) => Promise<Ran>;
 
-/** `maelstrom` in a folder of its own, to its end. */
+/** Returns a function that runs `maelstrom` to completion in its own folder. */
 export function maelstromIn(folder: () => string): Maelstrom {
   return (args, options = {}) => run(args, { cwd: folder(), ...options });
 }

@@ -1,4 +1,4 @@
-/** Our nodes under the runner's session, in virtual time: what came of it. */
+/** Runs our Gossip Glomers solutions in a Maelstrom session in virtual time, and collects the results. */
 import { expect } from 'chai';
 import { GLOMERS } from '../../../pkg/maelstrom/glomers/registry.ts';
 import type { Program } from '../../../pkg/maelstrom/node/node.ts';
@@ -13,9 +13,9 @@ import { findWorkload } from '../../../pkg/maelstrom/workbench/workloads/registr
 export interface GlomerRun {
   readonly history: OperationHistory;
   readonly journal: MessageJournal;
-  /** What the checker of the workload says. */
+  /** The result from the workload's checker. */
   readonly result: Readonly<Record<string, unknown>>;
-  /** Messages between nodes and with services, by the figures of Maelstrom. */
+  /** The number of messages among nodes and services, as Maelstrom counts them. */
   readonly serverMessages: number;
   readonly messagesPerOp: number;
   readonly dropped: number;
@@ -45,7 +45,7 @@ export function glomer(name: string, variant: string): Program {
   return program;
 }
 
-/** @param settings `nodes` is their number; `workersPerNode` is 1. */
+/** @param settings Overrides the defaults. `nodes` is the node count, and `workersPerNode` defaults to 1. */
 export function runGlomer(
   program: Program,
   {

@@ -1,4 +1,4 @@
-/** Histories of a workbench, written short. */
+/** Shorthand for building Maelstrom operation histories. */
 import type { BigJson } from '../../../pkg/maelstrom/json.ts';
 import type {
   OperationHistory,
@@ -7,7 +7,7 @@ import type {
   ProcessId,
 } from '../../../pkg/maelstrom/workbench/history.ts';
 
-/** Who, how, what, with which value; one millisecond passes between two operations unless `ms` says when. */
+/** One entry in a history. Entries are 1 ms apart unless `ms` sets the time. */
 export interface Step {
   readonly process: ProcessId;
   readonly type: OpType;
@@ -28,7 +28,7 @@ export function historyOf(steps: readonly Step[]): OperationHistory {
   }));
 }
 
-/** One after the other: each call is invoked and ends before the next; `[process, f, asked, answered]`. */
+/** Builds sequential operations, each of which completes before the next is invoked. */
 export function sequence(
   calls: readonly (readonly [process: number, f: string, asked: BigJson, answered?: BigJson])[],
 ): readonly Step[] {

@@ -1,8 +1,8 @@
-/** Journals of a workbench, written short: `send 10ms c0 n1 broadcast {"message":3}`. */
+/** Shorthand for building Maelstrom message journals. */
 import type { Body } from '../../../pkg/maelstrom/message.ts';
 import type { MessageJournal, JournalEvent } from '../../../pkg/maelstrom/workbench/journal.ts';
 
-/** What became of a message, and when, in milliseconds. */
+/** A message's outcome, and its time in milliseconds. */
 export type End =
   | { readonly received: number }
   | { readonly lost: number; readonly reason?: 'partition' | 'loss' | 'dead' }
@@ -16,7 +16,7 @@ export interface Sent {
   readonly end: End;
 }
 
-/** Events in order of time, messages numbered in order of sending. */
+/** Builds a journal with its events in time order, numbering the messages in the order given. */
 export function journalOf(messages: readonly Sent[]): MessageJournal {
   const events = messages.flatMap(({ from, to, ms, body, end }, id): JournalEvent[] => {
     const common = { id, message: { src: from, dest: to, body } };
@@ -31,7 +31,7 @@ export function journalOf(messages: readonly Sent[]): MessageJournal {
   return events.toSorted((a, b) => a.time - b.time);
 }
 
-/** A message that arrives a millisecond later. */
+/** Builds a message that arrives 1 ms after it's sent, unless `end` says otherwise. */
 export function message(ms: number, from: string, to: string, body: Body, end?: End): Sent {
   return { from, to, ms, body, end: end ?? { received: ms + 1 } };
 }

@@ -1,4 +1,4 @@
-/** A node of a challenge on its own, driven by hand: what it is told, and what it sends. */
+/** Drives a single Gossip Glomers node one event at a time, and captures what it sends. */
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Effect } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
@@ -13,7 +13,7 @@ export interface Sent {
 
 export class LoneNode {
   readonly node: Node;
-  /** What it has logged. */
+  /** The events that the node has logged, as JSON. */
   readonly logged: string[] = [];
   readonly timers = new Map<string, number>();
   #now = 0;
@@ -32,7 +32,7 @@ export class LoneNode {
     this.#perform(this.node.step({ kind: 'start' }, millis(0)));
   }
 
-  /** A message comes in. @returns what the node sends at once. */
+  /** Delivers a message, and returns what the node sends immediately. */
   hear(from: string, body: Body): Sent[] {
     return this.#perform(
       this.node.step(
@@ -42,7 +42,7 @@ export class LoneNode {
     );
   }
 
-  /** Time passes, and timers fire in order. @returns what the node sends meanwhile. */
+  /** Advances time, firing timers in order, and returns what the node sends meanwhile. */
   wait(ms: number): Sent[] {
     const end = this.#now + ms;
     const sent: Sent[] = [];
@@ -60,7 +60,7 @@ export class LoneNode {
     return sent;
   }
 
-  /** The next timer fires this much too early. @returns what the node sends then. */
+  /** Fires the next timer `ms` early, and returns what the node sends. */
   fireEarly(ms: number): Sent[] {
     const [next] = [...this.timers].toSorted(([, a], [, b]) => a - b);
     if (next === undefined) return [];

@@ -1,4 +1,4 @@
-/** Programs of nodes for the tests of the runner, as files that can be started. */
+/** Writes executable node programs for testing the Maelstrom runner. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -18,19 +18,21 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
 });
 `;
 
-/** What the node does with a message; `body`, `reply`, `echo`, `write`, `id` and `requests` are there. */
+/** The source code that handles a message. It can use `body`, `reply`, `echo`, `write`, `id`, and `requests`. */
 export type Behaviour = string;
 
 export const ECHO: Behaviour = 'reply(echo);';
 
-/** Writes a node in JavaScript. @returns its path. */
+/** Writes a JavaScript node program and returns its path. */
 export function writeNode(folder: string, behaviour: Behaviour = ECHO): string {
   const path = join(folder, 'node.js');
   writeFileSync(path, NODE.replace('BEHAVIOUR', behaviour), { mode: 0o755 });
   return path;
 }
 
-/** A shell that starts a node, as students' scripts do, and something else that would stay. */
+/**
+ * Writes a wrapper script like those that students use. It starts a node, plus a process that would outlive the node.
+ */
 export function writeShell(folder: string, marker: string): string {
   const node = writeNode(folder);
   const path = join(folder, 'node.sh');

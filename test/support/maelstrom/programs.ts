@@ -1,20 +1,26 @@
-/** Simulated nodes for each workload that share one state, and so are right unless told otherwise. */
+/** Simulated nodes for each workload. The nodes share their state, so they're correct unless a test injects a bug. */
 import type { BigJson } from '../../../pkg/maelstrom/json.ts';
 import type { Body, Message } from '../../../pkg/maelstrom/message.ts';
 import type { NodeProgram } from './session.ts';
 
-/** A program that answers with what a function of the shared state says. */
+/** Creates a program that replies to each request with the result of `answer`. */
 function answering(answer: (body: Body, message: Message) => Body): NodeProgram {
   return (node) => (message) => node.reply(message, answer(message.body, message));
 }
 
-/** Unique ids by a counter. @param repeatAfter How many ids until they begin again. */
+/**
+ * Generates unique IDs from a shared counter.
+ * @param repeatAfter The number of IDs after which the counter wraps around.
+ */
 export function ids(repeatAfter = Infinity): NodeProgram {
   let next = 0;
   return answering(() => ({ type: 'generate_ok', id: next++ % repeatAfter }));
 }
 
-/** One set for all. @param loses Which additions are acknowledged and forgotten. */
+/**
+ * Implements a set that all nodes share.
+ * @param loses Selects additions to acknowledge but discard.
+ */
 export function sets(loses: (element: BigJson) => boolean = () => false): NodeProgram {
   const elements: BigJson[] = [];
   return answering((body) => {
@@ -25,7 +31,10 @@ export function sets(loses: (element: BigJson) => boolean = () => false): NodePr
   });
 }
 
-/** One sum for all. @param factor What a delta counts. */
+/**
+ * Implements a counter that all nodes share.
+ * @param factor Multiplies each delta.
+ */
 export function sums(factor = 1): NodeProgram {
   let sum = 0;
   return answering((body) => {
@@ -35,7 +44,10 @@ export function sums(factor = 1): NodeProgram {
   });
 }
 
-/** One map for all. @param stale Which reads, by their number, are answered with what was there before. */
+/**
+ * Implements a key-value store that all nodes share.
+ * @param stale Selects, by index, the reads that return an older value.
+ */
 export function registers(stale: (read: number) => boolean = () => false): NodeProgram {
   const values = new Map<BigJson, BigJson[]>();
   let reads = 0;
@@ -63,7 +75,10 @@ export function registers(stale: (read: number) => boolean = () => false): NodeP
   });
 }
 
-/** One map for all, transactions one after the other. @param forgets Which writes have no effect. */
+/**
+ * Runs transactions serially on a store that all nodes share.
+ * @param forgets Selects writes to discard.
+ */
 export function transactions(forgets: (write: number) => boolean = () => false): NodeProgram {
   const values = new Map<BigJson, BigJson>();
   let writes = 0;
@@ -81,7 +96,10 @@ export function transactions(forgets: (write: number) => boolean = () => false):
   }));
 }
 
-/** One set of logs for all. @param loses Which messages are acknowledged and forgotten. */
+/**
+ * Implements Kafka-style logs that all nodes share.
+ * @param loses Selects messages to acknowledge but discard.
+ */
 export function logs(loses: (sent: number) => boolean = () => false): NodeProgram {
   const messages = new Map<string, [number, BigJson][]>();
   const committed = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** Runs of the workbench in virtual time, with nodes that are functions. */
+/** Runs Maelstrom sessions in virtual time, with nodes implemented as functions. */
 import type { AnyMessage, Body, Message } from '../../../pkg/maelstrom/message.ts';
 import { checkTest } from '../../../pkg/maelstrom/workbench/results.ts';
 import { Session } from '../../../pkg/maelstrom/workbench/session.ts';
@@ -8,19 +8,19 @@ import type { CheckResult } from '../../../pkg/maelstrom/workbench/verdict.ts';
 import { findWorkload } from '../../../pkg/maelstrom/workbench/workloads/registry.ts';
 import type { Workload } from '../../../pkg/maelstrom/workbench/workloads/workload.ts';
 
-/** What a simulated node may do. */
+/** The actions available to a simulated node. */
 export interface NodeHandle {
   readonly id: string;
   /** Writes a message. */
   send(dest: string, body: Body): void;
   reply(request: Message, body: Body): void;
-  /** Writes anything. */
+  /** Writes an arbitrary line of output. */
   write(line: string): void;
   /** Ends the process. */
   exit(why: string): void;
 }
 
-/** A fresh node; what it returns handles its messages, `init` excepted, which is answered already. */
+/** Creates a node and returns its message handler. The harness responds to `init`, so the handler never sees it. */
 export type NodeProgram = (node: NodeHandle) => (message: Message) => void;
 
 export const SETTINGS: TestSettings = {
@@ -59,7 +59,7 @@ export function workload(name: string): Workload {
   return found;
 }
 
-/** The programs of a run, as a session's port. */
+/** A `NodePort` that connects a session to simulated node programs. */
 class SimulatedNodes implements NodePort {
   readonly #program: NodeProgram;
   readonly #handlers = new Map<string, (message: Message) => void>();
@@ -116,7 +116,7 @@ export interface SimulatedRun {
   readonly results: CheckResult;
 }
 
-/** A whole run, as fast as it can be computed. */
+/** Runs a whole session in virtual time and checks the results. */
 export function simulate(program: NodeProgram, changes: Partial<TestSettings> = {}): SimulatedRun {
   const settings = { ...SETTINGS, ...changes };
   const chosen = workload(settings.workload);
@@ -128,13 +128,16 @@ export function simulate(program: NodeProgram, changes: Partial<TestSettings> = 
   return { session, results: checkTest(session, settings, chosen) };
 }
 
-/** Answers every request with what it holds. */
+/** Responds to every request by echoing its payload. */
 export const echoNode: NodeProgram = (node) => (message) => {
   const { type, echo = null } = message.body;
   node.reply(message, { type: `${type}_ok`, echo });
 };
 
-/** Broadcast by flooding the given topology, without acknowledgements: the runner's reference shape. */
+/**
+ * Broadcasts by flooding the given topology, without acknowledgments between nodes. The runner's tests use it as a
+ * reference.
+ */
 export const floodNode: NodeProgram = (node) => {
   const seen = new Set<unknown>();
   let neighbours: readonly string[] = [];

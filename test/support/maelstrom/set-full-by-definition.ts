@@ -1,4 +1,4 @@
-/** The definition of set-full of `jepsen.checker/set-full`, slowly: every element looks at every read. */
+/** A naive implementation of `jepsen.checker/set-full` that compares every element with every read. */
 import type { BigJson } from '../../../pkg/maelstrom/json.ts';
 import {
   callsOf,

@@ -1,10 +1,13 @@
-/** Histories of transactions, written short, and stores that keep more or less of what they promise. */
+/** Shorthand for building transaction histories, and simulated stores with different isolation levels. */
 import type { BigJson } from '../../../pkg/maelstrom/json.ts';
 import type { Random } from '../../../pkg/core/random.ts';
 import type { OperationHistory } from '../../../pkg/maelstrom/workbench/history.ts';
 import { historyOf, type Step } from './histories.ts';
 
-/** `r x 1` reads 1 in x, `r x 1,2` the list of both, `r x _` nothing; `a x 3` appends, `w x 3` writes. */
+/**
+ * Parses micro-operations. `r x 1` reads 1 from x, `r x 1,2` reads a list, and `r x _` reads null. `a x 3` appends 3,
+ * and `w x 3` writes it.
+ */
 export function microOps(text: string): readonly BigJson[] {
   return text.split(/\s*;\s*/).map((step): BigJson => {
     const [f = '', key = '', value = ''] = step.split(/\s+/);
@@ -14,7 +17,7 @@ export function microOps(text: string): readonly BigJson[] {
   });
 }
 
-/** As `microOps`, but all reads are of lists. */
+/** Like `microOps`, but treats a single value in a read as a one-element list. */
 export function listOps(text: string): readonly BigJson[] {
   return microOps(text).map((op) => {
     const [f, key, value] = op as readonly BigJson[];
@@ -26,7 +29,7 @@ function list(value: string): readonly number[] {
   return value.split(',').filter(Boolean).map(Number);
 }
 
-/** All at the same time: every transaction begins before any ends. */
+/** Builds a history in which every transaction starts before any of them completes. */
 export function concurrent(
   transactions: readonly (readonly BigJson[])[],
   ends: readonly Step['type'][] = [],
@@ -46,7 +49,10 @@ export function concurrent(
   return historyOf([...invokes, ...completions]);
 }
 
-/** One after the other. @param process Which process runs the i-th. */
+/**
+ * Builds a history of sequential transactions.
+ * @param process Returns the process that runs transaction i.
+ */
 export function oneByOne(
   transactions: readonly (readonly BigJson[])[],
   process: (i: number) => number = (i) => i,
@@ -76,7 +82,7 @@ function keyIn(op: BigJson): string {
   return nameOf((op as readonly BigJson[])[1] ?? null);
 }
 
-/** Runs a transaction on a copy of a store and gives the copy, and the transaction with its answers. */
+/** Runs a transaction on a copy of the store. Returns the copy, and the transaction with its read results filled in. */
 function run(
   transaction: readonly BigJson[],
   store: Store,
@@ -96,10 +102,11 @@ function run(
 export type Isolation = 'strict-serializable' | 'snapshot-isolation' | 'read-committed';
 
 /**
- * What a store of that isolation answers: `clients` run transactions that overlap at random. Serializable:
- * all at one instant between begin and end. Snapshot isolation: reads at the begin, writes at the end, and
- * one fails whose keys were written in between. Read committed: reads come first, each key from an instant
- * of its own, writes at the end.
+ * Generates a history of randomly overlapping transactions on a store with the given isolation level:
+ *
+ * - Strict serializable: a transaction runs at a single instant between its start and end.
+ * - Snapshot isolation: it reads at the start and writes at the end, and aborts on a write conflict.
+ * - Read committed: it reads first, possibly at a different instant for each key, and writes at the end.
  */
 export function simulate(
   isolation: Isolation,
@@ -163,7 +170,7 @@ interface OpenTransaction {
   readonly began: number;
 }
 
-/** Each key from one of two committed states. */
+/** Takes each key's value at random from one of two committed states. */
 function mixed(random: Random, a: Store, b: Store): Store {
   return new Map(
     [...b].flatMap(([key, value]) => {

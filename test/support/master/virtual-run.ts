@@ -1,4 +1,4 @@
-/** Runs the master in virtual time, with scripted nodes, and demands of every run what must hold whatever happens. */
+/** Runs the master in virtual time with scripted nodes, and asserts the invariants that every run must satisfy. */
 import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
 import { configOf } from '../../../pkg/config/load.ts';
@@ -12,7 +12,7 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { FakeClock } from '../fakes.ts';
 import { ScriptedNodes } from './scripted-nodes.ts';
 
-/** What a test does to a run, so many milliseconds after the master was created. */
+/** An action that a test performs `atMs` milliseconds after the master is created. */
 export type Intervention = readonly [
   atMs: number,
   act: (nodes: ScriptedNodes, master: Master, machine: VirtualMachine) => void,
@@ -21,9 +21,9 @@ export type Intervention = readonly [
 export interface VirtualRun extends RunOutcome {
   readonly nodes: ScriptedNodes;
   readonly records: readonly TraceRecord[];
-  /** Such as `gone n1` and `back n1`. An unplanned death ends in `!`. */
+  /** The crashes and restarts, such as `gone n1` and `back n1`. An unplanned crash ends in `!`. */
   readonly fates: readonly string[];
-  /** When the experiment began, when the master began to end it, and when all was cleaned up. */
+  /** When the experiment started, when the master started shutting it down, and when cleanup finished. */
   readonly times: { running?: number; ending?: number; over?: number };
 }
 
@@ -44,7 +44,7 @@ class VirtualRunClock implements RunClock {
   }
 }
 
-/** The machine that the whole run is on. */
+/** The simulated machine that hosts the whole run. */
 class VirtualMachine {
   readonly listeners = new Set<() => void>();
   readonly #time: FakeClock;
@@ -61,7 +61,7 @@ class VirtualMachine {
     return () => this.listeners.delete(listener);
   };
 
-  /** Nothing runs for this long: after Ctrl-Z, during sleep, or because the master is computing. */
+  /** Freezes everything for `ms`, to simulate Ctrl-Z, system sleep, or a long computation in the master. */
   stall(ms: number, cause: 'stop' | 'sleep' | 'work'): void {
     this.#time.suspend(ms);
     if (cause === 'work') this.#cpuMs += ms;
@@ -69,7 +69,7 @@ class VirtualMachine {
   }
 }
 
-/** Agreement of 2f + 1 nodes, and at least three. It is over when all have decided. */
+/** Plans agreement among 2f + 1 nodes (at least three). The run ends when every node has decided. */
 export function agreementPlan(f: number, fields: object = {}): RunPlan {
   const count = Math.max(3, 2 * f + 1);
   const nodes = { count, inputs: Array.from({ length: count }, (_, i) => i) };
@@ -124,7 +124,7 @@ export async function virtualRun(
 
 const UNUSED_NETWORK = { ip: '', port: 0, run: '', secret: '', security: 'off' } as const;
 
-/** Lets the master do all that it can before time moves on. */
+/** Runs the master to completion, advancing the clock only when the master is idle. */
 async function drive(running: Promise<RunOutcome>, time: FakeClock): Promise<RunOutcome> {
   for (;;) {
     const outcome = await Promise.race([running, setImmediate(undefined)]);

@@ -10,7 +10,7 @@ export function chooseSome<T>(random: Random, items: readonly T[], countMax: num
   return random.shuffle(items).slice(0, 1 + random.integer(countMax));
 }
 
-/** Gives up to `countMax` of the old names a different new name each. */
+/** Maps up to `countMax` of the old names to distinct new names. */
 export function chooseRenames(
   random: Random,
   oldNames: Iterable<string>,

@@ -8,7 +8,8 @@ import { loadSubject, nameOf, type Case, type Subject } from './subject.ts';
 import { applyChanges, chooseChanges, type Variant } from './variant.ts';
 
 /**
- * Requires the case to have its known verdict, and its variants for the seeds 1 to `seeds` to have the same verdicts.
+ * Asserts that the case has its known verdict, and that its variants for seeds 1 through `seeds` have the same
+ * verdicts.
  * @param newFolder Returns an empty temporary folder.
  */
 export async function expectSameVerdicts(
@@ -61,7 +62,7 @@ function isKnownVerdict({ verdict, check }: Case, outcome: Outcome): boolean {
   return outcome.verdict === verdict && (check === undefined || outcome.checks[check] === 'fail');
 }
 
-/** Saves a subject where it outlasts the tests, and says how to run it. */
+/** Saves a subject in a folder that's kept after the tests, and returns instructions for running it. */
 function keep(known: Case, subject: Subject, label: string): string {
   const folder = join('runs/metamorphic', nameOf(known).replaceAll(/\W+/g, '-'), label);
   saveSubject(subject, join(TOP, folder));

@@ -1,4 +1,4 @@
-/** Gives variables, functions, and classes legal names that a careless reader of source code would trip over. */
+/** Gives variables, functions, and classes legal names that could confuse a naive source code analysis. */
 import type { AnyNode } from 'acorn';
 import { analyze } from 'eslint-scope';
 import { chooseRenames, formatRenames } from './choose.ts';

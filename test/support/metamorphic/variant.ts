@@ -34,7 +34,7 @@ export interface Variant extends Subject {
   readonly addsFault: boolean;
 }
 
-/** Chooses each change that suits the case with a probability of 40%, and tries again if it chose none. */
+/** Chooses each applicable change with a probability of 40%, and tries again if it chose none. */
 export function chooseChanges(known: Case, original: Subject, seed: number): readonly Change[] {
   const { changes: suitable } = applyChanges(known, original, seed, CHANGES);
   if (suitable.length === 0) throw new Error(`No change suits ${nameOf(known)}.`);

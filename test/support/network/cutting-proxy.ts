@@ -1,7 +1,6 @@
 /**
- * A TCP proxy that cuts connections: after a random number of bytes, drawn from a seed, both sides
- * are reset in the middle of whatever they were saying. It may also let bytes wait, each chunk for
- * as many turns of the event loop as are drawn, so that what two connections say overtakes.
+ * A TCP proxy that cuts each connection midstream after a seeded random number of bytes. It can also delay each chunk
+ * by a random number of event loop turns, which reorders data across connections.
  */
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
@@ -12,9 +11,9 @@ export interface CuttingProxyOptions {
   readonly random: Random;
   /** Every connection is cut after 1 to this many bytes, counted over both directions. */
   readonly cutBytesMax: number;
-  /** After so many cuts, connections are left alone. */
+  /** The number of cuts after which new connections are left intact. */
   readonly cuts: number;
-  /** Every chunk waits for 0 to one less than this many turns of the event loop. */
+  /** The exclusive upper bound on the number of event loop turns for which each chunk is delayed. */
   readonly lagTurnsMax?: number;
 }
 
@@ -66,7 +65,7 @@ export class CuttingProxy {
         left -= chunk.length;
         if (left > 0) return;
         this.cuts += 1;
-        // The last bytes still reach the other side; the speaker is reset without warning.
+        // The receiver still gets the last bytes, but the sender is reset without warning.
         to.end();
         // Node leaks the handle of a socket that is reset while it is shutting down.
         if (from.writableEnded) from.destroy();

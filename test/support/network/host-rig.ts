@@ -1,4 +1,4 @@
-/** A host with a process that answers by a table, and everything that can be seen of it. */
+/** A test harness that runs a `Host` with a table-driven process and records everything it does. */
 import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Effect, Event, Fact } from '../../../pkg/core/process.ts';
 import { Host, type HostOptions } from '../../../pkg/host/host.ts';
@@ -27,7 +27,7 @@ export const setTimer = (timer: string, afterMs: number): Effect<Note> => ({
 
 export const clearTimer = (timer: string): Effect<Note> => ({ kind: 'clearTimer', timer });
 
-/** `start`, `n2: hello`, `timer t`, `command stop`. */
+/** Formats an event as `start`, `n2: hello`, `timer t`, or `command stop`. */
 function nameOf(event: Event<Note>): string {
   switch (event.kind) {
     case 'start':
@@ -41,7 +41,7 @@ function nameOf(event: Event<Note>): string {
   }
 }
 
-/** A host whose process answers events by name; `happened` is all that can be seen of it, in order. */
+/** A host whose process looks up its effects by event name. `happened` logs all observable activity in order. */
 export class Rig {
   readonly happened: string[] = [];
   readonly facts: Fact[] = [];

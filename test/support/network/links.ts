@@ -1,12 +1,12 @@
-/** What a trace says of messages, compared with itself: every receipt has its sending, and none is missing. */
+/** Checks that the send and receive records in a trace are consistent with each other. */
 import { expect } from 'chai';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 
 const keyOf = (...parts: unknown[]): string => JSON.stringify(parts);
 
 /**
- * Demands that each receipt names exactly one copy that was sent to that node, with the same content.
- * @returns how many copies were sent, and received.
+ * Asserts that each receive record matches exactly one copy that was sent to that node, with the same body.
+ * @returns The number of copies sent and received.
  */
 export function demandLinked(records: readonly TraceRecord[]): { sent: number; received: number } {
   const bodies = new Map<string, unknown>();

@@ -1,8 +1,8 @@
-/** Ports that a test owns: it asks the system for each, so that tests beside each other never meet. */
+/** Allocates ports dynamically, so that tests running in parallel don't collide. */
 import { createServer } from 'node:net';
 import { randomInt } from 'node:crypto';
 
-/** A port on which a server of the test ends every connection. */
+/** Occupies a port with a server that immediately closes every connection. */
 export async function occupyPort(): Promise<{ port: number; close(): Promise<void> }> {
   const server = createServer((socket) => socket.on('error', () => {}).destroy());
   await new Promise<void>((resolve) => {
@@ -13,13 +13,13 @@ export async function occupyPort(): Promise<{ port: number; close(): Promise<voi
   return { port, close: () => new Promise((resolve) => void server.close(() => resolve())) };
 }
 
-/** A port that nobody listens on. */
+/** Returns a port that nothing is listening on. */
 export async function freePort(): Promise<number> {
   const [port = 0] = await freePorts(1);
   return port;
 }
 
-/** Tells whether somebody could listen there now. */
+/** Returns whether a server could listen on this address right now. */
 export function isFree(ip: string, port: number): Promise<boolean> {
   const server = createServer();
   return new Promise((resolve) => {

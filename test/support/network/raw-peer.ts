@@ -1,4 +1,4 @@
-/** A peer that knows the secret and speaks the protocol frame by frame: for what honest ones never do. */
+/** A peer that knows the secret and sends individual frames, so that tests can violate the wire protocol. */
 import type { Socket } from 'node:net';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { FRAME } from '../../../pkg/net/frames.ts';
@@ -18,7 +18,7 @@ export class RawPeer {
   readonly #frames: { type: number; payload: Buffer }[] = [];
   #wake = (): void => {};
 
-  /** Calls itself n1, always in the same session. */
+  /** Connects as n1, always with the same session token. */
   constructor(node: TestNode, mode: SecurityMode = 'auth') {
     const secret = mode === 'off' ? '' : 'known to the run';
     const self = { id: this.id, run: 'test', mode, secret };
@@ -35,7 +35,7 @@ export class RawPeer {
     });
   }
 
-  /** Writes what need not be a frame. */
+  /** Writes raw bytes, which don't have to form a valid frame. */
   write(bytes: Uint8Array): void {
     this.#socket.write(bytes);
   }
@@ -47,7 +47,7 @@ export class RawPeer {
     this.#socket.write(frame);
   }
 
-  /** @returns the next frame, of whatever type. */
+  /** Waits for the next frame of any type. */
   async next(): Promise<{ type: number; payload: Buffer }> {
     for (;;) {
       const frame = this.#frames.shift();
@@ -58,20 +58,20 @@ export class RawPeer {
     }
   }
 
-  /** The first half of the handshake. @returns the second: what sends the proof. */
+  /** Performs the first half of the handshake, and returns a function that completes it by sending the proof. */
   async greet(received = 0): Promise<() => void> {
     this.send(FRAME.hello, this.#dialer.hello());
     const { proof } = this.#dialer.prove((await this.next()).payload, () => received);
     return () => this.send(FRAME.proof, proof);
   }
 
-  /** @returns the code of the refusal that comes next. */
+  /** Waits for the next frame, which should be a rejection, and returns its error code. */
   async refusal(): Promise<string> {
     const { type, payload } = await this.next();
     return type === FRAME.refuse ? parseRefusal(payload).code : `a frame of type ${type}`;
   }
 
-  /** The count of the acknowledgement that comes next. */
+  /** Waits for the next frame and returns its acknowledged count, or -1 if it isn't an acknowledgment. */
   async ack(): Promise<number> {
     const { type, payload } = await this.next();
     return type === FRAME.ack ? payload.readDoubleBE() : -1;

@@ -1,4 +1,4 @@
-/** A mesh of a test: remembers all that happens to it, and waits for more, within a bound. */
+/** Wraps a `Mesh` so that tests can inspect its events and wait for new ones with a timeout. */
 import { errorCode } from '../../../pkg/core/errors.ts';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
@@ -6,7 +6,7 @@ import type { Transport } from '../../../pkg/host/transport.ts';
 import { Mesh } from '../../../pkg/net/mesh.ts';
 import type { MeshOptions } from '../../../pkg/net/mesh-options.ts';
 
-/** Far above what anything here takes: nothing sleeps, so this is only seen on failure. */
+/** Nothing in these tests sleeps, so only a failing test should reach this timeout. */
 const PATIENCE_MS = 60_000;
 
 export interface LogEntry {
@@ -20,7 +20,10 @@ const opened = new Set<TestNode>();
 export class TestNode {
   readonly id: NodeId;
   readonly log: LogEntry[] = [];
-  /** `up n2`, `down n2`, `replaced n2`, `missed n2 ERR_...`, `failed n2 ERR_...`, `drained`. */
+  /**
+   * The events so far, such as `up n2`, `down n2`, `replaced n2`, `missed n2 ERR_...`, `failed n2 ERR_...`, or
+   * `drained`.
+   */
   readonly events: string[] = [];
   readonly received: { from: NodeId; body: unknown; holdMs: number }[] = [];
   onMessage: (from: NodeId, body: unknown) => void = () => {};
@@ -57,7 +60,7 @@ export class TestNode {
     return node;
   }
 
-  /** Installs the receiver of channel 0. */
+  /** Installs the message handler for channel 0. */
   bind(parse: (body: unknown) => unknown = (body) => body): this {
     this.transport = this.mesh.transport(0, parse);
     this.transport.bind({
@@ -81,14 +84,14 @@ export class TestNode {
     return this.received.map(({ body }) => body);
   }
 
-  /** The codes of the connections that were turned away. */
+  /** The error codes of the connections that this node rejected. */
   get turnedAway(): unknown[] {
     return this.log
       .filter(({ event }) => event === 'turned-away')
       .map(({ fields }) => fields['code']);
   }
 
-  /** Waits until something that happened to this node makes the condition true. */
+  /** Waits until the condition is true, rechecking it after each event on this node. */
   until(condition: () => boolean, what: string): Promise<void> {
     if (condition()) return Promise.resolve();
     return new Promise((resolve, reject) => {
@@ -121,7 +124,7 @@ export class TestNode {
   }
 }
 
-/** Two nodes on one channel, connected: the first dialled. */
+/** Returns two nodes that are connected on one channel. The first node dials the second. */
 export async function connectedPair(
   limits: NonNullable<MeshOptions['limits']> = {},
 ): Promise<[TestNode, TestNode]> {

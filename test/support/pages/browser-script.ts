@@ -1,4 +1,4 @@
-/** Scripts as browsers load them. */
+/** Bundles scripts for the browser. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { TOP } from '../repository.ts';

@@ -1,6 +1,6 @@
 /**
- * Chromium without a window, for tests of pages. It is searched on the PATH; `CHROMIUM` names another one.
- * Where there is none, these tests are skipped, unless `REQUIRE_BROWSER` is set.
+ * Starts headless Chromium for browser tests. It's found on the PATH, unless `CHROMIUM` names an executable. If there's
+ * no browser, the tests are skipped, or fail if `REQUIRE_BROWSER` is set.
  */
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,7 +10,7 @@ import { chromium, type Browser, type BrowserContextOptions, type Page } from 'p
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
-/** Keeps it from calling its makers. */
+/** These flags keep Chromium from making background network requests. */
 const ARGUMENTS = [
   '--disable-gpu',
   '--disable-quic',
@@ -36,7 +36,7 @@ function isProgram(path: string): boolean {
   }
 }
 
-/** For `before` hooks: starts the browser, or skips the tests and says so. */
+/** Starts the browser from a `before` hook. If there's no browser, it prints a notice and skips the tests. */
 export async function startBrowser(test: Pick<Context, 'skip'>): Promise<Browser> {
   const executablePath = browserPath();
   if (executablePath === undefined) {
@@ -45,14 +45,14 @@ export async function startBrowser(test: Pick<Context, 'skip'>): Promise<Browser
     process.stderr.write(`  skipped: ${message}\n`);
     test.skip();
   }
-  // Its sandbox does not start as root.
+  // Chromium's sandbox doesn't work when running as root.
   const chromiumSandbox = process.getuid?.() !== 0;
   return await chromium.launch({ executablePath, args: ARGUMENTS, chromiumSandbox });
 }
 
 export interface OpenPage {
   readonly page: Page;
-  /** What the page complained about. */
+  /** The page's errors, console warnings, and external requests. */
   readonly complaints: readonly string[];
 }
 
@@ -79,9 +79,9 @@ export async function openPage(
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 
-/** What axe-core finds wrong for readers with disabilities, in one line each. */
+/** Returns the accessibility violations that axe-core finds, one per line. */
 export async function accessibilityFlaws(page: Page): Promise<readonly string[]> {
-  // Not as a script element, which the page would not allow.
+  // Evaluate the source directly, because the page's content security policy would block a script element.
   await page.evaluate(readFileSync(AXE, 'utf8'));
   return await page.evaluate(async () => {
     const { axe } = globalThis as unknown as { axe: AxeLike };

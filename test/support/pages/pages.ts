@@ -1,9 +1,9 @@
-/** Pages: one with a figure of every kind, and what a run has written into its own. */
+/** Provides an example report page with every kind of figure, and reads the pages that runs write. */
 import { join } from 'node:path';
 import { readReport } from '../../../pkg/lab/report-file.ts';
 import type { Figure, Page } from '../../../pkg/report/page.ts';
 
-/** What `report.html` of a folder shows. */
+/** Reads the page data from a folder's `report.html`. */
 export function readPage(folder: string): Page {
   return readReport(join(folder, 'report.html'));
 }

@@ -1,4 +1,4 @@
-/** Pages of simulated runs, and what must be so of any page. */
+/** Builds report pages from simulated runs, and checks the invariants that every page must satisfy. */
 import { expect } from 'chai';
 import { pageOf } from '../../../pkg/lab/page.ts';
 import type { Figure, LinesFigure, MessagesFigure, Page } from '../../../pkg/report/page.ts';
@@ -24,7 +24,7 @@ export async function simulatePage(config: ExperimentConfig, seed: number): Prom
   return { page: pageOf(result, plan, records), result, plan, records };
 }
 
-/** The figure of a kind; the first one unless its place is given. */
+/** Returns the figure at index `place` among those of this kind. By default, that's the first one. */
 export function figureOf<K extends Figure['kind']>(
   { figures }: Pick<Page, 'figures'>,
   kind: K,
@@ -37,9 +37,9 @@ export function figureOf<K extends Figure['kind']>(
   return found;
 }
 
-/** Whoever draws a page relies on this. */
+/** Asserts the invariants that the rendering code relies on. */
 export function expectSound(page: Page): void {
-  // JSON has neither NaN nor Infinity. Pages have so many numbers that one assertion for each takes long.
+  // JSON can't represent NaN or Infinity. We collect the bad fields because one assertion per number would be slow.
   const wrong: string[] = [];
   JSON.stringify(page, (name, value: unknown) => {
     if (typeof value === 'number' && !Number.isFinite(value)) wrong.push(name);
@@ -65,7 +65,7 @@ function expectLines({ series, areas = [], plane, title, y, marks = [] }: LinesF
   for (const { points } of series) {
     for (const [, value] of points) {
       if (y.logarithmic === true && value !== null) expect(value, title).to.be.at.least(0);
-      // What belongs to one name may stand a little above and below it.
+      // On a categorical axis, a point may be offset slightly above or below its label.
       if (y.names !== undefined && value !== null)
         expect(y.names[Math.round(value)]).to.be.a('string');
     }

@@ -1,6 +1,6 @@
 /**
- * A simulated machine whose event loop is blocked at times, as by a program that computes: what happens
- * meanwhile is handled in the next turn, timers first and then what has arrived, as Node does it.
+ * A simulated machine whose event loop can be blocked, as if by a long computation. Events that occur in the meantime
+ * are handled on the next turn, with timers before incoming messages, as in Node.js.
  */
 import type { Millis, NodeId } from '../../../pkg/core/ids.ts';
 import type { Clock, Transport, TransportHandlers } from '../../../pkg/host/transport.ts';
@@ -55,12 +55,12 @@ export class BusyMachine<M> implements Transport<M>, Clock {
     });
   }
 
-  /** The program computes from now on. */
+  /** Blocks the event loop until the next call to `turn`. */
   block(): void {
     this.#blocked = true;
   }
 
-  /** The event loop has a turn. */
+  /** Unblocks the event loop, and handles the queued timers and messages. */
   turn(): void {
     this.#blocked = false;
     const tasks = [...this.#timers, ...this.#arrivals];

@@ -1,4 +1,4 @@
-/** What a command writes while it runs in this process. */
+/** Captures the output of a command that runs in this process. */
 
 export interface Captured {
   readonly code: number;
@@ -8,7 +8,7 @@ export interface Captured {
 
 type Write = typeof process.stdout.write;
 
-/** Runs a command and keeps what it writes to stdout and stderr from the terminal. */
+/** Runs a command, capturing its stdout and stderr instead of printing them. */
 export async function captured(command: () => Promise<number>): Promise<Captured> {
   const { stdout, stderr } = process;
   const [writeOut, writeErr] = [stdout.write.bind(stdout), stderr.write.bind(stderr)];

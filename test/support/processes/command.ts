@@ -1,4 +1,4 @@
-/** The commands as a user runs them: as processes of their own. */
+/** Runs commands in separate processes, as a user would. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { TOP } from '../repository.ts';
@@ -7,13 +7,13 @@ export interface Ended {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** From the signal to the end, in ms. */
+  /** The time from the signal until the process exited, in milliseconds. */
   readonly afterMs: number;
 }
 
 /**
- * Runs `cmd/<name>.js` to its end.
- * @param interrupt Sends SIGINT at the first output that matches.
+ * Runs `cmd/<name>.js` to completion.
+ * @param interrupt Sends SIGINT as soon as stdout matches this pattern.
  */
 export function command(
   name: string,

@@ -1,9 +1,9 @@
-/** How long that measures, in ms. */
+/** How long to sample CPU usage, in milliseconds. */
 const LOOK_MS = 40;
 
 /**
- * How many times longer than on an idle machine things take at the moment, as others share the processors. Where a
- * test demands that something is done soon, it takes so many times longer for soon.
+ * Estimates how many times slower this process is running than it would on an idle machine, due to CPU contention.
+ * Tests multiply their deadlines by this factor.
  */
 export function crowding(): number {
   const before = process.cpuUsage();

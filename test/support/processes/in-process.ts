@@ -1,7 +1,7 @@
 /**
- * Commands of the program in the process of the test, which saves half a second of processor time each. The nodes
- * that they launch are processes all the same, and all sockets are real. What is about a process itself needs a
- * command of its own (`lab-process.ts`): that it is killed, what Node does before the program, broken streams.
+ * Runs commands inside the test process, which saves half a second of CPU time per command. The nodes that they launch
+ * are still separate processes with real sockets. Use `lab-process.ts` to test process-level behavior, such as being
+ * killed, Node.js startup, or broken streams.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter, once } from 'node:events';
@@ -13,7 +13,7 @@ import { PATIENCE_MS, type Ending } from './lab-process.ts';
 
 type Name = Parameters<typeof main>[0];
 
-/** Each command writes to streams of its own, which are no terminals. Whatever it does later, it is still that command. */
+/** Gives each command its own non-TTY output streams, which also apply to any asynchronous work that it starts. */
 const speaking = new AsyncLocalStorage<Readonly<Record<'stdout' | 'stderr', Writable>>>();
 for (const name of ['stdout', 'stderr'] as const) {
   const real = process[name];
@@ -36,14 +36,15 @@ export class CommandHere {
     const streams = { stdout: this.#stream('stdout'), stderr: this.#stream('stderr') };
     this.ended = speaking.run(streams, async () => {
       const code = await main(name, args);
-      // A node on its own names itself so, and code that travels would take it for the node on which it runs.
+      // A standalone node sets this global. If we left it, code shipped to another node would mistake it for its own
+      // node.
       Reflect.deleteProperty(globalThis, 'distribution');
       this.hasEnded = true;
       return { code, signal: null };
     });
   }
 
-  /** Waits until what was written, to either stream, matches. Fails if the command ends before. */
+  /** Waits until stdout or stderr matches the pattern. Fails if the command exits first. */
   async said(pattern: RegExp): Promise<RegExpMatchArray> {
     for (;;) {
       const match = this.stdout.match(pattern) ?? this.stderr.match(pattern);
@@ -53,12 +54,12 @@ export class CommandHere {
     }
   }
 
-  /** Waits for the end. */
+  /** Waits for the command to exit. */
   end(): Promise<Ending> {
     return this.#soon(this.ended);
   }
 
-  /** For messages. */
+  /** Returns the command line and its output, for failure messages. */
   transcript(): string {
     return `$ ${this.#text}\n${this.stdout}${this.stderr}`;
   }
@@ -74,7 +75,7 @@ export class CommandHere {
     });
   }
 
-  /** Ends what hangs, with all that was said. */
+  /** Adds a timeout to a promise. The timeout error includes all output so far. */
   async #soon<T>(promise: Promise<T>): Promise<T> {
     const timer = new AbortController();
     const late = pause(PATIENCE_MS, undefined, { signal: timer.signal }).then(
@@ -91,7 +92,10 @@ export class CommandHere {
   }
 }
 
-/** A way to start commands here. What failed tests have left of them is interrupted after the suite. */
+/**
+ * Returns a function that starts in-process commands. Any that a failed test leaves running are interrupted after the
+ * suite.
+ */
 export function commandsHere(): (name: Name, args: readonly string[]) => CommandHere {
   const started: CommandHere[] = [];
   after(async () => {
@@ -106,20 +110,20 @@ export function commandsHere(): (name: Name, args: readonly string[]) => Command
   };
 }
 
-/** What Ctrl-C does to all commands here. Who has heard it before ends this process. */
+/** Simulates Ctrl-C for all in-process commands. A command that's interrupted a second time exits the test process. */
 export function interruptHere(): void {
   process.emit('SIGINT', 'SIGINT');
 }
 
 /**
- * The body of a test that mostly waits, such as for a master that is given up after 2 s: it begins before all tests
- * of its suite, and goes on beside them. Such tests come last.
+ * Wraps the body of a test that mostly waits, such as for a 2 s timeout on the master. The body starts before the
+ * suite's first test and runs concurrently with the others. Put these tests last.
  */
 export function meanwhile(body: () => Promise<void>): () => Promise<void> {
   let begun: Promise<void> | undefined;
   before(() => {
     begun = body();
-    // Its test will say so.
+    // The test reports the error when it awaits this promise.
     begun.catch(() => undefined);
   });
   return async () => begun;

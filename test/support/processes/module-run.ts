@@ -1,19 +1,19 @@
-/** Programs that use the package as others would: by its name. */
+/** Runs programs that import the package by name, as a user's code would. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ended } from './command.ts';
 import { TOP } from '../repository.ts';
 
-/** Nothing that is run so takes nearly as long, on a busy machine either. */
+/** A timeout that's far longer than any of these programs needs, even on a busy machine. */
 const BOUND_MS = 120_000;
 
 /**
- * Runs a program in a process of its own, to its end.
- * @param extension `mjs` for one that imports, `cjs` for one that requires.
+ * Runs a program to completion in a separate process.
+ * @param extension `mjs` for an ES module, or `cjs` for CommonJS.
  */
 export async function runModule(text: string, extension: 'mjs' | 'cjs' = 'mjs'): Promise<Ended> {
-  // Within the package, or its name would mean nothing.
+  // The file must be inside the package for the package's name to resolve.
   const folder = mkdtempSync(join(TOP, 'dist/program-'));
   const file = join(folder, `program.${extension}`);
   writeFileSync(file, text);

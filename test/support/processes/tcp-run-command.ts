@@ -1,6 +1,6 @@
 /**
- * Commands in the process of the test, for what they say and write: they may start nodes, and need no half a second to
- * start themselves. `command.ts` and `lab-process.ts` start them as users do, for exit codes and signals.
+ * Runs commands inside the test process to check their output and files. They can still launch nodes, but avoid half a
+ * second of startup time. To test exit codes and signals in a real process, use `command.ts` or `lab-process.ts`.
  */
 import type { CommandName, PROGRAM } from '../../../pkg/cli/invocation.ts';
 import { main } from '../../../pkg/cli/main.ts';
@@ -8,20 +8,20 @@ import { captured } from './capture.ts';
 import { TOP } from '../repository.ts';
 
 export interface Said {
-  /** What would be the exit code. */
+  /** The code that the process would have exited with. */
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 export interface CallOptions {
-  /** The folder in which it is typed. */
+  /** The command's working directory. */
   readonly cwd?: string;
-  /** Is told what stands on stdout so far, whenever there is more. */
+  /** Called after each write to stdout, with all of the output so far. */
   readonly heard?: (stdout: string) => void;
 }
 
-/** One at a time: the working directory and the output are those of the process. */
+/** Runs a command. Calls must not overlap, because they share the process's working directory and output streams. */
 export async function call(
   name: CommandName | typeof PROGRAM,
   args: readonly string[],
@@ -42,7 +42,7 @@ export async function call(
   }
 }
 
-/** Whoever runs the tests in a terminal gets the same as in a pipe. @returns how to undo it. */
+/** Makes a stream look like a pipe, even if the tests run in a terminal. Returns a function that restores it. */
 function withoutTerminal(stream: NodeJS.WriteStream): () => void {
   const names = ['fd', 'isTTY', 'columns'] as const;
   const own = names.map((name) => [name, Object.getOwnPropertyDescriptor(stream, name)] as const);

@@ -1,13 +1,13 @@
 /**
- * Runs over TCP whose nodes are children of the test's own process. A command costs half a second of processor time
- * more: it is for tests of exit codes, signals and texts.
+ * Runs experiments over TCP, with the nodes as children of the test process. Spawning a command costs an extra half
+ * second of CPU time, so do that only to test exit codes, signals, and terminal output.
  */
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
 import { run, type ExperimentInput, type RunOptions } from '../../../pkg/lab/index.ts';
 
 /**
- * @param experiment The fields of the experiment, or the path of its file.
- * @param out A folder that does not exist yet; result, trace and logs are there afterwards.
+ * @param experiment The experiment as an object, or the path to its file.
+ * @param out The folder for the result, trace, and logs. It must not exist yet.
  */
 export async function tcpRun(
   experiment: object | string,
@@ -15,6 +15,6 @@ export async function tcpRun(
   options: Omit<RunOptions, 'engine' | 'out'> = {},
 ): Promise<Result> {
   const given = experiment as ExperimentInput | string;
-  // What other kinds of experiments have in their results, tests look up by name.
+  // For other kinds of experiments, tests look up the kind-specific result fields by name.
   return (await run(given, { ...options, engine: 'tcp', out })) as Result;
 }

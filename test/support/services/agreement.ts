@@ -1,8 +1,9 @@
 /**
- * Random operations on a group that is told things, while its nodes are paused, cut off, killed and started again.
- * When all is quiet, the living nodes must agree: on the services and groups that they were told, and on who lives.
- * Gossip has reached every process that it was for, once, and every callback was called once. Two programs tell, and
- * neither is in the group. One of them may die.
+ * Applies random updates to a group while its nodes are paused, partitioned, killed, and restarted. Once the cluster is
+ * quiescent, the live nodes must agree on the services, the groups, and which nodes are alive. Each gossip message must
+ * have reached every intended process exactly once, and each callback must have run exactly once.
+ *
+ * The updates come from two clients (`tellers`) outside the group, one of which may crash.
  */
 import { expect } from 'chai';
 import { errorText, invariant } from '../../../pkg/core/errors.ts';
@@ -16,18 +17,20 @@ const GID = 'crew';
 const TEAM = 'team';
 const NODES_MAX = 7;
 
-/** The longest pause and partition, and the time after which nothing more may change, in ms. */
+/** The longest pause, the longest partition, and the time allowed for convergence, in milliseconds. */
 const PAUSE_MS_MAX = 25_000;
 const CUT_MS_MAX = 20_000;
 const QUIET_MS = 40_000;
 
-/** `spawn` boots a node, and asks the others for a moment at most. */
+/** The time limit for `spawn`, which boots a node and should wait only briefly for the other members. */
 const SPAWN_MS_MAX = 2500;
 
-/** A message that was sent so shortly before a process began may count as later, in ms. */
+/** A process may receive a message that was sent up to this many milliseconds before it started. */
 const CLOSE_MS = 50;
 
-/** Runs on other nodes. The global function is that of the test, which runs in the same process. */
+/**
+ * A service that runs on the other nodes. It can call the test's global function because they all share one process.
+ */
 const ear = {
   hear(news: number): void {
     const { status } = (Reflect.get(globalThis, 'distribution') as Member).local;
@@ -40,37 +43,37 @@ type Hear = (sid: string, news: number) => void;
 interface Process {
   readonly node: NodeInfo;
   begunAt: number;
-  /** When it goes on; 0: it is not paused. */
+  /** When the process resumes, or 0 if it isn't paused. */
   pausedUntil: number;
 }
 
 type Operation = (run: Run) => Promise<string | undefined>;
 
-/** A message by gossip. */
+/** A gossip message. */
 interface News {
   readonly sentAt: number;
-  /** The processes that it must reach, as `Run.nameOf` writes them. */
+  /** The processes that the message still has to reach, as named by `Run.nameOf`. */
   readonly readers: Set<string>;
 }
 
 class Run {
   readonly cluster: SimulatedCluster;
-  /** The first one also starts the nodes. */
+  /** The clients that send updates. The first one also spawns the nodes. */
   readonly tellers: Member[];
   readonly random: Random;
   readonly living = new Map<string, Process>();
   readonly stopped = new Map<string, NodeInfo>();
-  /** By name: the version that the group was told last; undefined when it was told to remove it. */
+  /** The latest version of each service sent to the group, or undefined if the service was removed. */
   readonly versions = new Map<string, number | undefined>();
-  /** The short ids in the group `team`, of which only `crew` was told. */
+  /** The short IDs in the group `team`, which is defined only on the members of `crew`. */
   team: Set<string> | undefined;
   readonly news: News[] = [];
   readonly wrong: string[] = [];
-  /** What each process has heard. */
+  /** The gossip messages that each process has received. */
   readonly heard = new Set<string>();
-  /** How often each callback was called. */
+  /** How many times each callback was called. */
   readonly callbacks: { readonly of: string; calls: number }[] = [];
-  /** The nodes that are cut off, and until when. */
+  /** The partitioned nodes, and when the partition heals. */
   cut: { readonly sids: ReadonlySet<string>; readonly until: number } = {
     sids: new Set(),
     until: 0,
@@ -111,8 +114,8 @@ class Run {
   }
 
   /**
-   * One of the programs tells the group something. Nodes that are paused do not answer.
-   * @returns false when there was nobody to be told: that is one error.
+   * Sends an update to the group from a random client. Paused nodes don't respond.
+   * @returns False if the whole call failed with a single error because there were no members to update.
    */
   async tell(service: 'routes' | 'groups', method: string, ...args: unknown[]): Promise<boolean> {
     const teller = this.tellers[this.random.integer(this.tellers.length)] ?? this.first;
@@ -122,7 +125,7 @@ class Run {
     return !(error instanceof Error);
   }
 
-  /** Calls, and counts the callbacks. */
+  /** Makes a call, and counts how many times its callback runs. */
   ask(of: string, invoke: (take: Take) => unknown): ReturnType<typeof ask> {
     const callback = { of: `${of} at ${Math.round(this.now)}`, calls: 0 };
     this.callbacks.push(callback);
@@ -135,8 +138,9 @@ class Run {
   }
 
   /**
-   * What one program has told, the other one learns from the members. So one of them always lives that is old enough
-   * to know it; and if only one program is left, nobody dies before all members know it.
+   * Returns whether it's safe to kill a member. Each client learns of the other's updates from the members, so a member
+   * that's old enough to have them must survive. If only one client is left, this first waits for every member to catch
+   * up.
    */
   async mayLose(): Promise<boolean> {
     const old = [...this.living.values()].filter(({ begunAt }) => begunAt + CUT_MS_MAX < this.now);
@@ -150,7 +154,7 @@ class Run {
     return `${sid}, which began at ${this.living.get(sid)?.begunAt}`;
   }
 
-  /** Lets time pass, and paused nodes go on when their time has come. */
+  /** Advances time, resuming each paused node when its pause ends. */
   async wait(ms: number): Promise<void> {
     const end = this.now + ms;
     while (this.now < end) {
@@ -205,7 +209,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     run.cluster.sim.pause(process.node);
     return Promise.resolve(`${sid} for ${ms} ms`);
   },
-  /** The programs stay on one side, as the first one starts nodes. */
+  /** Both clients stay on the same side of the partition, because the first one spawns nodes. */
   async cut(run) {
     const sids = [...run.living.keys()].filter(() => run.random.integer(2) > 0);
     if (run.isCut || sids.length === 0) return undefined;
@@ -285,7 +289,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     const { error } = await run.ask('gossip.send', (take) =>
       services(run.first, GID).gossip.send([news], remote, take),
     );
-    // The program takes them all for dead: that is one error.
+    // A single error means that the client considers every member dead, so no deliveries are expected.
     if (error instanceof Error) readers.clear();
     return `${news}`;
   },
@@ -296,7 +300,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   },
 };
 
-/** A service that travels with its version. */
+/** Creates a service that can be sent to other nodes and reports its version. */
 function serviceOf(version: number) {
   return {
     version,
@@ -306,7 +310,7 @@ function serviceOf(version: number) {
   };
 }
 
-/** What a node knows of what the group was told, and what it should know. */
+/** Compares a node's services and groups with the expected ones, and records any differences. */
 async function compare(run: Run, sid: string, node: NodeInfo): Promise<void> {
   const { cluster, first, tellers, versions, living, team } = run;
   const on = async (service: string, method: string, ...args: unknown[]): Promise<unknown> => {
@@ -332,7 +336,7 @@ async function compare(run: Run, sid: string, node: NodeInfo): Promise<void> {
   }
 }
 
-/** @throws with all that was done, and all that is wrong in the end. */
+/** Runs one random scenario. On failure, the error lists every operation performed and every problem found. */
 export async function runAgreement(
   cluster: SimulatedCluster,
   seed: number,
@@ -345,7 +349,7 @@ export async function runAgreement(
     await valueOf(cluster, (take) => local.groups.put(GID, {}, take));
   const done: string[] = [];
   for (let i = 0; i < 3; i++) done.push(`spawn ${await OPERATIONS['spawn']?.(run)}`);
-  // By the program that starts the nodes: new ones have it even if nobody else can be reached.
+  // Install the service from the client that spawns nodes, so new nodes get it even if no other node is reachable.
   await run.ask('routes.put', (take) => services(run.first, GID).routes.put(ear, 'ear', take));
   const names = Object.keys(OPERATIONS);
   for (let step = 0; step < steps; step++) {

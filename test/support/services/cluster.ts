@@ -1,4 +1,4 @@
-/** What the services' suite needs of nodes, whether they are simulated or real. */
+/** The cluster interface and helpers that let the services suites run on either simulated or real nodes. */
 import { expect } from 'chai';
 import type { GroupServices, LocalServices, MemberChange } from '../../../pkg/services/api.ts';
 import type { Template } from '../../../pkg/services/built-in-parts.ts';
@@ -9,50 +9,50 @@ import type { Callable } from '../../../pkg/wire/values/callable.ts';
 export interface ClusterOptions {
   /** Default: true. */
   readonly shippedCode?: boolean;
-  /** A node that this process runs has found out something about another one. */
+  /** Called when a node in this process observes a change in another node's membership. */
   readonly onMember?: (observer: NodeInfo, change: MemberChange) => void;
 }
 
-/** One node with its surface. */
+/** A node and its public API. */
 export interface Member {
   readonly node: NodeInfo;
   readonly sid: string;
   readonly local: LocalServices;
   readonly templates: Record<string, Template>;
-  /** The services of a group; undefined when there are none. */
+  /** Returns a group's services, or undefined if this node doesn't have the group. */
   group(gid: string): GroupServices | undefined;
   createRPC(fn: Callable): Callable;
 }
 
 export interface Cluster {
-  /** A new node; whatever else stands in `extra` rides along with it. */
+  /** Starts a node, adding any fields in `extra` to its configuration. */
   start(extra?: Readonly<Record<string, unknown>>): Promise<Member>;
-  /** Ends a node without a word, as a crash would. */
+  /** Stops a node without warning, as a crash would. */
   kill(member: Member): Promise<void>;
-  /** Lets time pass until something holds. Fails when it never will. */
+  /** Waits until the condition holds, and fails if it never does. */
   until(holds: () => boolean): Promise<void>;
-  /** Lets what is under way happen, so that what comes twice has come twice. */
+  /** Lets in-flight work finish, so that any duplicate messages or callbacks have time to arrive. */
   settle(): Promise<void>;
-  /** Where nobody listens. */
+  /** Returns an address that nothing is listening on. */
   nowhere(): Promise<NodeInfo>;
   sidOf(node: NodeInfo): string;
-  /** Ends all nodes. Fails when a callback has thrown. */
+  /** Stops all nodes, and fails if any callback threw. */
   end(): Promise<void>;
 }
 
 export interface Answer {
   readonly error: unknown;
   readonly value: unknown;
-  /** What some methods of groups have to say besides. */
+  /** The third callback argument, which some group methods use for extra information. */
   readonly more: unknown;
 }
 
-/** The last argument of a call. */
+/** The callback that's passed as a call's last argument. */
 export type Take = (error: unknown, value?: unknown, more?: unknown) => void;
 
 /**
- * Makes a call and gives its answer. Demands of every call of the suite that it is answered exactly
- * once, and not before the method has returned.
+ * Makes a call and returns its response. Asserts that the callback runs exactly once, and only after the method has
+ * returned.
  */
 export async function ask(cluster: Cluster, invoke: (take: Take) => unknown): Promise<Answer> {
   const answers: Answer[] = [];
@@ -73,7 +73,7 @@ export async function ask(cluster: Cluster, invoke: (take: Take) => unknown): Pr
   return answer;
 }
 
-/** The value of a call that must not fail. */
+/** Asserts that a call succeeds, and returns its value. */
 export async function valueOf(cluster: Cluster, invoke: (take: Take) => unknown): Promise<unknown> {
   const { error, value } = await ask(cluster, invoke);
   if (error instanceof Error) throw error;
@@ -81,7 +81,7 @@ export async function valueOf(cluster: Cluster, invoke: (take: Take) => unknown)
   return value;
 }
 
-/** The values of a call to a group of which no node fails. */
+/** Asserts that a group call succeeds on every node, and returns the values. */
 export async function valuesOf(
   cluster: Cluster,
   invoke: (take: Take) => unknown,
@@ -95,7 +95,7 @@ export async function valuesOf(
   return value as Record<string, unknown>;
 }
 
-/** The error of a call that must fail as one. */
+/** Asserts that a call fails with a single `Error`, and returns it. */
 export async function errorOf(
   cluster: Cluster,
   invoke: (take: Take) => unknown,
@@ -106,7 +106,7 @@ export async function errorOf(
   return error as Error;
 }
 
-/** Nodes with a group of all of them, known to each. */
+/** Starts `count` nodes, and registers a group that contains all of them on each node. */
 export async function grouped(
   cluster: Cluster,
   count: number,
@@ -132,14 +132,14 @@ export function groupOf(members: readonly Member[]): Group {
   return Object.fromEntries(members.map(({ sid, node }) => [sid, node]));
 }
 
-/** The group's services, which must be there. */
+/** Returns a group's services, and throws if the member doesn't have the group. */
 export function services(member: Member, gid: string): GroupServices {
   const found = member.group(gid);
   if (found === undefined) throw new Error(`no group ${gid}`);
   return found;
 }
 
-/** One value for each of the members. */
+/** Maps each member's short ID to a value. */
 export function bySid<V>(
   members: readonly Member[],
   value: (member: Member) => V,

@@ -1,4 +1,7 @@
-/** Where functions may not travel as source, whatever needs it says so; all else works. */
+/**
+ * With `security.shippedCode` off, operations that send function source must fail clearly, and everything else must
+ * still work.
+ */
 import { expect } from 'chai';
 import { it } from 'mocha';
 import { ask, errorOf, grouped, valueOf, valuesOf } from './cluster.ts';
@@ -8,7 +11,7 @@ import { expectTold } from '../facts.ts';
 type Done = (error: unknown, value?: unknown) => void;
 
 export function codeSuite(current: Current): void {
-  it('refuses to send code, names the option, and sends nothing', async () => {
+  it('rejects calls that contain code before sending anything, and names security.shippedCode', async () => {
     const cluster = current();
     const { members, first, crew } = await grouped(cluster, 2);
     const other = members[1] ?? first;
@@ -33,7 +36,7 @@ export function codeSuite(current: Current): void {
     expect(await counts()).to.equal(before);
   });
 
-  it('refuses code in answers', async () => {
+  it('rejects a response that contains code', async () => {
     const cluster = current();
     const { members, first } = await grouped(cluster, 2);
     for (const member of members) {
@@ -45,7 +48,7 @@ export function codeSuite(current: Current): void {
     }
   });
 
-  it('lets services be put here, functions by reference travel, and nodes be spawned', async () => {
+  it('still allows local services, RPC stubs, and spawning nodes', async () => {
     const cluster = current();
     const { members, first, crew } = await grouped(cluster, 2);
     for (const { local } of members) {

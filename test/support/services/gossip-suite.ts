@@ -1,4 +1,4 @@
-/** Gossip: to the letter of the handout, and so that all hear; functions that run again and again. */
+/** Tests the gossip service: infect-and-die (`spec`), reliable gossip, and periodic functions. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ask, errorOf, grouped, groupOf, services, valueOf, valuesOf } from './cluster.ts';
@@ -7,12 +7,12 @@ import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
 export function gossipSuite(current: Current): void {
-  describe('<gid>.gossip.send in the mode spec', () => {
-    it('tells as many of the other nodes as subset says, and each delivers once', async () => {
+  describe('<gid>.gossip.send in spec mode', () => {
+    it('sends to as many peers as subset returns, and each peer delivers the rumor once', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 4);
       const asked: unknown[] = [];
-      // Told are all, by everybody: each rumor comes three times to each.
+      // Every node forwards to all the others, so each node receives the rumor three times.
       const subset = (sids: readonly string[]) => (asked.push(sids), sids.length);
       for (const { local } of members) {
         const config = { gid: 'crew', subset, mode: 'spec' as const };
@@ -34,7 +34,7 @@ export function gossipSuite(current: Current): void {
       expect(asked[0], 'what subset is given').to.have.members(others.map(({ sid }) => sid));
     });
 
-    it('honours what the subset of a group says, apart from that of another', async () => {
+    it("uses each group's own subset function, or the default fan-out if it has none", async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 5);
       const heard = await listen(cluster, members);
@@ -60,7 +60,7 @@ export function gossipSuite(current: Current): void {
       expect(Object.keys(told), 'the number of the handout').to.have.length(3);
     });
 
-    it('takes the number of subset as a whole one from 0, and nothing that is no number', async () => {
+    it("rounds down and clamps the result of subset, and rejects a result that isn't a number", async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 4);
       const toldWith = async (count: unknown) => {
@@ -86,14 +86,14 @@ export function gossipSuite(current: Current): void {
       }
     });
 
-    it('draws anew each time', async () => {
+    it('chooses new random peers for each rumor', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 5);
       const config = { gid: 'ones', subset: () => 1, mode: 'spec' as const };
       await valueOf(cluster, (take) => first.local.groups.put(config, groupOf(members), take));
       const remote = { service: 'status', method: 'get' };
       const told = new Set<string>();
-      // By chance all of 40 go to the same two of four once in 10^11 times.
+      // The chance that all 40 rumors go to the same two of the four peers is about 1 in 10^11.
       for (let i = 0; i < 40; i++) {
         const { value } = await ask(cluster, (take) => {
           services(first, 'ones').gossip.send(['nid'], remote, take);
@@ -103,7 +103,7 @@ export function gossipSuite(current: Current): void {
       expect(told.size).to.be.at.least(3);
     });
 
-    it('answers a duplicate at once: it is not fresh', async () => {
+    it("responds to a duplicate rumor with fresh: false, and doesn't deliver it again", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const heard = await listen(cluster, [b]);
@@ -123,7 +123,7 @@ export function gossipSuite(current: Current): void {
       expect(heard).to.have.length(1);
     });
 
-    it('tells nobody whether all have heard: delivered is an Error', async () => {
+    it('fails with ERR_NO_RECEIPTS when asked to confirm delivery', async () => {
       const cluster = current();
       const { members, first } = await grouped(cluster, 3);
       await valueOf(cluster, (take) => {
@@ -135,7 +135,7 @@ export function gossipSuite(current: Current): void {
   });
 
   describe('<gid>.gossip.send', () => {
-    it('takes two rumors of the same content for two', async () => {
+    it('delivers two rumors separately even if they have the same content', async () => {
       const cluster = current();
       const { members, crew } = await grouped(cluster, 2);
       const heard = await listen(cluster, members);
@@ -143,7 +143,7 @@ export function gossipSuite(current: Current): void {
       await cluster.until(() => heard.length === 2);
     });
 
-    it('runs what the handout does: all others send, by gossip, a message that counts here', async () => {
+    it('can gossip a comm.send call that makes every other node call the sender once', async () => {
       const cluster = current();
       const { members, first, crew } = await grouped(cluster, 4);
       let count = 0;
@@ -160,7 +160,7 @@ export function gossipSuite(current: Current): void {
   });
 
   describe('<gid>.gossip.at', () => {
-    it('runs a function again and again until del, under an id that crosses the wire', async () => {
+    it('runs a function periodically until another node cancels it by passing its ID to del', async () => {
       const cluster = current();
       const { members, first, crew } = await grouped(cluster, 2);
       const other = members[1] ?? first;
@@ -181,7 +181,7 @@ export function gossipSuite(current: Current): void {
       expect(ran).to.equal(before);
     });
 
-    it('tells with what a function has failed, when it is ended', async () => {
+    it('reports the error that a function threw when the function is canceled', async () => {
       const cluster = current();
       const { first, crew } = await grouped(cluster, 1);
       let ran = 0;
@@ -196,7 +196,7 @@ export function gossipSuite(current: Current): void {
       expect(Object(ended).error).to.have.property('message', 'no tea today');
     });
 
-    it('keeps functions apart, and takes a function without a callback for the function', async () => {
+    it('runs and cancels functions independently, including one scheduled without a callback', async () => {
       const cluster = current();
       const { crew } = await grouped(cluster, 1);
       const ran = [0, 0];
@@ -212,10 +212,10 @@ export function gossipSuite(current: Current): void {
       expect(ran[0]).to.equal(before);
     });
 
-    it('refuses periods and functions that make no sense', async () => {
+    it("rejects an invalid period or a task that isn't a function", async () => {
       const cluster = current();
       const { crew } = await grouped(cluster, 1);
-      // 2^31 ms and more make a timer of Node fire at once.
+      // Node.js fires a timer immediately if its delay is 2^31 ms or more.
       for (const ms of [0, -1, NaN, Infinity, 2 ** 31, '5', undefined]) {
         const error = await errorOf(cluster, (take) => crew.gossip.at(ms as number, () => 0, take));
         expect(error.code, String(ms)).to.equal('ERR_BAD_SHAPE');
@@ -225,7 +225,7 @@ export function gossipSuite(current: Current): void {
       expectTold(error.message, 'rpc');
     });
 
-    it('names an id that means no node of the group', async () => {
+    it('fails with ERR_NO_NODE when del gets an ID that belongs to no node in the group', async () => {
       const cluster = current();
       const { crew } = await grouped(cluster, 1);
       for (const id of ['zzzzz:1:1', '', 'constructor:1:1', '__proto__']) {
