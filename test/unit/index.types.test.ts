@@ -1,4 +1,4 @@
-/** What the compiler knows of the package: this file does not compile where a type is lost or `any`. */
+/** Compile-time tests of the package's public types. This file fails to compile if a type changes or becomes `any`. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
@@ -10,14 +10,14 @@ import {
 } from '../../pkg/index.ts';
 import type { Change, GroupAnswer, GroupErrors, ServiceError } from '../../pkg/services/api.ts';
 
-/** Whether two types are the very same; `any` is the same as nothing but itself. */
+/** Whether two types are identical. `any` is identical only to itself. */
 type Same<A, B> =
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
   (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 
 function same<A, B>(_same: Same<A, B>): void {}
 
-/** Never called: only its types matter. */
+/** This function is only type-checked. It's never called. */
 function typed(config: DistributionConfig): void {
   const distribution = createDistribution<'mygroup'>(config);
   const { local, mygroup, all, util } = distribution;
@@ -88,15 +88,15 @@ function methods(services: object): Record<string, string[]> {
   );
 }
 
-describe('the types of the package', () => {
-  it('tell apart what is the same from what is not', () => {
+describe("the package's public types", () => {
+  it('are checked with a comparison that distinguishes string from any and unknown', () => {
     same<string, any>(false); // oxlint-disable-line typescript/no-explicit-any
     same<string, unknown>(false);
     same<string, string>(true);
     expect(typed).to.have.length(1);
   });
 
-  it('name methods that are there, and all that are there', () => {
+  it('list the same services as the runtime objects, which have the expected methods', () => {
     const d = createDistribution({ ip: '127.0.0.1', port: 1 });
     const local: Record<keyof Distribution['local'], string[]> = {
       status: ['get', 'spawn', 'stop'],

@@ -5,7 +5,7 @@ import { oncePerHistory } from '../../../pkg/checkers/derived.ts';
 const newHistory = () => ({ recorded: 0, derived: new Map() });
 
 describe('oncePerHistory', () => {
-  it('computes a value again only for another history, function, or record', () => {
+  it("caches each function's value per history until a new record arrives", () => {
     let calls = 0;
     const [first, second] = [oncePerHistory(() => ++calls), oncePerHistory(() => -++calls)];
     const history = newHistory();

@@ -24,13 +24,13 @@ const NODES = [
 describe('FaultBudget', () => {
   const liars = [nodeId('n4')];
 
-  it('counts a dead liar once, and restarts only where they count', () => {
+  it('counts a crashed Byzantine node once, and counts restarts only with countsRestarts', () => {
     expect(new FaultBudget({ f: 1, liars }).faultyAmong(NODES)).to.deep.equal(['n3', 'n4']);
     const strict = new FaultBudget({ f: 1, liars, countsRestarts: true });
     expect(strict.faultyAmong(NODES)).to.deep.equal(['n1', 'n2', 'n3', 'n4']);
   });
 
-  it('is exceeded from f + 1 faulty nodes on, if a death was not planned', () => {
+  it('is exceeded only when more than f nodes are faulty and a crash was unplanned', () => {
     expect(new FaultBudget({ f: 2, liars }).excessAmong(NODES)).to.equal(undefined);
     expectTold(new FaultBudget({ f: 1, liars }).excessAmong(NODES) ?? '', 'n3', 2, 1);
     const planned = NODES.filter(({ diedUnplanned }) => !diedUnplanned);

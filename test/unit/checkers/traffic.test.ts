@@ -10,7 +10,7 @@ import { asyncCrash, exactRounds, itJudges } from '../../support/agreement/scena
 
 const COUNTS_OF_3 = { node: 'n3', kind: 'counts' };
 
-/** Changes one entry of a node's counts by peer, and its totals with it. */
+/** Adjusts a node's message counts for one peer, and updates its totals to match. */
 function recount(
   trace: readonly TraceRecord[],
   node: string,
@@ -31,20 +31,20 @@ function recount(
   });
 }
 
-/** n3 gives up its link to n4. */
+/** Adds an event in which n3 severs its link to n4. */
 const severed = (trace: readonly TraceRecord[]): TraceRecord[] =>
   insert(trace, COUNTS_OF_3, { kind: 'severed', peer: 'n4', code: 'ERR_BAD_MESSAGE' });
 
-describe('accounting', () => {
+describe('the accounting check', () => {
   itJudges('accounting', 'pass', [
     {
-      name: 'two nodes die',
+      name: 'two nodes crash',
       from: asyncCrash,
       tells: [179, 128, 16, 'in flight', 35],
     },
-    { name: 'nobody dies', from: exactRounds, tells: [294] },
+    { name: 'no node crashes', from: exactRounds, tells: [294] },
     {
-      name: 'a node is killed before it can hand in its counts',
+      name: 'a node is killed before it can report its counts',
       from: asyncCrash,
       doctor: (trace) => declareDead(remove(trace, { node: 'n1', kind: 'counts' }), 'n1', false),
       tells: ['n1'],
@@ -53,7 +53,7 @@ describe('accounting', () => {
 
   itJudges('accounting', 'pass', [
     {
-      name: 'a message is lost with a link that was given up',
+      name: 'a message is lost on a severed link',
       from: exactRounds,
       doctor: (trace) => severed(recount(trace, 'n3', 'n4', [0, 0, -1])),
       tells: [294, 293, 1],
@@ -62,19 +62,19 @@ describe('accounting', () => {
 
   itJudges('accounting', 'fail', [
     {
-      name: 'more arrives over a link that was given up than was sent',
+      name: 'a severed link delivers more messages than were sent',
       from: exactRounds,
       doctor: (trace) => severed(recount(trace, 'n3', 'n4', [0, 0, 1])),
       tells: ['n4', 7, 'n3', 8],
     },
     {
-      name: 'a message is lost on another link than the one that was given up',
+      name: 'a message is lost on a link other than the severed one',
       from: exactRounds,
       doctor: (trace) => severed(recount(trace, 'n3', 'n5', [0, 0, -1])),
       tells: ['n5', 7, 'n3', 6],
     },
     {
-      name: 'a message disappears between living nodes',
+      name: 'a message disappears between live nodes',
       from: exactRounds,
       doctor: (trace) => recount(trace, 'n3', 'n4', [0, 0, -1]),
       tells: ['n4', 7, 'n3', 6],
@@ -92,31 +92,31 @@ describe('accounting', () => {
       tells: ['n3', 7, 'n4', 1],
     },
     {
-      name: 'more arrives from a dead node than it sent',
+      name: 'more messages arrive from a crashed node than it sent',
       from: asyncCrash,
       doctor: (trace) => recount(trace, 'n3', 'n2', [0, 0, 1]),
       tells: ['n2', 2, 'n3', 3],
     },
     {
-      name: 'a loss in one link is offset by another',
+      name: 'a lost message on one link is offset by an extra message on another',
       from: exactRounds,
       doctor: (trace) => recount(recount(trace, 'n3', 'n4', [0, 0, 1]), 'n3', 'n5', [0, 0, -1]),
       tells: ['n4', 7, 'n3', 8, 1],
     },
     {
-      name: 'the kinds do not add up to what was sent',
+      name: "the counts by message kind don't add up to the total sent",
       from: exactRounds,
       doctor: (trace) => edit(trace, COUNTS_OF_3, { byKind: { value: 41 } }),
       tells: ['n3', 42, 41],
     },
     {
-      name: 'the peers do not add up to what was received',
+      name: "the counts by peer don't add up to the total received",
       from: exactRounds,
       doctor: (trace) => edit(trace, COUNTS_OF_3, { received: 41 }),
       tells: ['n3', 41, 42],
     },
     {
-      name: 'a node hands in its counts twice',
+      name: 'a node reports its counts twice',
       from: exactRounds,
       doctor: (trace) => insert(trace, COUNTS_OF_3, {}),
       tells: ['n3'],
@@ -125,13 +125,13 @@ describe('accounting', () => {
 
   itJudges('accounting', 'unknown', [
     {
-      name: 'a living node hands in no counts',
+      name: "a live node doesn't report its counts",
       from: exactRounds,
       doctor: (trace) => remove(trace, COUNTS_OF_3),
       tells: ['n3'],
     },
     {
-      name: 'the run was broken off while messages were on their way',
+      name: 'the run is interrupted with messages in flight',
       from: exactRounds,
       doctor: (trace) => interrupt(recount(trace, 'n3', 'n4', [0, 0, -1])),
       tells: [CUT_SHORT],
@@ -139,7 +139,7 @@ describe('accounting', () => {
   ]);
 });
 
-/** What the processes of a run say about themselves, added up. */
+/** Sums one counter across the views that the run's processes reported. */
 function seen(name: string): number {
   return asyncCrash.records
     .filter(({ kind }) => kind === 'counts')
@@ -147,7 +147,7 @@ function seen(name: string): number {
 }
 
 describe('trafficOf', () => {
-  it('adds up what the nodes counted and what their processes saw', () => {
+  it('sums the message counters of all nodes, including late and early messages', () => {
     const { totals } = trafficOf(AgreementHistory.of(asyncCrash.plan, asyncCrash.records));
     expect(totals).to.include({ sent: 179, received: 144, lostToCrash: 35, droppedByFault: 0 });
     expect(totals.byKind).to.deep.equal({ value: 179 });

@@ -27,7 +27,7 @@ const failure = (error: unknown): Promise<Captured> =>
   );
 
 describe('withExitCode', () => {
-  it('returns the exit code of a body that ends well', async () => {
+  it("returns the command's own exit code when it doesn't throw", async () => {
     const ended = await captured(() => withExitCode('x', () => Promise.resolve(EXIT.fail)));
     expect(ended).to.deep.equal({ code: 1, out: '', err: '' });
   });
@@ -40,7 +40,7 @@ describe('withExitCode', () => {
     [taken, 2, 'ERR_PORT_TAKEN', 'port 7000 is taken'],
   ];
   for (const [error, code, ...facts] of cases) {
-    it(`tells a ${error.name} in its own words, with ${code}`, async () => {
+    it(`prints the message of a ${error.name} and exits with ${code}`, async () => {
       const { err, ...ended } = await failure(error);
       expect(ended).to.deep.equal({ code, out: '' });
       expectTold(err, ...facts);
@@ -48,7 +48,7 @@ describe('withExitCode', () => {
   }
 
   for (const error of [new InvariantError('impossible'), new TypeError('oops'), 'a text']) {
-    it(`calls ${String(error)} what it is: a bug, with 70`, async () => {
+    it(`reports an internal error and exits with 70 when a command throws "${String(error)}"`, async () => {
       const { code, err } = await failure(error);
       expect(code).to.equal(70);
       expect(err).to.include(error instanceof Error ? error.message : error);
@@ -57,14 +57,14 @@ describe('withExitCode', () => {
 });
 
 describe('EXIT', () => {
-  it('is the contract with scripts', () => {
+  it('defines the exit codes that scripts rely on', () => {
     const want = { pass: 0, fail: 1, unknown: 2, usage: 64, config: 65, internal: 70 };
     expect(EXIT).to.deep.equal(want);
   });
 });
 
 describe('listenForInterrupt', () => {
-  it('aborts with the reason on the first signal, and listens no more once it is disposed of', () => {
+  it("aborts with the signal's name as the reason, and removes its listener when disposed", () => {
     const before = process.listenerCount('SIGHUP');
     const { signal, dispose } = listenForInterrupt();
     expect(signal.aborted).to.equal(false);
@@ -85,7 +85,7 @@ describe('commands', () => {
   afterEach(() => process.chdir(home));
 
   for (const [name, main] of Object.entries({ run, master, node })) {
-    it(`${name} --help says how to use it, with 0`, async () => {
+    it(`print usage and exit with 0 for ${name} --help`, async () => {
       for (const option of ['--help', '-h']) {
         const { code, out, err } = await captured(() => main([option]));
         expect(code).to.equal(0);
@@ -95,7 +95,7 @@ describe('commands', () => {
     });
   }
 
-  it('tell their version, which is that of the package', async () => {
+  it('print the package version for --version', async () => {
     const { version } = JSON.parse(readFileSync(join(TOP, 'package.json'), 'utf8'));
     for (const main of [run, master, node]) {
       const ended = await captured(() => main(['--version']));
@@ -138,7 +138,7 @@ describe('commands', () => {
     ];
   for (const [main, argv, code, ...facts] of refused) {
     const name = main === run ? 'run' : main === master ? 'master' : 'node';
-    it(`${name} ${argv.join(' ')} is refused with ${code}, and leaves nothing behind`, async () => {
+    it(`exit with ${code} and create no files for: ${name} ${argv.join(' ')}`, async () => {
       const ended = await captured(() => main(argv));
       expectTold(ended.err, ...facts);
       expect(ended).to.deep.include({ code, out: '' });
@@ -153,7 +153,7 @@ describe('commands', () => {
     'gossip.mode.file': { experiment: 'gossip', gossip: { mode: MISTAKEN } },
   };
   for (const [field, fields] of Object.entries(ownFiles)) {
-    it(`leave nothing behind when ${field} names a file with a mistake`, async () => {
+    it(`create no files when ${field} names a file with a syntax error`, async () => {
       const nodes = 'agreement' in fields ? { inputs: [0, 1] } : { count: 2 };
       writeFileSync('x.yaml', JSON.stringify({ experiment: 'agreement', nodes, ...fields }));
       writeFileSync('broken.mjs', 'export default {');
@@ -179,7 +179,7 @@ describe('commands', () => {
     ['./plain.py', 'chmod +x'],
     ['no-such-program'],
   ] as const) {
-    it(`leave nothing behind when simulated nodes cannot start ${name}`, async () => {
+    it(`create no files when simulated nodes can't start ${name}`, async () => {
       const protocol = { program: [name] };
       const text = { experiment: 'protocol', engine: 'sim', nodes: { count: 2 }, protocol };
       writeFileSync('x.yaml', JSON.stringify(text));
@@ -193,7 +193,7 @@ describe('commands', () => {
     });
   }
 
-  it('run --print-scripts writes scripts, and runs nothing', async () => {
+  it('write launch scripts without starting a run for run --print-scripts', async () => {
     const { code, out } = await captured(() => run([...X, '--print-scripts', 'scripts']));
     expect(code).to.equal(0);
     expectTold(out, 4, join(process.cwd(), 'scripts'));

@@ -11,40 +11,40 @@ const from = (main: string, cwd = TOP): CommandInvocation => ({
   path: '/usr/bin:/opt/bin',
 });
 
-describe('how commands are printed', () => {
+describe('a printed command', () => {
   const CASES: readonly [name: string, by: CommandInvocation, program: string, run: string][] = [
     [
-      'in a clone, by the launcher of a command',
+      'uses the shortcut when started from a shortcut in a clone',
       from(join(TOP, 'cmd/run.js')),
       'node cmd/murmuration.js',
       'node cmd/run.js',
     ],
     [
-      'in a clone, by the program',
+      'uses cmd/murmuration.js when started from that script in a clone',
       from(join(TOP, 'cmd/murmuration.js')),
       'node cmd/murmuration.js',
       'node cmd/murmuration.js run',
     ],
     [
-      'from elsewhere, with the whole path',
+      'uses the absolute path when started from outside the clone',
       from(join(TOP, 'cmd/run.js'), '/home'),
       `node ${shellWord(join(TOP, 'cmd/murmuration.js'))}`,
       `node ${shellWord(join(TOP, 'cmd/run.js'))}`,
     ],
     [
-      'by npx, in a project that has the package',
+      'uses npx inside a project that has the package installed',
       from('/home/a/node_modules/.bin/murmuration', '/home/a/week 1'),
       'npx --no-install murmuration',
       'npx --no-install murmuration run',
     ],
     [
-      'by the link of a project, from elsewhere',
+      'uses the quoted node_modules/.bin path when started from outside the project',
       from('/home/a b/node_modules/.bin/murmuration', '/tmp'),
       "'/home/a b/node_modules/.bin/murmuration'",
       "'/home/a b/node_modules/.bin/murmuration' run",
     ],
     [
-      'installed for everybody',
+      'uses the bare program name when the package is installed globally',
       from('/opt/bin/murmuration', '/tmp'),
       'murmuration',
       'murmuration run',
@@ -57,7 +57,7 @@ describe('how commands are printed', () => {
     });
   }
 
-  it('init has no launcher of its own', () => {
+  it('uses cmd/murmuration.js for init, which has no shortcut', () => {
     expect(commandText('init', from(join(TOP, 'cmd/run.js')))).to.equal(
       'node cmd/murmuration.js init',
     );
@@ -65,7 +65,7 @@ describe('how commands are printed', () => {
 });
 
 describe('shellWord', () => {
-  it('quotes what a shell would change', () => {
+  it('quotes words that are empty or contain special characters', () => {
     expect(['a/b-1.yaml', "it's #1", '', '$HOME', 'é'].map(shellWord)).to.deep.equal([
       'a/b-1.yaml',
       "'it'\\''s #1'",

@@ -16,7 +16,7 @@ const listOutput = async (...options: string[]): Promise<string> => {
 };
 
 describe('run --list', () => {
-  it('has a line for each entry: its name, its kind where there are several, and what it is', async () => {
+  it('prints one line per entry with its name, its kind if kinds differ, and its description', async () => {
     const longest = Math.max(...KIND_NAMES.map(({ length }) => length));
     const kinds = CATALOGUE.experiments.map(
       (kind) => `${kind.name.padEnd(longest)}  ${kind.doc}\n`,
@@ -28,7 +28,7 @@ describe('run --list', () => {
     expect(lines).to.have.length(ADVERSARIES.length + 1);
   });
 
-  it('lists the registries themselves, and nothing twice', () => {
+  it('matches the registries and has no duplicate entries', () => {
     expect(CATALOGUE_NAMES.toSorted()).to.deep.equal(Object.keys(CATALOGUE).toSorted());
     expect(CATALOGUE.models.map(({ name }) => name)).to.have.members([...MODELS]);
     expect(CATALOGUE.experiments.map(({ name }) => name)).to.deep.equal([...KIND_NAMES]);
@@ -39,7 +39,7 @@ describe('run --list', () => {
     }
   });
 
-  it('has the checks that only some runs of a kind get', async () => {
+  it('includes checks that apply only to some runs, such as linearizable', async () => {
     expect(await listOutput('checkers')).to.match(/^linearizable +protocol +\S/m);
   });
 
@@ -50,7 +50,7 @@ describe('run --list', () => {
     strategies: 'adversaries',
     graphs: 'topologies',
   })) {
-    it(`accepts ${synonym} for ${name}`, async () => {
+    it(`accepts ${synonym} as an alias for ${name}`, async () => {
       expect(await listOutput(synonym)).to.equal(await listOutput(name));
     });
   }
@@ -69,13 +69,13 @@ describe('run --list', () => {
     expect(lines.filter((line) => /^ +requires /.test(line))).to.have.length(MODELS.length);
   });
 
-  it('speaks JSON', async () => {
+  it('prints JSON with --json', async () => {
     for (const name of CATALOGUE_NAMES) {
       expect(JSON.parse(await listOutput(name, '--json'))).to.deep.equal(CATALOGUE[name]);
     }
   });
 
-  it('says what can be listed, and still wants an experiment when nothing is to be listed', async () => {
+  it('names the valid lists for an unknown one, and still requires an experiment file without --list', async () => {
     const strange = await captured(() => run(['--list', 'liars']));
     expect(strange.code).to.equal(64);
     expectTold(strange.err, 'liars', ...CATALOGUE_NAMES);

@@ -10,13 +10,13 @@ import { didYouMean } from '../../support/texts.ts';
 
 const spec = { spec: TEST_OPTIONS, usage: '' };
 
-/** The settings that a command line asks for. */
+/** Parses a command line into test settings. */
 async function settings(line: string) {
   return testSettingsOf(await parseOptions(line.split(' '), 'test', spec)).settings;
 }
 
-describe('the options of maelstrom test', () => {
-  it('have the defaults of the original', async () => {
+describe('maelstrom test options', () => {
+  it('have the same defaults as the original Maelstrom', async () => {
     const { seed, ...rest } = await settings('-w echo');
     expect(seed).to.be.within(1, 1_000_000);
     expect(rest).to.deep.equal({
@@ -39,7 +39,7 @@ describe('the options of maelstrom test', () => {
     expect(await settings('--seed 3')).to.include({ workload: 'lin-kv', concurrency: 10, seed: 3 });
   });
 
-  it('understand what people type', async () => {
+  it('accept comma-separated lists, repeated -n flags, and a concurrency such as 2n', async () => {
     const typed = await settings(
       '--workload broadcast --node-count 3 --nodes a,b --concurrency 2n --availability 0.5 ' +
         '--nemesis partition,kill --latency-dist exponential --consistency-models serializable,PL-2',
@@ -55,7 +55,7 @@ describe('the options of maelstrom test', () => {
     expect(await settings('-w echo --nodes p,q,r')).to.deep.include({ nodes: ['p', 'q', 'r'] });
   });
 
-  it('may be given twice: the last one counts', async () => {
+  it('use the last value when repeated, except that node names accumulate', async () => {
     const typed = await settings(
       '-w echo --rate 5 --rate=7 -w broadcast --log-stderr --log-stderr',
     );
@@ -65,14 +65,14 @@ describe('the options of maelstrom test', () => {
     });
   });
 
-  it('are all those of the original', async () => {
+  it("accept the original Maelstrom's flags, such as --no-ssh and --leave-db-running", async () => {
     const typed = await settings(
       '-w kafka --key-count 100 --leave-db-running --logging-json --no-ssh --username root',
     );
     expect(typed.keyCount).to.equal(100);
   });
 
-  it('leave what stands behind -- to the program', () => {
+  it('pass everything after -- to the program under test', () => {
     const split = splitArguments(['-w', 'echo', '--', '--bin', '--', 'x']);
     expect(split).to.deep.equal({ own: ['-w', 'echo'], args: ['--bin', '--', 'x'] });
   });
@@ -83,7 +83,7 @@ describe('the options of maelstrom test', () => {
     ['-w echo --concurrency 3x', '--concurrency', 'got 3x', '2n'],
     ['-w lin-kv --concurrency 3', 'lin-kv', 10, 'got 3', '--concurrency 2n'],
     ['-w echo --nemesis partitoin', '--nemesis', 'partitoin', didYouMean('partition')],
-    // What nobody checks would pass as valid, and so would a run in which nothing is asked.
+    // These would otherwise pass vacuously: a run with no requests, and a consistency model that's never checked.
     ['-w echo --time-limit 0', '--time-limit', 'got 0', 0.1, 1_000_000],
     [
       '-w echo --consistency-models read-comitted',
@@ -104,7 +104,7 @@ describe('the options of maelstrom test', () => {
     ['-w echo --nodes-file /no/such/file', '--nodes-file /no/such/file', 'ENOENT'],
   ];
   for (const [line, ...told] of refused) {
-    it(`refuse: ${line}`, async () => {
+    it(`reject ${line}`, async () => {
       const error: unknown = await settings(line).then(
         () => undefined,
         (thrown: unknown) => thrown,
@@ -124,7 +124,7 @@ describe('maelstrom', () => {
     [['challenge'], 64, ...known],
     [['toString'], 64, 'toString'],
     [['doc', 'kafka'], 64, 'kafka'],
-    // Perhaps two challenges are meant. Only a program of the user gets further words.
+    // The user may have meant two challenges. Extra arguments are accepted only for a program given with --bin.
     [['challenge', '1', '2'], 64, 2],
     [['challenge', '--bin', '/no/such/bin', '1', 'word'], 2, 'ERR_BIN', '/no/such/bin'],
     [['challenge', '9z'], 64, '9z', ...known],
@@ -132,14 +132,14 @@ describe('maelstrom', () => {
     [['challenge', '3D'], 64, '3D', didYouMean('3d')],
   ];
   for (const [args, want, ...told] of refused) {
-    it(`explains: ${args.join(' ')}`, async () => {
+    it(`explains what's wrong with "${args.join(' ')}"`, async () => {
       const { code, err } = await captured(() => main(args));
       expectTold(err, ...told);
       expect(code).to.equal(want);
     });
   }
 
-  it('prints the protocol and every workload', async () => {
+  it('prints the protocol and workload reference for the doc command', async () => {
     const { code, out } = await captured(() => main(['doc']));
     expect(code).to.equal(0);
     expect(out).to.match(/^\| 22 \| precondition-failed \| \S/m);
@@ -147,20 +147,20 @@ describe('maelstrom', () => {
     expect(out).to.contain('  - Response: `{"type": "read_ok", "messages": [any, ...]}`');
   });
 
-  it('lists its commands when asked for none', async () => {
+  it('exits with 0 for --help, and with 64 when no command is given', async () => {
     expect(await captured(() => main(['--help']))).to.deep.include({ code: 0, err: '' });
     expect((await captured(() => main([]))).code).to.equal(64);
   });
 });
 
-describe('the challenges', () => {
-  it('are all there, with command lines that can be run', async () => {
+describe('the Gossip Glomers challenges', () => {
+  it('are all defined, with valid command lines', async () => {
     const ids = GLOMERS_CHALLENGES.map(({ id }) => id);
     expect(ids.join(' ')).to.equal('1 2 3a 3b 3c 3d 3e 4 5a 5b 5c 6a 6b 6c');
     for (const { runs } of GLOMERS_CHALLENGES) for (const line of runs) await settings(line);
   });
 
-  it('hold 3d against its numbers', () => {
+  it('enforce the message and latency limits of challenge 3d', () => {
     const criteria = GLOMERS_CHALLENGES.find(({ id }) => id === '3d')?.criteria ?? [];
     const judged = (perOperation: number, median: number, max: number) => {
       const results = {

@@ -95,7 +95,7 @@ describe('murmuration', () => {
     ['master', 2, '--secretFile', 'none', '--engine', 'tcp', '--set', 'master.port=7000'],
     ['node', 2, '--secretFile', 'none', '--id', 'n1', '--set', 'master.port=7000'],
   ] as const) {
-    it(`hides ${command} ${option} ${rest[0]}, which still exits with ${code} @slow`, async () => {
+    it(`omits ${command} ${option} ${rest[0]} from --help, but still parses it and exits with ${code} @slow`, async () => {
       writeFileSync('x.yaml', SMALL);
       expect((await murmuration(command, '--help')).out).not.to.include(option);
       const ended = await murmuration(command, 'x.yaml', option, ...rest);
@@ -124,7 +124,7 @@ describe('murmuration', () => {
     });
   }
 
-  it('says that run runs sweeps', async () => {
+  it('suggests "run FILE" when given sweep as a command', async () => {
     const { code, err } = await murmuration('sweep', 'x.yaml');
     expect(code).to.equal(64);
     expectTold(err, 'run FILE');

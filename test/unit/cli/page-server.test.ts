@@ -8,8 +8,8 @@ import { expectRefusal } from '../../support/experiments/refusal.ts';
 /** The Host header that a browser sends. */
 const host = (port: number): string => new URL(`http://localhost:${port}`).host;
 
-describe('the names of a page server', () => {
-  it('have no port only where browsers leave it out', () => {
+describe('allowedHosts', () => {
+  it('allows a Host header without a port only on port 80, where browsers omit it', () => {
     expect(host(80)).to.equal('localhost');
     expect(allowedHosts(80)).to.include(host(80));
     expect(allowedHosts(8080)).to.include(host(8080)).and.not.to.include('localhost');
@@ -20,18 +20,18 @@ const failureOn = (port: number): Promise<unknown> =>
   servePages(() => undefined, port).catch((why: unknown) => why);
 
 describe('a page server that cannot listen', () => {
-  // Without its own `listen`, the class has the inherited one again.
+  // Deleting the stub restores the inherited `listen` method.
   afterEach(() => Reflect.deleteProperty(Server.prototype, 'listen'));
 
-  it('says that its port is taken', async () => {
+  it('reports ERR_PORT_TAKEN when its port is in use', async () => {
     const taken = await occupyPort();
     const error = await failureOn(taken.port);
     await taken.close();
     expectRefusal(error, 'ERR_PORT_TAKEN', taken.port);
   });
 
-  it('names any other reason', async () => {
-    // No port is forbidden to every user on every system, so the refusal is simulated.
+  it('reports ERR_LISTEN with the cause for any other error', async () => {
+    // No port is off limits to every user on every system, so we simulate the permission error.
     const denied = Object.assign(new Error('listen EACCES: permission denied'), { code: 'EACCES' });
     Server.prototype.listen = function listen(this: Server): Server {
       process.nextTick(() => this.emit('error', denied));

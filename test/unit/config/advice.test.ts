@@ -1,10 +1,10 @@
-/** A reasonable guess leads to the right setting in one step. */
+/** When a user guesses a plausible setting name, the error should point straight to the right setting. */
 import { expect } from 'chai';
 import { setOptionsFor, settingsAbout } from '../../../pkg/config/advice.ts';
 import { configOf } from '../../../pkg/config/load.ts';
 import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
 
-describe('advice about a guessed name', () => {
+describe('advice for an unknown setting', () => {
   for (const [base, set, advice] of [
     ['agreement async-crash', 'faults.byzantine={count: 2}', 'liars: {nodes: [n3]}'],
     ['agreement async-crash', 'faults.liars.count=1', 'Did you mean nodes?'],

@@ -21,7 +21,7 @@ const load = (text: string): ExperimentConfig => loadConfig({ file: 'x.yaml', te
 describe('numbers with more digits than a double holds', () => {
   const LONG = '[0.1, 12345678901234567891, 0.12345678901234567891]';
 
-  it('keep all of them where fractions are computed', () => {
+  it('keep all their digits with rational arithmetic', () => {
     const exact = [0.1, '12345678901234567891', '0.12345678901234567891'];
     expect(inputsIn(agreement(LONG, 'rational'))).to.deep.equal(exact);
     expect(inputsIn(agreement('[1, 2, 3]', 'rational'), [`nodes.inputs=${LONG}`])).to.deep.equal(
@@ -29,7 +29,7 @@ describe('numbers with more digits than a double holds', () => {
     );
   });
 
-  it('are rounded where doubles are computed, in times and in bounds of what is drawn', () => {
+  it('are rounded with float arithmetic, in durations, and in the bounds of random inputs', () => {
     const wide = agreement(LONG, 'float').replace('epsilon: 1', 'epsilon: 1.0e+5');
     expect(inputsIn(wide)).to.deep.equal([0.1, 12345678901234567000, 0.12345678901234568]);
     const text = agreement('{uniform: {min: 0, max: 0.12345678901234567891}}', 'rational');
@@ -38,7 +38,7 @@ describe('numbers with more digits than a double holds', () => {
     expect(network.delayMs).to.equal(1);
   });
 
-  it('are read in all ways in which YAML writes a number', () => {
+  it('are read exactly in signed, hexadecimal, decimal, and exponent notation', () => {
     const written = '[+12345678901234567891, 0xFFFFFFFFFFFFFFFFFF, .12345678901234567891]';
     const exact = ['12345678901234567891', '4722366482869645213695', '0.12345678901234567891'];
     expect(inputsIn(agreement(written, 'rational'))).to.deep.equal(exact);
@@ -50,7 +50,7 @@ describe('numbers with more digits than a double holds', () => {
     ]);
   });
 
-  it('keep them in every field that is a fraction', () => {
+  it('keep all their digits in every setting that accepts a fraction', () => {
     const long = '0.12345678901234567891';
     const listed = load(`experiment: agreement
 nodes: [{input: ${long}}, {input: 1}, {input: 1}, {input: 1}]
@@ -67,7 +67,7 @@ vectors: {f: 1, epsilon: ${long}, inputs: [[${long}, 0], [1, 0], [1, 1]]}
     expect(points).to.have.nested.property('vectors.inputs[0][0]', long);
   });
 
-  it('are no others than those: what a double says exactly stays a number', () => {
+  it('are the only numbers converted to strings, so ordinary doubles stay numbers', () => {
     const doubles = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
       minLength: 3,
       maxLength: 3,
@@ -75,7 +75,7 @@ vectors: {f: 1, epsilon: ${long}, inputs: [[${long}, 0], [1, 0], [1, 1]]}
     fc.assert(
       fc.property(doubles, (values) => {
         const text = agreement(`[${values.map(String).join(', ')}]`, 'rational');
-        // The text of -0 is 0.
+        // String(-0) is "0", so we add 0 to normalize the expected value.
         expect(inputsIn(text)).to.deep.equal(values.map((value) => value + 0));
       }),
     );
@@ -90,12 +90,12 @@ agreement:
   stop: rounds}
 `;
 
-describe('the rules and the plan read inputs alike', () => {
-  it('as doubles: too few rounds are refused, and do not crash the planning', () => {
+describe('validation and planning of large inputs', () => {
+  it("reject a round limit that's too low with float arithmetic, instead of crashing", () => {
     expectRefused(largeInputs('float'), [['5: agreement.stop = "rounds"', 'maxRounds', 1]]);
   });
 
-  it('as fractions: one round is planned', () => {
+  it('agree that one round is enough with rational arithmetic', () => {
     expect(planRun(load(largeInputs('rational')), 1).setup.plan).to.have.property('rounds', 1);
   });
 });

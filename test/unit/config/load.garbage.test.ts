@@ -7,7 +7,7 @@ import { loadConfig } from '../../../pkg/config/load.ts';
 import type { Overrides } from '../../../pkg/config/overrides.ts';
 import { SMALL } from '../../support/experiments/config.ts';
 
-/** Loads; whatever is wrong must come as a `ConfigError` of readable lines. */
+/** Loads an experiment, and asserts that any failure is a `ConfigError` with readable, single-line messages. */
 function attempt(text: string, overrides: Overrides = {}): void {
   try {
     loadConfig({ file: 'x.yaml', text, overrides });
@@ -48,7 +48,7 @@ const FULL: Readonly<Record<string, unknown>> = {
   master: { ip: '127.0.0.1', port: 0 },
 };
 
-/** Every path of `FULL`, as an option writes it. */
+/** Returns every path in `data`, in the dotted form that --set uses. */
 function paths(data: unknown, prefix: string): readonly string[] {
   if (typeof data !== 'object' || data === null) return [prefix];
   const below = Object.entries(data).flatMap(([key, value]) =>
@@ -62,12 +62,12 @@ const junk = fc.oneof(
   fc.constantFrom(null, '', -1, 0, 1e308, 5e-324, [], {}, [[]], '1/0', '1/3', 'n1', 'master', true),
 );
 
-describe('loadConfig, given garbage, @slow', () => {
-  it('throws nothing but ConfigError for any data', () => {
+describe('loadConfig with random input @slow', () => {
+  it('throws only ConfigError for arbitrary data', () => {
     fc.assert(fc.property(fc.jsonValue(), (data) => attempt(stringify(data))));
   });
 
-  it('throws nothing but ConfigError for any text', () => {
+  it('throws only ConfigError for arbitrary text', () => {
     const yamlish = fc.string({
       unit: fc.constantFrom(...'ab:-[]{}&*!|>\'"%@`#,?~ \n\t<=1.'.split('')),
     });
@@ -77,7 +77,7 @@ describe('loadConfig, given garbage, @slow', () => {
     fc.assert(fc.property(yamlish, (text) => attempt(SMALL + text)));
   });
 
-  it('throws nothing but ConfigError when any fields are replaced by junk', () => {
+  it('throws only ConfigError when settings are replaced with junk values', () => {
     const set = fc.tuple(fc.constantFrom(...paths(FULL, '')), junk);
     const text = stringify(FULL);
     attempt(text);
@@ -89,7 +89,7 @@ describe('loadConfig, given garbage, @slow', () => {
     );
   });
 
-  it('throws nothing but ConfigError for any options', () => {
+  it('throws only ConfigError for arbitrary command-line overrides', () => {
     const option = fc.oneof(
       fc.string(),
       fc.tuple(fc.string(), fc.string()).map((s) => s.join('=')),
@@ -101,7 +101,7 @@ describe('loadConfig, given garbage, @slow', () => {
     );
   });
 
-  it('survives deep nesting', () => {
+  it('throws only ConfigError for deeply nested YAML', () => {
     for (const depth of [90, 1000, 20_000]) {
       for (const text of ['[', '{a: ', '- ', '? '].map((open) => open.repeat(depth))) {
         attempt(`a: ${text}`);

@@ -56,19 +56,19 @@ describe('loadConfig', () => {
     });
   });
 
-  it('takes the name from the experiment, else from the file', () => {
+  it('uses the name setting, and falls back to the file name', () => {
     expect(nameFor('a/b/sixteen.yaml')).to.equal('sixteen');
     expect(nameFor('a/b/sixteen.yaml', `${SMALL}name: mine\n`)).to.equal('mine');
     expect(nameFor('..')).to.equal('experiment');
     expect(nameFor(`${'x'.repeat(100)}.yaml`)).to.have.length(64);
   });
 
-  it('knows aliases, as long as they stay few', () => {
+  it('resolves YAML aliases', () => {
     const text = SMALL.replace('[1, 2, 3]', '[&v 0.5, *v, *v]');
     expect(loadConfig({ file: 'x.yaml', text }).nodes).to.deep.include({ inputs: [0.5, 0.5, 0.5] });
   });
 
-  it('offers the parts of every problem to programs', () => {
+  it("exposes each issue's path, line, and value on the ConfigError", () => {
     const text = `${SMALL}  epsilon: 0\n`;
     const load = (): unknown => loadConfig({ file: 'x.yaml', text });
     expect(load).to.throw(ConfigError).with.property('code', 'ERR_CONFIG');
@@ -78,7 +78,7 @@ describe('loadConfig', () => {
       .that.includes({ path: 'agreement.epsilon', line: 7, value: '0' });
   });
 
-  it('writes a line for every problem, which begins with its place as editors know it', () => {
+  it('reports each issue on its own line, prefixed with file:line or the option that caused it', () => {
     const lines = complaints(`${SMALL}  epsilon: 0\n`, { sets: ['trace.level=some'] });
     expect(lines).to.have.length(2);
     expect(lines[0]).to.match(/^x\.yaml:7: agreement\.epsilon must be .*, but got 0\./);
@@ -88,7 +88,7 @@ describe('loadConfig', () => {
     expect(complaints(SMALL.replace('  f: 1', '\tf: 1'))[0]).to.match(/^x\.yaml:6:1: ./);
   });
 
-  describe('reads files', () => {
+  describe('when reading from disk', () => {
     const folder = mkdtempSync(join(tmpdir(), 'config-'));
     after(() => rmSync(folder, { recursive: true }));
     const written = (name: string, content: string | Uint8Array): string => {
@@ -96,11 +96,11 @@ describe('loadConfig', () => {
       return join(folder, name);
     };
 
-    it('with or without a byte order mark', () => {
+    it('accepts a file with a byte order mark', () => {
       expect(loadConfig({ file: written('bom.yaml', `\uFEFF${SMALL}`) }).name).to.equal('bom');
     });
 
-    it('and says plainly why one cannot be @slow', () => {
+    it("explains why a missing, empty, oversized, or unreadable file can't be loaded @slow", () => {
       written('bom.yaml', SMALL);
       expectUnreadable(join(folder, 'none.yaml'), didYouMean('bom.yaml'));
       expectUnreadable(folder);

@@ -10,9 +10,9 @@ const FOUND: readonly (readonly [experiment: object, code: readonly string[]])[]
   [{ nodes: { inputs: { file: 'data.csv', column: 'x' } }, agreement: { rule: 'mean' } }, []],
 ];
 
-describe('the code that an experiment names', () => {
+describe('codeNamedIn', () => {
   for (const [experiment, code] of FOUND) {
-    it(`is found without running it: ${code.join() || 'none'}`, () => {
+    it(`lists the code that an experiment refers to, without running it: ${code.join() || 'none'}`, () => {
       expect(codeNamedIn(experiment)).to.deep.equal(code);
     });
   }

@@ -37,20 +37,20 @@ describe('a comma inside a number', () => {
     ['[1,2,3,\n    4,5,6]', [1, 2, 3, 4, 5, 6]],
     ['[0.5,0.25, 1]', [0.5, 0.25, 1]],
   ] as const) {
-    it(`isn't suspected in ${JSON.stringify(list)}`, () => {
+    it(`is treated as a list separator, without a warning, in ${JSON.stringify(list)}`, () => {
       const config = loadConfig({ file: 'x.yaml', text: withInputs(list) });
       expect(config.nodes).to.deep.include({ inputs });
       expect(config.fromFiles).to.equal(undefined);
     });
   }
 
-  it('draws a warning if a missing space is just as likely', () => {
+  it('triggers a warning when it could also be a list separator with a missing space', () => {
     const config = loadConfig({ file: 'x.yaml', text: withInputs('[1,5, 3]') });
     expect(config.nodes).to.deep.include({ inputs: [1, 5, 3] });
     expect(config.fromFiles?.warnings?.join()).to.match(/^Line 3: .*1,5.*write 1\.5\./);
   });
 
-  it('draws the same warning in an option', () => {
+  it("triggers a warning when it's ambiguous in a --set option", () => {
     const { fromFiles } = loadConfig({
       file: 'x.yaml',
       text: withInputs('[1]'),

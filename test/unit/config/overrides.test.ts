@@ -14,8 +14,8 @@ import { didYouMean } from '../../support/texts.ts';
 const load = (overrides: Overrides, text = SMALL): AgreementConfig =>
   agreementConfig({ file: 'x.yaml', text, overrides });
 
-describe('overrides', () => {
-  it('set fields, whether the file has them or not', () => {
+describe('command-line overrides', () => {
+  it('apply whether or not the file contains the setting', () => {
     const config = load({
       sets: [
         'agreement.f=0',
@@ -32,22 +32,22 @@ describe('overrides', () => {
     expect(config.nodes).to.deep.include({ inputs: [1, 7, 3] });
   });
 
-  it('read values as YAML, so that "=" may stand in one', () => {
+  it('are parsed as YAML, and may contain "=" in the value', () => {
     expect(load({ sets: ['name="a"'] }).name).to.equal('a');
     expect(load({ sets: ['name=a=b'] }).name).to.equal('a=b');
   });
 
-  it('are not held against a file that is no mapping', () => {
+  it("add no errors of their own when the file isn't a mapping", () => {
     expectRefused('42\n', [['']], { sets: ['seed=1'], seed: 3 });
   });
 
-  it('win over the file and over earlier ones', () => {
+  it('take precedence over the file and over earlier overrides', () => {
     expect(load({ sets: ['seed=1', 'seed=2'] }, `${SMALL}seed: 9\n`).seed).to.equal(2);
     expect(load({ sets: ['seed=1'], seed: 3 }).seed).to.equal(3);
     expectRefused(SMALL, [['--set seed=-2: seed = -2', 0]], { sets: ['seed=1', 'seed=-2'] });
   });
 
-  it('mend what is wrong in the file', () => {
+  it('can replace an invalid value in the file', () => {
     expect(complaints(SMALL.replace('f: 1', 'f: five'), { sets: ['agreement.f=1'] })).to.deep.equal(
       [],
     );
@@ -107,12 +107,12 @@ describe('overrides', () => {
     },
   ];
   for (const { overrides, want } of WRONG) {
-    it(`name themselves as the place: ${want[0].slice(0, 40)}`, () => {
+    it(`are named as the source of the error when invalid: ${want[0].slice(0, 40)}`, () => {
       expectRefused(SMALL, [want], overrides);
     });
   }
 
-  it('stand after the problems of the file', () => {
+  it("have their errors listed after the file's errors", () => {
     const text = `${SMALL}  epsilon: 0\n`;
     const want: readonly Issue[] = [
       ['7: agreement.epsilon = 0', 'positive'],

@@ -26,7 +26,7 @@ agreement: {model: sync-byzantine, f: 1}
 faults: {liars: {nodes: 1, strategy: silent}}
 `;
 
-/** Two nodes on one port, the first of them on alpha. */
+/** Loads two nodes that use the same port. The first runs on alpha, and the second runs on `host`. */
 const withHost = (host: string): AgreementConfig => {
   const nodes = `[{input: 0, host: alpha, port: 7001}, {input: 1, host: ${host}, port: 7001}]`;
   return load(`experiment: agreement\nnodes: ${nodes}\nagreement: {f: 0}\n`);
@@ -42,12 +42,12 @@ const withPorts = (ports: string): AgreementConfig =>
 
 describe('toYaml', () => {
   const cases = [
-    { name: 'drawn inputs and crashes', text: DRAWN_INPUTS, crash: 'n2' },
+    { name: 'random inputs and crashes', text: DRAWN_INPUTS, crash: 'n2' },
     { name: 'a list of nodes', text: LISTED, crash: undefined },
-    { name: 'the smallest experiment', text: SMALL, crash: 'n3' },
+    { name: 'a minimal experiment', text: SMALL, crash: 'n3' },
   ];
   for (const { name, text, crash } of cases) {
-    it(`gives an equal experiment when it is loaded again: ${name}`, () => {
+    it(`writes YAML that loads back to the same configuration for ${name}`, () => {
       const config = load(text, 'original.yaml');
       const drawn = {
         seed: 7,
@@ -70,7 +70,7 @@ describe('toYaml', () => {
     });
   }
 
-  it('says that no crash happens when none was drawn', () => {
+  it('writes an empty crash plan instead of a probability when no crash was chosen', () => {
     const yaml = toYaml(load(DRAWN_INPUTS), {
       seed: 1,
       inputs: [1, 2, 3, 4],
@@ -80,7 +80,7 @@ describe('toYaml', () => {
     expect(yaml).to.contain('plan: []').and.not.contain('probability');
   });
 
-  it('keeps every bit of every double, and every fraction @slow', () => {
+  it('preserves doubles and fractions exactly @slow', () => {
     const config = load(DRAWN_INPUTS);
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
     const fraction = fc.tuple(fc.bigInt(), fc.bigInt({ min: 1n })).map(([n, d]) => `${n}/${d}`);
@@ -94,8 +94,8 @@ describe('toYaml', () => {
   });
 });
 
-describe('the roster', () => {
-  it('assigns hosts in turn, and ports one by one', () => {
+describe('the node roster', () => {
+  it('assigns hosts round-robin and ports sequentially', () => {
     const nodes = 'nodes: {inputs: [1, 2, 3], hosts: [alpha, beta], ports: 7100-7102}';
     const places = nodeAddresses(load(`experiment: agreement\n${nodes}\nagreement: {f: 1}\n`));
     expect(places.map(({ host, port }) => `${host} ${port}`)).to.deep.equal([
@@ -105,7 +105,7 @@ describe('the roster', () => {
     ]);
   });
 
-  it('has the host of each listed node that names one', () => {
+  it('includes a host only for the listed nodes that specify one', () => {
     const nodes = 'nodes: [{input: 0, host: alpha}, {input: 1}]';
     const places = nodeAddresses(load(`experiment: agreement\n${nodes}\nagreement: {f: 0}\n`));
     expect(places).to.deep.equal([
@@ -114,19 +114,19 @@ describe('the roster', () => {
     ]);
   });
 
-  it('may use a port once on every host', () => {
+  it('allows two nodes to share a port only on different hosts', () => {
     expect(nodeAddresses(withHost('beta'))).to.have.length(2);
     expectIssues(() => withHost('alpha'), [['2: nodes[1].port = 7001', 'n1', '127.0.0.1:7001']]);
   });
 
-  it('is refused where ports are missing, or are none', () => {
+  it("rejects a port range that's too small or invalid", () => {
     expectIssues(() => withPorts('7100-7101'), [['2: nodes.ports', 2, 3]]);
     for (const none of ['7100', '"7102-7100"', '"65535-65537"', '"0-9"']) {
       expectIssues(() => withPorts(none), [[`2: nodes.ports = ${none}`]]);
     }
   });
 
-  it('refuses one specific address for several hosts', () => {
+  it('rejects a single non-wildcard IP address for several hosts', () => {
     expectIssues(() => withHosts('alpha, beta', '10.0.0.1'), [['2: nodes.ip', 'nodes.hosts']]);
     for (const [hosts, ip] of [
       ['alpha', '10.0.0.1'],
@@ -136,7 +136,7 @@ describe('the roster', () => {
     }
   });
 
-  it('names nodes by position where the file does not', () => {
+  it('names nodes by position when the file gives no ID', () => {
     expect(nodeAddresses(load(LISTED))).to.deep.equal([
       { id: 'alice', ip: '127.0.0.1', port: 7001 },
       { id: 'n2', ip: '::1', port: 0 },
@@ -146,7 +146,7 @@ describe('the roster', () => {
     expect(nodeAddresses(load(SMALL)).map(({ id }) => id)).to.deep.equal(['n1', 'n2', 'n3']);
   });
 
-  it('takes the last nodes for liars when only their number is given', () => {
+  it('makes the last nodes Byzantine when only a count is given', () => {
     expect(byzantineIds(load(LISTED))).to.deep.equal(['no']);
     expect(byzantineIds(load(LISTED.replace('nodes: 1,', 'nodes: [n3],')))).to.deep.equal(['n3']);
     expect(byzantineIds(load(SMALL))).to.deep.equal([]);

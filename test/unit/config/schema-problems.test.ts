@@ -8,82 +8,82 @@ const RULES = ['mean', 'midpoint', 'select', 'median', 'w-msr', 'iabc'];
 
 const FIELDS: readonly { name: string; text: string; want: readonly Issue[] }[] = [
   {
-    name: 'an unknown key',
+    name: 'suggests the closest key for a misspelled one',
     text: `${SMALL}  epsilonn: 0.1\n`,
     want: [['7: agreement.epsilonn = 0.1', didYouMean('epsilon')]],
   },
   {
-    name: 'a key of another section',
+    name: 'suggests the right section for a misplaced key',
     text: `${SMALL}epsilon: 0.1\n`,
     want: [['7: epsilon = 0.1', didYouMean('agreement.epsilon')]],
   },
   {
-    name: 'a key of the top level inside a section',
+    name: 'rejects a top-level key inside a section',
     text: `${SMALL}  seed: 3\n`,
     want: [['7: agreement.seed = 3', 'seed']],
   },
   {
-    name: 'a key that resembles nothing',
+    name: 'lists the valid keys when an unknown key has no close match',
     text: `${SMALL}trace: {colour: red}\n`,
     want: [['7: trace.colour = "red"', 'level']],
   },
   {
-    name: 'a text for a number',
+    name: 'rejects a string where a number is expected',
     text: SMALL.replace('f: 1', 'f: five'),
     want: [['6: agreement.f = "five"', 0, 999]],
   },
   {
-    name: 'a number in quotes',
+    name: 'rejects a quoted number',
     text: SMALL.replace('count: 3', 'count: "3"'),
     want: [['3: nodes.count = "3"', 1, 1000]],
   },
   {
-    name: 'a fraction for an integer',
+    name: 'rejects a fraction where an integer is expected',
     text: `${SMALL}seed: 1.5\n`,
     want: [['7: seed = 1.5', 0]],
   },
   {
-    name: 'an integer that doubles cannot hold, once',
+    name: 'reports a single error for an integer above 2^53',
     text: `${SMALL}seed: 1e300\n`,
     want: [['7: seed = 1e+300', 0, '2^53']],
   },
   {
-    name: 'epsilon 0',
+    name: 'rejects an epsilon of 0',
     text: `${SMALL}  epsilon: 0\n`,
     want: [['7: agreement.epsilon = 0', 'positive']],
   },
   {
-    name: 'an exact epsilon of 0',
+    name: 'rejects an epsilon of 0 written as a fraction',
     text: `${SMALL}  arithmetic: rational\n  epsilon: 0/5\n`,
     want: [['8: agreement.epsilon = "0/5"', 'positive']],
   },
   {
-    name: 'a share of 1 for loss',
+    name: 'rejects a loss probability of 1',
     text: `${SMALL}network: {loss: 1}\n`,
     want: [['7: network.loss = 1', 0, 1]],
   },
   {
-    name: 'a negative number of Byzantine nodes',
+    name: 'rejects a negative number of Byzantine nodes',
     text: `${SMALL}faults: {liars: {nodes: -1}}\n`,
     want: [['7: faults.liars.nodes = -1', 'count']],
   },
   {
-    name: 'a misspelt choice',
+    name: 'lists the choices and suggests the closest for a misspelled value',
     text: `${SMALL}  rule: selct\n`,
     want: [['7: agreement.rule = "selct"', ...RULES, didYouMean('select')]],
   },
   {
-    name: 'a missing field, at the line of its section',
+    name: "reports a missing setting at its section's line",
     text: SMALL.replace('  f: 1', '  rule: mean'),
     want: [['5: agreement.f', 0, 999]],
   },
   {
-    name: 'a decimal comma',
+    name: 'suggests a decimal point for a decimal comma',
     text: SMALL.replace('[1, 2, 3]', '["1,5", 2, 3]'),
     want: [['4: nodes.inputs[0] = "1,5"', 1.5]],
   },
   {
-    name: 'inputs of the wrong kinds',
+    name: 'rejects nonnumeric and infinite inputs',
     text: SMALL.replace('[1, 2, 3]', '[1, two, .inf]'),
     want: [
       ['4: nodes.inputs[1] = "two"', 'rational'],
@@ -91,22 +91,22 @@ const FIELDS: readonly { name: string; text: string; want: readonly Issue[] }[] 
     ],
   },
   {
-    name: 'nodes that are neither form',
+    name: "rejects a nodes value that's neither a mapping nor a list",
     text: SMALL.replace(/nodes:[^]*\]/, 'nodes: 3'),
     want: [['2: nodes = 3', ...NODES]],
   },
   {
-    name: 'no nodes',
+    name: 'rejects an empty node list',
     text: SMALL.replace(/nodes:[^]*\]/, 'nodes: []'),
     want: [['2: nodes = []']],
   },
   {
-    name: 'too many nodes',
+    name: 'rejects a list of more than 1,000 nodes',
     text: SMALL.replace(/nodes:[^]*\]/, `nodes: [${'{input: 1},'.repeat(1001)}]`),
     want: [[`2: nodes = [${'{"input":1},'.repeat(5).slice(0, 56)}...`, 1000, 1001]],
   },
   {
-    name: 'entries of the list form',
+    name: 'rejects an invalid ID, port, or IP address in a node list',
     text: `experiment: agreement
 nodes:
   - {id: 1x, input: 1}
@@ -122,7 +122,7 @@ agreement: {f: 1}
     ],
   },
   {
-    name: 'a half-written range of delays',
+    name: 'reports both the missing and the misspelled key in a delay range',
     text: `${SMALL}network: {delayMs: {min: 1, maxx: 2}}\n`,
     want: [
       ['7: network.delayMs.max', 0, 86_400_000],
@@ -130,27 +130,27 @@ agreement: {f: 1}
     ],
   },
   {
-    name: 'two kinds of delays at once',
+    name: 'rejects a delay that has both a range and a mean',
     text: `${SMALL}network: {delayMs: {min: 1, max: 2, mean: 4}}\n`,
     want: [['7: network.delayMs.mean = 4', 'min', 'max']],
   },
   {
-    name: 'delays of no kind',
+    name: 'lists the valid forms when the delay is a word',
     text: `${SMALL}network: {delayMs: fast}\n`,
     want: [['7: network.delayMs = "fast"', ...DELAYS]],
   },
   {
-    name: 'delays that say nothing',
+    name: 'lists the valid forms when the delay is an empty mapping',
     text: `${SMALL}network: {delayMs: {}}\n`,
     want: [['7: network.delayMs = {}', ...DELAYS]],
   },
   {
-    name: 'a name of two lines',
+    name: 'rejects a name that contains a line break',
     text: `${SMALL}name: "a\\nb"\n`,
     want: [['7: name = "a\\nb"', 64]],
   },
   {
-    name: 'a key that hides a line break',
+    name: 'escapes a line break when it reports an unknown key',
     text: `${SMALL}"a\\nb": 1\n`,
     want: [
       [
@@ -171,12 +171,12 @@ agreement: {f: 1}
     ],
   },
   {
-    name: 'a key that objects are born with',
+    name: 'rejects an Object.prototype key such as "constructor"',
     text: `${SMALL}trace: {constructor: {level: full}}\n`,
     want: [['7: trace.constructor = {"level":"full"}', 'level']],
   },
   {
-    name: 'everything at once, in the order of the lines',
+    name: 'reports all errors at once, in line order',
     text: `seed: -1
 experiment: agrement
 nodes: {count: 7, inputs: {uniform: {min: 2, max: 1}}}
@@ -207,7 +207,7 @@ trace: {level: all}
   },
 ];
 
-describe('loadConfig refuses fields, with line, path, value and what would be right:', () => {
+describe('schema validation in loadConfig', () => {
   for (const { name, text, want } of FIELDS) {
     it(name, () => expectRefused(text, want));
   }

@@ -86,7 +86,7 @@ describe('the fix that a configuration error suggests @slow', () => {
     });
   }
 
-  it('was found and followed for many errors', () => {
+  it('is exercised more than 1,500 times by this suite', () => {
     expect(followed).to.be.above(1500);
   });
 });

@@ -10,7 +10,7 @@ describe('yamlSizeIssue', () => {
     expect(yamlSizeIssue(list(YAML_ENTRIES_MAX + 2), Infinity)).to.include({ line: 2 });
   });
 
-  it('rejects many short lists only if they would exceed the memory', () => {
+  it('rejects many short lists only if they would exceed the memory limit', () => {
     const matrix = `- [${'1, '.repeat(50)}]\n`.repeat(50);
     expect(yamlSizeIssue(matrix, 2 ** 23)).to.equal(undefined);
     expectTold(yamlSizeIssue(matrix, 2 ** 20)?.message ?? '', 1, '--max-old-space-size');

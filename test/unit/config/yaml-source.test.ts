@@ -5,57 +5,57 @@ import { expectRefused, SMALL, type Issue } from '../../support/experiments/conf
 
 const TEXTS: readonly { name: string; text: string; want: readonly Issue[] }[] = [
   {
-    name: 'nothing',
+    name: 'rejects a file that contains only a comment',
     text: '# only a comment\n',
     want: [['', 'experiment', 'nodes']],
   },
   {
-    name: 'a list',
+    name: 'rejects a top-level list',
     text: '- 1\n',
     want: [['', 'experiment', 'nodes']],
   },
   {
-    name: 'a key that stands twice',
+    name: 'rejects a duplicate key',
     text: `${SMALL}agreement: {f: 2}\n`,
     want: [['7:1', 'agreement']],
   },
   {
-    name: 'a tab',
+    name: 'rejects tab indentation',
     text: SMALL.replace('  f: 1', '\tf: 1'),
     want: [['6:1']],
   },
   {
-    name: 'a tab above a line that is indented correctly',
+    name: 'reports the line with the tab, not the correctly indented line below it',
     text: SMALL.replace('  count: 3', '\tcount: 3'),
     want: [['3:1', 'tab']],
   },
   {
-    name: 'two documents',
+    name: 'rejects a file with two documents',
     text: `${SMALL}---\nseed: 1\n`,
     want: [['7:1']],
   },
   {
-    name: 'an open bracket',
+    name: 'rejects an unclosed bracket',
     text: SMALL.replace('3]', '3'),
     want: [['5:1']],
   },
   {
-    name: 'a tag',
+    name: 'rejects an unknown tag',
     text: SMALL.replace('f: 1', 'f: !big 1'),
     want: [['6:6', '!big']],
   },
   {
-    name: 'an alias of nothing',
+    name: 'rejects an alias with no anchor',
     text: SMALL.replace('f: 1', 'f: *many'),
     want: [['6:6', 'many']],
   },
   {
-    name: 'an alias inside its own anchor',
+    name: 'rejects an alias inside its own anchor',
     text: 'seed: &s [*s]\n',
     want: [['1:1']],
   },
   {
-    name: 'aliases that multiply',
+    name: 'rejects aliases that expand exponentially',
     text: [
       'a: &a [1,1]',
       'b: &b [*a,*a,*a,*a,*a]',
@@ -69,21 +69,21 @@ const TEXTS: readonly { name: string; text: string; want: readonly Issue[] }[] =
   },
 ];
 
-describe('loadConfig refuses texts that are not one YAML mapping:', () => {
+describe('YAML parsing in loadConfig', () => {
   for (const { name, text, want } of TEXTS) {
     it(name, () => expectRefused(text, want));
   }
 });
 
-describe('anchors and block text', () => {
-  it('merges a mapping into another, whose own keys win', () => {
+describe('parseYaml with anchors and block scalars', () => {
+  it("applies a merge key, and gives the mapping's own keys precedence", () => {
     expect(parseYaml('a: &a {x: 1, y: 2}\nb: {y: 3, <<: *a}')).to.deep.include({
       value: { a: { x: 1, y: 2 }, b: { x: 1, y: 3 } },
     });
   });
 
   for (const start of ['a: &slow\n  b: 5\n  c: 6', 'a: |\n  b:5\n    c']) {
-    it(`reports the real mistake after ${JSON.stringify(start)}`, () => {
+    it(`reports the correct line for an error that follows ${JSON.stringify(start)}`, () => {
       for (const end of ['d: 1\nd: 2', 'd: 1\ne: @'])
         expect(parseYaml(`${start}\n${end}`)).to.have.nested.property('0.line', 5);
     });

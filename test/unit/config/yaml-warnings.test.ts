@@ -20,7 +20,7 @@ describe('warnings about valid YAML', () => {
     [PROTOCOL, 'nodes: {<<: {inputs: [1, 4 7]}}', '4 7'],
     [GOSSIP, 'sweep: {network.delayMs: [0,1, 0,2]}', '0.1'],
   ] as const) {
-    it(`name ${named} in ${line}`, () => expectTold(warningsOf(start + line), named));
+    it(`mention ${named} for ${line}`, () => expectTold(warningsOf(start + line), named));
   }
 
   for (const [start, line] of [

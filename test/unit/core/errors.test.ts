@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { describeIssue, errorCode, errorText, suggestedFixFor } from '../../../pkg/core/errors.ts';
 import { expectTold } from '../../support/facts.ts';
 
-/** As Node makes them. */
+/** Builds an error with a `code`, like a Node.js system error. */
 function systemError(code: string, message = ''): Error {
   return Object.assign(new Error(message), { code });
 }
@@ -24,7 +24,7 @@ describe('describeIssue', () => {
 });
 
 describe('errorCode', () => {
-  it('reads errors of any context, and no other objects', () => {
+  it('reads the code of an Error from any VM context, but not of a plain object', () => {
     const foreign: unknown = runInNewContext('Object.assign(new Error(), { code: "EEXIST" })');
     const codes = [systemError('EEXIST'), foreign, { code: 'EEXIST' }].map(errorCode);
     expect(codes).to.deep.equal(['EEXIST', 'EEXIST', 'ERR_UNKNOWN']);
@@ -32,7 +32,7 @@ describe('errorCode', () => {
 });
 
 describe('errorText', () => {
-  it('tells what went wrong at each address of a name, and the same only once', () => {
+  it('lists each distinct error in an AggregateError once', () => {
     const refused = ['connect ECONNREFUSED ::1:7', 'connect ECONNREFUSED 127.0.0.1:7'];
     const parts = [...refused, ...refused].map((text) => systemError('ECONNREFUSED', text));
     const text = errorText(new AggregateError(parts));
@@ -42,24 +42,28 @@ describe('errorText', () => {
 
   const bare = Object.create(null) as unknown;
   const cases: readonly (readonly [what: string, thrown: unknown, told: RegExp])[] = [
-    ['its message', new Error('no such host'), /^no such host$/],
+    ["an error's message", new Error('no such host'), /^no such host$/],
     ['the code of an error without a message', systemError('ETIMEDOUT'), /^ETIMEDOUT$/],
-    ['the name of an error with nothing else', new RangeError(), /^RangeError$/],
-    ['the code of an empty list of errors', new AggregateError([]), /^AggregateError$/],
-    ['a nested list', new AggregateError([new AggregateError([new Error('deep')])]), /^deep$/],
-    ['a thrown text', 'broken', /^broken$/],
-    ['that a thrown text is empty', '', /./],
-    ['that an object has no text', bare, /./],
+    ['the name of an error without a message or a code', new RangeError(), /^RangeError$/],
+    ['the name of an empty AggregateError', new AggregateError([]), /^AggregateError$/],
+    [
+      'the inner message of a nested AggregateError',
+      new AggregateError([new AggregateError([new Error('deep')])]),
+      /^deep$/,
+    ],
+    ['a thrown string unchanged', 'broken', /^broken$/],
+    ['a placeholder for an empty string', '', /./],
+    ["a placeholder for an object that can't be converted to a string", bare, /./],
   ];
   for (const [what, thrown, told] of cases) {
-    it(`tells ${what}`, () => {
+    it(`returns ${what}`, () => {
       expect(errorText(thrown)).to.match(told);
     });
   }
 });
 
 describe('suggestedFixFor', () => {
-  it('knows what people can do about a machine that has no room, and nothing of bugs', () => {
+  it('suggests a fix for resource errors such as a full disk, but not for programming errors', () => {
     for (const code of ['ENOSPC', 'EDQUOT', 'EMFILE', 'EROFS']) {
       expect(suggestedFixFor(systemError(code)), code).to.match(/./);
     }

@@ -30,12 +30,12 @@ const ADDRESSES = [
 
 describe('isIp', () => {
   for (const text of ADDRESSES) {
-    it(`takes "${text}" for what Node takes it`, () => {
+    it(`agrees with net.isIP on "${text}"`, () => {
       expect(isIp(text)).to.equal(isIP(text) !== 0);
     });
   }
 
-  it('agrees with Node on any text of the right characters', () => {
+  it('agrees with net.isIP on random address-like strings', () => {
     const part = fc.constantFrom('0', '1', '12', '255', '256', 'f', 'ffff', '.', ':', '::');
     const texts = fc.array(part, { maxLength: 17 }).map((parts) => parts.join(''));
     const addresses = fc.oneof(texts, fc.ipV4(), fc.ipV6(), fc.ipV4Extended());
@@ -49,7 +49,7 @@ describe('isIp', () => {
 });
 
 describe('isLoopback', () => {
-  it('knows the addresses that only this machine reaches', () => {
+  it('accepts localhost and loopback addresses, and rejects other addresses', () => {
     expect(['localhost', '::1', '127.0.0.1', '127.9.9.9'].every(isLoopback)).to.equal(true);
     expect(['0.0.0.0', '::', '128.0.0.1', '127.0.0.1.example.org'].some(isLoopback)).to.equal(
       false,

@@ -8,7 +8,7 @@ const mapping = fc
   .shuffledSubarray(['b', 'a', 'c', '2', '10'])
   .map((keys) => ({ map: Object.fromEntries(keys.map((key) => [key, 1])) }));
 
-describe('the order of keys', () => {
+describe('object key order', () => {
   it('survives a snapshot and a patch', () => {
     fc.assert(
       fc.property(mapping, mapping, (before, after) => {

@@ -16,7 +16,7 @@ function draw(random: Random, depth: number): Json {
 }
 
 describe('JSON patches', () => {
-  it('turn any value into any other, and leave the first as it was', () => {
+  it('transform any value into any other without mutating the original', () => {
     const random = Random.fromSeed(1);
     for (let i = 0; i < 2000; i++) {
       const [before, after] = [draw(random, 3), draw(random, 3)];
@@ -26,13 +26,13 @@ describe('JSON patches', () => {
     }
   });
 
-  it('name only the item that a list has gained', () => {
+  it('contain a single add operation when an item is appended to an array', () => {
     expect(diff({ log: [1, 2] }, { log: [1, 2, 3] })).to.deep.equal([
       { op: 'add', path: '/log/2', value: 3 },
     ]);
   });
 
-  it('are refused if they do not fit', () => {
+  it("are rejected when their path doesn't exist in the target", () => {
     for (const path of ['/log/5', '/other/0', '/__proto__/x'])
       expect(applyPatch({ log: [] }, [{ op: 'add', path, value: 1 }])).to.equal(undefined);
   });

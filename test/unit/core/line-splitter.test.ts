@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { LineSplitter } from '../../../pkg/core/line-splitter.ts';
 
 describe('a line splitter', () => {
-  it('finds the same lines wherever the chunks end', () => {
+  it('produces the same lines regardless of chunk boundaries', () => {
     const chunk = fc.array(fc.constantFrom('a', ' ', '\r', '\n')).map((each) => each.join(''));
     fc.assert(
       fc.property(fc.array(chunk), (chunks) => {
@@ -26,7 +26,7 @@ describe('a line splitter', () => {
     });
   }
 
-  it('reports a long line once, skips it and keeps counting', () => {
+  it('reports an overlong line once, skips it, and keeps the line numbers correct', () => {
     const seen: string[] = [];
     const splitter = new LineSplitter((line, number) => seen.push(`${number} ${line}`), {
       charactersMax: 4,

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { PriorityQueue } from '../../../pkg/core/priority-queue.ts';
 
 describe('a priority queue', () => {
-  it('gives what it was given, by number and then by arrival', () => {
+  it('pops items in priority order, and breaks ties by insertion order', () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.nat(9), fc.nat(999)), { maxLength: 200, size: 'max' }),

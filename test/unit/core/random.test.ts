@@ -7,8 +7,8 @@ const draw = (random: Random, count: number): number[] =>
   Array.from({ length: count }, () => random.uint32());
 
 describe('Random', () => {
-  it('gives the published sequence of xoshiro128** 1.1', () => {
-    // Reference: xoshiro128starstar.c (prng.di.unimi.it); the same vector stands in rand_xoshiro.
+  it('produces the published xoshiro128** 1.1 sequence', () => {
+    // The reference implementation is xoshiro128starstar.c (prng.di.unimi.it). rand_xoshiro uses the same test vector.
     const random = Random.fromSeed(0);
     random.restore(Int32Array.of(1, 2, 3, 4), 0);
     expect(draw(random, 10)).to.deep.equal([
@@ -17,7 +17,7 @@ describe('Random', () => {
     ]);
   });
 
-  it('derives streams with the published MurmurHash3 x86_32', () => {
+  it('uses a hash that matches the published MurmurHash3 x86_32 test vectors', () => {
     const vectors: [string, number, number][] = [
       ['', 0, 0],
       ['', 1, 0x514e28b7],
@@ -30,12 +30,12 @@ describe('Random', () => {
     for (const [text, seed, want] of vectors) expect(murmur3(bytes(text), seed)).to.equal(want);
   });
 
-  it('repeats itself for the same seed and differs for another', () => {
+  it('produces the same sequence for the same seed, and a different one for another seed', () => {
     expect(draw(Random.fromSeed(7), 20)).to.deep.equal(draw(Random.fromSeed(7), 20));
     expect(draw(Random.fromSeed(7), 20)).to.not.deep.equal(draw(Random.fromSeed(8), 20));
   });
 
-  it('forks by label, whatever the parent has drawn', () => {
+  it('forks a stream by label, regardless of how many numbers the parent has generated', () => {
     const parent = Random.fromSeed(1);
     const early = draw(parent.fork('node:n1'), 5);
     draw(parent, 100);
@@ -44,15 +44,15 @@ describe('Random', () => {
     expect(draw(parent.fork('node:ñ'), 5)).to.not.deep.equal(draw(parent.fork('node:n'), 5));
   });
 
-  it('draws integers below a bound, each about equally often', () => {
+  it('generates uniformly distributed integers below a bound', () => {
     const random = Random.fromSeed(3);
     const counts = [0, 0, 0, 0, 0, 0, 0];
     for (let i = 0; i < 70_000; i++) counts[random.integer(7)]! += 1;
-    // Binomial(70000, 1/7): mean 10000, standard deviation 92.6; six of them are 556.
+    // Binomial(70000, 1/7) has mean 10000 and standard deviation 92.6. We allow six standard deviations, or 556.
     for (const count of counts) expect(count).to.be.within(9444, 10556);
   });
 
-  it('draws floats in [0, 1) with the mean of a uniform distribution @slow', () => {
+  it('generates floats in [0, 1) with a mean of 0.5 @slow', () => {
     const random = Random.fromSeed(4);
     let sum = 0;
     for (let i = 0; i < 100_000; i++) {
@@ -60,25 +60,25 @@ describe('Random', () => {
       expect(value >= 0 && value < 1).to.equal(true);
       sum += value;
     }
-    // Standard deviation of the mean: 1 / sqrt(12 * 100000) = 0.00091; six of them are 0.0055.
+    // The standard error is 1 / sqrt(12 * 100000) = 0.00091. We allow six standard errors, or 0.0055.
     expect(sum / 100_000).to.be.within(0.4945, 0.5055);
   });
 
-  it('draws the first success of repeated trials', () => {
+  it('samples a geometric distribution with mean 1 / p', () => {
     const random = Random.fromSeed(5);
     let sum = 0;
     for (let i = 0; i < 100_000; i++) sum += random.geometric(0.25);
-    // Mean 4, variance 12; standard deviation of the mean 0.011; six of them are 0.066.
+    // With mean 4 and variance 12, the standard error is 0.011. We allow six standard errors, or 0.066.
     expect(sum / 100_000).to.be.within(3.934, 4.066);
     expect(random.geometric(1)).to.equal(1);
     expect(random.geometric(0)).to.equal(Infinity);
   });
 
-  it('draws exponential times with the mean asked for', () => {
+  it('samples an exponential distribution with the requested mean', () => {
     const random = Random.fromSeed(6);
     let sum = 0;
     for (let i = 0; i < 100_000; i++) sum += random.exponential(10);
-    // Standard deviation of the mean: 10 / sqrt(100000) = 0.032; six of them are 0.19.
+    // The standard error is 10 / sqrt(100000) = 0.032. We allow six standard errors, or 0.19.
     expect(sum / 100_000).to.be.within(9.81, 10.19);
   });
 
@@ -88,7 +88,7 @@ describe('Random', () => {
     expect(shuffled).to.not.deep.equal([1, 2, 3, 4, 5, 6, 7, 8]);
   });
 
-  it('hashes three words as MurmurHash3 does their twelve bytes', () => {
+  it('hashes three 32-bit words to the MurmurHash3 of their 12 bytes', () => {
     const cases: [number, number, number][] = [
       [0, 0, 0],
       [1, 2, 3],
@@ -102,7 +102,7 @@ describe('Random', () => {
     }
   });
 
-  it('forks by labels in any script', () => {
+  it('forks distinct streams for distinct non-ASCII labels', () => {
     const parent = Random.fromSeed(1);
     const labels = ['Zürich', 'Zurich', 'Z\u00fcric', '東京', 'a\u{1f426}'];
     const first = labels.map((label) => parent.fork(label).uint32());

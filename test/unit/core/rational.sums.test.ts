@@ -6,7 +6,7 @@ import { exactMean, exactSum } from '../../../pkg/core/rational.ts';
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
 
 describe('exact sums', () => {
-  it('lose nothing to cancellation or overflow', () => {
+  it('lose no precision to cancellation or intermediate overflow', () => {
     for (const [values, total, mean] of [
       [[1e16, 1, -1e16, 1], 2, 0.5],
       [[0.1, 0.1, 0.1], 0.30000000000000004, 0.1],
@@ -22,7 +22,7 @@ describe('exact sums', () => {
     expect(exactSum([1, Infinity])).to.deep.equal(Number.NaN);
   });
 
-  it('do not depend on the order, and cancel', () => {
+  it("don't depend on order, and are exactly 0 when the values cancel", () => {
     fc.assert(
       fc.property(fc.array(finite, { minLength: 1, maxLength: 12 }), (values) => {
         expect(exactSum(values)).to.equal(exactSum(values.toReversed()));

@@ -15,21 +15,21 @@ const read = (text: string): Rational => {
 };
 
 describe('fraction', () => {
-  it('brings to lowest terms with the sign on top', () => {
+  it('reduces to lowest terms, with the sign in the numerator', () => {
     expect(q.fraction(6n, -4n)).to.deep.equal({ n: -3n, d: 2n });
     expect(q.fraction(-6n, -4n)).to.deep.equal({ n: 3n, d: 2n });
     expect(q.fraction(0n, -7n)).to.deep.equal({ n: 0n, d: 1n });
     expect(q.fraction(7n)).to.deep.equal({ n: 7n, d: 1n });
   });
 
-  it('refuses a denominator of 0', () => {
+  it('rejects a denominator of 0', () => {
     expect(() => q.fraction(1n, 0n)).to.throw(RangeError, '1/0');
     expect(() => q.div(q.ONE, q.ZERO)).to.throw(RangeError);
   });
 });
 
 describe('rational arithmetic', () => {
-  it('obeys the laws of a field, always in lowest terms', () => {
+  it('obeys the field axioms and keeps results in lowest terms', () => {
     fc.assert(
       fc.property(anyRational, anyRational, anyRational, (a, b, c) => {
         expect(q.add(a, b)).to.deep.equal(q.add(b, a));
@@ -42,11 +42,11 @@ describe('rational arithmetic', () => {
     );
   });
 
-  it('sums nothing to 0', () => {
+  it('returns 0 for an empty sum', () => {
     expect(q.sum([])).to.deep.equal(q.ZERO);
   });
 
-  it('orders by value', () => {
+  it('compares fractions by value', () => {
     const ascending = ['-5', '-1/2', '-1/3', '0', '1/3', '1/2', '0.51', '7'].map(read);
     expect(ascending.toReversed().toSorted(q.compare)).to.deep.equal(ascending);
     expect(q.compare(read('2/4'), read('0.5'))).to.equal(0);
@@ -65,7 +65,7 @@ describe('fromNumber', () => {
     expect(q.fromNumber(Number.MAX_VALUE)).to.deep.equal({ n: 2n ** 1024n - 2n ** 971n, d: 1n });
   });
 
-  it('refuses what is no number', () => {
+  it('rejects NaN and infinities', () => {
     for (const bad of [NaN, Infinity, -Infinity]) {
       expect(() => q.fromNumber(bad)).to.throw(RangeError);
     }
@@ -92,14 +92,14 @@ describe('fromText', () => {
     });
   }
 
-  it('refuses everything else without throwing', () => {
+  it('returns undefined for malformed input instead of throwing', () => {
     const bad = ['', ' 1', '1 ', '+1', '.5', '5.', '1/0', '1/-2', '1.0/2', '1/2/3', 'NaN', '0x10'];
     bad.push('Infinity', '1e', '1e1.5', '--1', '1_000', '1n', '१', '1\n', '1e1101', '1e-1101');
     bad.push('1e99999999999', `1/${'0'.repeat(50)}`, '-', '/', '1/', '/2');
     for (const text of bad) expect(q.fromText(text), JSON.stringify(text)).to.equal(undefined);
   });
 
-  it('bounds the length and the exponent', () => {
+  it('limits input to 20,000 characters, and accepts exponents up to ±1100', () => {
     expect(q.fromText('1'.repeat(20_000))).to.not.equal(undefined);
     expect(q.fromText('1'.repeat(20_001))).to.equal(undefined);
     expect(q.toText(read('1e1100'))).to.have.length(1101);
@@ -117,7 +117,7 @@ describe('fromText', () => {
   });
 });
 
-describe('tidied', () => {
+describe('normalizeNumberText', () => {
   const typed: readonly (readonly [text: string, want: string | undefined])[] = [
     ['+2/4', '1/2'],
     [' 1/2', '1/2'],
@@ -130,7 +130,7 @@ describe('tidied', () => {
     ['+', undefined],
   ];
   for (const [text, want] of typed) {
-    it(`lets fromText read ${JSON.stringify(text)} as ${want}`, () => {
+    it(`makes fromText return ${want} for ${JSON.stringify(text)}`, () => {
       const value = q.fromText(q.normalizeNumberText(text));
       expect(value === undefined ? undefined : q.toText(value)).to.equal(want);
     });
@@ -138,7 +138,7 @@ describe('tidied', () => {
 });
 
 describe('toNumber', () => {
-  it('gives a double back unchanged', () => {
+  it('round-trips any finite double', () => {
     fc.assert(
       fc.property(finite, (value) => {
         expect(q.toNumber(q.fromNumber(value))).to.equal(value === 0 ? 0 : value);
@@ -147,7 +147,7 @@ describe('toNumber', () => {
     );
   });
 
-  it('rounds as the division of the hardware does', () => {
+  it('rounds the same way as floating-point division', () => {
     const integer = fc.maxSafeInteger();
     fc.assert(
       fc.property(integer, integer, (n, d) => {
@@ -158,7 +158,7 @@ describe('toNumber', () => {
     );
   });
 
-  it('rounds as the reading of decimals does, from the smallest to the largest double', () => {
+  it('rounds decimals the same way as Number() across the whole range of doubles', () => {
     const digits = fc.bigInt(1n, 10n ** 40n);
     fc.assert(
       fc.property(digits, fc.integer({ min: -370, max: 280 }), (mantissa, exponent) => {
@@ -179,7 +179,7 @@ describe('toNumber', () => {
     expect(q.toNumber(q.fraction(2n ** 1024n - 2n ** 970n - 1n))).to.equal(Number.MAX_VALUE);
   });
 
-  it('is never NaN, however large the numerator and the denominator', () => {
+  it('never returns NaN, however large the numerator and denominator are', () => {
     const [huge, huger] = [10n ** 5_000n + 1n, 3n * 10n ** 5_000n];
     expect(q.toNumber(q.fraction(huge, huger))).to.equal(1 / 3);
     expect(q.toNumber(q.fraction(-huge))).to.equal(-Infinity);

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { RequestTable } from '../../../pkg/core/request-table.ts';
 
 describe('a request table', () => {
-  it('hands out a request once, and never reuses its id', () => {
+  it("lets a request be taken only once, and doesn't reuse its ID", () => {
     const table = new RequestTable<string>();
     table.open(table.nextId(), 'a');
     expect([table.get(1), table.size]).to.deep.equal(['a', 1]);
@@ -11,7 +11,7 @@ describe('a request table', () => {
     expect(table.nextId()).to.equal(2);
   });
 
-  it('lists requests oldest first, even while they are taken', () => {
+  it("lists requests oldest first, even when they're removed during iteration", () => {
     const table = new RequestTable<string>();
     for (const request of ['a', 'b', 'c']) table.open(table.nextId(), request);
     table.take(2);

@@ -12,14 +12,14 @@ import {
 const positive = fc.double({ min: 1e-12, max: 1e12, noNaN: true });
 const any = fc.double({ min: -1e6, max: 1e6, noNaN: true });
 
-describe('numbers in sentences', () => {
-  it('are short', () => {
+describe('number formatting', () => {
+  it('shortens numbers to four significant digits', () => {
     expect(
       [0.44321, 1234.5, 0, -0.5, 0.00014, 1e9, 1e-12].map((value) => formatShort(value)),
     ).to.deep.equal(['0.4432', '1235', '0', '-0.5', '0.00014', '1e9', '1e-12']);
   });
 
-  it('never say that something was nearer than it was', () => {
+  it('rounds distances up, so that it never understates them', () => {
     expect(
       [0.000131, 0.00013, 0.96, 0.995, 99.1, 0].map((value) => formatRoundedUp(value)),
     ).to.deep.equal(['0.00014', '0.00013', '0.96', '1', '100', '0']);
@@ -31,7 +31,7 @@ describe('numbers in sentences', () => {
     );
   });
 
-  it('name values that differ by one of them, as short as can be', () => {
+  it('summarizes a range with a short number that lies within it', () => {
     expect(shortestBetween(0.44312, 0.44326)).to.equal('0.4432');
     expect(shortestBetween(0.5, 0.5)).to.equal('0.5');
     expect(shortestBetween(-1, 2)).to.equal('0.5');
@@ -46,7 +46,7 @@ describe('numbers in sentences', () => {
     );
   });
 
-  it('are times in the unit that suits them', () => {
+  it('shows a duration in milliseconds or seconds, depending on its length', () => {
     expect([
       duration(348.2),
       duration(23_234),

@@ -9,19 +9,19 @@ const told = (count: number): readonly string[] =>
   idsOf(count).filter((id) => tells(names(idsOf(count)), id));
 
 describe('names', () => {
-  it('lists some nodes, and counts those of a crowd', () => {
+  it('lists up to 16 nodes in full, and shortens a long list to five nodes and a count', () => {
     for (const count of [1, 2, 3, 16]) expect(told(count)).to.deep.equal(idsOf(count));
     expect(told(1000)).to.deep.equal(idsOf(5));
     expectTold(names(idsOf(1000)), 995);
   });
 
-  it('has a word for none', () => {
+  it('returns a placeholder for an empty list', () => {
     expect(names([])).to.match(/\w/);
   });
 });
 
 describe('interval', () => {
-  it('has ends that look different', () => {
+  it('prints enough digits to distinguish its endpoints', () => {
     const [low, high] = ['1700000000101/1000', '1700000000133/1000'].map(fromText);
     if (low === undefined || high === undefined) throw new Error('no numbers');
     expectTold(interval({ low, high }), '1700000000.101', '1700000000.133');

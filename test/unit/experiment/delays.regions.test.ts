@@ -1,4 +1,4 @@
-/** Delays by region, in the experiment itself and in tables as people save them. */
+/** Tests regional delays, both inline in the experiment file and in CSV files of various formats. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -17,7 +17,7 @@ function load(delayMs: string, file = 'x.yaml', more = ''): ExperimentConfig {
   return loadConfig({ file, text: `${text}network:\n  delayMs: ${delayMs}\n` });
 }
 
-describe('delays by region', () => {
+describe('regional delays', () => {
   const folder = temporaryFolders();
 
   function loadTable(table: string | Buffer, delayMs = '{regions: data.csv}'): ExperimentConfig {
@@ -29,28 +29,31 @@ describe('delays by region', () => {
   const ENGLISH = 'from,eu,us,asia\neu,1,40,110.5\nus,45,1,75\nasia,110,1075,0\n';
   const GERMAN = 'von;eu;us;asia\r\neu;1;40;110,5\r\nus;45;1;75\r\nasia;110;1.075,0;0\r\n';
   const TABLES: readonly (readonly [name: string, table: string | Buffer])[] = [
-    ['plain', ENGLISH],
+    ['plain comma-separated cells', ENGLISH],
     [
-      'in quotes',
+      'quoted cells',
       '"","eu","us","asia"\n"eu","1","40","110.5"\n"us","45","1","75"\n"asia","110","1,075","0"',
     ],
-    ['German, with a mark at the beginning', `\ufeff${GERMAN}`],
+    ['German number formatting and a byte order mark', `\ufeff${GERMAN}`],
     [
-      'in UTF-16 with tabs, from Windows',
+      'tabs and UTF-16 encoding, as saved on Windows',
       Buffer.from(`\ufeff${ENGLISH.replaceAll(',', '\t')}`, 'utf16le'),
     ],
     [
-      'with a heading, empty lines and columns',
+      'a caption, empty rows, and empty columns',
       `Latencies;;;;;\n;;;;;\n${GERMAN.replaceAll(/^/gm, ';')};;;;;\n`,
     ],
     [
-      'with lines that end in two ways, and titles in capitals',
+      'mixed line endings and mixed-case region names',
       ENGLISH.replace('eu,us,asia\n', 'eu,us,asia\r\n').replace('\nus', '\nUS'),
     ],
-    ['with rows in another order', 'from,eu,us,asia\nasia,110,1075,0\nus,45,1,75\neu,1,40,110.5\n'],
+    [
+      'rows in a different order from the columns',
+      'from,eu,us,asia\nasia,110,1075,0\nus,45,1,75\neu,1,40,110.5\n',
+    ],
   ];
   for (const [name, table] of TABLES) {
-    it(`come from a table: ${name}`, () => {
+    it(`load from a CSV file with ${name}`, () => {
       const { delayMs } = loadTable(table).network;
       expect(delayMs).to.deep.equal({ regions: REGIONS, jitter: 0 });
       expect(loadTable(table, '{regions: {file: data.csv}}').network.delayMs).to.deep.equal(
@@ -59,7 +62,7 @@ describe('delays by region', () => {
     });
   }
 
-  it('keep the first site of a symmetric table without titles, and say how it was read', () => {
+  it('keep the first row of an unlabeled symmetric matrix as data, and note how it was read', () => {
     const { network, fromFiles } = loadTable('0,40.5,90.2\n40.5,0,70.1\n90.2,70.1,0\n');
     const regions = { r1: [0, 40.5, 90.2], r2: [40.5, 0, 70.1], r3: [90.2, 70.1, 0] };
     expect(network.delayMs).to.deep.include({ regions });
@@ -69,30 +72,30 @@ describe('delays by region', () => {
   const WRONG_TABLES: readonly (readonly [name: string, table: string, tells: readonly Fact[]])[] =
     [
       ['a missing delay', 'x,eu,us\neu,1,\nus,2,3\n', [2, 'eu', 'us']],
-      ['a word for a delay', 'x,eu,us\neu,1,2\nus,fast,3\n', [3, 'fast', 'us', 'eu']],
-      ['a row without a column', 'x,eu,us\neu,1,2\nmars,2,3\n', [3, 'mars', 'eu', 'us']],
-      ['a column without a row', 'x,eu,us\neu,1,2\n', ['us']],
-      ['a row twice', 'x,eu,us\neu,1,2\nus,2,3\nus,2,4\n', ['us']],
-      ['a column twice', 'x,eu,eu\neu,1,2\n', ['eu']],
-      ['no titles and no square', '1,2\n3,4\n5,6\n', [3, 2, 'square']],
-      ['no titles and a gap', '1,2\n3,x\n', [2, 'x']],
-      ['a column without a title', 'x,eu,\neu,1,2\n', [1]],
-      ['nothing', '\n', []],
+      ['a nonnumeric delay', 'x,eu,us\neu,1,2\nus,fast,3\n', [3, 'fast', 'us', 'eu']],
+      ['a row with no matching column', 'x,eu,us\neu,1,2\nmars,2,3\n', [3, 'mars', 'eu', 'us']],
+      ['a column with no matching row', 'x,eu,us\neu,1,2\n', ['us']],
+      ['a duplicate row', 'x,eu,us\neu,1,2\nus,2,3\nus,2,4\n', ['us']],
+      ['a duplicate column', 'x,eu,eu\neu,1,2\n', ['eu']],
+      ["an unlabeled matrix that isn't square", '1,2\n3,4\n5,6\n', [3, 2, 'square']],
+      ['an unlabeled matrix with a nonnumeric entry', '1,2\n3,x\n', [2, 'x']],
+      ['an unnamed column', 'x,eu,\neu,1,2\n', [1]],
+      ['no data', '\n', []],
     ];
   for (const [name, table, tells] of WRONG_TABLES) {
-    it(`do not come from a table with ${name}`, () => {
+    it(`are rejected when the CSV file has ${name}`, () => {
       expectIssues(() => loadTable(table), [['5: network.delayMs.regions = "data.csv"', ...tells]]);
     });
   }
 
-  it('say which file is missing, and nothing else of the delays', () => {
+  it('report a missing file without any follow-on errors', () => {
     expectIssues(
       () => loadTable(ENGLISH, '{regions: date.csv, nodes: {n9: eu}}'),
       [['5: network.delayMs.regions = "date.csv"', didYouMean('data.csv')]],
     );
   });
 
-  /** What is said stands on line 5, below `network.delayMs`. */
+  /** Each error is reported on line 5, and its path is relative to `network.delayMs`. */
   const WRONG: readonly (readonly [delayMs: string, want: Issue])[] = [
     ['{regions: {eu: [1, 2], us: [3]}}', ['regions.us = [3]', 1, 2, 'eu', 'us']],
     ['{regions: {eu: [1, -2], us: [3, 4]}}', ['regions.eu[1] = -2', 0, 86_400_000]],
@@ -103,12 +106,12 @@ describe('delays by region', () => {
     ['{regions: {eu: [1]}, nodes: {n9: eu}}', ['nodes.n9 = "eu"', 'n1', 'n3']],
   ];
   for (const [delayMs, [place, ...facts]] of WRONG) {
-    it(`are not ${delayMs}`, () => {
+    it(`are rejected when set to ${delayMs}`, () => {
       expectIssues(() => load(delayMs), [[`5: network.delayMs.${place}`, ...facts]]);
     });
   }
 
-  it('leave room in the rounds of a synchronous model for the longest of them', () => {
+  it('require synchronous rounds of at least three times the longest delay, including jitter', () => {
     const text = `experiment: agreement
 agreement: {model: sync-crash, f: 1}
 nodes: {inputs: [1, 2, 3]}

@@ -6,7 +6,7 @@ import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
-/** The plan of the smallest experiment with some fields changed. */
+/** Plans a minimal experiment with the given --set overrides. */
 function planned(sets: readonly string[] = [], seed = 7, text = SMALL): RunPlan<AgreementPlan> {
   return planRun(agreementConfig({ file: 'x.yaml', text, overrides: { sets } }), seed);
 }
@@ -14,7 +14,7 @@ function planned(sets: readonly string[] = [], seed = 7, text = SMALL): RunPlan<
 const UNIFORM = 'nodes.inputs={uniform: {min: 2, max: 3}}';
 
 describe('planRun', () => {
-  it('turns a configuration into all that nodes must know', () => {
+  it('turns a configuration into the complete setup that nodes need', () => {
     expect(planned()).to.deep.equal({
       config: agreementConfig({ file: 'x.yaml', text: SMALL }),
       nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, ip: '127.0.0.1', port: 0 })),
@@ -45,7 +45,7 @@ describe('planRun', () => {
     });
   });
 
-  it('plans the same from the same seed, and something else from another', () => {
+  it('produces the same plan for the same seed, and a different plan for another seed', () => {
     const sets = [UNIFORM, 'nodes.count=9', 'agreement.f=4', 'faults.crash.probability=0.05'];
     expect(planned(sets, 3)).to.deep.equal(planned(sets, 3));
     const { inputs, crashes } = planned(sets, 3).setup.plan;
@@ -53,7 +53,7 @@ describe('planRun', () => {
     expect(planned(sets, 4).setup.plan.crashes).to.not.deep.equal(crashes);
   });
 
-  it('draws inputs within their bounds, and none anew when a node is added', () => {
+  it('generates inputs within their bounds, and keeps the existing inputs when nodes are added', () => {
     const few = Object.entries(planned([UNIFORM]).setup.plan.inputs);
     const more = Object.entries(planned([UNIFORM, 'nodes.count=9']).setup.plan.inputs);
     expect(more).to.have.length(9);
@@ -62,7 +62,7 @@ describe('planRun', () => {
     expect(new Set(more.map(([, input]) => input)).size).to.equal(9);
   });
 
-  it('keeps to the order of the file where nodes listen, and to that of ids elsewhere', () => {
+  it("keeps node addresses in file order, but sorts the plan's IDs", () => {
     const listed = planned(['nodes=[{id: n10, port: 7001, input: 5}, {input: 6}, {input: 7}]']);
     expect(listed.nodes.map(({ id, port }) => `${id}:${port}`)).to.deep.equal([
       'n10:7001',
@@ -73,7 +73,7 @@ describe('planRun', () => {
     expect(listed.setup.plan.inputs).to.deep.equal({ n10: 5, n2: 6, n3: 7 });
   });
 
-  it('takes the crashes of the file in place of drawn ones', () => {
+  it('uses the crashes in faults.plan instead of random crashes', () => {
     const sets = ['faults.crash.probability=1', 'faults.plan=[{node: n3, afterSends: 4}]'];
     expect(planned(sets).setup.plan.crashes).to.deep.equal([{ node: 'n3', afterSends: 4 }]);
     expect(
@@ -81,7 +81,7 @@ describe('planRun', () => {
     ).to.deep.equal([]);
   });
 
-  it('lets liars count against f, and none of them crash', () => {
+  it('counts Byzantine nodes toward f, and never crashes them', () => {
     const sets = [
       'nodes.count=13',
       UNIFORM,
@@ -98,8 +98,9 @@ describe('planRun', () => {
     expect(planned(first).setup.plan.crashes).to.deep.equal([{ node: 'n2', afterSends: 1 }]);
   });
 
-  it('fixes the number of rounds where that is asked for, and only there', () => {
-    // async-crash, select, n = 3, f = 1 halves: 2 / 0.001 needs 11 halvings, 2^10 = 1024 < 2000.
+  it('sets a fixed number of rounds only with stop: rounds', () => {
+    // With async-crash, select, n = 3, and f = 1, each round halves the spread. Going from 2 to 0.001 takes 11
+    // halvings, because 2^10 = 1024 < 2000.
     expect(planned(['agreement.stop=rounds']).setup.plan.rounds).to.equal(11);
     const exact = [
       'agreement.stop=rounds',
@@ -110,7 +111,7 @@ describe('planRun', () => {
     expect(planned().setup.plan).to.not.have.property('rounds');
   });
 
-  it('labels what is outside its model, and only that', () => {
+  it('sets the outsideModel label only when the run is outside its fault model', () => {
     const sets = ['agreement.f=2', 'agreement.outsideModel=label'];
     expectTold(planned(sets).setup.plan.outsideModel ?? '', 'agreement.f', 'n > 2f');
     expect(planned(['agreement.outsideModel=label']).setup.plan).to.not.have.property(
@@ -118,7 +119,7 @@ describe('planRun', () => {
     );
   });
 
-  it('lets nodes ask again only where messages are lost', () => {
+  it('enables retransmission only when messages can be lost', () => {
     const lossy = planned(['network.loss=0.1', 'network.resendMs=50']).setup;
     expect(lossy.plan.resendMs).to.equal(50);
     expect(lossy.network.loss).to.equal(0.1);
@@ -143,7 +144,7 @@ describe('planRun', () => {
     ],
   ];
   for (const [text, want] of DELAYS) {
-    it(`reads the delay ${text}`, () => {
+    it(`converts delayMs: ${text} to a delay distribution`, () => {
       const sets = [`network.delayMs=${text}`, 'network.duplicate=0.2', 'network.reorder=0.3'];
       expect(planned(sets).setup.network).to.deep.equal({
         delay: want,

@@ -39,7 +39,7 @@ const entry = fc
   .tuple(fc.oneof(crash, healable, loss), trigger)
   .map(([fault, when]): unknown => ({ ...fault, ...when }));
 
-/** Experiments as data; about half of them are valid. */
+/** Generates raw experiment data. About half of the experiments are valid. */
 const experiments = fc
   .record({
     count: fc.integer({ min: 6, max: 12 }),
@@ -72,10 +72,10 @@ function forValid(runs: number, hold: (config: AgreementConfig, seed: number) =>
 }
 
 describe('every valid experiment with a schedule', () => {
-  it('lets at most f nodes fail for good, each in one way', () => {
+  it('has at most f permanently faulty nodes, each with only one kind of fault', () => {
     forValid(200, (config, seed) => {
       const { setup, schedule } = planRun(config, seed);
-      // The schedule may kill a node that it has killed before.
+      // The schedule may crash the same node more than once.
       const killed = schedule.filter(({ action }) => action.kind === 'crash');
       const fatal = [
         ...setup.plan.liars,
@@ -91,7 +91,7 @@ describe('every valid experiment with a schedule', () => {
     });
   });
 
-  it('resolves to an experiment that plans the same run @slow', () => {
+  it('produces the same plan after its resolved configuration is saved and reloaded @slow', () => {
     forValid(50, (config, seed) => {
       const plan = planRun(config, seed);
       const drawn = drawsOf(plan);

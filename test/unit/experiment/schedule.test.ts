@@ -14,7 +14,7 @@ interface Given {
   readonly schedule: readonly unknown[];
 }
 
-/** JSON is YAML. */
+/** Loads an experiment by serializing it to JSON, which is valid YAML. */
 function load({ nodes = 7, agreement = {}, faults = {}, schedule }: Given): AgreementConfig {
   const data = {
     experiment: 'agreement',
@@ -46,7 +46,7 @@ function resend(...schedule: readonly unknown[]): number | undefined {
 const SEEDS = Array.from({ length: 50 }, (_, seed) => seed);
 
 describe('resolveSchedule', () => {
-  it('says everything in the terms of the engines, one fault per entry', () => {
+  it("converts each schedule entry to one fault in the engines' format", () => {
     const schedule = [
       crash(['n3', 'n1']),
       { fault: 'pause', nodes: ['n2'], atRound: 2, forMs: 300 },
@@ -81,7 +81,7 @@ describe('resolveSchedule', () => {
     ]);
   });
 
-  it('draws as many nodes as a choice means, in the order of their names', () => {
+  it('picks the right number of nodes for one, minority, f, all, or a count, sorted by ID', () => {
     const choices = ['one', 'minority', 'f', 'all', 4];
     const sizes = (nodes: number, agreement = {}): readonly number[] =>
       chosen({ nodes, agreement, schedule: choices.map((choice) => pause(choice)) }).map(
@@ -93,7 +93,7 @@ describe('resolveSchedule', () => {
     expect(chosen({ nodes: 11, schedule: [pause('all')] })[0]?.at(-1)).to.equal('n11');
   });
 
-  it('repeats with the seed and varies with it', () => {
+  it('picks the same nodes for the same seed, and varies them across seeds', () => {
     const given = { schedule: [pause('one'), pause('minority')] };
     const all = SEEDS.map((seed) => JSON.stringify(chosen(given, seed)));
     expect(SEEDS.map((seed) => JSON.stringify(chosen(given, seed)))).to.deep.equal(all);
@@ -102,7 +102,7 @@ describe('resolveSchedule', () => {
     expect(ones.size, 'every node has its turn').to.equal(7);
   });
 
-  it('draws for each entry by itself: others shift nothing @slow', () => {
+  it("picks each entry's nodes independently of the other entries @slow", () => {
     for (const seed of SEEDS) {
       const [, wanted] = chosen({ schedule: [pause('one'), pause('minority')] }, seed);
       expect(chosen({ schedule: [pause(5), pause('minority')] }, seed)[1]).to.deep.equal(wanted);
@@ -119,7 +119,7 @@ describe('resolveSchedule', () => {
     expect(twins.length, 'like entries draw independently').to.be.within(1, 25);
   });
 
-  it('lets an added node only take the place of another', () => {
+  it('keeps its picks when a node is added, except that the new node may replace one', () => {
     for (const seed of SEEDS) {
       const [before = []] = chosen({ nodes: 7, schedule: [pause(3)] }, seed);
       const [after = []] = chosen({ nodes: 8, schedule: [pause(3)] }, seed);
@@ -128,7 +128,7 @@ describe('resolveSchedule', () => {
     }
   });
 
-  it('draws for each node by itself: one that may not be drawn shifts no other', () => {
+  it('keeps its other picks when one node becomes ineligible', () => {
     const agreement = { model: 'sync-byzantine', outsideModel: 'label' };
     const faults = { liars: { nodes: ['n1'] } };
     for (const seed of SEEDS) {
@@ -138,7 +138,7 @@ describe('resolveSchedule', () => {
     }
   });
 
-  it('passes over liars', () => {
+  it('skips Byzantine nodes', () => {
     const given = {
       agreement: { model: 'sync-byzantine', outsideModel: 'label' },
       faults: { liars: { nodes: ['n2', 'n5'] } },
@@ -147,7 +147,7 @@ describe('resolveSchedule', () => {
     expect(chosen(given)).to.deep.equal([['n1', 'n3', 'n4', 'n6', 'n7']]);
   });
 
-  it('crashes nobody twice, wherever the entry with the names stands', () => {
+  it('never picks a node to crash twice, even if a later entry names that node', () => {
     const faults = { plan: [{ node: 'n1', afterSends: 1 }], allowOverBudget: true };
     for (const seed of SEEDS) {
       const schedule = [crash(2), crash(['n2', 'n3']), crash(2)];
@@ -158,7 +158,7 @@ describe('resolveSchedule', () => {
 });
 
 describe('planRun with a schedule', () => {
-  it('lets nodes ask again exactly when messages can be lost', () => {
+  it('enables retransmission only when a scheduled fault can lose messages', () => {
     expect(resend()).to.equal(undefined);
     expect(resend(pause('one'), crash('one'), { ...Object(loss('all')), share: 0 })).to.equal(
       undefined,
@@ -167,14 +167,14 @@ describe('planRun with a schedule', () => {
     expect(resend({ fault: 'partition', nodes: 'one', atMs: 0, forMs: 1 })).to.equal(200);
   });
 
-  it('leaves drawn inputs and crashes as they are without it', () => {
+  it('generates the same random inputs and crashes as it does without the schedule', () => {
     const faults = { crash: { probability: 0.1 } };
     const without = planRun(load({ faults, schedule: [] }), 3).setup;
     expect(without.plan.crashes).to.have.length(2);
     expect(planRun(load({ faults, schedule: [pause('one')] }), 3).setup).to.deep.equal(without);
   });
 
-  it('draws crashes only as far as crashed and lastingly lost nodes leave room', () => {
+  it('limits random crashes to the budget left after scheduled crashes and permanent faults', () => {
     const faults = { crash: { probability: 1 } };
     const lasting = { fault: 'pause', nodes: 'one', atMs: 0 };
     const crashes = (...schedule: unknown[]): number =>

@@ -1,4 +1,4 @@
-/** When a rushing liar sends its messages. */
+/** Tests when a rushing Byzantine node sends its messages. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../pkg/core/ids.ts';
@@ -16,8 +16,8 @@ import {
   type Message,
 } from '../../support/agreement/lying-node.ts';
 
-describe('Liar, when it is rushing', () => {
-  it('speaks only when it has heard all correct nodes of the round', () => {
+describe('a rushing Byzantine node', () => {
+  it('sends only after it has heard from every honest node in the round', () => {
     const node = lyingNode(scripted(toAll(0, 0.5)), { rush: 'in-round' });
     expect(node.step(START, NOW)).to.deep.equal([]);
     expect(node.step(hears('n1', 0, 0), NOW)).to.deep.equal([]);
@@ -27,7 +27,7 @@ describe('Liar, when it is rushing', () => {
     expect(node.step(hears('n3', 0, 1), NOW)).to.deep.equal([]);
   });
 
-  it('takes a value of a later round as well', () => {
+  it('counts a value from a later round as hearing from a node, but not one from an earlier round', () => {
     const node = lyingNode(scripted(toAll(1, 0.5)), { rush: 'in-round' });
     node.step(START, NOW);
     node.step(hears('n1', 1, 0), NOW);
@@ -36,7 +36,7 @@ describe('Liar, when it is rushing', () => {
     expect(sends(node.step(hears('n3', 1, 1), NOW))).to.have.length(3);
   });
 
-  it('speaks at once when it was late, after the facts of that step', () => {
+  it("sends right after the step's events when it has already heard from every honest node", () => {
     const fact = { kind: 'round', round: 0 };
     const answer: Effects = [...toAll(0, 0.5), { kind: 'emit', fact }];
     const node = lyingNode(scripted([], [], [], answer), { rush: 'in-round' });
@@ -45,7 +45,7 @@ describe('Liar, when it is rushing', () => {
     expect(effects.map(({ kind }) => kind)).to.deep.equal(['emit', 'send', 'send', 'send']);
   });
 
-  it('waits no longer when its honest half moves on', () => {
+  it('stops waiting when the wrapped process starts the next round', () => {
     const node = lyingNode(scripted(toAll(0, 0.5), [], toAll(1, 0.5)), { rush: 'in-round' });
     node.step(START, NOW);
     node.step(hears('n1', 0, 3), NOW);
@@ -53,13 +53,13 @@ describe('Liar, when it is rushing', () => {
     expect(sends(moved)).to.deep.equal(['n1 r0 3', 'n2 r0 0.5', 'n3 r0 0.5']);
   });
 
-  it('waits no longer for who was missing in a round, until that one speaks again', () => {
+  it('stops waiting for a node that missed a round, until that node sends again', () => {
     const rounds = [toAll(0, 0.5), [], toAll(1, 0.5), [], [], toAll(2, 0.5)];
     const node = lyingNode(scripted(...rounds), { rush: 'in-round' });
     node.step(START, NOW);
     node.step(hears('n1', 0, 3), NOW);
     node.step({ kind: 'timer', timer: 'round' }, NOW);
-    // n2 and n3 are gone, or so it seems.
+    // n2 and n3 missed round 0, so they appear to have crashed.
     const second = sends(node.step(hears('n1', 1, 1), NOW));
     expect(second).to.deep.equal(['n1 r1 1', 'n2 r1 0.5', 'n3 r1 0.5']);
     node.step(hears('n2', 1, 2), NOW);
@@ -69,7 +69,7 @@ describe('Liar, when it is rushing', () => {
     expect(third).to.deep.equal(['n1 r2 1', 'n2 r2 4', 'n3 r2 0.5']);
   });
 
-  it('speaks when half of the round is over, whoever is missing', () => {
+  it('sends halfway through the round, even if some values are missing', () => {
     const timer = { kind: 'setTimer', timer: 'round', afterMs: millis(100) } as const;
     const node = lyingNode(scripted([...toAll(0, 0.5), timer], [], []), { rush: 'in-round' });
     const own = { kind: 'setTimer', timer: 'liar-latest', afterMs: millis(50) };
@@ -80,7 +80,7 @@ describe('Liar, when it is rushing', () => {
     expect(sends(late)).to.deep.equal(['n1 r0 0', 'n2 r0 1', 'n3 r0 0.5']);
   });
 
-  it('waits two rounds where it speaks last, and from then on not for who is missing', () => {
+  it('waits up to two rounds with rush: last, and then stops waiting for silent nodes', () => {
     const rounds = [toAll(0, 0.5), [], [], toAll(1, 0.5), [], [], toAll(2, 0.5)];
     const node = lyingNode(scripted(...rounds), { rush: 'last' });
     const all: Event<Message>[] = [

@@ -33,7 +33,7 @@ const ONE_FOR_ONE = [
   'silent',
 ] as const satisfies readonly LiarName[];
 
-/** The values that a random liar sends when it knows one value. */
+/** Returns the messages that the `random` strategy sends after it has received one value. */
 const claims = (seed: number): string[] => {
   const node = lyingNode(scripted([], toAll(0, 0.5)), { strategy: 'random', seed });
   node.step(hears('n1', 0, 1), NOW);
@@ -45,8 +45,8 @@ function address({ to, body }: Extract<Effect<Message>, { kind: 'send' }>): stri
   return `${to} ${body.kind} ${body.round}`;
 }
 
-describe('Liar', () => {
-  it('lets the honest half see everything, and passes on all but its sends', () => {
+describe('a Byzantine node', () => {
+  it('forwards every event to the wrapped process, and passes through effects other than sends', () => {
     const seen: Event<Message>[] = [];
     const others: Effects = [
       { kind: 'setTimer', timer: 'round', afterMs: millis(5) },
@@ -67,12 +67,12 @@ describe('Liar', () => {
     expect(node.view()).to.deep.equal({ inside: true, lies: 0 });
   });
 
-  it('is honest to all while it has heard nobody', () => {
+  it('sends its true value until it has heard from another node', () => {
     const node = lyingNode(scripted(toAll(0, 0.5)));
     expect(sends(node.step(START, NOW))).to.deep.equal(['n1 r0 0.5', 'n2 r0 0.5', 'n3 r0 0.5']);
   });
 
-  it('tells each half what keeps it apart from the other, once it knows them', () => {
+  it('sends opposite extremes to the low and high nodes once it knows their values', () => {
     const node = lyingNode(scripted([], [], [], toAll(1, 0.5)));
     for (const event of [hears('n1', 0, 0), hears('n2', 0, 0.9), hears('n3', 0, 1)]) {
       expect(node.step(event, NOW)).to.deep.equal([]);
@@ -84,7 +84,7 @@ describe('Liar', () => {
     ]);
   });
 
-  it('knows the latest value of a node, and none of the other liars', () => {
+  it("tracks each honest node's latest value, and ignores values from Byzantine nodes", () => {
     const node = lyingNode(scripted([], [], [], [], [], toAll(5, 0.5)));
     const heard = [
       hears('n1', 2, 10),
@@ -97,7 +97,7 @@ describe('Liar', () => {
     expect(sends(node.step(START, NOW))).to.deep.equal(['n1 r5 12', 'n2 r5 20', 'n3 r5 0.5']);
   });
 
-  it('ignores what it cannot read, and passes on what it cannot read', () => {
+  it('ignores invalid incoming values, and leaves invalid outgoing values unchanged', () => {
     const node = lyingNode(scripted([], [], toAll(0, Number.NaN)), { strategy: 'extreme' });
     node.step(hears('n1', 0, Number.NaN), NOW);
     node.step(hears('n1', 0, 'no number'), NOW);
@@ -121,7 +121,7 @@ describe('Liar', () => {
     silent: [],
   };
   for (const [strategy, want] of Object.entries(WANT)) {
-    it(`answers at once in an asynchronous model: ${strategy}`, () => {
+    it(`acts without waiting for every honest node in an asynchronous model: ${strategy}`, () => {
       const node = lyingNode(scripted([], [], toAll(0, 0.5)), { strategy: strategy as LiarName });
       node.step(hears('n1', 0, 1), NOW);
       node.step(hears('n2', 0, 3), NOW);
@@ -129,13 +129,13 @@ describe('Liar', () => {
     });
   }
 
-  it('lies at random, and yet the same again from the same stream', () => {
+  it('sends the same random values for the same seed, and different ones for another seed', () => {
     expect(claims(1)).to.deep.equal(claims(1));
     expect(claims(1)).to.not.deep.equal(claims(2));
     expect(new Set(claims(1).map((line) => line.split(' ')[2])).size).to.equal(3);
   });
 
-  it('sends nothing that its honest half would not send, but for the value, nor to others', () => {
+  it('preserves the recipient, kind, round, and order of messages when it forges values', () => {
     const event: fc.Arbitrary<Event<Message>> = fc.oneof(
       fc.constant(START),
       fc.constant({ kind: 'timer', timer: 'round' } as const),
@@ -170,7 +170,8 @@ describe('Liar', () => {
           const lies = events
             .flatMap((happened) => node.step(happened, NOW))
             .map((effect) => (effect.kind === 'send' ? address(effect) : effect.kind));
-          // In the honest order, nothing twice; a rushing liar may still hold the last ones.
+          // Messages go out in their original order, without duplicates. A rushing node may still be holding the last
+          // few.
           expect(lies).to.deep.equal(strategy === 'silent' ? [] : honest.slice(0, lies.length));
           if (rush === 'at-once' && strategy !== 'silent') expect(lies).to.deep.equal(honest);
         },
@@ -180,7 +181,7 @@ describe('Liar', () => {
 });
 
 describe('agreementLens', () => {
-  it('reads the round and the value of every kind of message, and writes the value only', () => {
+  it("reads a message's round and value, and rewrites only the value", () => {
     const lens = agreementLens('async-byzantine', float);
     for (const kind of ['value', 'halted', 'again'] as const) {
       const body: Message = { kind, round: 3, value: 0.5 };

@@ -14,12 +14,12 @@ function draw(seed: number, count: number, budget: number, probability: number):
   return randomCrashPlan({ candidates: nodes(count), budget, probability, random });
 }
 
-/** The draw of every node, with a budget that lets all of them crash. */
+/** Returns every node's random crash point, using a budget that lets all of them crash. */
 const allDraws = (seed: number, count: number, probability: number): CrashPoint[] =>
   draw(seed, count, count, probability);
 
 describe('randomCrashPlan', () => {
-  it('never crashes more nodes than the budget allows, nor one twice, over 5000 seeds', () => {
+  it('never exceeds the budget or crashes a node twice, across 5,000 seeds', () => {
     for (let seed = 0; seed < 5000; seed++) {
       const count = 1 + (seed % 12);
       const budget = (seed % 7) - 1;
@@ -30,9 +30,9 @@ describe('randomCrashPlan', () => {
     }
   });
 
-  it('lets the smallest draws win, ties by id, and lists them by id', () => {
+  it('keeps the earliest crashes, breaks ties by ID, and sorts the result by ID', () => {
     for (let seed = 0; seed < 500; seed++) {
-      // Small probabilities of a success make ties rare, large ones common.
+      // A low crash probability makes ties rare, and a high one makes them common.
       const probability = seed % 2 === 0 ? 0.02 : 0.6;
       const winners = allDraws(seed, 12, probability)
         .toSorted((a, b) => a.afterSends - b.afterSends || compareNodeIds(a.node, b.node))
@@ -42,12 +42,12 @@ describe('randomCrashPlan', () => {
     }
   });
 
-  it('counts ids as people do when all draws tie', () => {
+  it('breaks ties in natural ID order, with n2 before n10', () => {
     const plan = draw(1, 12, 3, 1);
     expect(plan).to.deep.equal(nodes(3).map((node) => ({ node, afterSends: 1 })));
   });
 
-  it('draws the same for a node whoever else takes part, and in whatever order', () => {
+  it("picks each node's crash point independently of the other candidates and their order", () => {
     for (let seed = 0; seed < 200; seed++) {
       const few = allDraws(seed, 6, 0.05);
       expect(allDraws(seed, 7, 0.05).slice(0, 6), `seed ${seed}`).to.deep.equal(few);
@@ -58,12 +58,12 @@ describe('randomCrashPlan', () => {
     }
   });
 
-  it('draws the same again from the same seed, and something else from another', () => {
+  it('produces the same plan for the same seed, and a different plan for another seed', () => {
     expect(draw(7, 9, 4, 0.1)).to.deep.equal(draw(7, 9, 4, 0.1));
     expect(draw(7, 9, 4, 0.1)).to.not.deep.equal(draw(8, 9, 4, 0.1));
   });
 
-  it('crashes nobody with probability 0, and all in the budget at once with 1', () => {
+  it('crashes no nodes with probability 0, and every node after its first send with probability 1', () => {
     for (let seed = 0; seed < 100; seed++) {
       expect(draw(seed, 9, 9, 0)).to.deep.equal([]);
       expect(draw(seed, 9, 9, 1).every(({ afterSends }) => afterSends === 1)).to.equal(true);
@@ -71,7 +71,7 @@ describe('randomCrashPlan', () => {
     }
   });
 
-  it('gives whole numbers of sends from 1 for every probability', () => {
+  it('sets afterSends to a positive integer for any probability', () => {
     fc.assert(
       fc.property(
         fc.nat(),
@@ -85,7 +85,7 @@ describe('randomCrashPlan', () => {
     );
   });
 
-  it('draws geometrically', () => {
+  it('samples crash points from a geometric distribution', () => {
     const draws: number[] = [];
     for (let seed = 0; seed < 2000; seed++) {
       for (const { afterSends } of allDraws(seed, 10, 0.1)) draws.push(afterSends);
@@ -93,9 +93,11 @@ describe('randomCrashPlan', () => {
     const share = (test: (k: number) => boolean): number => draws.filter(test).length / 20_000;
     const mean = draws.reduce((sum, k) => sum + k, 0) / draws.length;
     expect(draws).to.have.length(20_000);
-    // Mean 1/p = 10, variance (1-p)/p^2 = 90; standard deviation of the mean 0.067; six are 0.41.
+    // The mean is 1/p = 10 and the variance is (1-p)/p^2 = 90, so the standard error is 0.067. We allow six standard
+    // errors, or 0.41.
     expect(mean).to.be.within(9.59, 10.41);
-    // P(1) = 0.1, standard deviation 0.0021; P(> 10) = 0.9^10 = 0.3487, 0.0034; six of each.
+    // P(1) = 0.1 with standard error 0.0021, and P(> 10) = 0.9^10 = 0.3487 with standard error 0.0034. We allow six
+    // standard errors for each.
     expect(share((k) => k === 1)).to.be.within(0.087, 0.113);
     expect(share((k) => k > 10)).to.be.within(0.328, 0.37);
   });

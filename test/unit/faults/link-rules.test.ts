@@ -20,7 +20,7 @@ const NONE: NetworkFaults = {
   reorder: 0,
 };
 
-/** The delivered copies of each of a number of messages on one link. */
+/** Sends `count` messages over one link, and returns the delays of each message's delivered copies. */
 function verdicts(
   faults: Partial<NetworkFaults>,
   { count = MESSAGES, from = 'n1', to = 'n2', seed = 1 } = {},
@@ -39,23 +39,23 @@ const shareOf = (copies: readonly Copies[], test: (copies: Copies) => boolean): 
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-describe('linkRules', () => {
-  it('pass everything on at once where there are no faults', () => {
+describe('link rules', () => {
+  it('deliver every message immediately when there are no faults', () => {
     const link = { from: nodeId('n1'), to: nodeId('n2') };
     expect(linkRules(NONE, Random.fromSeed(1), link)).to.deep.equal([]);
     expect(verdicts({}, { count: 3 })).to.deep.equal([[0], [0], [0]]);
   });
 
-  it('drop the share of messages that is asked for', () => {
+  it('drop the configured fraction of messages', () => {
     const copies = verdicts({ loss: 0.3 });
-    // Standard deviation of the share: sqrt(0.3 * 0.7 / 20000) = 0.0032; six of them are 0.0194.
+    // The standard error is sqrt(0.3 * 0.7 / 20000) = 0.0032. We allow about six standard errors (0.0194).
     expect(shareOf(copies, ({ length }) => length === 0)).to.be.within(0.28, 0.32);
     expect(copies.every(({ length }) => length <= 1)).to.equal(true);
   });
 
-  it('duplicate the share of messages that is asked for', () => {
+  it('duplicate the configured fraction of messages', () => {
     const copies = verdicts({ duplicate: 0.2 });
-    // Standard deviation: sqrt(0.2 * 0.8 / 20000) = 0.0028; six of them are 0.017.
+    // The standard error is sqrt(0.2 * 0.8 / 20000) = 0.0028. We allow six standard errors, or 0.017.
     expect(shareOf(copies, ({ length }) => length === 2)).to.be.within(0.183, 0.217);
     expect(copies.every((holds) => holds.length > 0 && holds.every((hold) => hold === 0))).to.equal(
       true,
@@ -63,31 +63,31 @@ describe('linkRules', () => {
     expect(shareOf(verdicts({ duplicate: 1 }), ({ length }) => length === 2)).to.equal(1);
   });
 
-  it('hold every message back for a constant time', () => {
+  it('apply a constant delay to every message', () => {
     const copies = verdicts({ delay: { kind: 'constant', ms: 5 } }, { count: 100 });
     expect(new Set(copies.flat())).to.deep.equal(new Set([5]));
   });
 
-  it('draw uniform delays between their bounds', () => {
+  it('sample uniform delays between min and max', () => {
     const delays = verdicts({ delay: { kind: 'uniform', min: 2, max: 8 } }).flat();
-    // 20000 draws leave no gap of 0.01 at either end: (1 - 0.01 / 6)^20000 is 3e-15.
+    // The chance that none of 20000 samples falls within 0.01 of a given end is (1 - 0.01 / 6)^20000 = 3e-15.
     expect(Math.min(...delays)).to.be.within(2, 2.01);
     expect(Math.max(...delays)).to.be.within(7.99, 8);
-    // Mean 5, standard deviation of the mean 6 / sqrt(12 * 20000) = 0.0122; six are 0.074.
+    // The mean is 5, and the standard error is 6 / sqrt(12 * 20000) = 0.0122. We allow six standard errors, or 0.074.
     expect(mean(delays)).to.be.within(4.926, 5.074);
   });
 
-  it('draw exponential delays with the mean asked for', () => {
+  it('sample exponential delays with the configured mean', () => {
     const delays = verdicts({ delay: { kind: 'exponential', mean: 10 } }).flat();
-    // Standard deviation of the mean: 10 / sqrt(20000) = 0.071; six of them are 0.43.
+    // The standard error is 10 / sqrt(20000) = 0.071. We allow six standard errors, or 0.43.
     expect(mean(delays)).to.be.within(9.57, 10.43);
-    // P(> 20) = e^-2 = 0.1353, standard deviation 0.0024; six of them are 0.0145.
+    // P(> 20) = e^-2 = 0.1353, with standard error 0.0024. We allow about six standard errors (0.0145).
     const late = delays.filter((delay) => delay > 20).length / delays.length;
     expect(late).to.be.within(0.12, 0.15);
     expect(Math.min(...delays)).to.be.at.least(0);
   });
 
-  it('hold messages back by the regions of sender and receiver', () => {
+  it("delay messages according to the sender's and receiver's regions", () => {
     const regionOf = { n1: 0, n2: 1, n3: 1 };
     const delay = {
       kind: 'regional',
@@ -103,18 +103,18 @@ describe('linkRules', () => {
     expect(new Set(between('n1', 'n2'))).to.deep.equal(new Set([40]));
     expect(new Set(between('n2', 'n1'))).to.deep.equal(new Set([70]));
     expect(new Set(between('n2', 'n3'))).to.deep.equal(new Set([2]));
-    // 1000 draws leave no gap of 0.5 at either end: (1 - 0.5 / 14)^1000 is 2e-16.
+    // The chance that none of 1000 samples falls within 0.5 of a given end is (1 - 0.5 / 14)^1000 = 2e-16.
     const drawn = between('n2', 'n1', 0.2);
     expect(Math.min(...drawn)).to.be.within(70, 70.5);
     expect(Math.max(...drawn)).to.be.within(83.5, 84);
   });
 
-  it('hold some messages back so that later ones overtake, for at most 10 ms and two delays', () => {
+  it('reorder messages by holding some for up to 10 ms plus twice the delay', () => {
     const held = verdicts({ reorder: 0.25, delay: { kind: 'constant', ms: 5 } })
       .flat()
       .map((hold) => hold - 5)
       .filter((hold) => hold !== 0);
-    // Standard deviation: sqrt(0.25 * 0.75 / 20000) = 0.0031; six of them are 0.0184.
+    // The standard error is sqrt(0.25 * 0.75 / 20000) = 0.0031. We allow about six standard errors (0.0184).
     expect(held.length / MESSAGES).to.be.within(0.231, 0.269);
     expect(Math.min(...held)).to.be.within(0, 0.1);
     expect(Math.max(...held)).to.be.within(19.9, 20);
@@ -122,12 +122,12 @@ describe('linkRules', () => {
     expect(Math.max(...plain)).to.be.within(9.9, 10);
   });
 
-  it('hold the copies of a duplicate back for times of their own', () => {
+  it('delay each copy of a duplicated message independently', () => {
     const copies = verdicts({ duplicate: 1, delay: { kind: 'uniform', min: 0, max: 9 } });
     expect(copies.every(([first, second]) => first !== second)).to.equal(true);
   });
 
-  it('draw the same losses and duplicates whichever other fault is on', () => {
+  it('drop and duplicate the same messages regardless of which other faults are enabled', () => {
     const others: Partial<NetworkFaults> = {
       delay: { kind: 'exponential', mean: 3 },
       reorder: 0.5,
@@ -144,7 +144,7 @@ describe('linkRules', () => {
     { kind: 'exponential', mean: 9 },
   ];
   for (const delay of DELAYS) {
-    it(`hold a message back as long (${delay.kind}), whatever became of those before it`, () => {
+    it(`give a message the same ${delay.kind} delay even if earlier messages are lost or duplicated`, () => {
       for (const reorder of [0, 0.5]) {
         const plain = verdicts({ delay, reorder }, { count: 500 });
         const faulty = verdicts({ delay, reorder, loss: 0.3, duplicate: 0.3 }, { count: 500 });
@@ -154,7 +154,7 @@ describe('linkRules', () => {
     });
   }
 
-  it('give every directed link draws of its own, the same again from the same seed', () => {
+  it('give each directed link its own random stream, which is reproducible from the seed', () => {
     const delay: DelayDistribution = { kind: 'uniform', min: 0, max: 9 };
     const of = (from: string, to: string, seed = 1): number[] =>
       verdicts({ delay }, { count: 20, from, to, seed }).flat();
@@ -166,7 +166,7 @@ describe('linkRules', () => {
 });
 
 describe('applyLinkRules', () => {
-  it('asks the rules in their order, each about what the one before left', () => {
+  it("applies the rules in order, and passes each rule's output to the next", () => {
     const asked: unknown[] = [];
     const rule = (name: string, result: number[]): LinkRule => ({
       apply: (copies: Copies, now: number): Copies => {
@@ -189,7 +189,7 @@ describe('meanDelay', () => {
     [{ kind: 'exponential', mean: 7 }, 7],
   ];
   for (const [distribution, want] of cases) {
-    it(`of ${JSON.stringify(distribution)} is ${want}`, () => {
+    it(`returns ${want} for ${JSON.stringify(distribution)}`, () => {
       expect(meanDelay(distribution)).to.equal(want);
     });
   }

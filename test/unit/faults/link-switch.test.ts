@@ -6,7 +6,7 @@ import { LinkSwitch, type LinkFault } from '../../../pkg/faults/link-switch.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 
-/** The links, as `from>to`, on which a message is lost with these faults in force. */
+/** Returns the links, as `from>to`, that drop a message while these faults are active. */
 function lost(...faults: readonly LinkFault[]): string[] {
   const links = new LinkSwitch();
   links.set(faults);
@@ -25,23 +25,23 @@ const partition = (direction: 'both' | 'in' | 'out', ...ids: readonly string[]):
 });
 
 describe('LinkSwitch', () => {
-  it('cuts off what nodes send, what they are sent, or both', () => {
+  it("blocks outgoing messages, incoming messages, or both, depending on the partition's direction", () => {
     expect(lost(partition('out', 'n1'))).to.deep.equal(['n1>n2', 'n1>n3']);
     expect(lost(partition('in', 'n1'))).to.deep.equal(['n2>n1', 'n3>n1']);
     expect(lost(partition('both', 'n1'))).to.deep.equal(['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1']);
   });
 
-  it('leaves links alone within a side of a partition', () => {
+  it("doesn't affect links within one side of a partition", () => {
     expect(lost(partition('both', 'n1', 'n2'))).to.deep.equal(['n1>n3', 'n2>n3', 'n3>n1', 'n3>n2']);
     expect(lost(partition('both', ...IDS))).to.deep.equal([]);
   });
 
-  it('concerns all links of the nodes of other faults, and only those', () => {
+  it('applies a loss fault only to links to and from the affected nodes', () => {
     const loss: LinkFault = { action: { kind: 'loss', share: 1 }, nodes: [nodeId('n1')] };
     expect(lost(loss)).to.deep.equal(['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1']);
   });
 
-  it('follows what is in force, one fault after the other', () => {
+  it("applies the active faults in sequence, and stops when they're cleared", () => {
     const links = new LinkSwitch();
     const rule = links.rule({ from: nodeId('n1'), to: nodeId('n2') }, Random.fromSeed(1));
     const judged = (): readonly number[] => rule.apply([millis(3)], millis(0), {});

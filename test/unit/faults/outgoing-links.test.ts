@@ -7,7 +7,7 @@ import { networkLinks, RuleLists } from '../../../pkg/faults/outgoing-links.ts';
 import { ids } from '../../support/fakes.ts';
 
 describe('networkLinks', () => {
-  it('treats each message as the rules of its own link would', () => {
+  it('produces the same delays, drops, and duplicates as separate per-link rules', () => {
     const [all, random] = [ids('n1', 'n2', 'n3', 'n4'), Random.fromSeed(1)];
     const faults = {
       delay: { kind: 'exponential', mean: 5 },

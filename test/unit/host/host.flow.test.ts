@@ -26,7 +26,7 @@ const congested = (): Rig => {
 
 describe('Host', () => {
   describe('stop', () => {
-    it('lets the process see nothing more, and counts all that still comes as received', () => {
+    it('delivers no more events to the process, but still counts arriving messages as received', () => {
       const rig = new Rig({ start: [setTimer('t', 5)] });
       rig.host.start();
       rig.transport.deliver(N2, note('held'), 10);
@@ -46,7 +46,7 @@ describe('Host', () => {
       expect(rig.clock.pending).to.equal(0);
     });
 
-    it('during a step discards the rest of that step', () => {
+    it("discards a step's remaining effects when called during that step", () => {
       const rig: Rig = new Rig(
         { start: [send(N2, '1'), emit('stop'), send(N2, '2'), setTimer('t', 5)] },
         { record: () => rig.host.stop() },
@@ -57,8 +57,8 @@ describe('Host', () => {
     });
   });
 
-  describe('when a peer cannot keep up', () => {
-    it('takes what others send all the same, or a ring of such nodes would stand still', () => {
+  describe("when a peer's send queue is full", () => {
+    it("keeps handling incoming messages, so that a cycle of congested nodes can't deadlock", () => {
       const rig = congested();
       rig.transport.deliver(N2, note('b'));
       rig.transport.deliver(N3, note('d'), 3);
@@ -68,7 +68,7 @@ describe('Host', () => {
       expect(rig.host.counts()).to.deep.include({ sent: 2, received: 3 });
     });
 
-    it('keeps timers and commands back until it is drained, in order', () => {
+    it('defers timers and commands until the queue drains, and then delivers them in order', () => {
       const rig = congested();
       rig.host.command('c', {});
       rig.clock.advance(10);
@@ -84,12 +84,12 @@ describe('Host', () => {
       expect(rig.happened.at(-1)).to.equal('@10 command e');
     });
 
-    it('keeps the rest back when what had waited fills the queue once more', () => {
+    it('defers the remaining events when a deferred event fills the queue again', () => {
       const rig = congested();
       rig.host.command('c', {});
       rig.host.command('d', {});
       const { length } = rig.happened;
-      // As the TCP mesh does: it is congested again as soon as enough was sent.
+      // Like the TCP mesh, the transport becomes congested again as soon as enough data has been sent.
       rig.transport.congested = () => rig.happened.length > length;
       rig.transport.drained();
       rig.host.command('e', {});
@@ -99,7 +99,7 @@ describe('Host', () => {
       expect(rig.happened.slice(length + 1)).to.deep.equal(['@0 command d', '@0 command e']);
     });
 
-    it('lets no event overtake another one that waits, drained or not', () => {
+    it('queues a new command behind deferred ones, even if the send queue has room again', () => {
       const rig = congested();
       rig.host.command('c', {});
       rig.transport.full = false;
@@ -110,7 +110,7 @@ describe('Host', () => {
     });
 
     for (const word of ['clear', 'set']) {
-      it(`forgets a timer that has fired and waits, once the process ${word}s it`, () => {
+      it(`discards a deferred timer event when the process ${word}s that timer`, () => {
         const rig = congested();
         rig.clock.advance(5);
         rig.transport.deliver(N2, note(word));
@@ -122,7 +122,7 @@ describe('Host', () => {
       });
     }
 
-    it('forgets what waits when it is stopped', () => {
+    it('discards deferred events when the host stops', () => {
       const rig = congested();
       rig.host.command('c', {});
       rig.host.stop();
@@ -130,7 +130,7 @@ describe('Host', () => {
       expect(rig.happened.slice(2)).to.deep.equal([]);
     });
 
-    it('takes a word that it is drained for nothing when nothing waits', () => {
+    it('ignores a drain notification when no events are deferred', () => {
       const rig = new Rig();
       rig.transport.drained();
       expect(rig.happened).to.deep.equal([]);

@@ -33,7 +33,7 @@ describe('Host', () => {
     ]);
   });
 
-  it('hands on messages that come before the start, and commands with their arguments', () => {
+  it('delivers messages that arrive before start, and passes command arguments to the process', () => {
     let args: unknown;
     const process = {
       step: (event: Event<Note>): Effect<Note>[] => {
@@ -52,7 +52,7 @@ describe('Host', () => {
     expect(rig.host.view()).to.deep.equal({ round: 4 });
   });
 
-  it('judges all sends of a step at the time of that step', () => {
+  it("applies link rules to all of a step's sends with the same timestamp", () => {
     const times: number[] = [];
     const slow: LinkRule = {
       apply: (copies, now) => {
@@ -69,7 +69,7 @@ describe('Host', () => {
   });
 
   describe('timers', () => {
-    it('fire once, after their time, by name', () => {
+    it('fire once after their delay, identified by name', () => {
       const rig = new Rig({ start: [setTimer('b', 20), setTimer('a', 10)] });
       rig.host.start();
       rig.clock.advance(9);
@@ -78,7 +78,7 @@ describe('Host', () => {
       expect(rig.happened.slice(1)).to.deep.equal(['@10 timer a', '@20 timer b']);
     });
 
-    it('are replaced when set again, and cleared, also when they are not set', () => {
+    it("are replaced when set again, and can be cleared whether or not they're set", () => {
       const rig = new Rig({
         start: [
           setTimer('a', 10),
@@ -94,7 +94,7 @@ describe('Host', () => {
       expect(rig.happened.slice(1)).to.deep.equal(['@30 timer a']);
     });
 
-    it('may be set again by the step that they cause', () => {
+    it('can be set again from their own handler', () => {
       const rig = new Rig({ start: [setTimer('a', 10)], 'timer a': [setTimer('a', 10)] });
       rig.host.start();
       rig.clock.advance(35);
@@ -102,8 +102,8 @@ describe('Host', () => {
     });
   });
 
-  describe('messages that are held back', () => {
-    it('are delivered after their time, later ones before them if they are held for less', () => {
+  describe('delayed messages', () => {
+    it('are delivered when their delay ends, even if that reorders them', () => {
       const rig = new Rig();
       rig.transport.deliver(N2, note('slow'), 30);
       rig.transport.deliver(N2, note('fast'), 10);
@@ -123,7 +123,7 @@ describe('Host', () => {
     };
 
     for (const k of [1, 2, 3, 4, 5]) {
-      it(`lets exactly ${k} sends go out, and nothing happens ever after`, () => {
+      it(`stops the node permanently right after send number ${k}`, () => {
         let crashes = 0;
         const rig = new Rig(answers, { crashAfterSends: k, onCrash: () => (crashes += 1) });
         rig.host.start();
@@ -148,13 +148,13 @@ describe('Host', () => {
         expect(rig.happened).to.have.length(then);
         expect(rig.host.counts()).to.deep.equal(counts);
         expect(rig.clock.pending).to.equal(0);
-        // Others go on sending, and must not be held up by one that is dead.
+        // Peers keep sending, so a crashed node must not apply backpressure to them.
         expect(rig.transport.pauses).to.deep.equal([]);
         expect(crashes).to.equal(1);
       });
     }
 
-    it('counts a dropped message as a send, and a duplicated one as one', () => {
+    it('counts a dropped or duplicated message as one send', () => {
       for (const [holds, frames] of [
         [[], 0],
         [[0, 0], 4],
@@ -167,18 +167,18 @@ describe('Host', () => {
       }
     });
 
-    it('records the last view, after all that went before', () => {
+    it("records the process's final view in the crash event", () => {
       const rig = new Rig(answers, { crashAfterSends: 2 });
       rig.host.start();
       expect(rig.facts).to.deep.equal([{ kind: 'crash', afterSends: 2, view: { steps: 3 } }]);
     });
   });
 
-  describe('the record of messages', () => {
+  describe('message tracing', () => {
     const rules = { n2: always(0), n3: always() };
     const answers = { start: [send(N2, 'x'), send(N3, 'y')] };
 
-    it('is kept on request: sends, drops and receives, with the peer and a copy of the body', () => {
+    it('records sends, drops, and receives with their peer and body when enabled', () => {
       const rig = new Rig(answers, {
         recordMessages: true,
         rulesTo: (to) => rules[to === N2 ? 'n2' : 'n3'],
@@ -195,7 +195,7 @@ describe('Host', () => {
       expect(rig.happened.indexOf('fact receive')).to.be.below(rig.happened.indexOf('@5 n3: z'));
     });
 
-    it('has the ids of the transport, one for each copy', () => {
+    it("includes the transport's message ID and the number of copies", () => {
       const ids = new Map([[N2, 7]]);
       const rig = new Rig(answers, {
         recordMessages: true,
@@ -212,7 +212,7 @@ describe('Host', () => {
       ]);
     });
 
-    it('has what comes when the experiment is over, and says so', () => {
+    it('records and flags messages that arrive after the run ends', () => {
       const rig = new Rig({}, { recordMessages: true });
       rig.transport.deliver(N3, note('held'), 5, 1);
       rig.host.stop();
@@ -224,7 +224,7 @@ describe('Host', () => {
       expect(rig.host.counts()).to.deep.include({ received: 2 });
     });
 
-    it('is not kept otherwise', () => {
+    it('is off unless recordMessages is set', () => {
       const rig = new Rig(answers);
       rig.host.start();
       rig.transport.deliver(N3, note('z'));

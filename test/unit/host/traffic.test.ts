@@ -10,8 +10,8 @@ import { FakeClock, FakeTransport, ids } from '../../support/fakes.ts';
 
 const PEERS = ids('n2', 'n3', 'n4');
 
-describe('Traffic', () => {
-  it('counts nothing at first', () => {
+describe('TrafficCounter', () => {
+  it('starts with all counts at zero', () => {
     expect(new TrafficCounter(PEERS).counts(0)).to.deep.equal({
       sent: 0,
       received: 0,
@@ -23,7 +23,7 @@ describe('Traffic', () => {
     });
   });
 
-  it('counts copies, drops, kinds and peers; one that was not announced in the sums only', () => {
+  it('counts messages by kind and peer, and includes unknown peers only in the totals', () => {
     const traffic = new TrafficCounter(ids('n2'));
     traffic.countSent(nodeId('n2'), 'value', 1);
     traffic.countSent(nodeId('n2'), 'value', 2);
@@ -44,8 +44,8 @@ describe('Traffic', () => {
   });
 });
 
-describe('the accounts of a host', () => {
-  it('hold for any faults: sent = handed to the transport + dropped, in every column', () => {
+describe('a host with link faults', () => {
+  it('counts each sent message as either transmitted or dropped, in total and per peer', () => {
     const share = fc.double({ min: 0, max: 1, noNaN: true });
     const sends = fc.array(
       fc.record({ to: fc.constantFrom(...PEERS), kind: fc.constantFrom('value', 'again') }),
@@ -88,7 +88,7 @@ describe('the accounts of a host', () => {
     );
   });
 
-  it('ask for the rules of a link once, and judge with the time of the send', () => {
+  it("looks up a link's rules once, and applies them with the time of each send", () => {
     const asked: string[] = [];
     const times: number[] = [];
     const clock = new FakeClock();

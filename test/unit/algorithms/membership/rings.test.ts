@@ -4,7 +4,7 @@ import type { NodeId } from '../../../../pkg/core/ids.ts';
 import { RINGS, watchedBy } from '../../../../pkg/algorithms/membership/rings.ts';
 import { idOf } from '../../../support/gossip/membership.ts';
 
-/** Whom each of n nodes watches. */
+/** Maps each of n nodes to the nodes that it monitors. */
 function watchedAmong(n: number): ReadonlyMap<NodeId, readonly NodeId[]> {
   const ids = Array.from({ length: n }, (_, index) => idOf(index));
   return new Map(
@@ -12,40 +12,40 @@ function watchedAmong(n: number): ReadonlyMap<NodeId, readonly NodeId[]> {
   );
 }
 
-describe('rings', () => {
+describe('watchedBy', () => {
   for (const n of [12, 40, 100, 400]) {
-    it(`have each of ${n} watched by others, by at most ten, and each watch at most ten`, () => {
+    it(`gives each of ${n} nodes 4 to 10 monitors and at most 10 nodes to monitor`, () => {
       const watched = watchedAmong(n);
       for (const [id, whom] of watched) {
         expect(whom.length, id).to.be.within(1, RINGS);
         expect(new Set(whom).size, id).to.equal(whom.length);
         expect(whom, id).to.not.include(id);
         const watchers = [...watched.values()].filter((ids) => ids.includes(id));
-        // Each ring names one; that two rings name the same has a probability of 1 / (n - 1).
+        // Each ring assigns one monitor. Two rings assign the same monitor with probability 1 / (n - 1).
         expect(watchers.length, id).to.be.within(4, RINGS);
       }
     });
   }
 
-  it('lead from everybody to everybody', () => {
+  it('forms a strongly connected monitoring graph', () => {
     for (const n of [12, 40, 100]) {
       const watched = watchedAmong(n);
       for (const id of watched.keys()) {
         const reached = new Set([id]);
-        // A set hands out also what is added while one goes through it.
+        // Iterating over a Set also visits the items that are added during the loop.
         for (const at of reached) for (const next of watched.get(at) ?? []) reached.add(next);
         expect(reached.size, id).to.equal(n);
       }
     }
   });
 
-  it('have everybody watch all where there are at most ten others', () => {
+  it('makes a node monitor all its peers when it has at most 10', () => {
     for (const n of [1, 2, 11]) {
       for (const whom of watchedAmong(n).values()) expect(whom).to.have.length(n - 1);
     }
   });
 
-  it('close over a gap: who watched a member that is gone watches the next one instead', () => {
+  it('changes only the assignments that involve a member when that member leaves', () => {
     const ids = Array.from({ length: 30 }, (_, index) => idOf(index));
     for (const gone of ids) {
       const others = ids.filter((id) => id !== gone);

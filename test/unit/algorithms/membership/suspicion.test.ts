@@ -6,7 +6,7 @@ import { Suspicion, suspicionMs } from '../../../../pkg/algorithms/membership/su
 const [A, B, C, D, E] = ['a', 'b', 'c', 'd', 'e'].map(nodeId);
 
 describe('suspicionMs', () => {
-  // The figures of memberlist's LAN defaults: K = 3, min 4 s, max 24 s.
+  // These are memberlist's LAN defaults: K = 3, min 4 s, max 24 s.
   for (const [confirmations, seconds] of [
     [0, 24],
     [1, 14],
@@ -14,7 +14,7 @@ describe('suspicionMs', () => {
     [3, 4],
     [9, 4],
   ] as const) {
-    it(`is ${seconds} s after ${confirmations} of 3 confirmations, from 24 down to 4 s`, () => {
+    it(`returns ${seconds} s when the confirmation count is ${confirmations} (3 expected, range 4 to 24 s)`, () => {
       const ms = suspicionMs(
         { minMs: 4000, maxMs: 24_000, expectedConfirmations: 3 },
         confirmations,
@@ -23,7 +23,7 @@ describe('suspicionMs', () => {
     });
   }
 
-  it('is the shortest when nobody is there to confirm', () => {
+  it('uses the minimum timeout when no confirmations are expected', () => {
     expect(suspicionMs({ minMs: 1, maxMs: 5, expectedConfirmations: 0 }, 0)).to.equal(1);
   });
 });
@@ -31,14 +31,14 @@ describe('suspicionMs', () => {
 describe('Suspicion', () => {
   const times = { minMs: 1000, maxMs: 5000, expectedConfirmations: 3 };
 
-  it('counts an accuser once, and no more than K + 1', () => {
+  it('counts each accuser once, and ignores accusers beyond the expected confirmations', () => {
     const suspicion = new Suspicion(times, 0);
     const heard = [A!, A!, B!, C!, D!, E!].map((id) => suspicion.confirm(id));
     expect(heard).to.deep.equal([true, false, true, true, true, false]);
     expect(suspicion.accusers).to.deep.equal([A, B, C, D]);
   });
 
-  it('ends earlier with each, counted from its beginning', () => {
+  it('shortens the timeout with each confirmation, measured from the start of the suspicion', () => {
     const suspicion = new Suspicion(times, 100);
     const ends = [A!, B!, C!, D!].map((id) => {
       suspicion.confirm(id);
@@ -48,7 +48,7 @@ describe('Suspicion', () => {
     expect(ends).to.deep.equal([5100, 3100, 1930, 1100]);
   });
 
-  it('lasts the shortest time from its beginning once another says that the member is dead', () => {
+  it('drops to the minimum timeout once another node declares the member dead', () => {
     const suspicion = new Suspicion(times, 100);
     suspicion.confirm(A!);
     expect([suspicion.confirmDeath(), suspicion.confirmDeath()]).to.deep.equal([true, false]);

@@ -11,7 +11,7 @@ import {
 import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 
-/** Every kind, on as many nodes: how many edges (each way counts), least in-degree and diameter it has. */
+/** Each row has a topology, its node count, and the expected directed edge count, minimum in-degree, and diameter. */
 const KNOWN: readonly (readonly [TopologySpec, number, number, number, number])[] = [
   [{ kind: 'complete' }, 5, 20, 4, 1],
   [{ kind: 'line' }, 5, 8, 1, 4],
@@ -42,7 +42,7 @@ const KNOWN: readonly (readonly [TopologySpec, number, number, number, number])[
 
 describe('topologies', () => {
   for (const [spec, n, edges, degree, width] of KNOWN) {
-    it(`${JSON.stringify(spec)} on ${n} nodes is as known`, () => {
+    it(`have the expected edge count, in-degree, and diameter for ${JSON.stringify(spec)} on ${n} nodes`, () => {
       const graph = buildTopology(spec, n);
       expect(topologyProblem(spec, n)).to.equal(undefined);
       expect(graph).to.have.length(n);
@@ -52,7 +52,7 @@ describe('topologies', () => {
     });
   }
 
-  it('say what they need of the number of nodes', () => {
+  it('reject an unsuitable node count and explain the requirement', () => {
     const refused: readonly (readonly [TopologySpec, number, ...Fact[]])[] = [
       [{ kind: 'ring' }, 2, 3],
       [{ kind: 'two-cliques' }, 7],
@@ -74,7 +74,7 @@ describe('topologies', () => {
     }
   });
 
-  it('drawn at random have their degrees, no loops and no doubles, and follow the seed', () => {
+  it('are undirected, simple, and reproducible from the seed when generated at random', () => {
     const sizes = fc.record({
       n: fc.integer({ min: 4, max: 14 }),
       degree: fc.integer({ min: 1, max: 6 }),
@@ -106,7 +106,7 @@ describe('topologies', () => {
     );
   });
 
-  it('that are imperfect have exactly one edge more at each node, but for one of an odd number', () => {
+  it('add one edge to each node of an imperfect grid, skipping one node if the count is odd', () => {
     for (const n of [64, 125]) {
       const plain = buildTopology({ kind: 'grid-3d' }, n);
       const imperfect = buildTopology({ kind: 'imperfect-grid-3d', seed: n }, n);
@@ -116,11 +116,11 @@ describe('topologies', () => {
     }
   });
 
-  it('speak to whoever is near, whether there are few cells or many', () => {
+  it('connect exactly the nodes within the radius in a geometric graph, for small and large radii', () => {
     for (const radius of [0.03, 0.2, 0.9]) {
       const n = 300;
       const near = buildTopology({ kind: 'geometric', radius, seed: 5 }, n);
-      // The places are the first numbers of the stream: this graph is found pair by pair.
+      // The positions are the first numbers in the random stream, so we can rebuild the graph by checking every pair.
       const random = Random.fromSeed(5).fork('topology:geometric');
       const places = near.map(() => [random.float(), random.float()] as const);
       const found = places.map(([x, y], i) =>
@@ -130,15 +130,15 @@ describe('topologies', () => {
     }
   });
 
-  it('drawn at random among many nodes have as many edges as expected', () => {
+  it('have close to the expected number of edges in a large Erdős–Rényi graph', () => {
     const [n, probability] = [20_000, 4e-4];
     const edges = buildTopology({ kind: 'erdos-renyi', probability, seed: 3 }, n).flat().length / 2;
     const expected = (probability * n * (n - 1)) / 2;
-    // Five standard deviations.
+    // Allow five standard deviations.
     expect(Math.abs(edges - expected)).to.be.below(5 * Math.sqrt(expected));
   });
 
-  it('drawn at random differ from seed to seed', () => {
+  it('vary with the seed when generated at random', () => {
     const drawn = Array.from({ length: 20 }, (_, seed) =>
       JSON.stringify(buildTopology({ kind: 'random-regular', degree: 3, seed }, 10)),
     );

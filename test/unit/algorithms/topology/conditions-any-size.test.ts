@@ -10,7 +10,7 @@ import {
 } from '../../../../pkg/algorithms/topology/conditions-any-size.ts';
 import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
 
-/** Directed graphs on 1 to 9 nodes, of any density, with some nodes that speak to all and hear all. */
+/** Generates directed graphs of any density on 1 to 9 nodes. Some nodes are hubs, with edges to and from all others. */
 const anyGraph: fc.Arbitrary<Graph> = fc
   .record({
     n: fc.integer({ min: 1, max: 9 }),
@@ -27,7 +27,7 @@ const anyGraph: fc.Arbitrary<Graph> = fc
   );
 
 describe('cutAtAnySize', () => {
-  it('never says anything else than the search', () => {
+  it('never contradicts the exhaustive search', () => {
     const said = { none: 0, cut: 0, nothing: 0 };
     fc.assert(
       fc.property(anyGraph, fc.integer({ min: 0, max: 2 }), (graph, f) => {
@@ -72,14 +72,17 @@ describe('cutAtAnySize', () => {
     [{ kind: 'edges', edges: [[0, 1]] }, 0, 'cut'],
   ];
   for (const [spec, f, want] of large) {
-    it(`of 200 nodes, ${spec.kind}, f = ${f}: ${want}`, () => {
+    it(`reports "${want}" for the ${spec.kind} topology with 200 nodes and f = ${f}`, () => {
       const found = cutAtAnySize(buildTopology(spec, 200), f);
       expect(typeof found === 'object' ? 'cut' : (found ?? 'unknown')).to.equal(want);
     });
   }
 });
 
-/** By the definition: no f-local liars leave two disjoint sets of honest nodes that each hear at most f others. */
+/**
+ * Checks the definition by brute force: no f-local set of Byzantine nodes leaves two disjoint sets of honest nodes in
+ * which every node has at most f honest in-neighbors outside its set.
+ */
 function toleratesLocalLiars(graph: Graph, f: number): boolean {
   const heardBy = inNeighbours(graph);
   const all = 2 ** graph.length - 1;
@@ -100,7 +103,7 @@ function toleratesLocalLiars(graph: Graph, f: number): boolean {
 }
 
 describe('isRobustCirculant', () => {
-  it('accepts only graphs that tolerate f liars in each neighbourhood', () => {
+  it('accepts only graphs that tolerate f Byzantine nodes in each neighborhood', () => {
     const seen = { accepted: 0, weak: 0 };
     for (let n = 2; n <= 12; n++) {
       for (let reach = 1; reach < n; reach++) {

@@ -16,7 +16,7 @@ import {
 } from '../../../../pkg/algorithms/topology/graph.ts';
 import { bearsByzantine, isRobust } from '../../../support/agreement/brute-force-graphs.ts';
 
-/** The chord network that is to tolerate f faults. */
+/** Builds the chord network that's meant to tolerate f faults. */
 function chord(n: number, f: number): Graph {
   return buildTopology(
     { kind: 'chord', offsets: Array.from({ length: 2 * f + 1 }, (_, i) => i + 1) },
@@ -24,7 +24,10 @@ function chord(n: number, f: number): Graph {
   );
 }
 
-/** Any directed graph on 1 to `most` nodes: dense ones too, as sparse ones hold few surprises. */
+/**
+ * Generates directed graphs on 1 to `most` nodes. It includes dense graphs, because sparse ones are mostly trivial
+ * cases.
+ */
 function anyGraph(most: number): fc.Arbitrary<Graph> {
   const density = fc.integer({ min: 1, max: 9 });
   return fc
@@ -43,7 +46,7 @@ function anyGraph(most: number): fc.Arbitrary<Graph> {
 }
 
 describe('robustness', () => {
-  it('of a complete graph is half its nodes, rounded up, the most there is', () => {
+  it('is ceil(n / 2), the maximum possible, for a complete graph', () => {
     for (let n = 3; n <= 12; n++) {
       expect(robustness(buildTopology({ kind: 'complete' }, n)), `K${n}`).to.equal(
         Math.ceil(n / 2),
@@ -51,7 +54,7 @@ describe('robustness', () => {
     }
   });
 
-  it('is known of the usual graphs', () => {
+  it('matches the known values for standard graphs', () => {
     expect(robustness(buildTopology({ kind: 'ring' }, 9)), 'ring').to.equal(1);
     expect(robustness(buildTopology({ kind: 'line' }, 9)), 'line').to.equal(1);
     expect(robustness(buildTopology({ kind: 'star' }, 9)), 'star').to.equal(1);
@@ -60,7 +63,7 @@ describe('robustness', () => {
     expect(robustness(buildTopology({ kind: 'edges', edges: [] }, 3)), 'no edges').to.equal(0);
   });
 
-  it('is what the definition says, tried on every pair of sets', () => {
+  it('matches a brute-force check of the definition on every pair of sets', () => {
     fc.assert(
       fc.property(anyGraph(6), fc.integer({ min: 1, max: 4 }), (graph, r) => {
         for (let s = 1; s <= graph.length; s++) {
@@ -75,8 +78,8 @@ describe('robustness', () => {
   });
 });
 
-describe('the condition of IABC', () => {
-  it('asks of complete graphs n > 3f with synchronous rounds and n > 5f with asynchronous ones', () => {
+describe('the IABC graph condition', () => {
+  it('requires n > 3f on complete graphs with synchronous rounds, and n > 5f with asynchronous rounds', () => {
     for (const f of [1, 2]) {
       for (let n = 3; n <= 12; n++) {
         const graph = buildTopology({ kind: 'complete' }, n);
@@ -87,7 +90,7 @@ describe('the condition of IABC', () => {
     }
   });
 
-  it('holds for the core network, and needs every one of its 2f + 1 nodes', () => {
+  it('holds for a core network with 2f + 1 core nodes, but not with 2f', () => {
     for (const f of [1, 2, 3]) {
       const n = 3 * f + 3;
       const core = (size: number): Graph => buildTopology({ kind: 'core', size }, n);
@@ -96,7 +99,7 @@ describe('the condition of IABC', () => {
     }
   });
 
-  it('fails for the chord network of 7 nodes with f = 2, and holds with f = 1 for 4 and 5', () => {
+  it('fails for a 7-node chord network with f = 2, and holds for 4 or 5 nodes with f = 1', () => {
     const broken = chord(7, 2);
     const cut = iabcCut(broken, 2, 3);
     expect(cut).not.to.equal(undefined);
@@ -105,7 +108,7 @@ describe('the condition of IABC', () => {
     expect(iabcCut(chord(5, 1), 1, 2)).to.equal(undefined);
   });
 
-  it('fails for two cliques joined by a matching, however large, as in-degree is not enough', () => {
+  it('fails for two cliques joined by a matching, despite their high in-degree', () => {
     for (const n of [8, 12, 16]) {
       const graph = buildTopology({ kind: 'two-cliques' }, n);
       expect(leastInDegree(graph)).to.equal(n / 2);
@@ -115,7 +118,7 @@ describe('the condition of IABC', () => {
     }
   });
 
-  it('is what the paper says, tried on every partition', () => {
+  it("matches a brute-force check of the paper's definition on every partition", () => {
     fc.assert(
       fc.property(anyGraph(6), fc.constantFrom(0, 1, 1, 2), fc.boolean(), (graph, f, sync) => {
         const threshold = sync ? f + 1 : 2 * f + 1;
@@ -127,7 +130,7 @@ describe('the condition of IABC', () => {
     );
   });
 
-  it('is decided within seconds for the largest graph that is allowed', () => {
+  it('is decided before the test timeout for the largest supported graph', () => {
     const n = DECIDABLE_NODES_MAX;
     const graph = buildTopology({ kind: 'erdos-renyi', probability: 0.7, seed: 1 }, n);
     expect(iabcCut(graph, 1, 2)).to.equal(undefined);
@@ -135,7 +138,10 @@ describe('the condition of IABC', () => {
   });
 });
 
-/** The groups are not empty, share nothing, and none of their nodes hears enough others. */
+/**
+ * Asserts that the groups are nonempty and disjoint, and that each of their nodes has fewer than `threshold` honest
+ * in-neighbors outside its group.
+ */
 function expectKeepsApart(graph: Graph, { left, right, faulty }: Cut, threshold: number): void {
   const named = [...left, ...right, ...faulty];
   expect(new Set(named).size).to.equal(named.length);

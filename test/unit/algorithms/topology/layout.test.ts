@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { layoutOf } from '../../../../pkg/algorithms/topology/layout.ts';
 
 describe('layoutOf', () => {
-  it('gives up to 200 nodes a place of their own in the square', () => {
+  it('gives each node a distinct position in the unit square, for up to 200 nodes', () => {
     for (const kind of ['line', 'grid', 'grid-3d', 'honeycomb', 'star'] as const) {
       for (const n of [1, 2, 7, 27, 200]) {
         const layout = layoutOf({ kind }, n);
@@ -15,7 +15,7 @@ describe('layoutOf', () => {
     }
   });
 
-  it('puts the neighbours of flat graphs side by side', () => {
+  it('places neighbors next to each other in lines, grids, and honeycombs', () => {
     for (const kind of ['line', 'grid', 'honeycomb'] as const) {
       const { places, edges, gap } = layoutOf({ kind }, 23) ?? expect.fail();
       for (const edge of edges) {
@@ -25,7 +25,7 @@ describe('layoutOf', () => {
     }
   });
 
-  it('has each edge once, also those that go one way', () => {
+  it('lists each edge once, including one-way edges', () => {
     expect(layoutOf({ kind: 'grid-3d' }, 8)?.edges).to.have.length(12);
     expect(layoutOf({ kind: 'chord', offsets: [1] }, 5)?.edges).to.have.length(5);
   });

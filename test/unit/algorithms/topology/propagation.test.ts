@@ -7,13 +7,13 @@ import { propagationRounds } from '../../../../pkg/algorithms/topology/propagati
 import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
 import { roundsToCross } from '../../../support/agreement/brute-force-graphs.ts';
 
-/** A ring that can be walked in one direction only. */
+/** Builds a directed ring. */
 function oneWay(n: number): Graph {
   return buildTopology({ kind: 'chord', offsets: [1] }, n);
 }
 
 describe('propagation', () => {
-  it('takes one round on complete graphs, of any size', () => {
+  it('takes one round on a complete graph of any size', () => {
     for (const [n, f] of [
       [4, 1],
       [7, 2],
@@ -24,12 +24,12 @@ describe('propagation', () => {
     }
   });
 
-  it('takes half the way round a ring without faults, from the nearest of two parts', () => {
+  it('takes floor(n / 2) rounds on a directed ring without faults', () => {
     expect(propagationRounds(oneWay(8), 0)).to.equal(4);
     expect(propagationRounds(oneWay(9), 0)).to.equal(4);
   });
 
-  it('is what the definition says, tried on every split @slow', () => {
+  it('takes as many rounds as a brute-force search over all partitions finds @slow', () => {
     let compared = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const spec: TopologySpec = { kind: 'erdos-renyi', probability: 0.75, seed };
@@ -49,7 +49,7 @@ describe('propagation', () => {
     expect(compared).to.be.above(20);
   });
 
-  it('is bounded by n - f - 1 where the graph is too large to go through', () => {
+  it('falls back to the bound n - f - 1 when the graph is too large to search', () => {
     const n = DECIDABLE_NODES_MAX + 1;
     expect(propagationRounds(buildTopology({ kind: 'ring' }, n), 0)).to.equal(n - 1);
   });

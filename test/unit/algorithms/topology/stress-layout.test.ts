@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { relax } from '../../../../pkg/algorithms/topology/stress-layout.ts';
 
 describe('relax', () => {
-  it('stretches a path that begins on a circle, and keeps a node without edges apart', () => {
+  it('straightens a path that starts on a circle, and keeps an isolated node away from it', () => {
     const start = [0, 1, 2, 3, 4].map((i) => [Math.sin(i), Math.cos(i)] as const);
     const places = relax(start, [
       [0, 1],

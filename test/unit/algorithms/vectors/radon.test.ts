@@ -16,7 +16,7 @@ const coordinate = fc
   .tuple(fc.integer({ min: -6, max: 6 }), fc.integer({ min: 1, max: 3 }))
   .map(([n, d]) => fraction(BigInt(n), BigInt(d)));
 
-/** So many points more than coordinates; small numbers, so that many lie on a line or upon each other. */
+/** Generates d + `more` points in d dimensions. The coordinates are small, so many points are collinear or coincide. */
 const pointsOf = (more: number): fc.Arbitrary<Point[]> =>
   fc.integer({ min: 2, max: 4 }).chain((d) =>
     fc.array(fc.array(coordinate, { minLength: d, maxLength: d }), {
@@ -30,29 +30,29 @@ const ints = (...coordinates: readonly number[]): Point =>
 
 const text = (point: Point): string => point.map(toText).join();
 
-/** Whether a point stays in the hull whichever one of the others is left out. */
+/** Returns whether `point` stays in the convex hull of `points` when any one of them is removed. */
 function isSafe(point: Point, points: readonly Point[]): boolean {
   return points.every((_, lie) => hullProof(points.toSpliced(lie, 1), point).inside);
 }
 
 describe('radonPoint', () => {
-  it('is where the diagonals of a square cross, and the corner inside a triangle', () => {
+  it('returns the center of a square, or the inner point when the other three enclose it', () => {
     expect(text(radonPoint([ints(0, 0), ints(2, 0), ints(2, 2), ints(0, 2)]))).to.equal('1,1');
     expect(text(radonPoint([ints(0, 0), ints(9, 0), ints(0, 9), ints(2, 3)]))).to.equal('2,3');
   });
 
-  it('is in the hull of the others, whichever of the d + 2 points is a lie', () => {
+  it('stays in the convex hull when any one of the d + 2 points is removed', () => {
     fc.assert(fc.property(pointsOf(2), (points) => isSafe(radonPoint(points), points)));
   });
 });
 
 describe('safePoints', () => {
-  it('are none for fewer than d + 2 points', () => {
+  it('returns an empty list for fewer than d + 2 points', () => {
     expect(safePoints([])).to.deep.equal([]);
     expect(safePoints([ints(0, 0), ints(1, 1), ints(2, 2)])).to.deep.equal([]);
   });
 
-  it('are the same in any order, each once, and each of them is safe @slow', () => {
+  it('returns the same distinct, safe points regardless of input order @slow', () => {
     fc.assert(
       fc.property(pointsOf(4), (points) => {
         const found = safePoints(points);
@@ -64,10 +64,10 @@ describe('safePoints', () => {
     );
   });
 
-  it('have one in common wherever d + 2 points are the same', () => {
+  it('returns overlapping results for two sets that share d + 2 points', () => {
     fc.assert(
       fc.property(pointsOf(4), (points) => {
-        // All but two are shared; each view has one more of its own.
+        // The two views share all but two of the points, and each view gets one of those two.
         const [left, right, ...shared] = points;
         const one = safePoints([left ?? [], ...shared]);
         const other = safePoints([...shared, right ?? []]);
@@ -78,8 +78,8 @@ describe('safePoints', () => {
   });
 });
 
-describe('rules that tolerate lies', () => {
-  it('safe-area stays in the hull of the honest points, trimmed-midpoint in their box @slow', () => {
+describe('Byzantine-tolerant vector rules', () => {
+  it("stay in the honest points' convex hull (safe-area) or bounding box (trimmed-midpoint) @slow", () => {
     fc.assert(
       fc.property(pointsOf(4), fc.integer({ min: -999, max: 999 }), ([own = [], ...rest], lie) => {
         const honest = [own, ...rest];
@@ -96,7 +96,7 @@ describe('rules that tolerate lies', () => {
     );
   });
 
-  it('keep the own point where too few were heard', () => {
+  it("keep the node's own point when it has received too few points", () => {
     const own = ints(5, 7);
     for (const rule of ['safe-area', 'trimmed-midpoint'] as const) {
       expect(text(VECTOR_RULES[rule].next([own, ints(0, 0)], 1)), rule).to.equal('5,7');
@@ -104,8 +104,8 @@ describe('rules that tolerate lies', () => {
   });
 });
 
-describe('the grid of safe-area', () => {
-  it('moves a coordinate to the nearest multiple of its step', () => {
+describe('the safe-area grid', () => {
+  it('snaps a coordinate to the nearest multiple of its step', () => {
     const step = fraction(1n, 4n);
     const moved = snapToGrid([fraction(3n, 8n), fraction(-3n, 8n), fraction(-1n, 9n), ZERO], step);
     expect(moved.map(toText)).to.deep.equal(['1/2', '-1/4', '0', '0']);
@@ -119,10 +119,10 @@ describe('the grid of safe-area', () => {
     );
   });
 
-  it('has the largest power of 2 up to epsilon / 256 as its step, and moves nothing of other rules', () => {
+  it("uses the largest power of 2 up to epsilon / 256 as its step, and doesn't affect other rules", () => {
     const third = [fraction(1n, 3n), ZERO];
     const plan = { rule: 'safe-area', f: 0, rounds: 10 } as const;
-    // Half a step in each of ten rounds.
+    // Snapping can move a coordinate by half a step in each of the ten rounds.
     for (const [epsilon, stray] of [
       ['1', '5/256'],
       ['0.9', '5/512'],

@@ -6,17 +6,17 @@ import { expectTold } from '../../../support/facts.ts';
 import { didYouMean } from '../../../support/texts.ts';
 
 describe('maelstrom compare', () => {
-  it('puts the figures of all worlds side by side', async () => {
+  it('prints a row of metrics for each combination of --worlds and --variants', async () => {
     const small = ['--node-count', '3', '--time-limit', '2', '--rate', '40', '--latency', '20'];
     const worlds = ['--worlds', 'virtual,sim', '--variants', 'direct,star'];
     const { code, out } = await captured(() => main(['compare', ...small, ...worlds]));
     expect(code).to.equal(0);
-    // Each is announced, and then has a row.
+    // Each of the four combinations appears once in a progress line and once in the table.
     expect(out.match(/virtual|sim/g)?.length).to.equal(8);
     expect(out).to.not.include('NaN');
   });
 
-  it('says which worlds and variants there are', async () => {
+  it('suggests valid values when --worlds or --variants is misspelled', async () => {
     const world = await captured(() => main(['compare', '--worlds', 'tpc']));
     expect(world.code).to.equal(64);
     expectTold(world.err, '--worlds', 'tpc', 'stdio', 'virtual', 'tcp', 'sim');

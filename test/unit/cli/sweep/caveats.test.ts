@@ -78,7 +78,7 @@ describe('a sweep figure', () => {
     ['unknown', AGREEMENT, { verdict: 'unknown' }],
     ['truncated', GOSSIP, { figures: { truncated: 1 } }],
   ] as const) {
-    it(`marks a point and doesn't rank the curves: ${word}`, () => {
+    it(`flags a point and doesn't rank the curves when some runs are marked "${word}"`, () => {
       const plot = plotOf(sweepOf(fields, (i, cell) => (cell === 4 && i > 0 ? run : {})));
       expect(plot.title).not.to.include('lowest');
       expect(plot.series.map(({ flagged = [] }) => flagged)).to.deep.equal([[], [8]]);
@@ -105,7 +105,7 @@ describe('a sweep figure', () => {
     expectTold(page.verdictLabel ?? '', 'validity', 9, 18);
   });
 
-  it("says so if rumors didn't reach all nodes, and doesn't rank the curves", () => {
+  it("shows the coverage and doesn't rank the curves when rumors didn't reach all nodes", () => {
     const plot = plotOf(sweepOf(GOSSIP, (_, cell) => ({ figures: { coverage: cell / 100 } })));
     expect(plot.title).not.to.include('lowest');
     expect(plot.series[0]?.name).to.equal('push');
@@ -116,7 +116,7 @@ describe('a sweep figure', () => {
     [9, false],
     [10, true],
   ] as const) {
-    it(`${isRanked ? 'trusts' : "doesn't trust"} ${repeat} runs that gave the same number`, () => {
+    it(`${isRanked ? 'ranks' : "doesn't rank"} a curve whose ${repeat} runs per point gave identical results`, () => {
       const { title } = plotOf(sweepOf(AGREEMENT, () => ({ figures: { rounds: 10 } }), repeat));
       expect(title.includes('lowest')).to.equal(isRanked);
     });

@@ -7,13 +7,13 @@ import { expectTold } from '../../../support/facts.ts';
 describe('nodeLine', () => {
   const id = nodeId('alice');
 
-  it('tells rounds, the decision and a planned crash', () => {
+  it('describes a round, a decision, and a planned crash', () => {
     expectTold(nodeLine(id, { kind: 'round', round: 2, value: 0.25 })!, 'alice', 'round 2', 0.25);
     expectTold(nodeLine(id, { kind: 'decide', round: 3, value: '1/3' })!, 'decided', '1/3');
     expectTold(nodeLine(id, { kind: 'crash', afterSends: 9 })!, 'planned', 9);
   });
 
-  it('fits a long decision into a line, and says nothing of facts for checks', () => {
+  it('truncates a long decision to one line, and ignores events that only checks use', () => {
     expect(nodeLine(id, { kind: 'decide', value: 'x'.repeat(8000) })).to.have.length.below(80);
     expect(nodeLine(id, { kind: 'estimate', rounds: 3 })).to.equal(undefined);
   });

@@ -11,7 +11,7 @@ import { PROGRESS } from '../../../support/texts.ts';
 
 const EVENTS = [...startUp(3), ...round(0, { n1: 1, n2: 2, n3: 3 }), ending('interrupted')];
 
-/** What a view writes while these events happen. */
+/** Returns what a progress view writes when it observes `EVENTS`. */
 function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string {
   let text = '';
   const stream = new Writable({
@@ -34,7 +34,10 @@ function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string 
 /** This many characters of the heading are enough to find it. */
 const HEAD_CHARS = 12;
 
-/** The last frame on a terminal, starting at its heading, which is also the first line in a pipe. */
+/**
+ * Returns the last frame drawn on a terminal, starting at its heading. The heading is also the first line of piped
+ * output.
+ */
 function picture(head: string, yaml?: string): string[] {
   const text = stripVTControlCharacters(outputOf(true, { yaml }));
   // The heading may wrap, so search only for its start.
@@ -43,7 +46,7 @@ function picture(head: string, yaml?: string): string[] {
 }
 
 describe('createProgressView', () => {
-  it('writes lines to a pipe, without colours', () => {
+  it('writes plain progress lines when the output is a pipe', () => {
     const [head = '', ...lines] = outputOf(false).split('\n');
     expectTold(head, 'x', 3, 'async-crash', 'select', 1, 0.001, 7);
     const [first = '', last = '', end] = lines.slice(-3);
@@ -54,7 +57,7 @@ describe('createProgressView', () => {
     expect(end).to.equal('');
   });
 
-  it('draws a picture on a terminal, and leaves the last one there', () => {
+  it('draws a live display on a terminal, and leaves the last frame on screen', () => {
     const [head = ''] = outputOf(false).split('\n');
     const shownRows = picture(head);
     const [columns = '', row = '', last = '', ...end] = shownRows.slice(
@@ -66,12 +69,12 @@ describe('createProgressView', () => {
     expect(end).to.deep.equal(['']);
   });
 
-  it('writes nothing when it is to be quiet', () => {
+  it('writes nothing in quiet mode', () => {
     expect(outputOf(true, { quiet: true })).to.equal('');
     expect(outputOf(false, { quiet: true })).to.equal('');
   });
 
-  it('shows gossip in its own way, in lines and as a picture', () => {
+  it('shows gossip-specific progress in both a pipe and a terminal', () => {
     const yaml = SMALL_GOSSIP;
     const [head = '', ...lines] = outputOf(false, { yaml }).split('\n');
     expectTold(head, 'x', 4, 10, 'reliable', 7);

@@ -10,7 +10,7 @@ describe('fittedTable', () => {
   ];
 
   for (const columns of [200, 60, 40, 24]) {
-    it(`keeps every number within ${columns} columns`, () => {
+    it(`fits in ${columns} columns without truncating any number`, () => {
       const text = fittedTable(head, rows, 1, columns);
       expect(Math.max(...text.split('\n').map((line) => line.length))).to.be.below(columns);
       for (const word of rows.flat().flatMap((cell) => cell.split(' ')))
@@ -18,7 +18,7 @@ describe('fittedTable', () => {
     });
   }
 
-  it('repeats the keys in each part of a table that is continued', () => {
+  it('repeats the key column in each part of a split table', () => {
     expect(fittedTable(head, rows, 1, 40).match(/│ 100 │/g)).to.have.length(3);
   });
 });

@@ -1,4 +1,4 @@
-/** Edges of graphs in files, as people and collections of networks save them. */
+/** Tests reading graph files in the formats that people, tools, and network data sets commonly use. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -12,7 +12,7 @@ import { expectIssues, type Issue } from '../../../support/experiments/config.ts
 import { temporaryFolders } from '../../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 
-describe('edges in a file', () => {
+describe('the graph file loader', () => {
   const folder = temporaryFolders();
 
   function load(
@@ -44,58 +44,58 @@ describe('edges in a file', () => {
   }
 
   const TABLES: readonly (readonly [name: string, table: string | Buffer])[] = [
-    ['with node ids', 'n1,n2\nn2,n3\nn3,n4\n'],
-    ['with titles', 'source,target\nn1,n2\nn2,n3\nn3,n4'],
-    ['with numbers from 1', '1,2\n2,3\n3,4\n'],
-    ['with numbers from 0', '0 1\n1 2\n2 3\n'],
-    ['of a collection', '# Nodes: 4 Edges: 3\r\n# FromNodeId\tToNodeId\r\n0\t1\r\n1\t2\r\n2\t3\r\n'],
-    ['with weights, in quotes', '"from";"to";"km"\n"1";"2";"0,5"\n"2";"3";"1"\n"3";"4";"2"'],
-    ['with names', 'a,b\nb,c\nc,d\n'],
-    ['with titles and names', 'Station A,Station B\nPrague,Brno\nBrno,Ostrava\nOstrava,Opava\n'],
-    ['with arrows', 'n1 <-> n2\n\nn2 -- n3\nn3 <> n4'],
-    ['with spaces in names', 'New York,New Haven\nNew Haven,"Boston, MA"\n"Boston, MA",Salem\n'],
-    ['of NetworkX', "0 1 {'weight': 1, 'km': 2}\n1 2 {}\n2 3 {}\n"],
-    ['of NumPy', '1.0e+00 2.0e+00\n2.0 3.0\n3.0e+00 4.0e+00\n'],
-    ['of pandas, with numbered rows', ',source,target\n0,a,b\n1,b,c\n2,c,d\n'],
-    ['of Matrix Market', '%%MatrixMarket matrix coordinate pattern symmetric\n4 4 3\n1 2\n2 3\n3 4\n'],
-    ['in UTF-16, from Windows', Buffer.from('\ufeff1\t2\r\n2\t3\r\n3\t4\r\n', 'utf16le')],
-    ['compressed', gzipSync('1 2\n2 3\n3 4\n')],
-    ['with the ends in any columns', 'sep=,\nId,Target,Weight,Source\n1,b,5,a\n2,c,5,b\n3,d,5,c\n'],
-    ['with gaps between the numbers', '4001,4017,0.8\n4017,4030,1.3\n4030,4045,1.2\n'],
-    ['with each edge twice, and a loop', '1 2\n2 1\n2 3\n3 2\n3 4\n4 4\n'],
-    ['below their number of nodes', '4\n0 1\n1 2\n2 3\n'],
-    ['between pairs', '(0, 0) (1, 0) {}\n(1, 0) (1, 1) {}\n(1, 1) (0, 1) {}\n'],
-    ['as a matrix', '0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
-    ['as a matrix with titles', ',a,b,c,d\na,0,2.5,,\nb,2.5,0,1,\nc,,1,0,1\nd,,,1,0\n'],
-    ['as a matrix of R', '"","V1","V2","V3","V4"\n"1",0,1,0,0\n"2",1,0,1,0\n"3",0,1,0,1\n"4",0,0,1,0\n'],
-    ['as a matrix below its size', '4\n0 1 0 0\n1 0 1 0\n0 1 0 1\n0 0 1 0\n'],
-    ['as a matrix below numbers', '1,2,3,4\n0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
-    ['between u and v', 'edge_id,u,v,length\n0,10,11,5.5\n1,11,12,3.2\n2,12,13,1.1\n'],
-    ['as lists after a colon', '0: [1]\n1: [0, 2]\n2: [1, 3]\n3: [2]\n'],
-    ['as Python prints them', '[(0, 1), (1, 2), (2, 3)]'],
-    ['in DOT, with a subgraph that is named again', 'digraph // x\n"g[1]"\n{ subgraph s { edge [dir=none] a -> b } subgraph s { b -> c } subgraph t { d } c -> subgraph t {} [dir=none] }'],
-    ['in DOT, without arrowheads', '/* x */ digraph { edge [dir=none]; a -> b -> c -> d }'],
-    ['as neighbours', '1 2\n2 1 3\n3 2 4\n4 3\n'],
-    ['as neighbours after a colon', 'a: b\nb: a, c\nc: b, d\nd: c\n'],
-    ['of Matrix Market, with its size in a comment', '%%MatrixMarket matrix coordinate pattern symmetric\n%4 4 3\n1 2\n2 3\n3 4\n'],
-    ['as pairs in JSON', '[[0, 1], [1, 2], [2, 3]]'],
-    ['as node-link data', JSON.stringify({ nodes: 'abcd'.split('').map((name) => ({ name })), links: [0, 1, 2].map((i) => ({ source: i, target: i + 1 })) })],
-    ['in GML', `Creator "x"\ngraph\n[ ${[1, 2, 3, 4].map((i) => `node [ id ${i} label "v [${i}]" graphics [ id 9 ] ]`).join(' ')} ${[1, 2, 3].map((i) => `edge [ source ${i} target ${i + 1} ]`).join('\n')} ]`],
-    ['in GraphML', '<?xml version="1.0"?><graphml><graph edgedefault="undirected"><edge source="a" target="b"/><edge source="b" target="c"/><edge source="c" target="d"/></graph></graphml>'],
-    ['in DOT', '// a path\ngraph G {\n node [shape=box]; a -- b -- "c c"; subgraph s { "c c" -- {d} } }'],
-    ['in DOT, with ports, HTML and joined names', 'strict GRAPH "g" { size="1,1"\n# a line\n a:n -- b:p:s [label=<<b>x</b>>, bold]; b -- subgraph t { "c" + "c" }; cc -- d }'],
-    ['of Pajek', '*Vertices 4\n1 "a a"\n2 "b"\n3 "c"\n4 "d"\n*Edges\n1 2 1\n2 3 1\n3 4 1\n'],
-    ['of Pajek, as a matrix whose rows wrap', '*Vertices 4\n1 "a, a"\n2 "b"\n3 "c"\n4 "d"\n*Matrix :1 "x"\n0 1 0 0\n1 0\n2.5 0\n0 2.5 0 1\n0 0 1 0\n'],
-    ["of R's write.table", '"V1" "V2"\n"1" 1 2\n"2" 2 3\n"3" 3 4\n'],
-    ['of R, after filtering', '"from" "to" "km"\n"1" "a" "b" 14\n"3" "b" "c" 6\n"4" "c" "d" 4\n'],
-    ["below R's default names", '"V1","V2"\n"Oslo","Venice"\n"Venice","Rome"\n"Rome","Bern"\n'],
-    ["below pandas' default names", '0,1\nOslo,Bern\nBern,Rome\nRome,Nice\n'],
-    ['with a weight that has no name', 'from to\na b 0.5\nb c 2\nc d 1\n'],
-    ['with a node called NA', 'EU,NA\nNA,AS\nAS,AF\n'],
-    ['of DIMACS', 'c a path\np edge 4 3\ne 1 2\ne 2 3\ne 3 4\n'],
+    ['an edge list with node IDs', 'n1,n2\nn2,n3\nn3,n4\n'],
+    ['an edge list with a header row', 'source,target\nn1,n2\nn2,n3\nn3,n4'],
+    ['an edge list numbered from 1', '1,2\n2,3\n3,4\n'],
+    ['an edge list numbered from 0', '0 1\n1 2\n2 3\n'],
+    ['a SNAP-style edge list with header comments', '# Nodes: 4 Edges: 3\r\n# FromNodeId\tToNodeId\r\n0\t1\r\n1\t2\r\n2\t3\r\n'],
+    ['a weighted edge list with quoted cells', '"from";"to";"km"\n"1";"2";"0,5"\n"2";"3";"1"\n"3";"4";"2"'],
+    ['an edge list with node names', 'a,b\nb,c\nc,d\n'],
+    ['an edge list with a header row and node names', 'Station A,Station B\nPrague,Brno\nBrno,Ostrava\nOstrava,Opava\n'],
+    ['edges written as arrows', 'n1 <-> n2\n\nn2 -- n3\nn3 <> n4'],
+    ['node names that contain spaces', 'New York,New Haven\nNew Haven,"Boston, MA"\n"Boston, MA",Salem\n'],
+    ['a NetworkX edge list', "0 1 {'weight': 1, 'km': 2}\n1 2 {}\n2 3 {}\n"],
+    ['a NumPy edge list', '1.0e+00 2.0e+00\n2.0 3.0\n3.0e+00 4.0e+00\n'],
+    ['a pandas edge list with an index column', ',source,target\n0,a,b\n1,b,c\n2,c,d\n'],
+    ['a Matrix Market file', '%%MatrixMarket matrix coordinate pattern symmetric\n4 4 3\n1 2\n2 3\n3 4\n'],
+    ['a UTF-16 file from Windows', Buffer.from('\ufeff1\t2\r\n2\t3\r\n3\t4\r\n', 'utf16le')],
+    ['a gzipped file', gzipSync('1 2\n2 3\n3 4\n')],
+    ['source and target columns in any position', 'sep=,\nId,Target,Weight,Source\n1,b,5,a\n2,c,5,b\n3,d,5,c\n'],
+    ['nonconsecutive node numbers', '4001,4017,0.8\n4017,4030,1.3\n4030,4045,1.2\n'],
+    ['an edge list with duplicate edges and a self-loop', '1 2\n2 1\n2 3\n3 2\n3 4\n4 4\n'],
+    ['an edge list that starts with the node count', '4\n0 1\n1 2\n2 3\n'],
+    ['edges between coordinate pairs', '(0, 0) (1, 0) {}\n(1, 0) (1, 1) {}\n(1, 1) (0, 1) {}\n'],
+    ['an adjacency matrix', '0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
+    ['an adjacency matrix with row and column names', ',a,b,c,d\na,0,2.5,,\nb,2.5,0,1,\nc,,1,0,1\nd,,,1,0\n'],
+    ['an adjacency matrix from R', '"","V1","V2","V3","V4"\n"1",0,1,0,0\n"2",1,0,1,0\n"3",0,1,0,1\n"4",0,0,1,0\n'],
+    ['an adjacency matrix that starts with its size', '4\n0 1 0 0\n1 0 1 0\n0 1 0 1\n0 0 1 0\n'],
+    ['an adjacency matrix with a numeric header row', '1,2,3,4\n0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
+    ['endpoint columns named u and v', 'edge_id,u,v,length\n0,10,11,5.5\n1,11,12,3.2\n2,12,13,1.1\n'],
+    ['bracketed adjacency lists after a colon', '0: [1]\n1: [0, 2]\n2: [1, 3]\n3: [2]\n'],
+    ['a Python list of tuples', '[(0, 1), (1, 2), (2, 3)]'],
+    ['a DOT file that reopens a named subgraph', 'digraph // x\n"g[1]"\n{ subgraph s { edge [dir=none] a -> b } subgraph s { b -> c } subgraph t { d } c -> subgraph t {} [dir=none] }'],
+    ['a DOT digraph with dir=none as undirected', '/* x */ digraph { edge [dir=none]; a -> b -> c -> d }'],
+    ['adjacency lists', '1 2\n2 1 3\n3 2 4\n4 3\n'],
+    ['comma-separated adjacency lists after a colon', 'a: b\nb: a, c\nc: b, d\nd: c\n'],
+    ['a Matrix Market file with its size in a comment', '%%MatrixMarket matrix coordinate pattern symmetric\n%4 4 3\n1 2\n2 3\n3 4\n'],
+    ['a JSON array of pairs', '[[0, 1], [1, 2], [2, 3]]'],
+    ['node-link JSON', JSON.stringify({ nodes: 'abcd'.split('').map((name) => ({ name })), links: [0, 1, 2].map((i) => ({ source: i, target: i + 1 })) })],
+    ['a GML file', `Creator "x"\ngraph\n[ ${[1, 2, 3, 4].map((i) => `node [ id ${i} label "v [${i}]" graphics [ id 9 ] ]`).join(' ')} ${[1, 2, 3].map((i) => `edge [ source ${i} target ${i + 1} ]`).join('\n')} ]`],
+    ['a GraphML file', '<?xml version="1.0"?><graphml><graph edgedefault="undirected"><edge source="a" target="b"/><edge source="b" target="c"/><edge source="c" target="d"/></graph></graphml>'],
+    ['a DOT file', '// a path\ngraph G {\n node [shape=box]; a -- b -- "c c"; subgraph s { "c c" -- {d} } }'],
+    ['a DOT file with ports, HTML labels, and concatenated names', 'strict GRAPH "g" { size="1,1"\n# a line\n a:n -- b:p:s [label=<<b>x</b>>, bold]; b -- subgraph t { "c" + "c" }; cc -- d }'],
+    ['a Pajek file', '*Vertices 4\n1 "a a"\n2 "b"\n3 "c"\n4 "d"\n*Edges\n1 2 1\n2 3 1\n3 4 1\n'],
+    ['a Pajek matrix whose rows wrap', '*Vertices 4\n1 "a, a"\n2 "b"\n3 "c"\n4 "d"\n*Matrix :1 "x"\n0 1 0 0\n1 0\n2.5 0\n0 2.5 0 1\n0 0 1 0\n'],
+    ["the output of R's write.table", '"V1" "V2"\n"1" 1 2\n"2" 2 3\n"3" 3 4\n'],
+    ['a filtered R data frame with gaps in its row numbers', '"from" "to" "km"\n"1" "a" "b" 14\n"3" "b" "c" 6\n"4" "c" "d" 4\n'],
+    ["an edge list with R's default column names", '"V1","V2"\n"Oslo","Venice"\n"Venice","Rome"\n"Rome","Bern"\n'],
+    ["an edge list with pandas' default column names", '0,1\nOslo,Bern\nBern,Rome\nRome,Nice\n'],
+    ['an edge list with an unnamed weight column', 'from to\na b 0.5\nb c 2\nc d 1\n'],
+    ['an edge list with a node named NA', 'EU,NA\nNA,AS\nAS,AF\n'],
+    ['a DIMACS file', 'c a path\np edge 4 3\ne 1 2\ne 2 3\ne 3 4\n'],
   ]; // prettier-ignore
   for (const [name, table] of TABLES) {
-    it(`are read: ${name}`, () => {
+    it(`reads ${name}`, () => {
       const { gossip, nodes } = load(table);
       const ids = nodeIds({ nodes });
       expect(gossip?.topology).to.deep.equal([0, 1, 2].map((i) => `${ids[i]} <> ${ids[i + 1]}`));
@@ -103,12 +103,12 @@ describe('edges in a file', () => {
     });
   }
 
-  it('go from the first mode to the second in a two-mode Pajek matrix', () => {
+  it('connects first-mode nodes to second-mode nodes in a two-mode Pajek matrix', () => {
     const { gossip } = load('*Vertices 5 2\n*Matrix\n1 0 1\n0 1 1\n');
     expect(gossip?.topology).to.deep.equal(['n1 <> n3', 'n1 <> n5', 'n2 <> n4', 'n2 <> n5']);
   });
 
-  it('come from the columns that endpoints names, in that order', () => {
+  it('takes the source and target from the columns listed in endpoints, in that order', () => {
     const topology = '{file: edges.csv, endpoints: [b, a], directed: true}';
     expect(load('id,a,b\n1,1,2\n2,2,3\n', { topology }).gossip?.topology).to.deep.equal([
       'n2 > n1',
@@ -116,13 +116,13 @@ describe('edges in a file', () => {
     ]);
   });
 
-  it('may be one long chain in DOT', () => {
+  it('reads a very long edge chain in a DOT file', () => {
     const names = Array.from({ length: 900 }, (_, i) => i);
     const { gossip } = load(`graph { ${[...names, ...names].join(' -- ')} }`);
     expect(gossip?.topology).to.have.length(900);
   });
 
-  it('go one way if the file says so, among as many nodes as are asked for', () => {
+  it('reads one-way edges with directed: true, and keeps a larger nodes.count', () => {
     const options = {
       topology: '{file: edges.csv, directed: true}',
       nodes: 'nodes: {count: 5}\n',
@@ -134,12 +134,12 @@ describe('edges in a file', () => {
 
   const REFUSED: readonly (readonly [string, string, Issue])[] = [
     [
-      'an arrow in DOT without directions',
+      'a directed edge in an undirected DOT graph',
       'graph {\n a -> b }',
       ['5: gossip.topology = "edges.csv"', 2, '--'],
     ],
     [
-      'DOT that is nested too deeply',
+      "a DOT file that's nested too deeply",
       `graph ${'{'.repeat(5000)}`,
       ['5: gossip.topology = "edges.csv"', 100],
     ],
@@ -149,63 +149,87 @@ describe('edges in a file', () => {
       ['5: gossip.topology = "edges.csv"', 4, 5, 'Incidence'],
     ],
     [
-      'weights of three nodes',
+      'a 3-by-3 weight matrix without an explicit format',
       '0.5,0.5,0\n0.25,0.5,0.25\n0,0.5,0.5\n',
       ['5: gossip.topology = "edges.csv"', 'format: matrix'],
     ],
     [
-      'fractions that go one way',
+      'an asymmetric matrix of fractions without an explicit direction',
       '0,2/5,3/5,0\n0,0,3/4,1/4\n1/2,0,0,1/2\n0,1/3,2/3,0\n',
       ['5: gossip.topology = "edges.csv"', 'directed: true', 'reversed: true'],
     ],
-    ['an end that is missing', '1,2\n3\n', ['5: gossip.topology = "edges.csv"', 2, '3']],
+    ['an edge with a missing endpoint', '1,2\n3\n', ['5: gossip.topology = "edges.csv"', 2, '3']],
     [
-      '25,000 mistakes in one line',
+      '25,000 invalid lines with a single error',
       `1,2\n${'3\n'.repeat(25_000)}`.replace('1,2\n', '1,2\n'.repeat(200)),
       ['5: gossip.topology = "edges.csv"', 24_997],
     ],
     [
-      'a first line that may be the size',
+      'a first line that could be either the graph size or an edge',
       '3 2\n1 2\n1 3\n',
       ['5: gossip.topology = "edges.csv"', 'format: sized-edges'],
     ],
     [
-      'a first line that may have titles',
+      'a first line that could be either a header row or an edge',
       'Person,Friend\nann,bob\n',
       ['5: gossip.topology = "edges.csv"', 'header: true'],
     ],
     [
-      'cells that may be neighbours or weights',
+      'cells that could be either neighbors or weights',
       '1 2 5\n2 3\n',
       ['5: gossip.topology = "edges.csv"', 'format: adjacency'],
     ],
     [
-      'a matrix that is not symmetric',
+      'an asymmetric matrix without directed: true',
       '0 1 0\n0 0 1\n1 0 0\n',
       ['5: gossip.topology = "edges.csv"', 'directed: true'],
     ],
     [
-      'a matrix that is cut off',
+      'a truncated Matrix Market file',
       '%%MatrixMarket matrix coordinate pattern general\n4 4 5\n2 1\n',
       ['5: gossip.topology = "edges.csv"', 'declares 5'],
     ],
     [
-      'XML that is cut off',
+      'truncated XML',
       '<graphml><graph><edge source="a" target="b"/>',
       ['5: gossip.topology = "edges.csv"', 'Invalid XML'],
     ],
     ...(
       [
         ['a first line that is unlike the rest', 'site peer\na b\nb c\n', 'header: true'],
-        ['a row of sources and a row of targets', '0 1 1 2\n3 2 4 0\n', 'format: edge-index'],
-        ['the same in JSON', '[[0, 1, 1, 2], [3, 2, 4, 0]]', 'format: edge-index'],
-        ['a column of IDs', 'branch,fbus,tbus\n1,1,2\n2,1,5\n3,2,3\n4,2,4\n', 'endpoints: [2, 3]'],
-        ['times named start and end', 'a,b,start,end\nx,y,1,5\ny,z,2,6\n', 'endpoints: [1, 2]'],
-        ['names with spaces', 'New York Boston {}\nBoston Salem {}\n', 'New York Boston'],
-        ['such names without attributes', 'Salem Boston\nBoston New York\nBoston Reno\n', 'quotes'],
+        [
+          'a row of sources and a row of targets without format: edge-index',
+          '0 1 1 2\n3 2 4 0\n',
+          'format: edge-index',
+        ],
+        [
+          'JSON arrays of sources and targets without format: edge-index',
+          '[[0, 1, 1, 2], [3, 2, 4, 0]]',
+          'format: edge-index',
+        ],
+        [
+          'a first column that could hold edge IDs',
+          'branch,fbus,tbus\n1,1,2\n2,1,5\n3,2,3\n4,2,4\n',
+          'endpoints: [2, 3]',
+        ],
+        [
+          'start and end columns that could be times rather than endpoints',
+          'a,b,start,end\nx,y,1,5\ny,z,2,6\n',
+          'endpoints: [1, 2]',
+        ],
+        [
+          'unquoted names with spaces in a NetworkX edge list',
+          'New York Boston {}\nBoston Salem {}\n',
+          'New York Boston',
+        ],
+        [
+          'unquoted names with spaces in a plain edge list',
+          'Salem Boston\nBoston New York\nBoston Reno\n',
+          'quotes',
+        ],
         ['a multiline adjacency list', '0 2\n1 {}\n2 {}\n1 1\n2 {}\n2 0\n', 'two nodes'],
         ["R's NA as an endpoint", '"from","to"\n"a","b"\n"d",NA\n', 'two nodes'],
-        ['a short Pajek matrix', '*Vertices 2\n*Matrix\n0 1\n1\n', '3 entries'],
+        ['a Pajek matrix with too few entries', '*Vertices 2\n*Matrix\n0 1\n1\n', '3 entries'],
       ] as const
     ).map(([what, text, fact]): [string, string, Issue] => [
       what,
@@ -215,19 +239,19 @@ describe('edges in a file', () => {
     ['an empty file', '\n', ['5: gossip.topology = "edges.csv"', 'two columns']],
   ];
   for (const [what, table, issue] of REFUSED) {
-    it(`refuses ${what}`, () => {
+    it(`rejects ${what}`, () => {
       expectIssues(() => load(table), [issue]);
     });
   }
 
-  it('refuses once if there are too few nodes', () => {
+  it('reports a single error when nodes.count is too small for the graph', () => {
     expectIssues(
       () => load('1,2\n2,9', { nodes: 'nodes: {count: 2}\n' }),
       [['6: gossip.topology = "edges.csv"', 3, 2]],
     );
   });
 
-  it('says what it has read', () => {
+  it('reports how many nodes, edges, and components it read', () => {
     expect(load('cem dora\ndora eli\nann bob\n').fromFiles?.notes).to.deep.equal([
       'edges.csv: 5 nodes, 3 edges, 2 components',
     ]);
@@ -239,7 +263,7 @@ describe('edges in a file', () => {
     return base;
   }
 
-  it('gives each node the input of the row with its name', async () => {
+  it('matches input rows to nodes by name', async () => {
     const baseFolder = inFolder({
       'g.csv': 'from,to\nOslo,Bergen\nKiel,Köln\n',
       'in.csv': 'city,temp\nBergen,2\nKöln,20\nKiel,24\nOslo,4\n',
@@ -264,7 +288,7 @@ describe('edges in a file', () => {
     ]);
   });
 
-  it('matches numbered nodes with their column, not with the numbers of the rows', () => {
+  it('matches input rows to numbered nodes by the ID column, not the row number', () => {
     const file = join(
       inFolder({ 'g.txt': '1 2\n2 3\n', 'in.csv': '"","id","v"\n"1",3,33\n"2",2,22\n"3",1,11\n' }),
       'x.yaml',
@@ -277,7 +301,7 @@ describe('edges in a file', () => {
     });
   });
 
-  it('reads each file of a sweep', () => {
+  it('reads every graph file in a sweep', () => {
     const file = join(inFolder({ 'a.txt': 'x y\ny z\n', 'b.txt': '1 2\n' }), 'x.yaml');
     const text =
       'experiment: gossip\nengine: sim\ngossip: {mode: push, messages: {from: [n2]}}\nsweep: {gossip.topology: [a.txt, b.txt]}';
@@ -289,7 +313,7 @@ describe('edges in a file', () => {
     expect(cells[0]?.config).to.have.deep.nested.property('gossip.messages.from', ['y']);
   });
 
-  it('refuses a mode that would answer against an edge', () => {
+  it('rejects a gossip protocol that would have to respond backward over a one-way edge', () => {
     const text =
       'experiment: gossip\nnodes: {count: 2}\ngossip: {mode: pull, topology: ["n1 > n2"]}';
     expectIssues(
@@ -304,19 +328,24 @@ describe('edges in a file', () => {
     selection: string,
     expected: number[] | string,
   ])[] = [
-    ['serial numbers as titles', ',70411,70502\n00:00,61,63\n00:05,60,62\n', ', row: 1', [61, 63]],
+    [
+      'serial numbers as column names',
+      ',70411,70502\n00:00,61,63\n00:05,60,62\n',
+      ', row: 1',
+      [61, 63],
+    ],
     ['a row that is commented out', 'sensor,temp\ns1,21\n# s2,99\ns3,23\n', '', [21, 23]],
-    ['amounts of money', 'shop,price\na,"$1,200.50"\nb,-$3\n', '', [1200.5, -3]],
-    ['a year as the title', 'city,2024\na,1\nb,2\n', '', [1, 2]],
+    ['currency amounts', 'shop,price\na,"$1,200.50"\nb,-$3\n', '', [1200.5, -3]],
+    ['a year as a column name', 'city,2024\na,1\nb,2\n', '', [1, 2]],
     ['a person called Max', 'name,v\nAnna,1\n#2,2\nMax,7\n', '', [1, 2, 7]],
-    ['a sum without a name', 'name,v\na,1\nb,2\n,3\n', '', 'Line 4'],
-    ['points that may separate thousands', 'n;p\na;1.500 €\nb;950 €\n', '', 'thousands'],
-    ['one line', '10.5,11.5,12.5\n', '', [10.5, 11.5, 12.5]],
-    ['two rows of summaries', 'sensor,temp\ns1,21\ns2,22\nAverage,22\nStdev,0.8\n', '', 'Line 4'],
+    ['an unlabeled total row', 'name,v\na,1\nb,2\n,3\n', '', 'Line 4'],
+    ['periods that could be thousands separators', 'n;p\na;1.500 €\nb;950 €\n', '', 'thousands'],
+    ['all values on one line', '10.5,11.5,12.5\n', '', [10.5, 11.5, 12.5]],
+    ['two summary rows', 'sensor,temp\ns1,21\ns2,22\nAverage,22\nStdev,0.8\n', '', 'Line 4'],
     ['two currencies', 'shop,price\na,$1\nb,2 €\n', '', 'single currency'],
   ];
   for (const [name, table, selection, expected] of INPUTS) {
-    it(`reads or refuses inputs with ${name}`, () => {
+    it(`${typeof expected === 'string' ? 'rejects' : 'reads'} an input file with ${name}`, () => {
       const file = join(inFolder({ 'in.csv': table }), 'x.yaml');
       const read = () =>
         loadConfig({

@@ -7,7 +7,7 @@ const read = (lines: string, options = {}) =>
   graphIn(lines.replaceAll('|', '\n'), 'graph.txt', options);
 const sizeOf = ({ names, edges }: NamedGraph) => [names.length, edges.length];
 
-describe('an edge list that has more than one reading', () => {
+describe('an ambiguous edge list', () => {
   for (const [what, lines, size, advice] of [
     ['a weighted ring', '0,1,4|1,2,7|2,3,5|3,4,9|4,5,2|5,0,6', [6, 6], 'endpoints'],
     ['a weighted star', 'sensor,gateway,ms|1,0,35|2,0,48|3,0,22|4,0,61', [5, 4], 'endpoints'],
@@ -38,7 +38,7 @@ describe('an edge list that has more than one reading', () => {
       'endpoints',
     ],
   ] as const) {
-    it(`gets a warning, and isn't rejected, for ${what}`, () => {
+    it(`is accepted with a warning for ${what}`, () => {
       const graph = read(lines);
       expect(sizeOf(graph)).to.deep.equal(size);
       expectTold(graph.warnings.join(' '), advice);
@@ -66,7 +66,7 @@ describe('an edge list that has more than one reading', () => {
     '0,0,1|1,0,2|2,1,2|3,2,3|4,1,3',
     '901,1,2|907,2,3|911,3,1|915,3,4',
   ]) {
-    it(`is rejected if the first two columns look broken, as in ${lines}`, () => {
+    it(`is rejected when the first two columns don't look like endpoints, as in ${lines}`, () => {
       expect(() => read(lines)).to.throw('endpoints: [2, 3]');
       expect(read(lines, { endpoints: [2, 3] }).warnings).to.deep.equal([]);
     });

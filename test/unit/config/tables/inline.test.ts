@@ -1,4 +1,4 @@
-/** What an experiment gets from the data files that it names. */
+/** Tests how an experiment loads the data files that it refers to. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -19,7 +19,7 @@ function load(text: string, files: Record<string, string>): ExperimentConfig {
   return loadConfig({ file: join(base, 'x.yaml'), text: `engine: sim\nseed: 1\n${text}` });
 }
 
-describe('regions in a file', () => {
+describe('regions from a delay file', () => {
   const files = {
     'ms.csv': ',Oslo,Bern,São Paulo\nOslo,0,1,2\nBern,1,0,3\nSão Paulo,2,3,0\n',
     'g.csv': 'from,to\nBern,São Paulo\nSão Paulo,Oslo\n',
@@ -34,16 +34,16 @@ describe('regions in a file', () => {
   };
 
   for (const [source, text] of Object.entries({
-    'their IDs': 'nodes: {ids: [Bern, Sao_Paulo, Oslo]}\ngossip: {mode: push}',
-    'a graph': 'gossip: {mode: push, topology: g.csv}',
-    'a table of inputs': 'nodes: {inputs: in.csv}\naveraging: {}',
+    'nodes.ids': 'nodes: {ids: [Bern, Sao_Paulo, Oslo]}\ngossip: {mode: push}',
+    'a graph file': 'gossip: {mode: push, topology: g.csv}',
+    'an input file': 'nodes: {inputs: in.csv}\naveraging: {}',
   })) {
-    it(`hold the nodes that are named after them by ${source}`, () => {
+    it(`are matched to nodes by name when the node names come from ${source}`, () => {
       expect(regions(text)).to.deep.equal(['Bern', 'São Paulo', 'Oslo']);
     });
   }
 
-  it('are matched with the numeric IDs of the inputs, and with letters such as ø', () => {
+  it('are matched to numeric input IDs, and to ASCII spellings of names such as Tromsø', () => {
     const text = 'nodes: {inputs: {file: ids.csv, column: v}}\naveraging: {}';
     const placed = (ids: string, titles: readonly string[]) => {
       const rows = titles.map((title, i) =>
@@ -56,44 +56,44 @@ describe('regions in a file', () => {
     expect(placed('Tromso,1\nLodz,2', ['Łódź', 'Tromsø'])).to.deep.equal(['Tromsø', 'Łódź']);
   });
 
-  it('get one error for any number of negative delays', () => {
+  it('produce a single error for several negative delays', () => {
     const negative = { 'ms.csv': ',a,b\na,0,-1\nb,-1,0\n' };
     expect(() => regions('nodes: {count: 2}\ngossip: {mode: push}', '', negative)).to.throw(
       /^.*negative.*$/,
     );
   });
 
-  it('hold the nodes that the experiment assigns to them, whatever their names', () => {
+  it('use an explicit node assignment in preference to a matching name', () => {
     const text = 'gossip: {mode: push, topology: g.csv}';
     expect(regions(text, ', nodes: {Bern: Oslo}')).to.deep.equal(['Oslo', 'São Paulo', 'Oslo']);
   });
 });
 
-describe('weights in a file', () => {
+describe('weights from a file', () => {
   const text =
     'experiment: agreement\nnodes: {inputs: {uniform: {min: 0, max: 1}}}\nagreement: {model: sync-graph, f: 0, weights: {file: w.csv}}';
   const warnings = (matrix: string): readonly string[] =>
     load(text, { 'w.csv': matrix }).fromFiles?.warnings ?? [];
 
-  it('may be negative only by a rounding error', () => {
+  it("are rejected if they're negative by more than a rounding error", () => {
     expect(warnings('0.5,0.5,0\n0.5,-2.2e-16,0.5\n0,0.5,0.5\n')).to.deep.equal([]);
     expect(() => warnings('0.5,0.5,0\n0.5,-0.001,0.501\n0,0.5,0.5\n')).to.throw('-0.001');
   });
 
-  it('get a warning if rounding does not explain their row sums', () => {
+  it('trigger a warning when their row sums differ from 1 by more than rounding explains', () => {
     expect(warnings('0.33,0.33,0.33\n0.33,0.33,0.33\n0.5,0,0.5\n')).to.deep.equal([]);
     const [warning = ''] = warnings('1,1,0\n1,1,1\n0,1,1\n');
     expectTold(warning, 2, 3);
     expect(warning).not.to.include('columns');
   });
 
-  it('get a hint if their columns sum to 1', () => {
+  it('trigger a hint when their columns sum to 1 instead of their rows', () => {
     expectTold(warnings('0.5,0.25,0\n0.5,0.5,0.5\n0,0.25,0.5\n').join(''), 0.75, 1.5, 'columns');
   });
 });
 
-describe('a graph whose names are not valid IDs', () => {
-  it('records which node had which name', () => {
+describe("a graph whose node names aren't valid IDs", () => {
+  it("records each node's original name", () => {
     const config = load('experiment: gossip\ngossip: {mode: push, topology: g.csv}', {
       'g.csv': 'from,to\n北京,Łódź\nŁódź,Oslo\n',
     });
@@ -121,7 +121,7 @@ describe('a section that is swept as a whole', () => {
     ],
     nodes: ['{inputs: in.csv}', '{inputs: [1, 2, 3]}'],
   })) {
-    it(`is read like ${name} at the top level`, () => {
+    it(`loads the same way as a top-level ${name} section`, () => {
       const { cells } = expandSweep(
         load(textOf({ ...top, sweep: `{${name}: [${values.join(', ')}]}` }), files),
       );

@@ -1,4 +1,4 @@
-/** Matrices as R, MATLAB, pandas, and spreadsheets export them. */
+/** Tests reading matrices in the formats that R, MATLAB, pandas, and spreadsheets export. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { graphIn } from '../../../../pkg/config/graphs/read-graph.ts';
@@ -9,7 +9,7 @@ function numbersIn(text: string, use: MatrixUse): number[][] {
   return matrixIn(text, use, {}).entries.map((row) => row.map(Number));
 }
 
-describe('a matrix', () => {
+describe('matrixIn', () => {
   const numbers = [
     [0, 12.5, 80],
     [13, 0, 70.25],
@@ -36,24 +36,24 @@ describe('a matrix', () => {
     'with rows in another order': ',a,b,c\nc,81,71,0\na,0,12.5,80\nb,13,0,70.25\n',
     'with an empty diagonal': ',a,b,c\na,,12.5,80\nb,13,-,70.25\nc,81,71,NA\n',
   })) {
-    it(`${source} gives the same delays and weights`, () => {
+    it(`reads delays and weights from a matrix ${source}`, () => {
       expect(numbersIn(text, 'delays')).to.deep.equal(numbers);
       expect(numbersIn(text, 'weights')).to.deep.equal(numbers);
     });
   }
 
-  it('may leave out zero weights, but not delays', () => {
+  it('reads empty cells as zero in a sparse weight matrix, but rejects them as delays', () => {
     const text = ',a,b,c\na,0.5,0.5,\nb,0.25,0.5,0.25\nc,,0.5,0.5\n';
     expect(numbersIn(text, 'weights')[0]).to.deep.equal([0.5, 0.5, 0]);
     expectRejected(() => numbersIn(text, 'delays'), 2, 'a', 'c');
   });
 
-  it('may not leave out a single entry', () => {
+  it('rejects a matrix in which just one entry is missing', () => {
     expectRejected(() => numbersIn(',eu,us\neu,1,40\nus,45,\n', 'delays'), 3, 'us');
     expectRejected(() => numbersIn('0.5,0.1,0.4\n0.2,,0.4\n0.3,0.1,0.6\n', 'weights'), 2);
   });
 
-  it('is rejected in one sentence if it is a long list of pairs @slow', () => {
+  it("rejects a long list of pairs because it isn't square @slow", () => {
     const pairs = Array.from({ length: 400 * 400 }, (_, i) => `h${i % 400},h${i >> 8},25\n`);
     expectRejected(() => numbersIn(`from,to,ms\n${pairs.join('')}`, 'delays'), 160_000, 'square');
   });
@@ -65,13 +65,13 @@ describe('an adjacency matrix', () => {
   for (const [what, text] of Object.entries({
     'NA on its diagonal': 'NA,1,0,1\n1,NA,1,0\n0,1,NA,1\n1,0,1,NA\n',
     'Inf for a missing link': '0,2,Inf,3\n2,0,4,Inf\nInf,4,0,5\n3,Inf,5,0\n',
-    'titles that could name the ends of edges': `Node 1,Node 2,Node 3,Node 4\n${ring}`,
-    'the titles u, v, w, and x': `u,v,w,x\n${ring}`,
+    'column names that could also label edge endpoints': `Node 1,Node 2,Node 3,Node 4\n${ring}`,
+    'the column names u, v, w, and x': `u,v,w,x\n${ring}`,
     'tabs and an empty diagonal':
       '\ta\tb\tc\td\na\t\t1\t0\t1\nb\t1\t\t1\t0\nc\t0\t1\t\t1\nd\t1\t0\t1\t\n',
     'row numbers': '0,0,1,0,1\n1,1,0,1,0\n2,0,1,0,1\n3,1,0,1,0\n',
   })) {
-    it(`may have ${what}`, () => {
+    it(`is read correctly when it has ${what}`, () => {
       expect(graphIn(text, 'g.csv', {}).edges).to.deep.equal(graphIn(ring, 'g.csv', {}).edges);
     });
   }
@@ -86,7 +86,7 @@ describe('an adjacency matrix', () => {
     ['totals', ',a,b,Total\na,0,1,1\nb,1,0,1\nTotal,1,1,2\n', 'Total'],
     ['-1 for a missing link', '0 2 -1 3\n2 0 4 -1\n-1 4 0 5\n3 -1 5 0\n', -1],
   ] as const) {
-    it(`isn't taken for an edge list if it has ${what}`, () => {
+    it(`is rejected, rather than read as an edge list, when it has ${what}`, () => {
       expectRejected(() => graphIn(text, 'g.csv', {}), fact);
     });
   }
@@ -105,7 +105,7 @@ describe('a graph file with about as many rows as columns', () => {
       3,
     ],
   ] as const) {
-    it(`isn't taken for a matrix if it lists ${what}`, () => {
+    it(`isn't mistaken for a matrix when it lists ${what}`, () => {
       const graph = graphIn(text, 'g.txt', {});
       expect([graph.names.length, graph.edges.length]).to.deep.equal([nodes, edges]);
     });

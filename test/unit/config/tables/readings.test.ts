@@ -47,7 +47,7 @@ const TRIALS: Readonly<Record<string, (seed: number) => Trial>> = {
 
 describe('a generated data file @slow', () => {
   for (const [use, trialOf] of Object.entries(TRIALS)) {
-    it(`is never misread as ${use}, and is usually accepted if it's intact`, () => {
+    it(`is never misread when loaded as ${use}, and is usually accepted if it's intact`, () => {
       const misread: string[] = [];
       let [intact, accepted] = [0, 0];
       for (let seed = 1; seed <= FILES; seed++) {
@@ -73,8 +73,8 @@ describe('a generated data file @slow', () => {
 });
 
 /**
- * Reads a file as a user would, adding each setting that an error names with the value that's true of the file.
- * @returns the result, and whether it took any settings.
+ * Reads a file as a user would. Whenever an error suggests a setting, it retries with the correct value for that file.
+ * @returns the result, and whether any settings were needed.
  */
 function readWithAdvice(file: Export, answers: object, read: (settings: object) => unknown) {
   const known = Object.entries({
@@ -110,7 +110,7 @@ describe('a file from R, pandas, or NumPy @slow', () => {
     let asked = 0;
     for (let seed = 1; seed <= EXPORTS; seed++) {
       const file = exportTable(seed);
-      // A last row that has nothing but the reading looks like a total, and no setting overrides that.
+      // A last row that contains only the value looks like a total, and no setting overrides that.
       if (/\n[,;\t]*[\d.]+[,;\t]*\n$/.test(file.text)) continue;
       // No reader could tell a first row such as `,448,77` from a header of numbers above row labels.
       if (file.names === undefined && /^[,;\t]/.test(file.text)) continue;

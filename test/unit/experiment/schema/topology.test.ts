@@ -27,7 +27,7 @@ ${more}`;
 
 const LABEL = '  outsideModel: label\n';
 
-/** A way to write each. */
+/** A YAML example of each topology. */
 const WRITTEN: Readonly<Record<string, string>> = {
   complete: 'complete',
   line: 'line',
@@ -56,7 +56,7 @@ const WRITTEN: Readonly<Record<string, string>> = {
 };
 
 describe('agreement.topology', () => {
-  it('takes every topology of the registry', () => {
+  it('accepts every registered topology', () => {
     expect(Object.keys(WRITTEN)).to.have.members(Object.keys(TOPOLOGIES));
     for (const [name, yaml] of Object.entries(WRITTEN)) {
       const config = agreementConfig({
@@ -68,46 +68,46 @@ describe('agreement.topology', () => {
     }
   });
 
-  it('reads edges by the names of the nodes, one way or both', () => {
+  it('parses one-way and two-way edges between node IDs', () => {
     const yaml = '["n1 > n3", " n2<>n3 "]';
     const config = agreementConfig({ file: 'x.yaml', text: text(yaml, { count: 3, more: LABEL }) });
     expect(agreementGraphOf(config)).to.deep.equal([[2], [2], [1]]);
     expect(graphFieldsOf(config).speaksTo).to.deep.equal({ n1: ['n3'], n2: ['n3'], n3: ['n2'] });
   });
 
-  it('reads arrows as people draw them, and pairs', () => {
+  it('accepts edges written with ->, with <->, or as pairs', () => {
     const yaml = '["n1->n3", "n2 <-> n3", [n3, n1]]';
     const config = agreementConfig({ file: 'x.yaml', text: text(yaml, { count: 3, more: LABEL }) });
     expect(config.agreement.topology).to.deep.equal(['n1 > n3', 'n2 <> n3', 'n3 > n1']);
     expect(agreementGraphOf(config)).to.deep.equal([[2], [2], [0, 1]]);
   });
 
-  it('takes large graphs of which it is proven that they tolerate the liars', () => {
+  it('accepts a large graph that provably tolerates f Byzantine nodes', () => {
     expect(complaints(text('ring', { count: 200, f: 0 }))).to.deep.equal([]);
     expect(complaints(text('{kind: core, size: 5}', { count: 200, f: 2 }))).to.deep.equal([]);
   });
 
   const refused: readonly (readonly [what: string, text: string, want: Issue])[] = [
-    ['another model', text('ring').replace('sync-graph', 'sync-byzantine').replace('iabc', 'mean'), ['7: agreement.topology = "ring"', 'sync-byzantine', 'sync-graph']],
-    ['an unknown name', text('rong'), ['7: agreement.topology = "rong"', 'complete', 'line', didYouMean('ring')]],
-    ['a graph that there is not', text('hypercube'), ['7: agreement.topology = "hypercube"', 7]],
-    ['an edge of a stranger', text('["n1 > n9"]'), ['7: agreement.topology[0] = "n1 > n9"', 'n9', 'n1', 'n7']],
-    ['an edge of another form', text('["n1 = n2"]'), ['7: agreement.topology[0] = "n1 = n2"', 'n1 > n2', 'n1 <> n2']],
-    ['a graph that can be cut', text('ring'), ['7: agreement.topology = "ring"', 'n1', 'n7', 2, 'agreement.outsideModel']],
-    ['a graph too large to tell', text('{kind: torus, columns: 5}', { count: 20 }), ['7: agreement.topology = {"kind":"torus","columns":5}', 18, 20, 'agreement.outsideModel']],
-    ['a large graph in which a node hears too few', text('ring', { count: 200 }), ['7: agreement.topology = "ring"', 'n1', 'n2', 2, 'agreement.outsideModel']],
-    ['a large graph whose liars tell all the same', `${text('ring', { count: 200 }).replace('iabc', 'w-msr')}faults: {liars: {nodes: 1, strategy: extreme}}`, ['7: agreement.topology = "ring"', 18, 200, 'agreement.outsideModel']],
-    ['a large graph in two parts', text('["n1 > n2"]', { count: 19, f: 0 }), ['7: agreement.topology = ["n1 > n2"]', 'n19', 'No node can reach', 'agreement.outsideModel']],
-    ['too many faults for any graph', text('complete', { f: 3 }), ['6: agreement.f = 3', 'sync-graph', 7, 2, 'agreement.outsideModel']],
-    ['rounds that are too many', text('{kind: core, size: 3}', { more: '  stop: rounds\n' }), ['8: agreement.stop = "rounds"', 'agreement.maxRounds', 200, 'master']],
-    ['an end of its own', text('complete', { more: '  stop: local\n' }), ['8: agreement.stop = "local"', 'sync-graph', 'master', 'rounds']],
-    ['a rule of the complete graph', text('complete').replace('iabc', 'mean'), ['5: agreement.rule = "mean"', 'sync-graph', 'w-msr', 'iabc']],
+    ['a ring in a model that requires a complete graph', text('ring').replace('sync-graph', 'sync-byzantine').replace('iabc', 'mean'), ['7: agreement.topology = "ring"', 'sync-byzantine', 'sync-graph']],
+    ['an unknown topology name', text('rong'), ['7: agreement.topology = "rong"', 'complete', 'line', didYouMean('ring')]],
+    ["a topology that can't be built with the given node count", text('hypercube'), ['7: agreement.topology = "hypercube"', 7]],
+    ['an edge to an unknown node', text('["n1 > n9"]'), ['7: agreement.topology[0] = "n1 > n9"', 'n9', 'n1', 'n7']],
+    ['an edge with invalid syntax', text('["n1 = n2"]'), ['7: agreement.topology[0] = "n1 = n2"', 'n1 > n2', 'n1 <> n2']],
+    ['a graph that f Byzantine nodes can split', text('ring'), ['7: agreement.topology = "ring"', 'n1', 'n7', 2, 'agreement.outsideModel']],
+    ["a graph that's too large to verify", text('{kind: torus, columns: 5}', { count: 20 }), ['7: agreement.topology = {"kind":"torus","columns":5}', 18, 20, 'agreement.outsideModel']],
+    ['a large graph in which a node has too few in-neighbors', text('ring', { count: 200 }), ['7: agreement.topology = "ring"', 'n1', 'n2', 2, 'agreement.outsideModel']],
+    ["a graph that's too large to verify against non-equivocating Byzantine nodes", `${text('ring', { count: 200 }).replace('iabc', 'w-msr')}faults: {liars: {nodes: 1, strategy: extreme}}`, ['7: agreement.topology = "ring"', 18, 200, 'agreement.outsideModel']],
+    ['a large disconnected graph', text('["n1 > n2"]', { count: 19, f: 0 }), ['7: agreement.topology = ["n1 > n2"]', 'n19', 'No node can reach', 'agreement.outsideModel']],
+    ["an f that even a complete graph can't tolerate", text('complete', { f: 3 }), ['6: agreement.f = 3', 'sync-graph', 7, 2, 'agreement.outsideModel']],
+    ['stop: rounds when the graph needs more than maxRounds rounds', text('{kind: core, size: 3}', { more: '  stop: rounds\n' }), ['8: agreement.stop = "rounds"', 'agreement.maxRounds', 200, 'master']],
+    ['stop: local with sync-graph', text('complete', { more: '  stop: local\n' }), ['8: agreement.stop = "local"', 'sync-graph', 'master', 'rounds']],
+    ["a rule that sync-graph doesn't support", text('complete').replace('iabc', 'mean'), ['5: agreement.rule = "mean"', 'sync-graph', 'w-msr', 'iabc']],
   ]; // prettier-ignore
   for (const [what, yaml, want] of refused) {
-    it(`refuses ${what}`, () => expectRefused(yaml, [want]));
+    it(`rejects ${what}`, () => expectRefused(yaml, [want]));
   }
 
-  it('knows of complete graphs of any size that they tolerate f with n > 3f', () => {
+  it('recognizes that a large complete graph tolerates f faults when n > 3f', () => {
     const config = agreementConfig({
       file: 'x.yaml',
       text: text('complete', { count: 100, f: 33 }),

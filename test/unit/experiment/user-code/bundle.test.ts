@@ -6,10 +6,10 @@ import { bundle, isSameCode } from '../../../../pkg/experiment/user-code/bundle.
 import { LabError } from '../../../../pkg/core/errors.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 
-describe('the code of a user', () => {
+describe('bundled user code', () => {
   const folder = temporaryFolders();
 
-  /** A file that imports another one, in a folder of its own. */
+  /** Writes a module that imports a second file, in a new temporary folder. */
   function write(text: string): string {
     const file = join(folder(), 'mine.mjs');
     mkdirSync(join(file, '../parts'));
@@ -20,11 +20,11 @@ describe('the code of a user', () => {
 
   const bundled = (text: string): string => bundle(write(text), 'protocol.file');
 
-  it('is the same wherever it lies, so that traces of a seed are', () => {
+  it('is identical regardless of its folder, which keeps traces reproducible', () => {
     expect(bundled('export default best;')).to.equal(bundled('export default best;'));
   });
 
-  it('is other code when it does something else, not when it has another comment', () => {
+  it('counts as changed when a statement changes, but not when a comment does', () => {
     const code = bundled('export default best(1, 2);');
     expect(isSameCode(code, bundled('\n// The larger.\nexport default best(1, 2);'))).to.equal(
       true,
@@ -32,7 +32,7 @@ describe('the code of a user', () => {
     expect(isSameCode(code, bundled('export default best(1, 3);'))).to.equal(false);
   });
 
-  it('is refused with the place of the mistake, as seen from here', () => {
+  it('is rejected with the relative path, line, and column of a syntax error', () => {
     const file = write('export default {');
     const place = relative(process.cwd(), file);
     expect(() => bundle(file, 'protocol.file'))

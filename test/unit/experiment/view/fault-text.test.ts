@@ -55,7 +55,7 @@ describe('faultText', () => {
     expect(lines.map((line) => parseFloat(line))).to.deep.equal([0.65, 0.7, 0.72]);
   });
 
-  it('has words for the begin and the end of every fault', () => {
+  it('describes the start and the end of each common fault differently', () => {
     for (const kind of COMMON_FAULTS) {
       const [begins, ends] = linesOf([kind, 2000, 3000]);
       expectTold(begins ?? '', 2000, 'n1');
@@ -65,7 +65,7 @@ describe('faultText', () => {
     }
   });
 
-  it('says by how much a clock jumps', () => {
+  it('reports the size and direction of a clock jump', () => {
     expectTold(
       text({ action: { kind: 'clock', ms: -300 }, nodes: ['n1'] }) ?? '',
       'n1',
@@ -74,7 +74,7 @@ describe('faultText', () => {
     );
   });
 
-  it('names a few nodes, counts many, and tells short times with two digits', () => {
+  it('lists a few nodes by name, shows a count for many, and prints short times with two decimals', () => {
     const action = { kind: 'burn' };
     const ids = Array.from({ length: 7 }, (_, i) => `n${i + 1}`);
     expectTold(text({ action, nodes: ids.slice(0, 2) }, 21) ?? '', '0.02', 'n1', 'n2');
@@ -83,7 +83,7 @@ describe('faultText', () => {
     expect(tells(many, 'n1')).to.equal(false);
   });
 
-  it('is silent about what it cannot read', () => {
+  it('returns undefined for a malformed record', () => {
     for (const odd of [{}, { nodes: 7, action: 3 }, { nodes: ['n1'], action: { kind: 'x' } }]) {
       expect(text(odd)).to.equal(undefined);
     }

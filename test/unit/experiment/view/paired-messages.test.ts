@@ -14,7 +14,7 @@ const body = (value: number): { readonly kind: string; readonly value: number } 
 
 const ALL = { fromMs: 0, max: Infinity };
 
-/** From, to, sent and received, in short. */
+/** Formats each message as `from>to sentMs..receivedMs`. */
 function linesOf(messages: readonly PairedMessage[]): string[] {
   return messages.map(({ from, to, sentMs, receivedMs, fate }) => {
     return `${from}>${to} ${sentMs}..${fate === 'dropped' ? fate : (receivedMs ?? '')}`;
@@ -22,7 +22,7 @@ function linesOf(messages: readonly PairedMessage[]): string[] {
 }
 
 describe('pairMessages', () => {
-  it('finds the receipt of each message by its content, the earliest first', () => {
+  it('matches each receive to the earliest unmatched send with the same body', () => {
     const { records } = new Trace()
       .add('n1', 'send', { to: 'n2', body: body(1) }, 1)
       .add('n1', 'send', { to: 'n2', body: body(2) }, 2)
@@ -38,7 +38,7 @@ describe('pairMessages', () => {
     ]);
   });
 
-  it('lets no message arrive before it was sent, whatever clocks say', () => {
+  it('never shows a message arriving before it was sent, even with clock skew', () => {
     const { records } = new Trace()
       .add('n2', 'receive', { from: 'n1', body: body(1) }, 4)
       .add('n1', 'send', { to: 'n2', body: body(1) }, 5);
@@ -46,7 +46,7 @@ describe('pairMessages', () => {
   });
 });
 
-describe('a range of the messages', () => {
+describe('pairMessages with a time window', () => {
   const { records } = new Trace()
     .add('n1', 'send', { to: 'n2', id: 1, body: body(1) }, 1)
     .add('n1', 'drop', { to: 'n3', body: body(1) }, 2)
@@ -56,20 +56,20 @@ describe('a range of the messages', () => {
     .add('n2', 'receive', { from: 'n1', id: 3, body: body(1) }, 6)
     .add('n2', 'receive', { from: 'n1', id: 4, body: body(1) }, 7);
 
-  it('begins where it is asked to, and counts all', () => {
+  it('shows messages starting at fromMs, but counts all of them', () => {
     const { shown, sent, dropped } = pairMessages(records, { fromMs: 3, max: 2 });
     expect(linesOf(shown)).to.have.members(['n1>n2 3..', 'n1>n2 3..6']);
     expect({ sent, dropped }).to.deep.equal({ sent: 5, dropped: 1 });
   });
 
-  it('begins earlier if there are not as many', () => {
+  it('starts earlier when too few messages follow fromMs', () => {
     const { shown } = pairMessages(records, { fromMs: 4, max: 3 });
     expect(linesOf(shown)).to.have.members(['n1>n2 3..', 'n1>n2 3..6', 'n1>n2 4..7']);
   });
 });
 
 describe('inferMessages', () => {
-  it('draws a value from the beginning of its round to its use', () => {
+  it("infers a message from the start of the sender's round to when the receiver uses the value", () => {
     const { records } = new Trace()
       .add('n1', 'round', { round: 0, value: 1, heard: [] }, 1)
       .add('n2', 'round', { round: 0, value: 3, heard: [] }, 2)

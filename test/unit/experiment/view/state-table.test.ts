@@ -10,14 +10,14 @@ function rowsOf(...states: readonly Json[]) {
 
 const logOf = (...terms: readonly number[]) => terms.map((term) => ({ term, command: 'write' }));
 
-describe('the table of states', () => {
+describe('the node state table', () => {
   it('shows short values in full', () => {
     expect(rowsOf({ votes: [1, 2] }, { votes: [1, 3] })).to.deep.equal([
       ['votes', '[1,2]', '[1,3]'],
     ]);
   });
 
-  it('shows where long values conflict before what some nodes lack', () => {
+  it('lists conflicting entries of a long value before entries that some nodes lack', () => {
     const rows = rowsOf(
       { log: logOf(1, 1, 1, 2) },
       { log: logOf(1, 1, 1, 3) },

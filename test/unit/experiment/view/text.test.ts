@@ -28,7 +28,7 @@ describe('formatSignificant', () => {
     it(`writes ${value} as ${want}`, () => expect(formatSignificant(value)).to.equal(want));
   }
 
-  it('gives as many digits as are asked for', () => {
+  it('uses the requested number of significant digits', () => {
     expect(formatSignificant(0.123_456_789, 4)).to.equal('0.1235');
     expect(formatSignificant(123_456.789, 4)).to.equal('123500');
   });
@@ -53,12 +53,12 @@ describe('wrap', () => {
     ['as long as it likes', Infinity, ['as long as it likes']],
   ];
   for (const [text, width, want] of cases) {
-    it(`${JSON.stringify(text)} at ${width} gives ${want.length}`, () => {
+    it(`wraps ${JSON.stringify(text)} at width ${width} into a ${want.length}-line result`, () => {
       expect(wrap(text, width)).to.deep.equal(want);
     });
   }
 
-  it('loses nothing, and stays within the width', () => {
+  it('keeps all non-whitespace characters and stays within the width', () => {
     fc.assert(
       fc.property(
         fc.string({ maxLength: 200 }),
@@ -74,7 +74,7 @@ describe('wrap', () => {
 });
 
 describe('truncate', () => {
-  it('marks what it cuts off, and keeps to one line', () => {
+  it('joins text into one line and marks truncation with an ellipsis', () => {
     expect(truncate('  just fits', 11)).to.equal('  just fits');
     expect(truncate('  too long', 9)).to.equal('  too lo…');
     expect(truncate('a\n  b\nc', 80)).to.equal('a b c');

@@ -26,13 +26,13 @@ const END = record(2000, 'end', { orderly: true, cause: 'over', runMs: 2000 });
 
 describe('the text for the end of a fault', () => {
   const deaths: Readonly<Record<string, TraceRecord>> = {
-    'has told of its crash': record(100, 'crash', { afterSends: 3 }, n2),
+    'reported its own crash': record(100, 'crash', { afterSends: 3 }, n2),
     'was killed by the schedule': fault(100, 'crash', 'begin', 'n2'),
-    'is missed by the master': record(100, 'gone', { id: 'n2', planned: false, cause: 'x' }),
+    'the master reported as gone': record(100, 'gone', { id: 'n2', planned: false, cause: 'x' }),
   };
   for (const [how, death] of Object.entries(deaths)) {
     for (const kind of ['pause', 'partition']) {
-      it(`leaves out a node that ${how}, after a ${kind}`, () => {
+      it(`omits a node that ${how} when a ${kind} ends`, () => {
         const dead = new Timeline();
         dead.observe(death);
         const both = faultText(fault(200, kind, 'heal', 'n1', 'n2'), dead) ?? '';
@@ -45,25 +45,25 @@ describe('the text for the end of a fault', () => {
     }
   }
 
-  it('leaves out a node that another pause still holds', () => {
+  it("omits a node that's still paused by another fault", () => {
     const turns = [fault(1, 'pause', 'begin', 'n1'), fault(2, 'pause', 'begin', 'n1', 'n2')];
     const heal = fault(3, 'pause', 'heal', 'n1', 'n2');
     const text = faultText(heal, Timeline.of([...turns, heal])) ?? '';
     expect([tells(text, 'n1'), tells(text, 'n2')]).to.deep.equal([false, true]);
   });
 
-  it('names the dead that are started again', () => {
+  it('names the crashed nodes that are restarting', () => {
     const dead = new Timeline();
     dead.observe(fault(100, 'restart', 'begin', 'n2'));
     expectTold(faultText(fault(200, 'restart', 'heal', 'n2'), dead) ?? '', 'n2');
   });
 });
 
-describe('a death in the report', () => {
+describe('a crash in the report', () => {
   const gone = record(500, 'gone', { id: 'n2', planned: true, cause: 'its link is down' });
   const ids = [n1, n2];
 
-  /** When the node's band of death begins, and when its crash is marked. */
+  /** Returns the start time of the node's downtime band and the time of its crash marker. */
   const drawn = (...before: readonly TraceRecord[]): readonly unknown[] => {
     const records = [...before, gone, END];
     const figure = messagesFigure(records, {
@@ -78,18 +78,18 @@ describe('a death in the report', () => {
     return [band?.from, figure?.events.findLast(({ role }) => role === 'crash')?.atMs];
   };
 
-  it('stands where the node has crashed, not where the master noticed it', () => {
+  it('appears at the time that the node crashed, not the time that the master noticed', () => {
     const crash = record(100, 'crash', { afterSends: 3 }, n2);
     expect(drawn(crash, record(101, 'counts', {}, n2))).to.deep.equal([100, 100]);
   });
 
-  it('stands where the schedule has killed the node, but not before the last thing that it did', () => {
+  it("appears at the time that the schedule killed the node, but never before the node's last event", () => {
     expect(drawn(fault(200, 'crash', 'begin', 'n2'))).to.deep.equal([200, 200]);
     const late = record(203, 'round', { round: 1, value: 1 }, n2);
     expect(drawn(fault(200, 'crash', 'begin', 'n2'), late)).to.deep.equal([203, 203]);
   });
 
-  it('stands where the master noticed it when nobody knows better', () => {
+  it('appears at the time that the master noticed, if no more precise time is known', () => {
     expect(drawn()).to.deep.equal([500, 500]);
     const before = [fault(100, 'restart', 'begin', 'n2'), record(300, 'back', { id: 'n2' })];
     expect(drawn(...before)).to.deep.equal([500, 500]);

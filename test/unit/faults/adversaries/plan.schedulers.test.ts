@@ -21,10 +21,10 @@ const step = (kind: 'init' | 'echo' | 'ready', origin: NodeId): WitnessMessage =
   value: 1,
 });
 
-describe('schedulers', () => {
+describe('schedulerRule', () => {
   const sides = { low: ids('n3', 'n1'), high: ids('n2', 'n5', 'n4') };
 
-  /** For each of n1 to n6, the senders whose messages are late. */
+  /** Returns the senders whose messages are delayed, for each receiver from n1 to n6. */
   function late(strategy: SchedulerName, f: number, node?: NodeId): Record<string, string> {
     const scheduler = { strategy, holdMs: millis(50), ...(node === undefined ? {} : { node }) };
     const all = [1, 2, 3, 4, 5, 6].map(n);
@@ -40,7 +40,7 @@ describe('schedulers', () => {
     );
   }
 
-  it('slow-side and withhold hide the f farthest on the other side, from those on a side only', () => {
+  it("delays each side's messages from the f farthest nodes on the other side with slow-side and withhold", () => {
     for (const strategy of ['slow-side', 'withhold'] as const) {
       expect(late(strategy, 2)).to.deep.equal({
         n1: 'n4,n5',
@@ -50,18 +50,18 @@ describe('schedulers', () => {
         n5: 'n1,n3',
         n6: '',
       });
-      // Where the other side is too small, the farthest of the own one.
+      // If the other side has fewer than f nodes, the farthest nodes on the receiver's own side make up the difference.
       expect(late(strategy, 3)).to.include({ n2: 'n1,n3,n5', n5: 'n1,n2,n3' });
     }
   });
 
-  it('slow-node slows what one node sends and is sent', () => {
+  it('delays all messages to and from one node with slow-node', () => {
     const all = 'n1,n2,n4,n5,n6';
     const slow = { n1: 'n3', n2: 'n3', n3: all, n4: 'n3', n5: 'n3', n6: 'n3' };
     expect(late('slow-node', 1, n(3))).to.deep.equal(slow);
   });
 
-  it('core-split holds READY of the f highest, and to the high side reports twice as long', () => {
+  it('delays READY for the f highest origins with core-split, and delays reports to the high side twice as long', () => {
     const scheduler = { strategy: 'core-split', holdMs: millis(50) } as const;
     const held = (to: NodeId, body: AgreementMessage): Copies | undefined =>
       schedulerRule({ scheduler, sides }, { f: 2, lens }, { from: n(1), to })?.apply(
@@ -79,11 +79,11 @@ describe('schedulers', () => {
     }
     expect(held(n(3), report)).to.deep.equal([1]);
     expect(held(n(2), report)).to.deep.equal([101]);
-    // On no side.
+    // n6 isn't on either side.
     expect(held(n(6), report)).to.equal(undefined);
   });
 
-  it('leave every link alone where there is none', () => {
+  it("returns no rule when there's no scheduler", () => {
     expect(schedulerRule({}, { f: 1, lens }, { from: n(1), to: n(2) })).to.equal(undefined);
   });
 });
@@ -91,7 +91,7 @@ describe('schedulers', () => {
 describe('planCrashLadder', () => {
   const all = ids('n1', 'n2', 'n3', 'n4', 'n5');
 
-  it('hands on from rung to rung, and at last to one that lives', () => {
+  it("passes the outlier to each round's crashing nodes, and finally to a surviving node", () => {
     expect(planCrashLadder({ ids: all, ranked: all, rungs: [1, 2] })).to.deep.equal([
       { node: 'n1', afterSends: 2 },
       { node: 'n2', afterSends: 4 + 3 },
@@ -99,16 +99,16 @@ describe('planCrashLadder', () => {
     ]);
   });
 
-  it('takes the lowest inputs first, wherever they stand', () => {
+  it('crashes the nodes with the lowest inputs first, regardless of ID order', () => {
     const ranked = ids('n4', 'n2', 'n5', 'n1', 'n3');
-    // n4 sends to n1, n2; n2 in round 1, where nobody crashes in round 0 of the second ladder, to all up to n5.
+    // In round 0, n4 crashes after sending to n1 and n2. In round 1, n2 crashes after sending to every peer up to n5.
     expect(planCrashLadder({ ids: all, ranked, rungs: [1, 1] })).to.deep.equal([
       { node: 'n4', afterSends: 2 },
       { node: 'n2', afterSends: 4 + 4 },
     ]);
   });
 
-  it('may skip a round', () => {
+  it('allows a round with no crashes', () => {
     expect(planCrashLadder({ ids: all, ranked: all, rungs: [0, 1] })).to.deep.equal([
       { node: 'n1', afterSends: 4 + 1 },
     ]);

@@ -1,14 +1,14 @@
-/** Liars that add or omit messages, or change fields other than the value. */
+/** Tests Byzantine strategies that add or omit messages, or change fields other than the value. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { float } from '../../../../pkg/algorithms/agreement/arithmetic.ts';
 import { ids } from '../../../support/fakes.ts';
 import { init, liar, n, value, type Message } from '../../../support/agreement/liars.ts';
 
-describe('liars that send more or fewer messages than they should', () => {
+describe('a Byzantine node that adds or omits messages', () => {
   const stage = { arithmetic: float, values: [0, 1] };
 
-  it('own-side tells the truth to those that began on its side, faulty ones among them', () => {
+  it('sends its true value only to nodes that started on its side (own-side)', () => {
     const sides = { low: ids('n1', 'n2', 'n8'), high: ids('n3', 'n9') };
     const swapped = { low: sides.high, high: sides.low };
     for (const given of [sides, swapped]) {
@@ -20,14 +20,14 @@ describe('liars that send more or fewer messages than they should', () => {
     }
   });
 
-  it('silent says nothing, silent-after nothing more', () => {
+  it('sends nothing at all (silent) or nothing after lastRound (silent-after)', () => {
     expect(liar('silent', stage).send(n(1), value(0.25))).to.deep.equal([]);
     const tongue = liar('silent-after', { ...stage, lastRound: 3 });
     expect(tongue.send(n(1), value(0.25, 3))).to.deep.equal([value(0.25, 3)]);
     expect(tongue.send(n(1), value(0.25, 4))).to.deep.equal([]);
   });
 
-  it('late-burst waits for each node to be in a later round, and forgets what it has said', () => {
+  it('holds messages until the receiver reaches a later round, then sends them once (late-burst)', () => {
     const tongue = liar('late-burst', stage);
     for (const round of [0, 1, 2]) expect(tongue.send(n(1), value(round, round))).to.deep.equal([]);
     tongue.send(n(2), value(7));
@@ -40,12 +40,12 @@ describe('liars that send more or fewer messages than they should', () => {
     expect(tongue.receive?.(n(2), value(0, 1))).to.deep.equal([{ to: n(2), body: value(7) }]);
   });
 
-  it('duplicate-stuffing votes four times, for both sides', () => {
+  it('sends the maximum and the minimum twice each (duplicate-stuffing)', () => {
     const said = liar('duplicate-stuffing', stage).send(n(1), value(0.25, 2));
     expect(said).to.deep.equal([value(1, 2), value(1, 2), value(0, 2), value(0, 2)]);
   });
 
-  it('future-flood speaks of eight rounds ahead, and of one that never comes', () => {
+  it('sends values for the next eight rounds and for an unreachable round (future-flood)', () => {
     const said = liar('future-flood', stage).send(n(1), value(0.25, 2));
     expect(said.map(({ round }) => round)).to.deep.equal([
       2,
@@ -63,7 +63,7 @@ describe('liars that send more or fewer messages than they should', () => {
     expect(said[1]).to.deep.equal(value(1e9, 3));
   });
 
-  it('premature-halt halts once towards each, and says no more', () => {
+  it('sends each peer one halted message and then goes silent (premature-halt)', () => {
     const tongue = liar('premature-halt', stage);
     const halted = { kind: 'halted', round: 0, value: 1e9 };
     expect(tongue.send(n(1), value(0.25))).to.deep.equal([halted]);
@@ -71,7 +71,7 @@ describe('liars that send more or fewer messages than they should', () => {
     expect(tongue.send(n(2), value(0.25))).to.deep.equal([halted]);
   });
 
-  it('malformed says every kind of nonsense, in place of the value or without it', () => {
+  it('omits the value or replaces it with assorted invalid values (malformed)', () => {
     const tongue = liar('malformed', stage);
     const said = Array.from({ length: 500 }, () => tongue.send(n(1), value(0.25))[0]!);
     const texts = new Set(said.map((body) => ('value' in body ? String(body.value) : 'missing')));
@@ -81,16 +81,16 @@ describe('liars that send more or fewer messages than they should', () => {
   });
 });
 
-describe('liars of reliable broadcast', () => {
+describe('a Byzantine node in reliable broadcast', () => {
   const stage = { arithmetic: float, values: [0, 1], model: 'async-witness' } as const;
 
-  it('forged-sender speaks in the names of the correct nodes as well', () => {
+  it('adds messages that impersonate honest nodes (forged-sender)', () => {
     const said = liar('forged-sender', stage).send(n(1), init());
     const forged = [1, 2].map((index) => ({ ...init(), origin: n(index), value: 1e9 }));
     expect(said).to.deep.equal([init(), ...forged]);
   });
 
-  it('broadcast-split splits what begins and echoes, and leaves the rest alone', () => {
+  it('equivocates in INIT and ECHO messages, but not in READY (broadcast-split)', () => {
     const tongue = liar('broadcast-split', stage);
     const echo: Message = { kind: 'echo', origin: n(2), round: 0, value: 0.5 };
     const ready: Message = { ...echo, kind: 'ready' };
@@ -100,7 +100,7 @@ describe('liars of reliable broadcast', () => {
     expect(tongue.send(n(2), ready)).to.deep.equal([ready]);
   });
 
-  it('witness-lies reports others than it has, and leaves the rest alone', () => {
+  it('falsifies the IDs in its reports, and leaves other messages unchanged (witness-lies)', () => {
     const tongue = liar('witness-lies', stage);
     const report: Message = { kind: 'report', round: 0, ids: ids('n1', 'n5') };
     const lies = new Set(

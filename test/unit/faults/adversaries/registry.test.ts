@@ -9,7 +9,7 @@ import { ids } from '../../../support/fakes.ts';
 import { liar, n, told, value } from '../../../support/agreement/liars.ts';
 
 describe('ADVERSARIES', () => {
-  it('holds exactly the names that the configuration accepts, each with a line of help', () => {
+  it('contains exactly the names that the configuration accepts, each with a one-line description', () => {
     expect(Object.keys(LIARS)).to.deep.equal([...LIAR_NAMES]);
     expect(Object.keys(SCHEDULERS)).to.deep.equal([...SCHEDULER_NAMES]);
     const names = [...LIAR_NAMES, ...SCHEDULER_NAMES, 'crash-ladder'];
@@ -19,14 +19,14 @@ describe('ADVERSARIES', () => {
 });
 
 describe('split-brain', () => {
-  it('tells the upper half the maximum and the others the minimum', () => {
+  it('sends the maximum to nodes in the upper half of the range, and the minimum to the rest', () => {
     const values = [0, 1, 4, 5, 6, 10];
     const claims = values.map((_, index) => told('split-brain', values, n(index + 1)));
     // 5 is the midpoint itself, and belongs to the upper half.
     expect(claims).to.deep.equal([0, 0, 0, 10, 10, 10]);
   });
 
-  it('keeps to the sides that are given, whatever their values', () => {
+  it("uses the configured sides, regardless of the nodes' values", () => {
     const values = [0, 1, 4, 10];
     const sides = { low: ids('n4'), high: ids('n1', 'n2') };
     const tongue = liar('split-brain', { arithmetic: float, values, sides });
@@ -34,7 +34,7 @@ describe('split-brain', () => {
     expect(claims).to.deep.equal([[value(10)], [value(10)], [value(0)], [value(0)]]);
   });
 
-  it('decides by exact comparison', () => {
+  it('compares fractions exactly when it assigns nodes to sides', () => {
     const number = fc
       .tuple(fc.bigInt(-50n, 50n), fc.bigInt(1n, 9n))
       .map(([top, bottom]) => fraction(top, bottom));
@@ -52,32 +52,32 @@ describe('split-brain', () => {
     );
   });
 
-  it('is honest to nodes that it has not heard, and before it has heard anybody', () => {
+  it("sends its true value to nodes that it hasn't heard from", () => {
     expect(told('split-brain', [], n(1))).to.equal(0.25);
     expect(told('split-brain', [1, 2], n(7))).to.equal(0.25);
   });
 });
 
-describe('liars that replace the value', () => {
-  it('extreme claims a constant, in either arithmetic', () => {
+describe('a Byzantine node that forges its value', () => {
+  it('sends a large constant in both float and rational arithmetic (extreme)', () => {
     expect(told('extreme', [0, 1], n(1))).to.equal(1e9);
     const exact = liar('extreme', { arithmetic: rational, values: [] });
     expect(exact.send(n(1), value('1/3'))).to.deep.equal([value('1000000000')]);
   });
 
-  it('oscillating is high in even rounds and low in odd ones', () => {
+  it('sends the maximum in even rounds and the minimum in odd rounds (oscillating)', () => {
     const tongue = liar('oscillating', { arithmetic: float, values: [3, 1, 2] });
     const claims = [0, 1, 2].map((round) => tongue.send(n(2), value(0.25, round)));
     expect(claims).to.deep.equal([[value(3, 0)], [value(1, 1)], [value(3, 2)]]);
   });
 
-  it('mimic claims the largest value to all, and equivocate to each its own', () => {
+  it("sends every node the maximum (mimic) or that node's own value (equivocate)", () => {
     const to = [1, 2, 3].map(n);
     expect(to.map((id) => told('mimic', [3, 1, 2], id))).to.deep.equal([3, 3, 3]);
     expect(to.map((id) => told('equivocate', [3, 1, 2], id))).to.deep.equal([3, 1, 2]);
   });
 
-  it('random depends on its stream and on nothing else, and strays by one spread', () => {
+  it('sends seeded random values up to one spread outside the honest range (random)', () => {
     expect(told('random', [0, 1], n(1), 4)).to.equal(told('random', [0, 1], n(2), 4));
     expect(told('random', [0, 1], n(1), 4)).to.not.equal(told('random', [0, 1], n(1), 5));
     const tongue = liar('random', { arithmetic: float, values: [2, 3, 5] });
@@ -85,12 +85,13 @@ describe('liars that replace the value', () => {
       .flat()
       .map((said) => ('value' in said ? Number(said.value) : Number.NaN));
     expect(new Set(claims).size).to.equal(2000);
-    // Uniform over [-1, 8): 2000 draws come within 0.1 of either end but for (1 - 0.1/9)^2000 = 2e-10.
+    // The values are uniform over [-1, 8). The chance that none of 2000 falls within 0.1 of a given end is (1 -
+    // 0.1/9)^2000 = 2e-10.
     expect(Math.min(...claims)).to.be.within(-1, -0.9);
     expect(Math.max(...claims)).to.be.within(7.9, 8);
   });
 
-  it('random strays by 1 where all values are the same, or none is known', () => {
+  it('deviates by at most 1 when the known values are all equal or there are none (random)', () => {
     for (const values of [[4, 4], []]) {
       const centre = values[0] ?? 0.25;
       for (let seed = 0; seed < 200; seed++) {
@@ -99,7 +100,7 @@ describe('liars that replace the value', () => {
     }
   });
 
-  it('random finds a finite number between any values', () => {
+  it('always sends a finite number, even when the honest values are huge (random)', () => {
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
     fc.assert(
       fc.property(fc.array(number, { maxLength: 5 }), fc.nat(), (values, seed) =>
@@ -109,8 +110,8 @@ describe('liars that replace the value', () => {
     );
   });
 
-  it('fringe stands one spread beyond the last of n - 2f correct values, on either side', () => {
-    // One liar, four correct nodes: three of them must be near.
+  it("sends each side the farthest value that's within one spread of n - 2f honest values (fringe)", () => {
+    // With one Byzantine node and four honest nodes, the forged value must be within one spread of three honest values.
     const values = [0, 0, 0.5, 2];
     expect([1, 3, 4].map((id) => told('fringe', values, n(id)))).to.deep.equal([-1.5, -1.5, 2]);
     const exact = liar('fringe', {
@@ -121,13 +122,13 @@ describe('liars that replace the value', () => {
     expect(exact.send(n(4), value('1/7'))).to.deep.equal([value('1')]);
   });
 
-  it('fringe stays with the last of them where no double is further out, and is honest before', () => {
+  it('falls back to an honest value on overflow, or to its own when it knows none (fringe)', () => {
     const far = [-1.7e308, 1.7e308, 1.7e308];
     expect(told('fringe', far, n(2))).to.equal(1.7e308);
     expect(told('fringe', [], n(1))).to.equal(0.25);
   });
 
-  it('graph-cut keeps its sides apart, and everybody else in the middle', () => {
+  it('sends opposite extremes to the two sides, and the midpoint to other nodes (graph-cut)', () => {
     const sides = { low: ids('n1'), high: ids('n2') };
     const values = [5, 0, 10, 2];
     const inputs = { min: -1, max: 11 };

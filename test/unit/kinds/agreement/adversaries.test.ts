@@ -26,19 +26,19 @@ function adversaryWith(strategy: string): unknown {
 describe('sidesOf', () => {
   const plan = { ids: idsOf(5), inputs: { n1: '1/2', n2: 1, n3: 0, n4: '1/3', n5: 0 } };
 
-  it('splits at the midpoint of the inputs, which is high, and ranks exactly', () => {
+  it('sorts nodes by exact input and splits them at the midpoint, which counts as high', () => {
     const sides = sidesOf({ ...plan, arithmetic: 'rational' });
     expect(sides).to.deep.equal({ low: ['n3', 'n5', 'n4'], high: ['n1', 'n2'] });
   });
 
-  it('takes as many for the high side as it is told to', () => {
+  it('puts the requested number of nodes on the high side', () => {
     const sides = sidesOf({ ...plan, arithmetic: 'rational' }, 1);
     expect(sides).to.deep.equal({ low: ['n3', 'n5', 'n4', 'n1'], high: ['n2'] });
   });
 });
 
-describe('the adversaries of a plan', () => {
-  it('bring along their scheduler, with sides among the nodes that do not lie', () => {
+describe('adversary planning', () => {
+  it('adds the scheduler that a strategy needs, and splits the honest nodes into sides', () => {
     const config = experimentOf({
       nodes: six,
       agreement: { model: 'async-byzantine', f: 1 },
@@ -52,7 +52,7 @@ describe('the adversaries of a plan', () => {
     });
   });
 
-  it('have sides of all nodes where a liar is on one of them, and none where nobody asks', () => {
+  it("includes Byzantine nodes in the sides for own-side, and omits sides when they aren't needed", () => {
     expect(adversaryWith('own-side')).to.deep.equal({
       strategy: 'own-side',
       sides: { low: ['n2', 'n3', 'n4', 'n1'], high: ['n6', 'n5'] },
@@ -60,7 +60,7 @@ describe('the adversaries of a plan', () => {
     expect(adversaryWith('omit')).to.deep.equal({ strategy: 'omit' });
   });
 
-  it('turn a ladder into crashes, which the resolved experiment has by name', () => {
+  it('expands a crash ladder into explicit crashes in the resolved experiment', () => {
     const config = experimentOf({
       name: 'ladder',
       nodes: six,
@@ -78,7 +78,7 @@ describe('the adversaries of a plan', () => {
     expect(again.faults.plan).to.deep.equal(crashes);
   });
 
-  it('stand in the resolved experiment as they are', () => {
+  it('preserves the adversary settings in the resolved experiment', () => {
     const faults = {
       liars: { nodes: 1, strategy: 'silent-after', lastRound: 2 },
       scheduler: { strategy: 'slow-side', holdMs: 70 },
@@ -94,7 +94,9 @@ describe('the adversaries of a plan', () => {
   });
 });
 
-/** What a ladder leaves of the spread when so many of 7 nodes start with 0, the others with 1. */
+/**
+ * Returns the spread that remains after a crash ladder, when `lows` of 7 nodes start with 0 and the rest start with 1.
+ */
 async function spreadLeft(rule: string, ladder: readonly number[], lows: number): Promise<string> {
   const exact = { epsilon: '1/100000', arithmetic: 'rational' };
   const config = experimentOf({
@@ -106,10 +108,10 @@ async function spreadLeft(rule: string, ladder: readonly number[], lows: number)
   return reportAgreement(plan.setup.plan, records).rounds[ladder.length]?.exactSpread ?? 'none';
 }
 
-describe('a ladder of crashes', () => {
+describe('a crash ladder', () => {
   const LADDERS = [[3], [2, 1], [1, 2], [1, 1, 1]];
   for (const rule of ['mean', 'midpoint', 'select']) {
-    it(`does most harm to ${rule} when those that crash first have input 0, all others 1`, async () => {
+    it(`slows ${rule} the most when the first nodes to crash have input 0 and the rest have 1`, async () => {
       for (const ladder of LADDERS) {
         const left = await Promise.all(
           [1, 2, 3, 4, 5, 6].map((lows) => spreadLeft(rule, ladder, lows)),
@@ -120,20 +122,20 @@ describe('a ladder of crashes', () => {
     });
   }
 
-  it('leaves 2/35 of the spread by [2, 1] among 7 nodes', async () => {
+  it('leaves 2/35 of the spread with 7 nodes, the mean rule, and [2, 1] crashes per round', async () => {
     expect(await spreadLeft('mean', [2, 1], 2)).to.equal('2/35');
     expect(await spreadLeft('mean', [2, 1], 3)).to.equal('8/175');
   });
 });
 
-describe('a run with what is no message', () => {
+describe('a run with malformed messages', () => {
   const config = experimentOf({
     nodes: six,
     agreement: { model: 'async-byzantine', rule: 'mean', f: 1, stop: 'rounds', epsilon: 0.01 },
     faults: { liars: { nodes: 1, strategy: 'malformed' } },
   });
 
-  it('passes: links to the liar are given up, and the accounts say what was lost with them', async () => {
+  it('passes, severs links to the Byzantine node, and accounts for the messages lost on them', async () => {
     for (const fast of [false, true]) {
       const { plan, records, judgement, outcome } = await simulate(config, 3, { fast });
       const severed = records.filter(({ kind }) => kind === 'severed');
@@ -150,7 +152,7 @@ describe('a run with what is no message', () => {
 });
 
 describe('usableLiars', () => {
-  it('are those that a model has something to say for', () => {
+  it('returns only the Byzantine strategies that apply to the model', () => {
     const all = usableLiars('async-byzantine');
     expect(all).to.include('withhold-and-split').and.not.include('forged-sender');
     expect(usableLiars('sync-byzantine')).to.deep.equal(

@@ -11,24 +11,24 @@ import {
 } from '../../../../support/experiments/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 
-/** What runs it anyway. */
+/** The setting that errors suggest for running outside the fault model. */
 const OR_LABEL = 'agreement.outsideModel';
 
 interface Case extends ScheduleText {
   readonly name: string;
 }
 
-/** Entries that do not go together with each other or with the rest of the experiment. */
+/** Schedule entries that conflict with each other or with the rest of the experiment. */
 const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
   {
-    name: 'a minority of two nodes',
+    name: 'rejects nodes: minority in a two-node cluster',
     nodes: 2,
     agreement: 'f: 0',
     entries: ['{fault: partition, nodes: minority, atMs: 0, forMs: 1}'],
     want: [['6: faults.schedule[0].nodes = "minority"']],
   },
   {
-    name: 'more honest nodes than there are beside the liars',
+    name: 'rejects counts that exceed the number of honest nodes',
     agreement: 'model: sync-byzantine, f: 2',
     entries: ['{fault: duplicate, share: 0.5, nodes: 6, whenDecided: 6}'],
     more: '  liars: {nodes: 2}',
@@ -38,7 +38,7 @@ const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
     ],
   },
   {
-    name: 'a node that is to die and fails in another way already',
+    name: "rejects crashing a node that's Byzantine or already has a planned crash",
     agreement: 'model: sync-byzantine, f: 2',
     entries: [
       '{fault: crash, nodes: [n1, n7], atMs: 0}',
@@ -53,24 +53,24 @@ const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
     ],
   },
   {
-    name: 'more crashes than nodes that are left',
+    name: 'rejects more crashes than there are nodes left',
     entries: ['{fault: crash, nodes: 4, atMs: 0}', '{fault: crash, nodes: minority, atMs: 9}'],
     more: '  plan: [{node: n2, afterSends: 3}]\n  allowOverBudget: true',
     want: [['7: faults.schedule[1].nodes = "minority"', 3, 2]],
   },
   {
-    name: 'more crashes than the budget, drawn and named ones',
+    name: 'rejects random and named crashes that together exceed the fault budget',
     entries: ['{fault: crash, nodes: f, atMs: 0}', '{fault: crash, nodes: [n3], atRound: 2}'],
     want: [['5: faults.schedule', 3, 'agreement.f', 2, 'faults.allowOverBudget']],
   },
   {
-    name: 'a crash beyond those planned',
+    name: 'rejects a crash when faults.plan already uses the whole fault budget',
     entries: ['{fault: crash, nodes: one, atMs: 0}'],
     more: '  plan: [{node: n1, afterSends: 1}, {node: n2, afterSends: 1}]',
     want: [['5: faults.schedule', 3, 'agreement.f', 2, 'faults.allowOverBudget']],
   },
   {
-    name: 'what is never healed in an asynchronous model, beyond f',
+    name: 'rejects permanent faults on more than f nodes in an asynchronous model',
     entries: [
       '{fault: pause, nodes: [n1], atMs: 0}',
       '{fault: partition, nodes: [n1, n2], direction: in, atMs: 0}',
@@ -85,13 +85,13 @@ const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
     ],
   },
   {
-    name: 'what is never healed besides crashes',
+    name: 'rejects a permanent pause when crashes already use the whole fault budget',
     entries: ['{fault: pause, nodes: one, atMs: 0}', '{fault: crash, nodes: one, atMs: 0}'],
     more: '  plan: [{node: n4, afterSends: 3}]',
     want: [['6: faults.schedule[0]', 'pause', 3, 'agreement.f', 2, 'forMs', OR_LABEL]],
   },
   {
-    name: 'what a synchronous model does not tolerate, healed or not',
+    name: 'rejects even temporary pauses, partitions, and loss in a synchronous model',
     agreement: 'model: sync-crash, f: 2',
     entries: [
       '{fault: pause, nodes: one, atMs: 0, forMs: 1}',
@@ -105,9 +105,9 @@ const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
     ],
   },
   {
-    name: 'delays and reordering that together outlast synchronous rounds',
+    name: 'rejects delays and reordering that together are too long for synchronous rounds',
     agreement: 'model: sync-crash, f: 2',
-    // 10 + 50 + 20 ms at once; the second delay comes when the first is over.
+    // At most 10 + 50 + 20 ms apply at once, because the second delay starts when the first one ends.
     entries: [
       '{fault: delay, ms: 50, atMs: 0, forMs: 100}',
       '{fault: delay, ms: 40, atMs: 100}',
@@ -120,7 +120,7 @@ const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
 
 const ACCEPTED: readonly Case[] = [
   {
-    name: 'every kind, trigger and choice of nodes',
+    name: 'accepts a mix of fault types, triggers, and node selectors',
     entries: [
       '{fault: crash, nodes: one, atMs: 50}',
       '{fault: pause, nodes: [n2], atRound: 2, forMs: 300}',
@@ -131,33 +131,33 @@ const ACCEPTED: readonly Case[] = [
       '{fault: reorder, share: 0.3, nodes: 3, atMs: 0}',
     ],
   },
-  { name: 'an empty schedule', entries: [], more: '    []' },
+  { name: 'accepts an empty schedule', entries: [], more: '    []' },
   {
-    name: 'a pause and a partition that are never healed, of at most f nodes',
+    name: 'accepts a permanent pause and partition that affect at most f nodes',
     entries: [
       '{fault: pause, nodes: [n1], atMs: 0}',
       '{fault: partition, nodes: [n1, n2], atMs: 0}',
     ],
   },
   {
-    name: 'crashes up to the budget',
+    name: 'accepts crashes up to the fault budget',
     agreement: 'model: sync-byzantine, f: 2',
     entries: ['{fault: crash, nodes: one, atMs: 0}'],
     more: '  liars: {nodes: 1}',
   },
   {
-    name: 'crashes over the budget, when it is asked for',
+    name: 'accepts crashes beyond the fault budget with allowOverBudget',
     entries: ['{fault: crash, nodes: all, atMs: 0}'],
     more: '  allowOverBudget: true',
   },
   {
-    name: 'a pause of a node that lies',
+    name: 'accepts pausing a Byzantine node',
     agreement: 'model: async-byzantine, f: 1',
     entries: ['{fault: pause, nodes: [n7], atMs: 0}'],
     more: '  liars: {nodes: 1}',
   },
   {
-    name: 'duplicates, and delays within synchronous rounds',
+    name: 'accepts duplication, and delays that fit within synchronous rounds',
     agreement: 'model: sync-crash, f: 2',
     entries: [
       '{fault: duplicate, share: 1, atMs: 0}',
@@ -168,20 +168,20 @@ const ACCEPTED: readonly Case[] = [
   },
 ];
 
-describe('the rules on faults.schedule', () => {
-  describe('refuse', () => {
+describe('faults.schedule validation', () => {
+  describe('with conflicting entries', () => {
     for (const { want, ...given } of TOGETHER) {
       it(given.name, () => expectRefused(scheduleText(given), want));
     }
   });
 
-  describe('accept', () => {
+  describe('with compatible entries', () => {
     for (const given of ACCEPTED) {
       it(given.name, () => expect(complaints(scheduleText(given))).to.deep.equal([]));
     }
   });
 
-  it('see the defaults: all links, both ways', () => {
+  it('defaults to all nodes for loss, and to both directions for a partition', () => {
     const entries = [
       '{fault: loss, share: 0.1, atMs: 0, forMs: 1}',
       '{fault: partition, nodes: one, atMs: 0, forMs: 1}',
@@ -193,7 +193,7 @@ describe('the rules on faults.schedule', () => {
     ]);
   });
 
-  it('give the label when they are broken on request', () => {
+  it('labels a schedule that violates the fault model when outsideModel is label', () => {
     const labelled = scheduleText({
       agreement: 'f: 0, outsideModel: label',
       entries: ['{fault: pause, nodes: one, atMs: 0}'],

@@ -28,7 +28,10 @@ const median = scenario({
     outsideModel: 'a median',
   }),
 });
-/** Inputs so large that doubles lie 2 apart: rounding is all that happens in the end. */
+/**
+ * These inputs are so large that the gap between adjacent doubles is close to the spread, so rounding dominates the
+ * later rounds.
+ */
 const coarse = scenario({
   plan: planOf({
     inputs: [9e15, 9e15 + 2, 9e15 + 4, 9e15 + 10],
@@ -38,7 +41,7 @@ const coarse = scenario({
   }),
 });
 
-/** Two cliques that one liar keeps apart. */
+/** Two cliques that one Byzantine node prevents from converging. */
 const stuck = scenario({
   strategy: 'split-brain',
   plan: planOf({
@@ -53,7 +56,7 @@ const stuck = scenario({
   }),
 });
 
-describe('contraction', () => {
+describe('the contraction check', () => {
   it('rounds a bound of 1/3 up, so that "or less" stays true', () => {
     const percentages = finding('contraction', exactRounds.plan, exactRounds.records).detail.match(
       /[\d.]+%/g,
@@ -67,24 +70,28 @@ describe('contraction', () => {
       from: exactRounds,
       tells: ['1/3', 2, 7, 3],
     },
-    { name: 'crashed nodes take part', from: asyncCrash, tells: ['1/3'] },
-    { name: 'nodes halt', from: localHalts, tells: [0.4, 13] },
+    { name: 'some nodes crash during the run', from: asyncCrash, tells: ['1/3'] },
+    { name: 'nodes halt in different rounds', from: localHalts, tells: [0.4, 13] },
     { name: 'a synchronous round has a crash', from: syncCrash, tells: ['2/7'] },
-    { name: 'liars split the others', from: syncByzantine, tells: [0.5] },
-    { name: 'own values stand in', from: silentLiar, tells: ['2/3'] },
+    { name: 'Byzantine nodes equivocate', from: syncByzantine, tells: [0.5] },
+    {
+      name: "nodes substitute their own values for a silent node's",
+      from: silentLiar,
+      tells: ['2/3'],
+    },
     {
       name: 'blocks of rounds on a graph shrink the spread',
       from: graphRounds,
       tells: [0.125, 2],
     },
     {
-      name: 'nothing is proven on a graph that does not tolerate the liars but that the spread does not grow',
+      name: 'the spread stays constant on a graph with no proven contraction',
       from: stuck,
       tells: [1],
     },
-    { name: 'doubles round', from: coarse, tells: ['1/3'] },
+    { name: 'floating-point rounding limits the contraction', from: coarse, tells: ['1/3'] },
     {
-      name: 'no factor is proven',
+      name: 'the rule has no proven contraction factor',
       from: median,
       tells: ['median', 'outside the fault model'],
     },
@@ -92,7 +99,7 @@ describe('contraction', () => {
 
   itJudges('contraction', 'pass', [
     {
-      name: 'a round widens a spread that began far below its bound',
+      name: 'a round widens the spread but stays within the cumulative bound',
       from: fcaRounds,
       // 4/7 of 4/5 is 16/35.
       doctor: (trace) =>
@@ -111,7 +118,7 @@ describe('contraction', () => {
 
   itJudges('contraction', 'fail', [
     {
-      name: 'a spread is above its bound from the start',
+      name: 'the spread exceeds the cumulative bound',
       from: fcaRounds,
       doctor: (trace) =>
         edit(
@@ -140,16 +147,16 @@ describe('contraction', () => {
       tells: [2, 3, 0.0111111, 0.00740741, '1/3'],
     },
     {
-      name: 'a node that crashes later is too far off',
+      name: 'a node that crashes later holds an outlying value',
       from: asyncCrash,
       doctor: (trace) => edit(trace, { node: 'n5', kind: 'round', round: 3 }, { value: 0.5 }),
       tells: [2, 3, '1/3'],
     },
     {
-      name: 'a bound is missed by less than any double shows',
+      name: 'the bound is exceeded by a margin too small for a double to represent',
       from: exactRounds,
       doctor: (trace) => {
-        // The proven factor is attained from round 2 to 3: nothing is left to give away.
+        // The step from round 2 to round 3 meets the proven factor exactly, so any increase violates the bound.
         const row = trace.filter(({ kind, round }) => kind === 'round' && round === 3);
         const top = row.map(({ value }) => value as string).toSorted((a, b) => ratio(a) - ratio(b));
         const [n = '', d = ''] = top.at(-1)!.split('/');
@@ -173,29 +180,29 @@ describe('contraction', () => {
       tells: [2, 3, 0],
     },
     {
-      name: 'nodes differ after a round in which nobody crashed after all',
+      name: 'nodes differ after a synchronous round whose crash is missing from the trace',
       from: syncCrash,
       doctor: (trace) =>
         renumber(trace.filter(({ kind }) => !['crash', 'gone', 'missing'].includes(kind))),
       tells: [0, 1, 0.8, '1/120'],
     },
     {
-      name: 'the round of the estimates widens the spread',
+      name: 'the estimation round widens the spread',
       from: localHalts,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: 41 }),
       tells: [0, 1, 39.9, 40.5],
     },
     {
-      name: 'the estimate of a node rests on less than what others do later',
+      name: 'a later value is outside the range that a node used to estimate its rounds',
       from: localHalts,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: 39 }),
       tells: ['n3', 39, 1, 0.3, 0.9],
     },
     {
-      name: 'the spread stays in the round in which the first node halts',
+      name: "the spread doesn't shrink in the round in which the first node halts",
       from: localHalts,
       doctor: (trace) => {
-        // n3 halts in round 8: what the others make of that round is no excuse yet.
+        // n3 halts in round 8, but its value isn't frozen yet, so that round must still shrink the spread.
         const values = trace.filter(({ kind, round }) => kind === 'round' && round === 8);
         const sorted = values
           .map(({ value }) => value as string)
@@ -206,7 +213,7 @@ describe('contraction', () => {
       tells: [8, 9, 0.4],
     },
     {
-      name: 'all that are left move away from those that have halted',
+      name: 'all running nodes move away from the halted nodes',
       from: localHalts,
       doctor: (trace) =>
         ['n1', 'n2', 'n4', 'n7'].reduce(
@@ -216,7 +223,7 @@ describe('contraction', () => {
       tells: [12, 13, 1],
     },
     {
-      name: 'a node moves away when others have halted',
+      name: 'one node moves away after others have halted',
       from: localHalts,
       doctor: (trace) => {
         const last = trace.findLast(({ kind }) => kind === 'round')!;
@@ -228,9 +235,9 @@ describe('contraction', () => {
   ]);
 
   itJudges('contraction', 'unknown', [
-    { name: 'the run was broken off', from: asyncCrash, doctor: interrupt, tells: [CUT_SHORT] },
+    { name: 'the run is interrupted', from: asyncCrash, doctor: interrupt, tells: [CUT_SHORT] },
     {
-      name: 'facts of a node killed from outside may be lost',
+      name: "an externally killed node's events may be missing",
       from: exactRounds,
       doctor: (trace) =>
         declareDead(
@@ -241,7 +248,7 @@ describe('contraction', () => {
       tells: [2, 3, 'n4'],
     },
     {
-      name: 'a synchronous network was too slow',
+      name: 'the network is too slow for synchronous rounds',
       from: syncCrash,
       doctor: (trace) =>
         edit(

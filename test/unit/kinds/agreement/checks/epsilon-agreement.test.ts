@@ -16,15 +16,15 @@ import {
 
 const DECISIONS = ['n1', 'n3', 'n4', 'n6', 'n7'];
 
-describe('the check epsilon-agreement', () => {
+describe('the epsilon-agreement check', () => {
   itJudges('epsilon-agreement', 'pass', [
     {
-      name: 'decisions are close',
+      name: 'all decisions are within epsilon',
       from: asyncCrash,
       tells: [5, 0.001],
     },
     {
-      name: 'decisions lie exactly epsilon apart',
+      name: 'decisions are exactly epsilon apart',
       from: exactRounds,
       doctor: (trace) =>
         ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'].reduce(
@@ -38,13 +38,13 @@ describe('the check epsilon-agreement', () => {
 
   itJudges('epsilon-agreement', 'fail', [
     {
-      name: 'two decisions lie further apart than epsilon',
+      name: 'two decisions are more than epsilon apart',
       from: asyncCrash,
       doctor: (trace) => edit(trace, { node: 'n4', kind: 'decide' }, { value: 0.4961 }),
       tells: ['n1', 'n4', '0.4961', 0.00103827, 0.001],
     },
     {
-      name: 'they are too far apart by less than any double shows',
+      name: 'epsilon is exceeded by a margin too small for a double to represent',
       from: exactRounds,
       doctor: (trace) =>
         ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'].reduce<ReturnType<typeof edit>>(
@@ -59,7 +59,7 @@ describe('the check epsilon-agreement', () => {
       tells: ['n1', '1/2', 'n7', 0.001],
     },
     {
-      name: 'the odd one out crashed after it had decided',
+      name: 'a node decides on an outlying value and then crashes',
       from: asyncCrash,
       doctor: (trace) =>
         insert(
@@ -73,26 +73,26 @@ describe('the check epsilon-agreement', () => {
 
   itJudges('epsilon-agreement', 'unknown', [
     {
-      name: 'the run was broken off before everybody had decided',
+      name: 'the run is interrupted before every node decides',
       from: asyncCrash,
       doctor: (trace) => interrupt(remove(trace, { node: 'n4', kind: 'decide' })),
       tells: ['n4', CUT_SHORT],
     },
     {
-      name: 'nobody decided',
+      name: 'no node decides',
       from: asyncCrash,
       doctor: (trace) =>
         DECISIONS.reduce((t, node) => remove(t, { node, kind: 'decide' }), [...trace]),
     },
     {
-      name: 'deaths from outside exceeded the budget',
+      name: 'unplanned crashes exceed the fault budget',
       from: asyncCrash,
       doctor: (trace) =>
         declareDead(edit(trace, { node: 'n4', kind: 'decide' }, { value: 0.6 }), 'n1', false),
       tells: ['n4', 0.6, 'n1', 3, 2],
     },
     {
-      name: 'the network was slower than a synchronous round',
+      name: 'a message takes longer than a synchronous round',
       from: syncCrash,
       doctor: (trace) =>
         edit(

@@ -1,4 +1,6 @@
-/** The trace of a run in memory: repeatable, and judged alike in whatever form it comes. */
+/**
+ * An in-memory run's trace must be reproducible, and its check results must not depend on how it's recorded or stored.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { compare } from '../../../../../pkg/core/rational.ts';
@@ -23,14 +25,14 @@ describe('a trace', () => {
     faults: { delay: { kind: 'uniform', min: 0, max: 20 } },
   } as const;
 
-  it('is the same for the same seed, and another for another', () => {
+  it('is identical for the same seed, and differs for another seed', () => {
     const [one, same, other] = [5, 5, 6].map((seed) =>
       JSON.stringify(memoryRun({ ...options, seed }).records),
     );
     expect(one).to.equal(same).and.to.not.equal(other);
   });
 
-  it('is judged alike, however the records of different nodes interleave', () => {
+  it("gets the same check results however the nodes' records are interleaved", () => {
     const { records } = memoryRun(options);
     const gathered = [nodeId('master'), ...plan.ids.toReversed()].flatMap((id) =>
       records.filter(({ node }) => node === id),
@@ -38,7 +40,7 @@ describe('a trace', () => {
     expect(judgeAgreement(plan, gathered)).to.deep.equal(judgeAgreement(plan, records));
   });
 
-  it('is judged alike at level full', () => {
+  it('gets the same check results at trace level full', () => {
     const full = memoryRun({ ...options, full: true }).records;
     expect(full.some(({ kind }) => kind === 'receive')).to.equal(true);
     expect(judgeAgreement(plan, full)).to.deep.equal(
@@ -46,13 +48,13 @@ describe('a trace', () => {
     );
   });
 
-  it('survives being written as JSON', () => {
+  it('gets the same check results after a JSON round trip', () => {
     const { records } = memoryRun(options);
     const read = records.map((record) => JSON.parse(JSON.stringify(record)) as TraceRecord);
     expect(judgeAgreement(plan, read)).to.deep.equal(judgeAgreement(plan, records));
   });
 
-  it('tells the round of a crash by its last round, even when a step had got further', () => {
+  it("places a crash in the node's last recorded round, even if the node's state had advanced further", () => {
     let ahead = 0;
     for (let seed = 0; seed < 60; seed++) {
       const inputs = [0, 1, 2, 3, 4, 5];
@@ -67,7 +69,7 @@ describe('a trace', () => {
     expect(ahead).to.be.above(0);
   });
 
-  it('has spreads that never grow', () => {
+  it('shows a spread that never grows from one round to the next', () => {
     const table = roundsTable(AgreementHistory.of(plan, memoryRun(options).records));
     for (const [index, { spread }] of table.entries()) {
       if (index > 0) expect(compare(spread, table[index - 1]!.spread)).to.be.at.most(0);

@@ -7,7 +7,7 @@ const N3_ROUND_3 = { node: 'n3', kind: 'round', round: 3 };
 
 type Pair = readonly [from: string, value: string];
 
-/** Changes the list of what n3 heard of n7, n1 and n2, and itself, in round 2. */
+/** Edits the values that n3 used in round 2: its own, and the ones from n7, n1, and n2. */
 function relist(
   trace: readonly TraceRecord[],
   change: (heard: readonly Pair[]) => readonly Pair[],
@@ -15,14 +15,14 @@ function relist(
   return edit(trace, N3_ROUND_3, ({ heard }) => ({ heard: change(heard as readonly Pair[]) }));
 }
 
-describe('integrity on a graph', () => {
+describe('the integrity check on a graph', () => {
   itJudges('integrity', 'pass', [
-    { name: 'nodes hear their neighbours only', from: graphRounds, tells: [78] },
+    { name: 'nodes receive values only from their neighbors', from: graphRounds, tells: [78] },
   ]);
 
   itJudges('integrity', 'fail', [
     {
-      name: 'a node is heard that does not speak to this one',
+      name: "a node uses a value from a node that isn't its in-neighbor",
       from: graphRounds,
       doctor: (trace) => {
         const value = find(trace, { node: 'n4', kind: 'round', round: 2 })['value'] as string;
@@ -33,13 +33,13 @@ describe('integrity on a graph', () => {
       tells: ['n3', 2, 'n4'],
     },
     {
-      name: 'a neighbour is left out',
+      name: "a node omits a neighbor's value",
       from: graphRounds,
       doctor: (trace) => relist(trace, (heard) => heard.filter(([from]) => from !== 'n1')),
       tells: ['n3', 2, 3, 4],
     },
     {
-      name: 'a value is not what the rule makes of it',
+      name: "a node's new value doesn't match the rule's result",
       from: graphRounds,
       doctor: (trace) => edit(trace, N3_ROUND_3, { value: '1/3' }),
       tells: ['n3', '1/3', 3, 'iabc', '27/80'],

@@ -26,43 +26,43 @@ const N3_ROUND_4 = { node: 'n3', kind: 'round', round: 4 };
 
 const HEARING: readonly Case[] = [
   {
-    name: 'a sender counts twice',
+    name: 'a sender is counted twice',
     from: asyncCrash,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n7', 0.48888888888888893]),
     tells: ['n3', 2, 'n7'],
   },
   {
-    name: 'the own value is not used',
+    name: 'a node omits its own value',
     from: asyncCrash,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n3', ['n5', 0.48888888888888893]),
     tells: ['n3', 2],
   },
   {
-    name: 'the own value counts twice in a model without stand-ins',
+    name: "a node counts its own value twice in a model that doesn't substitute for missing values",
     from: asyncCrash,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n3', 0.5]),
     tells: ['n3', 2],
   },
   {
-    name: 'the own value is not the one it held',
+    name: 'a node misreports its own value',
     from: asyncCrash,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n3', ['n3', 0.49]),
     tells: ['n3', 2, 0.49, 0.5],
   },
   {
-    name: 'a value is not the one that was sent',
+    name: 'a received value differs from the one that was sent',
     from: asyncCrash,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n4', 0.4999]),
     tells: ['n3', 2, '0.4999', 'n4', '0.5'],
   },
   {
-    name: 'a value was never sent, as its sender had crashed before',
+    name: 'a node uses a value whose sender crashed before sending it',
     from: asyncCrash,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n2', 0.5]),
     tells: ['n3', 2, 'n2'],
   },
   {
-    name: 'a stranger is heard',
+    name: 'a value comes from an unknown node',
     from: asyncCrash,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n9', 0.5]),
     tells: ['n3', 2, 'n9'],
@@ -75,7 +75,7 @@ const HEARING: readonly Case[] = [
     tells: ['n3', 2, 4, 5],
   },
   {
-    name: 'an asynchronous round waits for more values',
+    name: 'an asynchronous round uses more than n - f values',
     from: asyncCrash,
     doctor: (trace) =>
       edit(trace, N3_ROUND_3, ({ heard }) => ({
@@ -84,14 +84,14 @@ const HEARING: readonly Case[] = [
     tells: ['n3', 2, 6, 5],
   },
   {
-    name: 'a synchronous round leaves a living node out',
+    name: "a synchronous round omits a live node's value",
     from: syncCrash,
     doctor: (trace) =>
       edit(trace, N3_ROUND_3, ({ heard }) => ({ heard: (heard as never[]).slice(0, -1) })),
     tells: ['n3', 2, 'n1'],
   },
   {
-    name: 'a living node is left out, and only missing later',
+    name: "a live node is omitted one round before it's reported missing",
     from: syncCrash,
     doctor: (trace) => {
       const [, , out] = heardBy(trace, N3_ROUND_3);
@@ -103,7 +103,7 @@ const HEARING: readonly Case[] = [
     tells: ['n3', 2, 'n7'],
   },
   {
-    name: 'an own value stands in for one that was there',
+    name: "a node substitutes its own value for one that wasn't missing",
     from: syncByzantine,
     doctor: (trace) => {
       const own = find(trace, { node: 'n3', kind: 'round', round: 2 })['value']!;
@@ -112,14 +112,14 @@ const HEARING: readonly Case[] = [
     tells: ['n3', 2, 'n1'],
   },
   {
-    name: 'a stand-in is missing',
+    name: "a node doesn't substitute its own value for a missing one",
     from: silentLiar,
     doctor: (trace) =>
       edit(trace, N3_ROUND_3, ({ heard }) => ({ heard: (heard as never[]).slice(0, -1) })),
     tells: ['n3', 2, 6, 7],
   },
   {
-    name: 'a frozen value is not the decision of the node that halted',
+    name: "the value used for a halted node differs from that node's decision",
     from: localHalts,
     doctor: (trace) => {
       const last = trace.findLast(({ kind }) => kind === 'round')!;
@@ -139,32 +139,32 @@ const WORKING: readonly Case[] = [
     tells: ['n3', 0.51, 0.5],
   },
   {
-    name: 'a round is left out',
+    name: 'a node skips a round',
     from: asyncCrash,
     doctor: (trace) => remove(trace, { node: 'n3', kind: 'round', round: 2 }),
     tells: ['n3', 1, 3],
   },
   {
-    name: 'a round comes twice',
+    name: 'a node repeats a round',
     from: asyncCrash,
     doctor: (trace) =>
       insert(trace, { node: 'n3', kind: 'round', round: 2 }, { kind: 'round', round: 2 }),
     tells: ['n3', 2],
   },
   {
-    name: 'a value is not what the rule makes of what was heard',
+    name: "a node's new value doesn't match the rule's result",
     from: asyncCrash,
     doctor: (trace) => edit(trace, N3_ROUND_4, { value: 0.4951 }),
     tells: ['n3', '0.4951', 4, 'select', '0.49506172839506174'],
   },
   {
-    name: 'a value differs from that in the last bit',
+    name: "a node's new value differs from the rule's result in the last bit",
     from: asyncCrash,
     doctor: (trace) => edit(trace, N3_ROUND_4, { value: 0.4950617283950618 }),
     tells: ['n3', '0.4950617283950618', 4, '0.49506172839506174'],
   },
   {
-    name: 'something heard is no number',
+    name: "a node uses a received value that isn't a number",
     from: syncByzantine,
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n6', ['n6', 'NaN']),
     tells: ['n3', 3],
@@ -191,26 +191,26 @@ const DECIDING: readonly Case[] = [
     tells: ['n3', 5],
   },
   {
-    name: 'a node decides another round than the oracle named',
+    name: 'a node decides in a different round than the master chose',
     from: asyncCrash,
     doctor: (trace) =>
       edit(trace, { node: 'n3', kind: 'decide' }, { round: 3, value: 0.4962962962962963 }),
     tells: ['n3', 3, 4],
   },
   {
-    name: 'a node decides although the oracle said nothing',
+    name: 'a node decides before the master chooses a stop round',
     from: asyncCrash,
     doctor: (trace) => remove(trace, { kind: 'stop' }),
     tells: ['n1', 4],
   },
   {
-    name: 'the oracle names two rounds',
+    name: 'the master chooses two stop rounds',
     from: asyncCrash,
     doctor: (trace) => insert(trace, { kind: 'stop' }, { kind: 'stop', round: 3 }),
     tells: [2],
   },
   {
-    name: 'a node decides before round R',
+    name: 'a node decides before completing the fixed number of rounds',
     from: exactRounds,
     doctor: (trace) =>
       edit(
@@ -224,7 +224,7 @@ const DECIDING: readonly Case[] = [
     tells: ['n3', 6, 7],
   },
   {
-    name: 'a node halts in another round than its estimate gives',
+    name: 'a node halts in a different round than it estimated',
     from: localHalts,
     doctor: (trace) =>
       edit(
@@ -238,7 +238,7 @@ const DECIDING: readonly Case[] = [
     tells: ['n7', 12, 13],
   },
   {
-    name: 'a node goes on after it has decided',
+    name: 'a node starts another round after deciding',
     from: asyncCrash,
     doctor: (trace) =>
       insert(trace, { node: 'n3', kind: 'decide' }, { kind: 'round', round: 5, heard: [] }),
@@ -253,26 +253,30 @@ const DECIDING: readonly Case[] = [
   },
 ];
 
-describe('integrity', () => {
+describe('the integrity check', () => {
   itJudges('integrity', 'pass', [
-    { name: 'rounds are sound', from: asyncCrash, tells: [24] },
-    { name: 'fractions are exact', from: exactRounds, tells: [49] },
+    { name: 'every round follows the algorithm', from: asyncCrash, tells: [24] },
+    { name: 'a correct run uses rational arithmetic', from: exactRounds, tells: [49] },
     { name: 'nodes halt one after another', from: localHalts, tells: [78] },
-    { name: 'own values stand in for those of a silent liar', from: silentLiar, tells: [36] },
     {
-      name: 'liars report nonsense about themselves',
+      name: "nodes substitute their own values for a silent Byzantine node's",
+      from: silentLiar,
+      tells: [36],
+    },
+    {
+      name: 'a Byzantine node misreports its own state',
       from: syncByzantine,
       doctor: (trace) => edit(trace, { node: 'n6', kind: 'round', round: 1 }, { value: 1e6 }),
       tells: [50],
     },
   ]);
-  describe('of what was heard', () => itJudges('integrity', 'fail', HEARING));
-  describe('of rounds', () => itJudges('integrity', 'fail', WORKING));
-  describe('of decisions', () => itJudges('integrity', 'fail', DECIDING));
+  describe('for received values', () => itJudges('integrity', 'fail', HEARING));
+  describe('for rounds', () => itJudges('integrity', 'fail', WORKING));
+  describe('for decisions', () => itJudges('integrity', 'fail', DECIDING));
 
   itJudges('integrity', 'unknown', [
     {
-      name: 'a record cannot be read',
+      name: 'a record is malformed',
       from: asyncCrash,
       doctor: (trace) => edit(trace, N3_ROUND_3, { round: -1 }),
       tells: ['n3', 3],
@@ -284,13 +288,13 @@ describe('integrity', () => {
       tells: ['n3', 5],
     },
     {
-      name: 'the run was broken off',
+      name: 'the run is interrupted',
       from: asyncCrash,
       doctor: interrupt,
       tells: [CUT_SHORT],
     },
     {
-      name: 'the last facts of a node killed from outside are lost',
+      name: "an externally killed node's last events are missing",
       from: exactRounds,
       doctor: (trace) =>
         insert(

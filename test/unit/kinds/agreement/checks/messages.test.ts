@@ -18,7 +18,7 @@ import {
 
 const COUNTS_OF_3 = { node: 'n3', kind: 'counts' };
 
-/** n3 claims to have sent so many more, copies by a fault among them. */
+/** Raises n3's sent count by `by` messages, and marks `copies` of them as network duplicates. */
 const sentMore =
   (by: number, copies = 0) =>
   (trace: readonly TraceRecord[]): TraceRecord[] =>
@@ -27,34 +27,34 @@ const sentMore =
       duplicatedByFault: copies,
     }));
 
-describe('messages', () => {
+describe('the messages check', () => {
   itJudges('messages', 'pass', [
     {
-      name: 'everybody sent as much as the formula says',
+      name: 'every node sends exactly as many messages as the bound allows',
       from: exactRounds,
       tells: [42, 7],
     },
     {
-      name: 'two nodes die, and send less',
+      name: 'two nodes crash and send fewer messages',
       from: asyncCrash,
       tells: [42],
     },
-    { name: 'nodes halt, and say so', from: localHalts, tells: [42] },
+    { name: "nodes announce that they're halting", from: localHalts, tells: [42] },
     {
-      name: 'liars send more',
+      name: 'a node exceeds the bound in a run with Byzantine nodes',
       from: graphRounds,
       doctor: sentMore(100),
       tells: [21],
     },
     {
-      name: 'more was sent on a network that may lose messages',
+      name: 'a node exceeds the bound on a lossy network',
       from: exactRounds,
       doctor: sentMore(100),
       plan: { resendMs: planOf({ inputs: [0] }).roundMs },
       tells: [42],
     },
     {
-      name: 'what is too much are copies by a fault',
+      name: 'the extra messages are network duplicates',
       from: exactRounds,
       doctor: sentMore(3, 3),
       tells: [42],
@@ -63,19 +63,19 @@ describe('messages', () => {
 
   itJudges('messages', 'fail', [
     {
-      name: 'one message is too much',
+      name: 'a node sends one message too many',
       from: exactRounds,
       doctor: sentMore(1),
       tells: ['n3', 43, 6, 42, 7],
     },
     {
-      name: 'a node says more than one word on halting',
+      name: 'a node sends more extra messages than its halt announcement explains',
       from: localHalts,
       doctor: sentMore(100),
       tells: ['n3', 6, 84, 13],
     },
     {
-      name: 'the liars are none',
+      name: 'a node exceeds the bound on a graph with no Byzantine nodes',
       from: graphRounds,
       plan: { liars: [] },
       doctor: sentMore(100),
@@ -85,7 +85,7 @@ describe('messages', () => {
 
   itJudges('messages', 'unknown', [
     {
-      name: 'a node that was killed may have been further',
+      name: 'a killed node may have reached a later round than its trace shows',
       from: exactRounds,
       doctor: (trace) =>
         sentMore(1)(declareDead(remove(trace, { node: 'n1', kind: 'counts' }), 'n1', false)),
@@ -93,7 +93,7 @@ describe('messages', () => {
     },
   ]);
 
-  it('catches a node that says everything twice', () => {
+  it('fails when a node sends every message twice', () => {
     const plan = planOf({ inputs: [0.3, 0.4, 0.5, 0.9, 0.1], stop: 'rounds' });
     const { records } = memoryRun({
       plan,

@@ -1,4 +1,4 @@
-/** The limits in the checks of agreement that need a trace written by hand. */
+/** Boundary cases for the agreement checks that need a handwritten trace. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { AgreementHistory } from '../../../../../pkg/kinds/agreement/checks/history.ts';
@@ -48,20 +48,35 @@ const narrowed = (distance: number): Run =>
 
 describe('mixing weights', () => {
   table('limit', [
-    ['pass', 'a decision lies epsilon above the limit', decided(0.625)],
-    ['fail', 'just higher', decided(0.625 + 1e-12), 'n1'],
-    ['pass', 'epsilon below it', decided(0.375)],
-    ['fail', 'just lower', decided(0.375 - 1e-12), 'n1'],
-    ['unknown', 'nobody decided', mixed()],
+    ['pass', 'a decision is exactly epsilon above the limit', decided(0.625)],
+    [
+      'fail',
+      'a decision is slightly more than epsilon above the limit',
+      decided(0.625 + 1e-12),
+      'n1',
+    ],
+    ['pass', 'a decision is exactly epsilon below the limit', decided(0.375)],
+    [
+      'fail',
+      'a decision is slightly more than epsilon below the limit',
+      decided(0.375 - 1e-12),
+      'n1',
+    ],
+    ['unknown', 'no node decides', mixed()],
   ]);
 
   table('contraction', [
-    ['pass', 'a round leaves rho of the distance', narrowed(0.25)],
-    ['fail', 'just more', narrowed(0.250001), 'rho'],
+    ['pass', 'a round multiplies the distance to the limit by exactly rho', narrowed(0.25)],
+    [
+      'fail',
+      'a round multiplies the distance to the limit by slightly more than rho',
+      narrowed(0.250001),
+      'rho',
+    ],
   ]);
 });
 
-/** n1 hears n1 to n3, and n2 these senders. */
+/** Builds a run in which n1 receives values from n1, n2, and n3, and n2 receives values from `senders`. */
 const witnessed = (...senders: string[]): Run => ({
   inputs: [0, 0, 0, 0],
   agreement: { model: 'async-witness', f: 1 },
@@ -78,16 +93,21 @@ const witnessed = (...senders: string[]): Run => ({
 describe('reliable broadcast with witnesses', () => {
   table('integrity', [
     ['pass', 'two nodes have n - f senders in common', witnessed('n2', 'n1', 'n3')],
-    ['fail', 'one fewer', witnessed('n2', 'n1', 'n4'), 'in common'],
+    [
+      'fail',
+      'two nodes have only n - f - 1 senders in common',
+      witnessed('n2', 'n1', 'n4'),
+      'in common',
+    ],
   ]);
 });
 
-describe('a master that waits for a stalled node', () => {
+describe('whyOracleWaited', () => {
   for (const [apart, isExcused] of [
     [0.125, true],
     [0.125 + 1e-12, false],
   ] as const) {
-    it(`${isExcused ? 'excuses' : 'does not excuse'} the others if they are ${apart} apart`, () => {
+    it(`${isExcused ? 'blames' : "doesn't blame"} a stalled node when the others are ${apart} apart and epsilon is 0.125`, () => {
       const history = historyOf({
         inputs: [0, 1, 1],
         agreement: { model: 'async-crash', f: 1, epsilon: 0.125 },

@@ -25,22 +25,27 @@ interface MutantCase {
   readonly name: string;
   readonly mutant: Mutant;
   readonly plan: AgreementPlan;
-  /** The checks that fail, for at least one seed of those tried. */
+  /** The checks that must each fail for at least one of the seeds. */
   readonly caughtBy: readonly string[];
   readonly strategy?: MemoryRunOptions['strategy'];
 }
 
 const CASES: readonly MutantCase[] = [
   {
-    name: 'trims one less',
+    name: 'trims one value too few',
     mutant: MUTANTS.trimsOneLess,
     plan: LYING,
     strategy: 'extreme',
     caughtBy: ['validity', 'integrity', 'contraction'],
   },
-  { name: 'trims one more', mutant: MUTANTS.trimsOneMore, plan: LYING, caughtBy: ['integrity'] },
   {
-    name: 'selects off by one',
+    name: 'trims one value too many',
+    mutant: MUTANTS.trimsOneMore,
+    plan: LYING,
+    caughtBy: ['integrity'],
+  },
+  {
+    name: 'has an off-by-one error in the select rule',
     mutant: MUTANTS.selectsOffByOne,
     plan: CRASHING,
     caughtBy: ['integrity', 'contraction'],
@@ -52,13 +57,13 @@ const CASES: readonly MutantCase[] = [
     caughtBy: ['integrity', 'contraction'],
   },
   {
-    name: 'forgets its own value',
+    name: 'omits its own value',
     mutant: MUTANTS.forgetsItself,
     plan: CRASHING,
     caughtBy: ['integrity'],
   },
   {
-    name: 'waits for one value less',
+    name: 'waits for one value too few',
     mutant: MUTANTS.waitsForOneLess,
     plan: CRASHING,
     caughtBy: ['integrity'],
@@ -70,13 +75,13 @@ const CASES: readonly MutantCase[] = [
     caughtBy: ['integrity'],
   },
   {
-    name: 'does not wait for the others of a synchronous round',
+    name: "doesn't wait for its peers in a synchronous round",
     mutant: MUTANTS.doesNotWait,
     plan: planOf({ inputs: INPUTS, model: 'sync-crash', rule: 'mean', f: 2, maxRounds: 30 }),
     caughtBy: ['integrity', 'contraction'],
   },
   {
-    name: 'decides what nobody held',
+    name: 'decides on a value that no node held',
     mutant: MUTANTS.decidesWhatNobodyHeld,
     plan: CRASHING,
     caughtBy: ['integrity', 'epsilon-agreement'],
@@ -88,7 +93,7 @@ const CASES: readonly MutantCase[] = [
     caughtBy: ['integrity'],
   },
   {
-    name: 'decides for another round than the oracle named',
+    name: 'decides in an earlier round than the master chose',
     mutant: MUTANTS.decidesAnEarlierRound,
     plan: CRASHING,
     caughtBy: ['integrity'],
@@ -100,7 +105,7 @@ const CASES: readonly MutantCase[] = [
     caughtBy: ['integrity'],
   },
   {
-    name: 'tells every other node something else, and reports none of it',
+    name: 'secretly sends each peer a different value',
     mutant: MUTANTS.tellsEveryoneSomethingElse,
     plan: CRASHING,
     caughtBy: ['integrity'],
@@ -111,7 +116,7 @@ const SEEDS = 12;
 
 describe('a mutant among honest nodes @slow', () => {
   for (const { name, mutant, plan, strategy, caughtBy } of CASES) {
-    it(`that ${name} is caught by ${caughtBy.join(', ')}`, () => {
+    it(`is caught by ${caughtBy.join(', ')} when it ${name}`, () => {
       const failed = new Set<string>();
       for (let seed = 0; seed < SEEDS; seed++) {
         const { records } = memoryRun({
@@ -129,7 +134,7 @@ describe('a mutant among honest nodes @slow', () => {
     });
   }
 
-  it('that never decides leaves the run without an orderly end, and nothing is claimed', () => {
+  it('makes the run inconclusive when it never decides', () => {
     const { records } = memoryRun({
       plan: CRASHING,
       seed: 1,
@@ -143,7 +148,7 @@ describe('a mutant among honest nodes @slow', () => {
     expectTold(termination.detail, 'n2', CUT_SHORT);
   });
 
-  it('in place of everyone, dying beyond the budget, is caught by crash-budget', () => {
+  it('is caught by crash-budget when more than f nodes crash', () => {
     const crashes = ['n2', 'n3', 'n4'].map((id) => ({ node: nodeId(id), afterSends: 9 }));
     const plan = { ...CRASHING, crashes };
     const { records } = memoryRun({ plan, seed: 1, faults: DELAY });

@@ -1,6 +1,6 @@
 /**
- * Runs that theory says must not work. If every check passed one of these, the checks would prove
- * nothing. Reference: the reference table 1.0 (columns "needs" and A9), 1.9.
+ * Negative controls: runs that must fail in theory. If one of them passed every check, the checks would prove nothing.
+ * For each model's requirements, see "Models" and "Averaging rules" in docs/reference/algorithms.md.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -9,7 +9,7 @@ import { memoryRun, type MemoryRunOptions } from '../../../../support/experiment
 import { idsOf, planOf } from '../../../../support/agreement/plans.ts';
 import { judgeAgreement } from '../../../../support/judge-agreement.ts';
 
-/** Two camps that hear each other much too late. */
+/** Splits the nodes into two groups, and delays messages between the groups until they're too late to matter. */
 const twoCamps =
   (size: number): NonNullable<MemoryRunOptions['latency']> =>
   (from, to) =>
@@ -22,8 +22,8 @@ function failures(options: Omit<MemoryRunOptions, 'seed'>): string[] {
   return checks.filter((check) => check.verdict === 'fail').map(({ name }) => name);
 }
 
-describe('outside its model', () => {
-  it('async-crash with n = 2f does not end: two camps never hear of each other', () => {
+describe('a run at or beyond the limits of its fault model', () => {
+  it("fails termination in async-crash when n = 2f and the two halves can't communicate in time", () => {
     const plan = planOf({
       inputs: [0, 0, 0, 1, 1, 1],
       rule: 'midpoint',
@@ -34,7 +34,7 @@ describe('outside its model', () => {
     expect(failures({ plan, latency: twoCamps(3) })).to.deep.equal(['termination']);
   });
 
-  it('async-crash with n = 2f and a fixed number of rounds decides 0 and 1', () => {
+  it('fails epsilon-agreement in async-crash when n = 2f and the number of rounds is fixed', () => {
     const plan = planOf({
       inputs: [0, 0, 0, 1, 1, 1],
       rule: 'midpoint',
@@ -46,14 +46,14 @@ describe('outside its model', () => {
     expect(failures({ plan, latency: twoCamps(3) })).to.deep.equal(['epsilon-agreement']);
   });
 
-  it('the same two camps agree when n = 2f + 1', () => {
+  it('passes in async-crash when n = 2f + 1, despite long delays between two groups', () => {
     const plan = planOf({ inputs: [0, 0, 0, 1, 1, 1, 1], rule: 'midpoint', f: 3 });
     const { records } = memoryRun({ plan, seed: 3, latency: twoCamps(3) });
     expect(judgeAgreement(plan, records).verdict).to.equal('pass');
   });
 
   for (const rule of ['mean', 'midpoint', 'select', 'median'] as const) {
-    it(`sync-byzantine with n = 3t and split-brain does not converge: ${rule}`, () => {
+    it(`fails termination in sync-byzantine with n = 3f, equivocation, and the ${rule} rule`, () => {
       const plan = planOf({
         inputs: [0, 0, 1, 1, 0.5, 0.5],
         model: 'sync-byzantine',
@@ -67,7 +67,7 @@ describe('outside its model', () => {
     });
   }
 
-  it('the median does not converge, although n > 3t', () => {
+  it('fails termination with the median rule under equivocation, even though n > 3f', () => {
     const plan = planOf({
       inputs: [0, 0, 1, 1, 1, 0.5, 0.5],
       model: 'sync-byzantine',
@@ -80,7 +80,7 @@ describe('outside its model', () => {
     expect(failures({ plan, strategy: 'split-brain' })).to.deep.equal(['termination']);
   });
 
-  it('more lies than f leave the range of the honest inputs', () => {
+  it('fails validity when more than f nodes are Byzantine', () => {
     const plan = planOf({
       inputs: [0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6],
       model: 'sync-byzantine',
@@ -93,12 +93,12 @@ describe('outside its model', () => {
     expect(failures({ plan, strategy: 'extreme' })).to.include('validity');
   });
 
-  it('more crashes than f, as asked for, leave the others waiting', () => {
+  it('is inconclusive when more than f planned crashes leave the other nodes waiting', () => {
     const crashes = ['n1', 'n2'].map((id) => ({ node: nodeId(id), afterSends: 1 }));
     const plan = planOf({ inputs: [0, 0.5, 1, 0.2], crashes, outsideModel: 'allowOverBudget' });
     const { records } = memoryRun({ plan, seed: 3 });
     const { verdict, checks } = judgeAgreement(plan, records);
-    // Nobody can tell a node that waits for ever from a slow one: the run is broken off.
+    // A node that waits forever is indistinguishable from a slow node, so the run ends inconclusively.
     expect(verdict).to.equal('unknown');
     expect(checks.find(({ name }) => name === 'termination')?.verdict).to.equal('unknown');
   });

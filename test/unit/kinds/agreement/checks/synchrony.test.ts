@@ -11,22 +11,22 @@ import {
 
 const N1_ROUND_2 = { node: 'n1', kind: 'round', round: 2 };
 
-describe('synchrony', () => {
+describe('the synchrony check', () => {
   itJudges('synchrony', 'pass', [
-    { name: 'the model has no clock', from: asyncCrash, tells: ['async-crash'] },
-    { name: 'only a crashed node is missing', from: syncCrash, tells: [6] },
-    { name: 'only a liar is missing', from: silentLiar, tells: [6] },
+    { name: 'the model is asynchronous', from: asyncCrash, tells: ['async-crash'] },
+    { name: 'only a crashed node misses a round', from: syncCrash, tells: [6] },
+    { name: 'only a Byzantine node misses a round', from: silentLiar, tells: [6] },
   ]);
 
   itJudges('synchrony', 'unknown', [
     {
-      name: 'a living node is missing',
+      name: 'a live node misses a round',
       from: syncCrash,
       doctor: (trace) => insert(trace, N1_ROUND_2, { kind: 'missing', round: 2, from: ['n4'] }),
       tells: ['n1', 'n4', 2, 'network.roundMs', 100],
     },
     {
-      name: 'a node is missing before the round in which it crashed',
+      name: 'a node misses a round before the one in which it crashes',
       from: syncCrash,
       doctor: (trace) =>
         insert(
@@ -43,6 +43,6 @@ describe('synchrony', () => {
       doctor: (trace) => edit(trace, { node: 'n5', kind: 'missing' }, { from: ['n2', 'n3'] }),
       tells: ['n5', 'n3', 0],
     },
-    { name: 'the run was broken off', from: syncCrash, doctor: interrupt, tells: [CUT_SHORT] },
+    { name: 'the run is interrupted', from: syncCrash, doctor: interrupt, tells: [CUT_SHORT] },
   ]);
 });
