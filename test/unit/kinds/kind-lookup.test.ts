@@ -1,4 +1,4 @@
-/** Files of both kinds of experiments: what is said of a kind that is wrong, and of keys of the other. */
+/** Tests the errors for an invalid experiment kind, and for keys that belong to another kind or section. */
 import { describe, it } from 'mocha';
 import {
   expectRefused,
@@ -26,22 +26,22 @@ const AGREEMENT_KEYS = [...COMMON_KEYS, 'agreement'];
 
 const CASES: readonly { name: string; text: string; want: readonly Issue[] }[] = [
   {
-    name: 'a kind that is misspelled',
+    name: 'a misspelled kind and suggests a correction',
     text: SMALL_GOSSIP.replace('gossip', 'gosip'),
     want: [['1: experiment = "gosip"', ...KINDS, didYouMean('gossip')]],
   },
   {
-    name: 'a kind that resembles none',
+    name: 'an unknown kind and lists the valid ones',
     text: SMALL.replace('agreement', 'weather'),
     want: [['1: experiment = "weather"', ...KINDS]],
   },
   {
-    name: 'a kind that is no text',
+    name: "a kind that isn't a string",
     text: SMALL.replace('agreement', '3'),
     want: [['1: experiment = 3', ...KINDS]],
   },
   {
-    name: 'no kind, of what is agreement by its sections',
+    name: 'a file without a kind, and still validates its agreement section',
     text: 'nodes: {count: 3, inputs: [1, 2, 3]}\nagreement: {f: 3}\n',
     want: [
       ['experiment', ...KINDS],
@@ -49,7 +49,7 @@ const CASES: readonly { name: string; text: string; want: readonly Issue[] }[] =
     ],
   },
   {
-    name: 'no kind, of what is gossip by its sections',
+    name: 'a file without a kind, and still validates its gossip section',
     text: 'nodes: {count: 3}\ngossip: {mode: pusch}\n',
     want: [
       ['experiment', ...KINDS],
@@ -65,29 +65,29 @@ const CASES: readonly { name: string; text: string; want: readonly Issue[] }[] =
     ],
   },
   {
-    name: 'a section of agreement in gossip',
+    name: 'an agreement section in a gossip experiment',
     text: `${SMALL_GOSSIP}agreement: {f: 1}\n`,
     want: [['4: agreement = {"f":1}', ...GOSSIP_KEYS]],
   },
   {
-    name: 'a sweep of gossip over a field of agreement',
+    name: 'a sweep over an agreement setting in a gossip experiment',
     text: `${SMALL_GOSSIP}sweep: {agreement.f: [1]}\n`,
     want: [['4: sweep', 'agreement.f', 1, ...GOSSIP_KEYS]],
   },
   {
-    name: 'a sweep over numbers of nodes, with a list of points',
+    name: 'a sweep over nodes.count when the input points are a fixed list',
     text:
       'experiment: vectors\nnodes: {count: 3}\nvectors: {f: 1, inputs: [[0, 0], [0, 1], [1, 0]]}\n' +
       'sweep: {nodes.count: [3, 4]}\n',
     want: [['4: sweep', 'nodes.count', 4, 'vectors.inputs', 'sweep.skipInvalid']],
   },
   {
-    name: 'a sweep over kinds',
+    name: 'a sweep over experiment kinds',
     text: `${SMALL_GOSSIP}sweep: {experiment: [gossip, broadcast]}\n`,
     want: [['4: sweep.experiment']],
   },
   {
-    name: 'sections and keys of gossip in agreement',
+    name: 'gossip sections and keys in an agreement experiment',
     text: `${SMALL}gossip: {}\nforMs: 3\n`,
     want: [
       ['7: gossip = {}', ...AGREEMENT_KEYS],
@@ -95,17 +95,17 @@ const CASES: readonly { name: string; text: string; want: readonly Issue[] }[] =
     ],
   },
   {
-    name: 'a key that the section has in agreement only',
+    name: 'faults.liars in a gossip experiment',
     text: `${SMALL_GOSSIP}faults: {liars: {nodes: 1}}\n`,
     want: [['4: faults.liars = {"nodes":1}', 'gossip', 'plan', 'schedule']],
   },
   {
-    name: 'one that another section has in gossip',
+    name: 'network.roundMs in a gossip experiment and suggests gossip.roundMs',
     text: `${SMALL_GOSSIP}network: {roundMs: 3}\n`,
     want: [['4: network.roundMs = 3', didYouMean('gossip.roundMs')]],
   },
   {
-    name: 'a key of a section at the top level, by the sections of its own kind',
+    name: 'a misplaced top-level key and suggests the right section',
     text: `${SMALL_GOSSIP}mode: push\ncycles: 3\n`,
     want: [
       ['4: mode = "push"', didYouMean('gossip.mode')],
@@ -113,30 +113,30 @@ const CASES: readonly { name: string; text: string; want: readonly Issue[] }[] =
     ],
   },
   {
-    name: 'a key of another section of gossip',
+    name: 'gossip.probeMs and suggests membership.probeMs',
     text: SMALL_GOSSIP.replace('{}', '{probeMs: 3}'),
     want: [['3: gossip.probeMs = 3', didYouMean('membership.probeMs')]],
   },
   {
-    name: 'a fan-out of no kind',
+    name: 'an unknown fan-out and suggests a correction',
     text: SMALL_GOSSIP.replace('{}', '{fanOut: log}'),
     want: [['3: gossip.fanOut = "log"', 'ln', 'missing', didYouMean('log2')]],
   },
   {
-    name: 'a fan-out of two kinds',
+    name: 'a fan-out that sets both "ln" and "missing"',
     text: SMALL_GOSSIP.replace('{}', '{fanOut: {ln: 2, missing: 0.1}}'),
     want: [['3: gossip.fanOut = {"ln":2,"missing":0.1}', 'log2', 'ln', 'missing']],
   },
   {
-    name: 'a counter out of range',
+    name: 'an out-of-range stop counter',
     text: SMALL_GOSSIP.replace('{}', '{stop: {counter: 0}}'),
     want: [['3: gossip.stop.counter = 0', 1, 1000]],
   },
 ];
 
-describe('the kind of an experiment', () => {
+describe('validation by experiment kind', () => {
   for (const { name, text, want } of CASES) {
-    it(`is told, with what goes with it: ${name}`, () => {
+    it(`rejects ${name}`, () => {
       expectRefused(text, want);
     });
   }

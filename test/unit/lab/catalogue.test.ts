@@ -20,9 +20,9 @@ function experimentText(model: string, settings: object = {}, n = 11): string {
 const isRejected = (setting: string, text: string): boolean =>
   complaints(text).some((line) => line.includes(`agreement.${setting} `));
 
-describe('the list of models', () => {
+describe('the model catalog', () => {
   for (const { name, rules, defaultRule, customRules, requirement } of CATALOGUE.models) {
-    it(`has exactly the rules that ${name} accepts`, () => {
+    it(`lists exactly the rules that ${name} accepts`, () => {
       const accepted = RULES.filter(
         (rule) => complaints(experimentText(name, { rule })).length === 0,
       );
@@ -32,7 +32,7 @@ describe('the list of models', () => {
       );
     });
 
-    it(`has the default rule that ${name} uses, as does the setting's description`, () => {
+    it(`lists the default rule that ${name} uses, matching the setting's description`, () => {
       expect(
         agreementConfig({ file: 'x.yaml', text: experimentText(name) }).agreement.rule,
       ).to.equal(defaultRule);
@@ -43,7 +43,7 @@ describe('the list of models', () => {
       expect(defaults).to.deep.equal([{ scope: '', text: '' }]);
     });
 
-    it(`has the number of nodes that ${name} requires`, () => {
+    it(`lists the number of nodes that ${name} requires`, () => {
       const [, factor] = /^n > (\d*)[fa]/.exec(requirement) ?? [];
       const tooFew = 2 * Number(factor === '' ? 1 : factor);
       expect(isRejected('f', experimentText(name, {}, tooFew))).to.equal(true);
@@ -51,7 +51,7 @@ describe('the list of models', () => {
     });
   }
 
-  it('agrees with the list of rules', () => {
+  it('is consistent with the rule catalog', () => {
     for (const { name, models } of CATALOGUE.rules) {
       const supporting = CATALOGUE.models.filter(({ rules, customRules }) =>
         name === CUSTOM_RULE_NAME ? customRules : rules.includes(name),

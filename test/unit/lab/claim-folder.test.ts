@@ -65,7 +65,7 @@ describe('claimRunFolder', () => {
     expect(readdirSync(out)).to.include('slurm.out').and.not.include('result.json');
   });
 
-  it('refuses different settings, a different seed, or edited code', async () => {
+  it('rejects different settings, a different seed, or edited code', async () => {
     const { out, file, experiment } = await interruptedRun();
     expectTold(await refusalOf(out, experiment({ nodes: { count: 3 } })), 'nodes.count');
     expectTold(await refusalOf(out, experiment({ seed: 8 })), 'seed');

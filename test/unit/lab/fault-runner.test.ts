@@ -11,15 +11,15 @@ const [N1, N2] = [nodeId('n1'), nodeId('n2')];
 interface Course {
   /** How early timers fire. */
   readonly earlyMs?: number;
-  /** When the run is over. */
+  /** The time at which the run ends. */
   readonly endAt?: number;
-  /** Receives the facts for the trace. */
+  /** Collects the trace events. */
   readonly records?: Fact[];
-  /** Receives the nodes for which the run would not wait at the moment when a node is revived. */
+  /** Called whenever a node is revived, with the nodes that the run wouldn't wait for at that moment. */
   readonly onRevive?: (stranded: readonly NodeId[]) => void;
 }
 
-/** Runs to the end of all timers, or of the run. @returns what was done, with the time to a tenth of a millisecond. */
+/** Runs until no timers remain or the run ends. Returns each action with its time, rounded to 0.1 ms. */
 function carriedOut(
   faults: readonly ScheduledFault[],
   { earlyMs = 0, endAt = Infinity, records = [], onRevive }: Course = {},
@@ -30,7 +30,7 @@ function carriedOut(
   const note = (what: string): void => void done.push(`${what} at ${now.toFixed(1)}`);
   const runner = new FaultRunner(faults, {
     now: () => millis(now),
-    // Node's timers count whole milliseconds: a delay is one at least, and ends up to one early.
+    // Node's timers use whole milliseconds, so they wait at least 1 ms and can fire up to 1 ms early.
     after: (delay, callback) => {
       timers.push({ at: now + Math.max(delay - earlyMs, 1), callback });
     },
@@ -66,7 +66,7 @@ function carriedOut(
 const at = (ms: number): ScheduledFault['when'] => ({ kind: 'time', ms });
 
 describe('FaultRunner', () => {
-  it('begins and heals also by a clock whose callbacks come early', () => {
+  it("doesn't start or heal faults ahead of schedule when timers fire early", () => {
     const faults: ScheduledFault[] = [
       { action: { kind: 'pause' }, nodes: [N1], when: at(5), forMs: 20 },
       { action: { kind: 'loss', share: 1 }, nodes: [N1], when: at(7), forMs: 20 },
@@ -79,7 +79,7 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('wakes a node only when the last of the pauses that hold it has ended', () => {
+  it('resumes a node only after the last of its overlapping pauses ends', () => {
     const pause = { kind: 'pause' } as const;
     const faults: ScheduledFault[] = [
       { action: pause, nodes: [N1, N2], when: at(1), forMs: 10 },
@@ -91,12 +91,12 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('lets a node burn until the last of what makes it burn has ended', () => {
+  it('keeps a node under CPU load until the last of its overlapping burn faults ends', () => {
     const burn = { kind: 'burn' } as const;
     const faults: ScheduledFault[] = [
       { action: burn, nodes: [N1, N2], when: at(1), forMs: 10 },
       { action: burn, nodes: [N2], when: at(5), forMs: 20 },
-      // A pause is different: it ends by itself.
+      // This pause ends independently and doesn't extend the CPU load.
       { action: { kind: 'pause' }, nodes: [N1], when: at(2), forMs: 30 },
     ];
     expect(carriedOut(faults)).to.deep.equal([
@@ -110,7 +110,7 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('waits for all nodes that one entry revives', () => {
+  it('keeps waiting for every node when one entry restarts several', () => {
     const stranded: NodeId[] = [];
     const restart = { kind: 'restart' } as const;
     const faults = [{ action: restart, nodes: [N1, N2], when: at(1), forMs: 20 }];
@@ -119,7 +119,7 @@ describe('FaultRunner', () => {
     expect(stranded).to.deep.equal([]);
   });
 
-  it('revives a node only when the entry that has killed it last ends', () => {
+  it('revives a node only when the most recent fault that killed it ends', () => {
     const restart = { kind: 'restart' } as const;
     const faults: ScheduledFault[] = [
       { action: restart, nodes: [N1, N2], when: at(1), forMs: 20 },
@@ -135,7 +135,7 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('says of a crash whether a restart is still to come', () => {
+  it('marks a crash as temporary only if a restart is scheduled later', () => {
     const faults: ScheduledFault[] = [
       { action: { kind: 'crash' }, nodes: [N1], when: at(1) },
       { action: { kind: 'restart' }, nodes: [N1], when: at(5), forMs: 2 },
@@ -149,7 +149,7 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('lets a new process go on, though a pause of the old one has not ended', () => {
+  it('ignores a pause from before a restart when resuming the new process', () => {
     const pause = { kind: 'pause' } as const;
     const faults: ScheduledFault[] = [
       { action: pause, nodes: [N1], when: at(1), forMs: 50 },
@@ -159,7 +159,7 @@ describe('FaultRunner', () => {
     expect(carriedOut(faults)).to.include('resume n1 at 12.0');
   });
 
-  it('ends with the run what has no end, and says in the trace that it was over', () => {
+  it('heals open-ended faults when the run ends and flags them in the trace', () => {
     const records: Fact[] = [];
     const faults: ScheduledFault[] = [
       { action: { kind: 'burn' }, nodes: [N1], when: at(1) },
@@ -171,7 +171,7 @@ describe('FaultRunner', () => {
       'suspend n2 at 1.0',
       'resume n2 at 4.0',
       'kill n2 for now at 9.0',
-      // Nobody waits for n2 any more.
+      // n2 isn't revived, because the run has ended.
       'burn n1 off at 10.0',
     ]);
     const [burn, pause, restart] = faults.map(({ action, nodes }, entry) => ({
@@ -214,8 +214,8 @@ function lateRunner(faults: readonly ScheduledFault[]) {
   return { state, runner };
 }
 
-describe('a fault runner on a busy machine', () => {
-  it('has begun the faults at 0 ms when `begin` returns', () => {
+describe('FaultRunner on a busy machine', () => {
+  it('starts faults scheduled for 0 ms before `begin` returns', () => {
     expect(lateRunner([pauseAt(0, 5), pauseAt(1, 5)]).state.turns).to.deep.equal(['begin 0']);
   });
 
@@ -230,7 +230,7 @@ describe('a fault runner on a busy machine', () => {
     expect(state.turns.filter((turn) => turn.startsWith('heal'))).to.have.length(2);
   });
 
-  it('does not let a timer overtake a turn that a record has found due', () => {
+  it('starts a fault before healing it when a trace record triggers it ahead of its late timer', () => {
     const { state, runner } = lateRunner([pauseAt(10, 1)]);
     state.now = 10;
     runner.observe({ node: N2, seq: 0, at: 10, kind: 'round' });
@@ -241,8 +241,8 @@ describe('a fault runner on a busy machine', () => {
   });
 });
 
-describe('the end of a run', () => {
-  it('comes after a fault that was due, even if its timer is late', () => {
+describe('FaultRunner at the end of a run', () => {
+  it('injects a fault that was already due, even if its timer is late', () => {
     const crashes = [498, 501].map((ms, i): ScheduledFault => ({
       action: { kind: 'crash' },
       nodes: [i === 0 ? N1 : N2],

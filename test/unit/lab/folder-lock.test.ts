@@ -14,7 +14,7 @@ describe('FolderLock', () => {
   });
   after(() => rmSync(folder, { recursive: true }));
 
-  it('lets one in at a time, and leaves nothing behind', () => {
+  it('allows one holder at a time and removes its file on release', () => {
     const path = join(folder, 'a');
     const lock = FolderLock.take(path);
     expectRefused(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.pid}`);
@@ -23,7 +23,7 @@ describe('FolderLock', () => {
     FolderLock.take(path).release();
   });
 
-  it('is not blocked by a process that died, nor by one that had the same number', () => {
+  it('ignores stale locks from a dead process or a reused process ID', () => {
     const path = join(folder, 'b');
     const { pid } = spawnSync(process.execPath, ['--version']);
     writeFileSync(path, `${pid} dead\n${process.pid} long-ago\n`);
@@ -32,7 +32,7 @@ describe('FolderLock', () => {
     lock.release();
   });
 
-  it('is blocked by a process on another host, as long as it renews its claim', () => {
+  it("respects another host's lock until it's no longer renewed", () => {
     const path = join(folder, 'd');
     const old = `${process.pid} far other-${hostname()} ${Date.now() - 3_600_000}\n`;
     writeFileSync(path, `${old}${process.pid} far other-${hostname()} ${Date.now()}\n`);
@@ -43,7 +43,7 @@ describe('FolderLock', () => {
     lock.release();
   });
 
-  it('is blocked by another process that lives, and by nothing else in the file', () => {
+  it("respects a live process's lock even if the file has malformed lines", () => {
     const path = join(folder, 'c');
     writeFileSync(path, `garbage\n${process.ppid} alive\n`);
     expectRefused(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.ppid}`);

@@ -22,7 +22,7 @@ const MISSING = 'murmuration-no-such-program';
 const eightGb = (): number => 8e9;
 
 describe('local nodes', () => {
-  it('need their program over TCP, with the same message as in the simulator', () => {
+  it('are rejected with the same message over TCP and in the simulator if their program is missing', () => {
     const [tcp, sim] = ['tcp', 'sim'].map((engine) => {
       const config = experiment({ count: 3 }, MISSING, engine);
       return expectRefused(() => assertPlannable(config), 'ERR_PROTOCOL', MISSING).message;
@@ -55,7 +55,7 @@ describe('local nodes', () => {
       expect(() => assertLocalNodesCanRun(config, eightGb)).to.not.throw();
   });
 
-  it("are subject to a cgroup's limit", () => {
+  it("are subject to a cgroup's memory limit", () => {
     const original = process.constrainedMemory.bind(process);
     try {
       process.constrainedMemory = () => 0;

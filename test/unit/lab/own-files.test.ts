@@ -7,7 +7,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const FIXTURES = join(TOP, 'test/fixtures');
 
-describe('own files', () => {
+describe('detection of generated files', () => {
   const newFolder = temporaryFolders();
   const stored = readdirSync(FIXTURES, { recursive: true, encoding: 'utf8' }).filter((path) =>
     /^(?:stored|released)\//.test(path),

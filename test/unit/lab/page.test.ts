@@ -44,39 +44,39 @@ const decided = (values: Readonly<Record<string, number>>): Trace => {
 const sentenceOf = (values: Readonly<Record<string, number>>, ...sets: string[]): string =>
   shownOf(agreement(...sets), decided(values)).page.summary;
 
-describe('the sentence of an agreement', () => {
-  it('names one value, and how near the nodes are, rounded up', () => {
+describe('the summary sentence for an agreement run', () => {
+  it('gives the agreed value and the spread, rounded up', () => {
     const near = { n1: 2.0001, n2: 2.00021, n3: 2 };
     expectTold(sentenceOf(near), 3, 2, '0.00021');
     expectTold(sentenceOf({ n1: 2, n2: 2 }), 2, 3);
   });
 
-  it('claims no agreement where the check found none', () => {
+  it("doesn't claim agreement when the decisions are too far apart", () => {
     const apart = sentenceOf({ n1: 1, n2: 2.5, n3: 2 });
     expectTold(apart, 3, 1.5);
     expect(tells(apart, 2), 'names a value').to.equal(false);
     expectTold(sentenceOf({ n1: 2 }), 1, 3, 2);
   });
 
-  it('says when they agreed on what no input allows', () => {
+  it('points out when the agreed value is outside the input range', () => {
     const outside = sentenceOf({ n1: 9, n2: 9, n3: 9 });
     expectTold(outside, 3, 9);
     const inside = sentenceOf({ n1: 2, n2: 2, n3: 2 });
     expect(outside, 'more than the value').to.not.equal(inside.replace(/\b2\b/, '9'));
   });
 
-  it('counts no liar among those that decided', () => {
+  it('excludes Byzantine nodes from the decision count', () => {
     expectTold(sentenceOf({ n1: 2, n2: 2, n3: 2, n4: 77 }, ...LIARS), 3, 4, 2);
   });
 
-  it('says what is known when nobody decided', () => {
+  it('gives the last round and its spread when no node decides', () => {
     const trace = new Trace().round(0, { n1: 1, n2: 2, n3: 3 });
     expectTold(shownOf(agreement(), trace).page.summary, 3, 0, 2);
   });
 });
 
 describe('pageOf', () => {
-  it('shows a result of an earlier version, which has no sentence', () => {
+  it("generates the summary for an older result that doesn't have one", () => {
     const trace = decided({ n1: 2, n2: 2, n3: 2 });
     const { result } = shownOf(agreement(), trace);
     const { summary, ...old } = result;
@@ -84,7 +84,7 @@ describe('pageOf', () => {
     expect(pageOf(old, plan, trace.records).summary).to.equal(summary);
   });
 
-  it('shows where theory lets values be, who crashed, and what liars told', () => {
+  it('shows the valid range, crashed nodes, and forged values', () => {
     const trace = new Trace().round(0, { n1: 1, n2: 2, n3: 3, n4: 4 });
     trace.add(
       'n1',
@@ -130,7 +130,7 @@ describe('pageOf', () => {
     expectTold(page.about.join('\n'), 'n4', 'split-brain');
   });
 
-  it('draws the messages from what was heard when the trace has none', () => {
+  it('reconstructs messages from round records when the trace has no message records', () => {
     const trace = new Trace()
       .add('n1', 'round', { round: 0, value: 1, heard: [] }, 1)
       .add('n2', 'round', { round: 0, value: 2, heard: [] }, 2)
@@ -165,7 +165,7 @@ describe('pageOf', () => {
     ]);
   });
 
-  it('tells messages that faults dropped from those that a death swallowed', () => {
+  it('distinguishes messages dropped by faults from messages lost to a crash', () => {
     const body = { kind: 'value', round: 0, value: 1 };
     const trace = new Trace()
       .add('n1', 'send', { to: 'n2', body }, 1)
@@ -182,7 +182,7 @@ describe('pageOf', () => {
     expectTold(bands[0]?.text ?? '', 'n3');
   });
 
-  it('shows who held whom for dead, over what was so', () => {
+  it("overlays each observer's suspicions and removals on the actual faults", () => {
     const config = gossipConfig({
       file: 'x.yaml',
       text: 'experiment: gossip\nnodes: {count: 3}\nmembership: {}\n',
@@ -208,7 +208,7 @@ describe('pageOf', () => {
             name: 'n1',
             spans: [
               { fromMs: 20, untilMs: 30, state: 'suspect' },
-              // The pause is shorter than the timeout of a probe.
+              // The pause is shorter than the probe timeout.
               { fromMs: 30, untilMs: 50, state: 'wrongly dead' },
             ],
           },

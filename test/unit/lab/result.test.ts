@@ -15,7 +15,7 @@ function planned(...sets: string[]): RunPlan<AgreementPlan> {
   return planRun(agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } }), 7);
 }
 
-/** The result of the smallest experiment, some fields changed, with this trace. */
+/** Builds the result of a minimal experiment from this trace. `sets` overrides its settings. */
 function result(trace: Trace, ...sets: string[]): AgreementResult {
   const plan = planned(...sets);
   const read = buildResult({
@@ -24,12 +24,12 @@ function result(trace: Trace, ...sets: string[]): AgreementResult {
     records: trace.records,
     ending: { cause: 'all is said', orderly: true, startupMs: 12.4, runMs: 99.5 },
   });
-  // What a script reads: fields that are undefined are not there.
+  // Round-trip through JSON to drop undefined fields, so that we see what a script would read.
   const json: AgreementResult = JSON.parse(JSON.stringify(read));
   return json;
 }
 
-/** The accounts of one node: per peer [sent, dropped, received]. */
+/** Builds one node's message counts from [sent, dropped, received] for each peer. */
 function counts(peers: Readonly<Record<string, readonly [number, number, number]>>): JsonObject {
   const sum = (column: 0 | 1 | 2): number =>
     Object.values(peers).reduce((total, triple) => total + triple[column], 0);
@@ -52,7 +52,7 @@ const BYZANTINE = [
 ];
 
 describe('buildResult', () => {
-  it('says everything of an ordinary run, in the words of the contract', () => {
+  it('fills in every result field for a completed run', () => {
     const trace = new Trace()
       .round(0, { n1: 1, n2: 2, n3: 3 })
       .round(1, { n1: 2, n2: 2, n3: 2.25 });
@@ -114,7 +114,7 @@ describe('buildResult', () => {
     });
   });
 
-  it('knows nothing of a run that never began', () => {
+  it('reports no decisions, rounds, or traffic for a run that never started', () => {
     const { nodes, rounds, faults, traffic } = result(new Trace());
     const node = { fate: 'correct', decision: null, round: null };
     expect(nodes).to.deep.equal([
@@ -127,7 +127,7 @@ describe('buildResult', () => {
     expect(traffic).to.deep.include({ sent: 0, received: 0, lostToCrash: 0, byKind: {} });
   });
 
-  it('tells a crash by plan from a death that nobody planned', () => {
+  it('distinguishes planned crashes from unplanned ones', () => {
     const trace = new Trace()
       .round(0, { n1: 1, n2: 2, n3: 3 })
       .round(1, { n1: 1.5, n2: 2 })
@@ -146,20 +146,20 @@ describe('buildResult', () => {
     ]);
   });
 
-  it('knows no round of a node that died before it began', () => {
+  it('reports no round for a node that crashed before starting', () => {
     const trace = new Trace().add('master', 'gone', { id: 'n1', planned: false, cause: 'x' });
     const { nodes, faults } = result(trace);
     expect(nodes[0]).to.deep.include({ fate: 'crashed', round: null });
     expect(faults).to.deep.equal([{ kind: 'killed', node: 'n1' }]);
   });
 
-  it('accounts for what a crash has swallowed', () => {
+  it('counts messages lost to a crash', () => {
     const trace = new Trace()
       .add('n2', 'crash', { afterSends: 3 })
       .add('n2', 'counts', counts({ n1: [2, 0, 0], n3: [1, 1, 0] }))
       .add('n1', 'counts', counts({ n2: [4, 0, 1], n3: [3, 0, 3] }))
       .add('n3', 'counts', counts({ n2: [4, 1, 0], n1: [3, 0, 3] }));
-    // Of 17: 7 arrived, 2 were dropped; n2 lost 4 + 3 sent to it and 1 of its own.
+    // Of the 17 messages, 7 arrived and 2 were dropped. n2's crash lost the 4 + 3 sent to it and 1 that it sent.
     expect(result(trace).traffic).to.deep.include({
       sent: 17,
       received: 7,
@@ -168,7 +168,7 @@ describe('buildResult', () => {
     });
   });
 
-  it('keeps a decision of a node that crashed later', () => {
+  it('keeps the decision of a node that crashed afterward', () => {
     const trace = new Trace()
       .round(0, { n1: 1 })
       .add('n1', 'decide', { round: 0, value: 1 })
@@ -182,7 +182,7 @@ describe('buildResult', () => {
     });
   });
 
-  it('shows liars by name, and leaves their values out', () => {
+  it('lists Byzantine nodes but excludes their values from the rounds', () => {
     const trace = new Trace()
       .round(0, { n1: 1, n2: 2, n3: 3, n4: 4 })
       .round(1, { n4: 99 })
@@ -195,7 +195,7 @@ describe('buildResult', () => {
     expect(faults).to.deep.equal([{ kind: 'liar', node: 'n4', strategy: 'split-brain' }]);
   });
 
-  it('lists a liar that died as both', () => {
+  it("lists both faults for a Byzantine node that's killed", () => {
     const trace = new Trace()
       .round(0, { n4: 4 })
       .add('master', 'gone', { id: 'n4', planned: false, cause: 'x' });
@@ -204,7 +204,7 @@ describe('buildResult', () => {
     expect(faults.map(({ kind }) => kind)).to.deep.equal(['liar', 'killed']);
   });
 
-  it('gives exact spreads, and only with exact fractions', () => {
+  it('includes exact spreads only with rational arithmetic', () => {
     const trace = new Trace().round(0, { n1: '1/3', n2: '2/7', n3: 0.5 }).round(1, { n1: '5' });
     const { rounds } = result(
       trace,
@@ -232,7 +232,7 @@ describe('buildResult', () => {
         exactBound: '3/28',
       },
     ]);
-    // 0.3 - 0.1 is 0.19999999999999998 as doubles, which is also nearest to the exact difference.
+    // In floating point, 0.3 - 0.1 is 0.19999999999999998, which is also the closest double to the exact difference.
     const [floats] = result(new Trace().round(0, { n1: 0.1, n2: 0.3 })).rounds;
     const apart = 0.3 - 0.1;
     expect(floats).to.deep.equal({
@@ -245,7 +245,7 @@ describe('buildResult', () => {
     });
   });
 
-  it('writes a spread that no double holds as a number all the same', () => {
+  it('clamps a spread that overflows a double to Number.MAX_VALUE', () => {
     const far = new Trace().round(0, { n1: -1.7e308, n2: 1.7e308 });
     expect(result(far).rounds[0]?.spread).to.equal(Number.MAX_VALUE);
     const exact = new Trace().round(0, { n1: '1e400', n2: 0 });
@@ -254,7 +254,7 @@ describe('buildResult', () => {
     expect(round?.exactSpread).to.equal(`1${'0'.repeat(400)}`);
   });
 
-  it('carries the label of a run outside its model', () => {
+  it("sets outsideModel only when the run violates its model's assumptions", () => {
     const labelled = result(new Trace(), 'agreement.f=2', 'agreement.outsideModel=label');
     expectTold(labelled.outsideModel ?? '', 'agreement.f');
     expect(result(new Trace())).to.not.have.property('outsideModel');

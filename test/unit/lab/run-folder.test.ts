@@ -17,7 +17,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const NOON = new Date(2026, 10, 20, 14, 25, 1);
 const RESULT = { version: 1, verdict: 'pass' } as unknown as Result;
 
-/** @returns the error message. */
+/** Asserts that creating the folder fails, and returns the error message. */
 const refused = (out: string | undefined, ...told: readonly string[]): string =>
   expectRefused(() => RunFolder.create(out, 'x'), 'ERR_RUN_FOLDER', ...told).message;
 
@@ -27,7 +27,7 @@ describe('RunFolder', () => {
   beforeEach(() => process.chdir(folder()));
   afterEach(() => process.chdir(home));
 
-  it('is named for its time and experiment, and linked as the latest', () => {
+  it('names the folder after the time and experiment, and links runs/latest to it', () => {
     const { path, logs, trace } = RunFolder.create(undefined, 'mine', { now: NOON });
     expect(path).to.equal(join(process.cwd(), 'runs', '20261120-142501-mine'));
     expect(logs).to.equal(join(path, 'logs'));
@@ -36,31 +36,31 @@ describe('RunFolder', () => {
     expect(readlinkSync('runs/latest')).to.equal('20261120-142501-mine');
   });
 
-  it('takes another name when two runs begin within one second', () => {
+  it('adds a numeric suffix when runs start in the same second', () => {
     const names = [1, 2, 3].map(() => RunFolder.create(undefined, 'mine', { now: NOON }).path);
     const first = join(process.cwd(), 'runs', '20261120-142501-mine');
     expect(names).to.deep.equal([first, `${first}-2`, `${first}-3`]);
     expect(readlinkSync('runs/latest')).to.equal('20261120-142501-mine-3');
   });
 
-  it('is where it was asked for, and then not linked', () => {
+  it('uses an explicit path without linking runs/latest', () => {
     expect(RunFolder.create('a/b', 'mine').path).to.equal(join(process.cwd(), 'a', 'b'));
     expect(readdirSync('.')).to.deep.equal(['a']);
   });
 
-  it('may be a folder that is there, also one of a run that never ended', () => {
+  it('accepts an existing folder from an unfinished run', () => {
     mkdirSync('old/logs', { recursive: true });
     writeFileSync('old/config.yaml', 'x');
     expect(RunFolder.create('old', 'mine').path).to.equal(join(process.cwd(), 'old'));
   });
 
   if (existsSync('/proc/self')) {
-    it('is refused where the system makes no folders', () => {
+    it("rejects a path under /proc, where folders can't be created", () => {
       refused('/proc/x', '/proc/x', 'ENOENT');
     });
   }
 
-  it('is refused when it holds a result, or cannot be made', () => {
+  it("rejects a folder that already holds a result or can't be created", () => {
     RunFolder.create('used', 'mine').writeResult(RESULT);
     refused('used', 'used');
     writeFileSync('file', '');
@@ -70,7 +70,7 @@ describe('RunFolder', () => {
 
   const kept = { sweep: 'runs.jsonl', search: 'search.json', 'Maelstrom test': 'node-logs' };
   for (const [name, mark] of Object.entries(kept)) {
-    it(`is refused when it holds the results of a ${name}, which may go on there itself`, () => {
+    it(`doesn't let another kind of command reuse a folder with ${name} results`, () => {
       mkdirSync('used');
       writeFileSync(join('used', mark), '');
       for (const holds of ['run', 'sweep', 'search'] as const) {
@@ -81,12 +81,12 @@ describe('RunFolder', () => {
     });
   }
 
-  it('does not replace something else that is called latest', () => {
+  it("doesn't replace runs/latest if it isn't a symbolic link", () => {
     mkdirSync('runs/latest', { recursive: true });
     refused(undefined, 'runs/latest');
   });
 
-  it('holds the configuration, and a result that is replaced in one step', () => {
+  it('writes the config and replaces the result without leaving temporary files', () => {
     const run = RunFolder.create('here', 'mine');
     run.writeConfig('seed: 7\n');
     run.writeResult(RESULT);

@@ -5,7 +5,7 @@ import { collectParts, type ShardResult } from '../../../pkg/lab/shard-results.t
 import { parseShard, shardText } from '../../../pkg/lab/shard.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 
-/** Folders are called after what they hold: `3/8`, or `3/8 lacks 2`. */
+/** Fakes reading a shard. The folder's name describes its contents, as in `3/8` or `3/8 lacks 2`. */
 function read(folder: string): ShardResult {
   const [text = '', missing = '0'] = folder.split(' lacks ');
   const shard = parseShard(text);
@@ -24,7 +24,7 @@ function problems(...folders: readonly string[]): readonly string[] {
   }
 }
 
-/** Demands one line for each problem, in this order, that tells these facts. */
+/** Asserts that the error has one line per problem, in order, and that each line mentions the expected values. */
 function expectProblems(
   folders: readonly string[],
   ...want: readonly (readonly [Fact, ...Fact[]])[]
@@ -35,13 +35,13 @@ function expectProblems(
 }
 
 describe('collectParts', () => {
-  it('returns the parts in their order', () => {
+  it('returns the shards in order', () => {
     const parts = collectParts(['2/3', '3/3', '1/3'], read);
     expect(parts.map(({ shard }) => shardText(shard))).to.deep.equal(['1/3', '2/3', '3/3']);
     expect(problems('1/1')).to.deep.equal([]);
   });
 
-  it('names all that is missing, double, foreign or unfinished', () => {
+  it('reports every missing, duplicate, invalid, or unfinished shard', () => {
     expectProblems(
       ['1/5', 'log', '3/5 lacks 2', '1/5'],
       ['log', 'is no part'],
@@ -51,7 +51,7 @@ describe('collectParts', () => {
     );
   });
 
-  it('tells parts of different divisions apart', () => {
+  it('rejects shards that disagree on the total number of shards', () => {
     expectProblems(['1/2', '2/2', '1/1', '3/4'], ['1/2', '2/2'], ['1/1'], ['3/4']);
   });
 });

@@ -27,7 +27,7 @@ function supervisorOf(fields: object): Supervisor {
   return new Supervisor(plan, { schedule: [] }, new FaultRunner([], PORT), port);
 }
 
-/** What the supervisor says once n1 was restarted, and n2 then killed from outside. */
+/** Returns the supervisor's over-budget message, if any, after n1 restarts and n2 is killed externally. */
 function afterRestartAndKill(fields: object): string | undefined {
   const supervisor = supervisorOf(fields);
   supervisor.died(nodeId('n1'), { cause: 'schedule', planned: true, willRestart: true });
@@ -37,7 +37,7 @@ function afterRestartAndKill(fields: object): string | undefined {
 }
 
 describe('Supervisor', () => {
-  it('counts a restart against f where the checks do: in agreement, but not in a protocol', () => {
+  it('counts a restart against f in agreement experiments but not in custom protocols', () => {
     const protocol = { file: 'test/fixtures/protocol-verdicts/idle.mjs', f: 1 };
     expect(afterRestartAndKill({ experiment: 'protocol', protocol })).to.equal(undefined);
     expect(afterRestartAndKill({ experiment: 'agreement', agreement: { f: 1 } })).to.include('n2');

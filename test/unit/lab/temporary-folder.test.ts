@@ -16,7 +16,7 @@ describe('withTemporaryFolder', () => {
     else process.env['TMPDIR'] = usual;
   });
 
-  it('leaves no signal handlers when the folder cannot be made', async () => {
+  it("leaves no signal handlers behind when the folder can't be created", async () => {
     const before = handlerCounts();
     process.env['TMPDIR'] = join(folder(), 'missing');
     const error = await withTemporaryFolder(() => Promise.resolve()).catch((why: unknown) => why);

@@ -11,7 +11,7 @@ const { plan } = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 7).se
 const begun = (): Trace => new Trace().round(0, { n1: 1, n2: 2, n3: 3 });
 
 describe('violationIn', () => {
-  it('finds the decision that is too far from another one', () => {
+  it('finds the first decision that violates epsilon-agreement', () => {
     const { records } = begun()
       .add('n1', 'decide', { round: 0, value: 1 }, 1)
       .add('n2', 'decide', { round: 0, value: 2 }, 2)
@@ -22,7 +22,7 @@ describe('violationIn', () => {
     expectTold(finding?.detail ?? '', 'n1', 1, 'n2', 2);
   });
 
-  it('finds nothing where a check passes, or where only the whole run can tell', () => {
+  it('returns undefined when the check passes or no single step violates it', () => {
     const { records } = begun().add('master', 'end', { orderly: true }, 4);
     expect(violationIn(plan, records, 'validity')).to.equal(undefined);
     expect(violationIn(plan, records, 'termination')).to.equal(undefined);

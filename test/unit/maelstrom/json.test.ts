@@ -12,7 +12,9 @@ import {
 
 const SAFE = Number.MAX_SAFE_INTEGER;
 
-/** Values with large integers, and with texts that look like what stands for them in between. */
+/**
+ * Generates values with large integers, and with strings that resemble the internal placeholders for those integers.
+ */
 const values = fc.letrec((tie) => {
   const texts = fc.oneof(
     fc.string(),
@@ -31,8 +33,8 @@ const values = fc.letrec((tie) => {
   };
 }).value;
 
-describe('JSON of the protocol', () => {
-  it('keeps integers of any size, and numbers that are safe as numbers', () => {
+describe('the Maelstrom JSON codec', () => {
+  it('preserves large integers as bigints and parses other numeric values as numbers', () => {
     const text =
       '[9007199254740991,9007199254740993,-18446744073709551616,1234567890123456.5,0.1234567890123456789,1e30]';
     const read: unknown = parseJson(text);
@@ -44,7 +46,7 @@ describe('JSON of the protocol', () => {
     );
   });
 
-  it('tells whole numbers with a fraction from integers, if asked to', () => {
+  it('distinguishes 12.0 from 12 only with parseWithDoubles', () => {
     const text = '{"a":[12.0,12,-3.00,15e0,1.5e1,0.5,1e30,"1.0"],"2.0":18446744073709551617}';
     const written = '{"a":[12.0,12,-3.0,15.0,15.0,0.5,1e+30,"1.0"],"2.0":18446744073709551617}';
     const read: unknown = parseWithDoubles(text);
@@ -54,12 +56,12 @@ describe('JSON of the protocol', () => {
     expect(() => JSON.stringify(read)).to.throw(TypeError);
   });
 
-  it('leaves digits in texts and keys alone', () => {
+  it('leaves digits in strings and keys unchanged', () => {
     const value = { '12345678901234567890': '"12345678901234567890":1, 12345678901234567890' };
     expect(parseJson(JSON.stringify(value))).to.deep.equal(value);
   });
 
-  it('reads what it has written', () => {
+  it('round-trips arbitrary values', () => {
     fc.assert(
       fc.property(values, fc.constantFrom(undefined, 2), (value, indent) => {
         expect(parseJson(jsonText(value, indent))).to.deep.equal(value);
@@ -69,14 +71,14 @@ describe('JSON of the protocol', () => {
     );
   });
 
-  it('says as JSON.parse does what is wrong with a text', () => {
+  it('throws the standard errors for invalid JSON and circular values', () => {
     expect(() => parseJson('{"a": 12345678901234567890')).to.throw(SyntaxError);
     const circle: unknown[] = [];
     circle.push(circle);
     expect(() => jsonText(circle)).to.throw(TypeError, 'circular');
   });
 
-  it('calculates and compares across the limit', () => {
+  it('increments and compares integers across the safe integer limit', () => {
     expect(successor(SAFE)).to.equal(BigInt(SAFE) + 1n);
     expect(successor(-BigInt(SAFE) - 1n)).to.equal(-SAFE);
     expect(maxInteger(SAFE, 2n ** 60n)).to.equal(2n ** 60n);

@@ -7,7 +7,7 @@ import { asLocalServices } from '../../../../pkg/runtime/public-types.ts';
 import { SimCluster } from '../../../support/services/sim-cluster.ts';
 import { planOf } from '../../../support/agreement/plans.ts';
 
-/** What `status.get` of a node tells that has lived through these facts. */
+/** Returns the round, value, and spread that `status.get` reports after a node observes these events. */
 function told(arithmetic: ArithmeticName, ...facts: readonly Fact[]): unknown[] {
   const cluster = new SimCluster({ seed: 1 });
   const node = cluster.start({ ip: '127.0.0.1', port: 0 });
@@ -23,12 +23,12 @@ function told(arithmetic: ArithmeticName, ...facts: readonly Fact[]): unknown[] 
   return answers;
 }
 
-describe('the progress of a node', () => {
+describe("an agreement node's status", () => {
   it('is null before the first round has ended', () => {
     expect(told('float', { kind: 'decide', round: 3 })).to.deep.equal([null, null, null]);
   });
 
-  it('is its last round, its value then, and how far apart the values were that it has heard', () => {
+  it("reports the latest round, the node's value, and the spread of the values it received", () => {
     const heard = [
       ['n1', 0.25],
       ['n2', 1],
@@ -39,7 +39,7 @@ describe('the progress of a node', () => {
     expect(told('float', first, second)).to.deep.equal([1, 0.5, 0.75]);
   });
 
-  it('reads fractions, and leaves out what is no value', () => {
+  it('parses fractions and ignores invalid values', () => {
     const heard = [
       ['n1', '1/2'],
       ['n2', '3/4'],

@@ -12,7 +12,7 @@ const PLAN: AgreementPlan = planRun(agreementConfig({ file: 'x.yaml', text: SMAL
 
 type Values = Readonly<Record<string, Json>>;
 
-/** An oracle that was told these rounds, in this order. */
+/** Returns an oracle that has observed these rounds in the given order. */
 function told(plan: Partial<AgreementPlan>, ...rounds: readonly [number, Values][]): Oracle {
   const oracle = new Oracle({ ...PLAN, epsilon: 0.5, ...plan });
   const trace = new Trace();
@@ -26,11 +26,19 @@ const CLOSE: Values = { n1: 1, n2: 1.5, n3: 1.25 };
 
 describe('Oracle', () => {
   const cases: readonly { name: string; rounds: [number, Values][]; want: number | undefined }[] = [
-    { name: 'nothing heard', rounds: [], want: undefined },
-    { name: 'all apart', rounds: [[0, APART]], want: undefined },
-    { name: 'close from the beginning', rounds: [[0, CLOSE]], want: 0 },
+    { name: 'no stop round before any node reports', rounds: [], want: undefined },
     {
-      name: 'close in the second round',
+      name: 'no stop round while values are more than epsilon apart',
+      rounds: [[0, APART]],
+      want: undefined,
+    },
+    {
+      name: 'that round 0 is the stop round when the inputs are already within epsilon',
+      rounds: [[0, CLOSE]],
+      want: 0,
+    },
+    {
+      name: 'the first round whose values are within epsilon',
       rounds: [
         [0, APART],
         [1, CLOSE],
@@ -38,7 +46,7 @@ describe('Oracle', () => {
       want: 1,
     },
     {
-      name: 'rounds that come in another order',
+      name: 'the earliest converged round when rounds arrive out of order',
       rounds: [
         [1, CLOSE],
         [2, CLOSE],
@@ -46,9 +54,13 @@ describe('Oracle', () => {
       ],
       want: 1,
     },
-    { name: 'one still missing', rounds: [[0, { n1: 1, n2: 1 }]], want: undefined },
     {
-      name: 'an earlier round still missing a node',
+      name: "no stop round while one node hasn't reported",
+      rounds: [[0, { n1: 1, n2: 1 }]],
+      want: undefined,
+    },
+    {
+      name: 'no stop round while an earlier round is incomplete',
       rounds: [
         [0, { n1: 0, n2: 1 }],
         [1, CLOSE],
@@ -56,27 +68,35 @@ describe('Oracle', () => {
       want: undefined,
     },
     {
-      name: 'the missing one comes',
+      name: 'the stop round once the last node reports',
       rounds: [
         [0, { n1: 1, n2: 1 }],
         [0, { n3: 1 }],
       ],
       want: 0,
     },
-    { name: 'exactly epsilon apart', rounds: [[0, { n1: 1, n2: 1.5, n3: 1 }]], want: 0 },
-    { name: 'no number', rounds: [[0, { n1: 1, n2: 'x', n3: 1 }]], want: undefined },
+    {
+      name: 'a stop round when values are exactly epsilon apart',
+      rounds: [[0, { n1: 1, n2: 1.5, n3: 1 }]],
+      want: 0,
+    },
+    {
+      name: "no stop round when a value isn't a number",
+      rounds: [[0, { n1: 1, n2: 'x', n3: 1 }]],
+      want: undefined,
+    },
   ];
   for (const { name, rounds, want } of cases) {
-    it(`finds the first common round within epsilon: ${name}`, () => {
+    it(`finds ${name}`, () => {
       expect(told({}, ...rounds).stopRound).to.equal(want);
     });
   }
 
-  it('stays with the round that it has found', () => {
+  it('keeps its stop round when a later round diverges', () => {
     expect(told({}, [0, CLOSE], [1, APART]).stopRound).to.equal(0);
   });
 
-  it('does not wait for the dead, nor count what they held', () => {
+  it("ignores a crashed node in rounds that it hasn't evaluated yet", () => {
     const waiting = told({}, [0, { n1: 1, n2: 1 }]);
     waiting.gone(nodeId('n3'));
     expect(waiting.stopRound).to.equal(0);
@@ -89,28 +109,28 @@ describe('Oracle', () => {
     expect(before.stopRound).to.equal(0);
   });
 
-  it('names no round to stop in when all nodes are dead', () => {
+  it('finds no stop round when all nodes have crashed', () => {
     const oracle = told({}, [0, APART]);
     for (const id of PLAN.ids) oracle.gone(id);
     expect(oracle.stopRound).to.equal(undefined);
   });
 
-  it('neither waits for liars nor looks at their values', () => {
+  it("doesn't wait for Byzantine nodes or use their values", () => {
     const liars = [nodeId('n3')];
     const model = 'async-byzantine' as const;
     expect(told({ model, liars }, [0, { n1: 1, n2: 1.2 }]).stopRound).to.equal(0);
     expect(told({ model, liars }, [0, { n3: 99, n1: 1, n2: 1.2 }]).stopRound).to.equal(0);
   });
 
-  it('compares exactly where doubles would err', () => {
-    // 2^53 + 2 - 1 is rounded to 2^53 as a double, and would pass for epsilon = 2^53.
+  it('compares the spread to epsilon without floating-point rounding', () => {
+    // As a double, 2^53 + 2 - 1 rounds to 2^53, which would wrongly satisfy epsilon = 2^53.
     const values = { n1: 2 ** 53 + 2, n2: 1, n3: 1 };
     expect(2 ** 53 + 2 - 1).to.equal(2 ** 53);
     expect(told({ epsilon: 2 ** 53 }, [0, values]).stopRound).to.equal(undefined);
     expect(told({ epsilon: 2 ** 53 + 2 }, [0, values]).stopRound).to.equal(0);
   });
 
-  it('takes 0.4 - 0.1 for 0.3 as a fraction, and not as doubles', () => {
+  it('treats 0.4 and 0.1 as within 0.3 in rational arithmetic, but not in floating point', () => {
     const values = { n1: 0.4, n2: 0.1, n3: 0.2 };
     const rational = told({ epsilon: 0.3, arithmetic: 'rational' }, [0, values]);
     expect(rational.stopRound).to.equal(0);
@@ -119,7 +139,7 @@ describe('Oracle', () => {
     expect(told({ epsilon: '1/3', arithmetic: 'rational' }, [0, third]).stopRound).to.equal(0);
   });
 
-  it('looks at rounds only', () => {
+  it('ignores decisions and records without a round number', () => {
     const oracle = new Oracle({ ...PLAN, epsilon: 5 });
     const trace = new Trace();
     for (const id of ['n1', 'n2', 'n3']) {
@@ -129,7 +149,7 @@ describe('Oracle', () => {
     expect(oracle.stopRound).to.equal(undefined);
   });
 
-  it('refuses an epsilon that is no number of its arithmetic', () => {
+  it('rejects a fraction string as epsilon in floating-point arithmetic', () => {
     expect(() => new Oracle({ ...PLAN, epsilon: '1/3' })).to.throw(RangeError, 'epsilon');
   });
 });

@@ -9,7 +9,7 @@ import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
 
-/** What all are told when the oracle names round 0. */
+/** The command that every node receives when the oracle chooses round 0. */
 const STOP_IN_0: MonitorCommand = {
   fact: { kind: 'stop', round: 0 },
   command: 'stop',
@@ -35,13 +35,13 @@ const round = (at: number, value: number): { readonly kind: string } => {
 };
 
 describe('AgreementMonitor', () => {
-  it('does not wait for a node that gave up while the oracle is silent', () => {
+  it("doesn't wait for a node that gave up if the oracle hasn't chosen a stop round", () => {
     const master = monitor('master');
     master.observe(record(n1, { kind: 'exhausted' }));
     expect([...master.unfinished]).to.deep.equal([n2]);
   });
 
-  it('waits again for nodes that gave up once the oracle names a round: they decide after all', () => {
+  it('resumes waiting for a node that gave up once the oracle chooses a stop round', () => {
     const master = monitor('master');
     master.observe(record(n1, round(0, 0)));
     master.observe(record(n1, { kind: 'exhausted' }));
@@ -51,7 +51,7 @@ describe('AgreementMonitor', () => {
     expect([...master.unfinished]).to.deep.equal([n2]);
   });
 
-  it('waits for a node that gives up after the oracle has named a round', () => {
+  it('waits for a node that gives up after the oracle has chosen a stop round', () => {
     const master = monitor('master');
     master.observe(record(n1, round(0, 0)));
     master.observe(record(n2, round(0, 0)));
@@ -59,7 +59,7 @@ describe('AgreementMonitor', () => {
     expect(master.unfinished.has(n1)).to.equal(true);
   });
 
-  it('never waits for the dead', () => {
+  it("doesn't resume waiting for a node that gave up and then crashed", () => {
     const master = monitor('master');
     master.observe(record(n1, round(0, 0)));
     master.observe(record(n1, { kind: 'exhausted' }));
@@ -68,7 +68,7 @@ describe('AgreementMonitor', () => {
     expect([...master.unfinished]).to.deep.equal([n2]);
   });
 
-  it('without an oracle, lets a node that gave up go', () => {
+  it("stops waiting for a node that gave up when there's no oracle", () => {
     const master = monitor('local');
     master.observe(record(n1, { kind: 'exhausted' }));
     expect(master.unfinished.has(n1)).to.equal(false);

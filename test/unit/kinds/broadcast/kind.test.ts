@@ -21,9 +21,9 @@ const SMALL = {
   network: { delayMs: 50 },
 };
 
-describe('an experiment of broadcast', () => {
+describe('a broadcast experiment', () => {
   for (const variant of ['direct', 'batched', 'star', 'tree', 'topology']) {
-    it(`loses nothing through a partition, with ${variant}`, async () => {
+    it(`loses no values across a partition with the ${variant} variant`, async () => {
       const { result } = await simulateBroadcast({
         ...SMALL,
         broadcast: { ...SMALL.broadcast, variant, recoveryMs: 8000 },
@@ -39,7 +39,7 @@ describe('an experiment of broadcast', () => {
     });
   }
 
-  it('takes one hop plus the batching delay, and one message per receiver', async () => {
+  it('delivers a value in one hop plus the batching delay, using about one message per receiver', async () => {
     const { result } = await simulateBroadcast(SMALL);
     const { stableLatencies, messagesPerOp, operations, broadcasts } = result.measures;
     expect(stableLatencies['1']).to.be.within(80, 110);
@@ -59,7 +59,7 @@ describe('an experiment of broadcast', () => {
     expectTold(result.checks[0]?.detail ?? '', result.measures.lost);
   });
 
-  it('does not fail for values that a killed node forgets', async () => {
+  it("doesn't fail when a node loses values in a restart", async () => {
     const { result } = await simulateBroadcast({
       ...SMALL,
       broadcast: { ...SMALL.broadcast, variant: 'batched' },
@@ -68,7 +68,7 @@ describe('an experiment of broadcast', () => {
     expect(result.verdict).to.not.equal('fail');
   });
 
-  it('repeats with the same seed, and differs with another', async () => {
+  it('produces the same trace for the same seed, and different results for another seed', async () => {
     const [a, b, c] = [
       await simulateBroadcast(SMALL, 7),
       await simulateBroadcast(SMALL, 7),
@@ -79,14 +79,14 @@ describe('an experiment of broadcast', () => {
   });
 });
 
-describe('the plan of broadcast', () => {
+describe('a broadcast plan', () => {
   const { setup } = planRun(broadcastConfig(SMALL), 1);
 
   it('survives a round trip through JSON', () => {
     expect(JSON.parse(JSON.stringify(setup))).to.deep.equal(setup);
   });
 
-  it('ends with a read of every node, and broadcasts distinct values', () => {
+  it('broadcasts distinct values and ends with a read from every node', () => {
     const { operations } = setup.plan.experiment === 'broadcast' ? setup.plan : { operations: [] };
     expect(operations.slice(-5).map(({ node, value }) => [node, value])).to.deep.equal(
       ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => [id, null]),
@@ -96,7 +96,7 @@ describe('the plan of broadcast', () => {
     expect(operations.length).to.be.within(120, 210);
   });
 
-  it('is over when all clients have their answers, or their nodes are dead', () => {
+  it('finishes once every node has responded to all its operations or crashed', () => {
     if (setup.plan.experiment !== 'broadcast') throw new Error('not of broadcast');
     const [n1, n2] = ['n1', 'n2'].map(nodeId);
     if (n1 === undefined || n2 === undefined) throw new Error('no ids');
@@ -115,7 +115,7 @@ describe('the plan of broadcast', () => {
   });
 });
 
-/** What is wrong with an experiment; nothing when it is valid. */
+/** Returns an experiment's validation errors, or an empty array if it's valid. */
 function issuesOf(text: string): readonly ConfigIssue[] {
   try {
     loadConfig({ file: 'x.yaml', text });
@@ -129,7 +129,7 @@ function issuesOf(text: string): readonly ConfigIssue[] {
 const entry = (fields: string): string =>
   `faults: {schedule: [{fault: pause, forMs: 5, ${fields}}]}`;
 
-describe('the file of broadcast', () => {
+describe('broadcast validation', () => {
   const cases: readonly (readonly [more: string, path: string, ...told: readonly Fact[]])[] = [
     [
       'broadcast: {rate: 10000, loadMs: 100000}\nmaster: {runMs: 200000}',
@@ -144,7 +144,7 @@ describe('the file of broadcast', () => {
     ['broadcast: {variant: directt}', 'broadcast.variant', didYouMean('direct')],
   ];
   for (const [more, path, ...told] of cases) {
-    it(`is refused with a remedy: ${more.replace('\n', ', ')}`, () => {
+    it(`explains why it rejects ${more.replace('\n', ', ')}`, () => {
       const issues = issuesOf(`experiment: broadcast\nnodes: {count: 3}\n${more}\n`);
       expect(issues.map((issue) => issue.path)).to.deep.equal([path]);
       expectTold(issues[0]?.message ?? '', ...told);
@@ -152,8 +152,8 @@ describe('the file of broadcast', () => {
   }
 });
 
-describe('the view of broadcast', () => {
-  it('speaks of one value in the singular', async () => {
+describe('the broadcast view', () => {
+  it('uses the singular when one value is lost', async () => {
     const { result } = await simulateBroadcast(SMALL);
     const measures = { ...result.measures, lost: 1, neverRead: 1 };
     const failed = { ...result, checks: [], measures };
@@ -161,14 +161,14 @@ describe('the view of broadcast', () => {
     expectTold(broadcastView.summary(failed), measures.broadcasts, 2);
   });
 
-  it('shows the setup, the progress and the statistics', async () => {
+  it('shows the setup, progress, and statistics', async () => {
     const config = broadcastConfig(SMALL);
     const lines = broadcastProgress(config, 1);
     expectTold(lines.description, 5, 'broadcast', 'direct', 40, 1);
     expectLines(lines.observe({ kind: 'running' }), PROGRESS.running);
     const { result, records } = await simulateBroadcast(SMALL);
     const told = records.flatMap((record) => lines.observe({ kind: 'record', record }));
-    // A tenth of 40 operations/s in 4 s, each time.
+    // Progress is reported every 16 operations, which is a tenth of the load (40 operations/s for 4 s).
     expectLines(told, ...told.map((_, i) => [16 * (i + 1)]));
     expect(told.length).to.be.within(8, 13);
     expect(

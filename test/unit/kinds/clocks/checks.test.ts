@@ -13,15 +13,15 @@ import {
 } from '../../../support/experiments/check-tables.ts';
 
 /**
- * One round with beta = 8 and u = 2. Without drift, an estimate and a period may be off by u/2 = 1 ms, and clocks may
- * differ by beta + u/2 = 9 ms. The rows go 0.01 ms beyond a limit, as the times of a trace are rounded.
+ * Each run has one round with beta = 8 and u = 2. Without drift, an estimate or a period may be off by u/2 = 1 ms, and
+ * clocks may differ by beta + u/2 = 9 ms. Failing cases exceed a limit by 0.01 ms because trace times are rounded.
  */
 const OFFSETS = { n1: 0, n2: 0, n3: 0, n4: 8 };
 
 interface Run {
-  /** Corrections other than those of the rule, which are 0, 0, 0 and -8. */
+  /** Overrides the corrections that the rule would apply, which are 0, 0, 0, and -8. */
   readonly by?: Readonly<Record<string, number>>;
-  /** Other fields for records of n1; null leaves a record out. */
+  /** Overrides fields in n1's records. Null omits the record. */
   readonly n1?: Readonly<
     Partial<Record<'start' | 'first' | 'adjust' | 'last' | 'counts', JsonObject | null>>
   >;
@@ -63,73 +63,102 @@ const table = tablesOf((run: Run) => {
 
 const UNFINISHED = { last: null };
 
-/** The estimates of n1, for n1, n2 and so on. */
+/** A run with these values as n1's offset estimates for n1, n2, and so on. */
 const estimates = (...all: number[]): Run => ({
   n1: { adjust: { heard: all.map((ms, i) => [`n${i + 1}`, ms]) } },
 });
 
-// 1008 ms pass from the start of n1 to its first round.
+// n1's first round starts 1008 ms after n1 does.
 const gains = (ms: number): Run => ({ drift: 0.001, n1: { start: { local: -ms } } });
 
-describe('the checks of clocks', () => {
+describe('clock synchronization checks', () => {
   table('agreement', [
-    ['pass', 'beta + u/2 apart', { by: { n4: 1 } }, 9],
-    ['fail', 'just further', { by: { n4: 1.01 } }, 'n4', 9.01],
-    ['pass', 'that clock crashed', { by: { n4: 1.01 }, lines: [dies('n4', 3000)] }],
-    ['fail', 'only until a correction', { n1: { first: { value: 1006.99 } } }, 'n1'],
-    ['unknown', 'a round is not over', { n1: UNFINISHED }],
+    ['pass', 'clocks are exactly beta + u/2 apart', { by: { n4: 1 } }, 9],
+    ['fail', 'clocks are just over beta + u/2 apart', { by: { n4: 1.01 } }, 'n4', 9.01],
+    [
+      'pass',
+      'the node whose clock exceeds the bound crashes',
+      { by: { n4: 1.01 }, lines: [dies('n4', 3000)] },
+    ],
+    [
+      'fail',
+      'clocks exceed the bound only before a correction',
+      { n1: { first: { value: 1006.99 } } },
+      'n1',
+    ],
+    ['unknown', 'a round is unfinished', { n1: UNFINISHED }],
   ]);
 
   table('validity', [
-    ['pass', 'the first clock gains u/2', { by: { n4: 1 } }],
-    ['fail', 'just more', { by: { n4: 1.01 } }, 1.01],
-    ['pass', 'the last clock loses u/2', { by: { n1: -1 } }],
-    ['fail', 'it loses just more', { by: { n1: -1.01 } }, 1.01],
-    ['unknown', 'a round is not over', { n1: UNFINISHED }],
+    ['pass', 'the leading clock gains exactly u/2', { by: { n4: 1 } }],
+    ['fail', 'the leading clock gains just over u/2', { by: { n4: 1.01 } }, 1.01],
+    ['pass', 'the trailing clock loses exactly u/2', { by: { n1: -1 } }],
+    ['fail', 'the trailing clock loses just over u/2', { by: { n1: -1.01 } }, 1.01],
+    ['unknown', 'a round is unfinished', { n1: UNFINISHED }],
   ]);
 
   const oneMore: Line = ['n1', 'round', { round: 2, local: 3008, value: 3008 }, 3008];
   table('termination', [
-    ['pass', 'all rounds', {}],
-    ['fail', 'one round fewer', { n1: UNFINISHED }, 'n1'],
-    ['fail', 'one correction fewer', { n1: { adjust: null } }, 'n1'],
-    ['pass', 'fewer, as it crashed', { n1: UNFINISHED, lines: [dies('n1', 1500)] }],
-    ['unknown', 'fewer, and cut short', { n1: UNFINISHED, lines: [INTERRUPTED] }],
-    ['fail', 'one round more, though cut short', { lines: [oneMore, INTERRUPTED] }],
-    ['unknown', 'nobody survived', { lines: Object.keys(OFFSETS).map((id) => dies(id, 3000)) }],
+    ['pass', 'every node completes all rounds', {}],
+    ['fail', 'a node misses a round', { n1: UNFINISHED }, 'n1'],
+    ['fail', 'a node skips a correction', { n1: { adjust: null } }, 'n1'],
+    [
+      'pass',
+      'a node misses a round because it crashed',
+      { n1: UNFINISHED, lines: [dies('n1', 1500)] },
+    ],
+    [
+      'unknown',
+      'a node misses a round in an interrupted run',
+      { n1: UNFINISHED, lines: [INTERRUPTED] },
+    ],
+    [
+      'fail',
+      'a node starts an extra round, even in an interrupted run',
+      { lines: [oneMore, INTERRUPTED] },
+    ],
+    ['unknown', 'no nodes survive', { lines: Object.keys(OFFSETS).map((id) => dies(id, 3000)) }],
   ]);
 
   table('integrity', [
-    ['pass', 'an estimate u/2 too high', estimates(0, 0, 0, 9)],
-    ['fail', 'just higher', estimates(0, 0, 0, 9.01), 'n1', 'n4'],
-    ['pass', 'an estimate u/2 too low', estimates(0, 0, 0, 7)],
-    ['fail', 'just lower', estimates(0, 0, 0, 6.99)],
-    ['fail', 'one estimate fewer', estimates(0, 0, 0)],
-    ['fail', 'not 0 for itself', estimates(-0.001, 0, 0, 8)],
-    ['fail', 'a correction beside the rule', { by: { n1: 0.001 } }],
-    ['fail', 'a clock moves without one', { n1: { start: { value: 0.001 } } }],
-    ['fail', 'a round begins early', { n1: { last: { local: 2007.999, value: 2007.999 } } }],
-    ['fail', 'a correction out of turn', { n1: { adjust: { round: 1 } } }],
-    ['unknown', 'cut short', { lines: [INTERRUPTED] }],
+    ['pass', 'an estimate is too high by exactly u/2', estimates(0, 0, 0, 9)],
+    ['fail', 'an estimate is too high by just over u/2', estimates(0, 0, 0, 9.01), 'n1', 'n4'],
+    ['pass', 'an estimate is too low by exactly u/2', estimates(0, 0, 0, 7)],
+    ['fail', 'an estimate is too low by just over u/2', estimates(0, 0, 0, 6.99)],
+    ['fail', 'an estimate is missing', estimates(0, 0, 0)],
+    ['fail', 'a node estimates a nonzero offset for itself', estimates(-0.001, 0, 0, 8)],
+    ['fail', 'a correction deviates from the rule', { by: { n1: 0.001 } }],
+    ['fail', 'a clock jumps without a correction', { n1: { start: { value: 0.001 } } }],
+    ['fail', 'a round starts early', { n1: { last: { local: 2007.999, value: 2007.999 } } }],
+    ['fail', 'a correction has the wrong round number', { n1: { adjust: { round: 1 } } }],
+    ['unknown', 'the run is interrupted', { lines: [INTERRUPTED] }],
   ]);
 
   table('fault-budget', [
-    ['pass', 'f crash', { lines: [dies('n1', 3000)] }],
-    ['fail', 'f + 1 crash', { lines: [dies('n1', 3000), dies('n2', 3000)] }],
+    ['pass', 'f nodes crash', { lines: [dies('n1', 3000)] }],
+    ['fail', 'f + 1 nodes crash', { lines: [dies('n1', 3000), dies('n2', 3000)] }],
   ]);
 
   table('clock-rates', [
-    ['pass', 'fast by rho', gains(1.008)],
-    ['fail', 'just faster', gains(1.018), 'n1'],
-    ['pass', 'slow by rho', gains(-1.008)],
-    ['fail', 'just slower', gains(-1.018)],
+    ['pass', 'a clock runs fast by exactly the drift bound', gains(1.008)],
+    ['fail', 'a clock runs fast by just over the drift bound', gains(1.018), 'n1'],
+    ['pass', 'a clock runs slow by exactly the drift bound', gains(-1.008)],
+    ['fail', 'a clock runs slow by just over the drift bound', gains(-1.018)],
   ]);
 
   table('messages', [
-    ['pass', 'n - 1 in a round', {}, 3],
-    ['fail', 'one fewer', { n1: { counts: { sent: 2 } } }],
-    ['fail', 'one more', { n1: { counts: { sent: 4 } } }],
-    ['pass', 'which a fault made', { n1: { counts: { sent: 4, duplicatedByFault: 1 } } }],
-    ['unknown', 'cut short', { n1: { counts: null }, lines: [INTERRUPTED] }],
+    ['pass', 'each node sends n - 1 messages per round', {}, 3],
+    ['fail', 'a node sends one message too few', { n1: { counts: { sent: 2 } } }],
+    ['fail', 'a node sends one message too many', { n1: { counts: { sent: 4 } } }],
+    [
+      'pass',
+      'an extra message is an injected duplicate',
+      { n1: { counts: { sent: 4, duplicatedByFault: 1 } } },
+    ],
+    [
+      'unknown',
+      'the run is interrupted before a node reports its counts',
+      { n1: { counts: null }, lines: [INTERRUPTED] },
+    ],
   ]);
 });

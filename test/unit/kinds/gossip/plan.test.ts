@@ -5,7 +5,7 @@ import type { RunPlan } from '../../../../pkg/experiment/plan.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
-/** The run of the smallest experiment of gossip with some fields changed. */
+/** Plans a minimal gossip experiment with the given overrides. */
 function run(
   sets: readonly string[] = [],
   { seed = 7, text = SMALL_GOSSIP } = {},
@@ -19,8 +19,8 @@ const AVERAGING = {
   text: 'experiment: gossip\nnodes: {count: 3, inputs: {uniform: {min: 2, max: 3}}}\naveraging: {}\n',
 };
 
-describe('planRun, of gossip', () => {
-  it('turns a configuration into all that nodes must know', () => {
+describe('planRun for gossip', () => {
+  it('turns a configuration into a complete node setup', () => {
     const { setup, nodes, schedule } = run(['gossip.messages.count=3']);
     expect(nodes.map(({ id }) => id)).to.deep.equal(['n1', 'n2', 'n3', 'n4']);
     expect(schedule).to.deep.equal([]);
@@ -65,7 +65,7 @@ describe('planRun, of gossip', () => {
     ['{missing: 0.01}', { kind: 'miss', missing: 0.01 }],
   ] as const;
   for (const [text, want] of FAN_OUTS) {
-    it(`plans the fan-out ${text}`, () => {
+    it(`parses the fan-out ${text}`, () => {
       expect(planned(`gossip.fanOut=${text}`).rumors?.fanOut).to.deep.equal(want);
     });
   }
@@ -76,12 +76,12 @@ describe('planRun, of gossip', () => {
     ['{coin: 3, feedback: false}', { kind: 'coin', k: 3, feedback: false }],
   ] as const;
   for (const [text, want] of STOPS) {
-    it(`plans the stop rule ${text}`, () => {
+    it(`parses the stop rule ${text}`, () => {
       expect(planned(`gossip.stop=${text}`).rumors?.stop).to.deep.equal(want);
     });
   }
 
-  it('lets the listed origins take turns, at equal intervals', () => {
+  it('assigns rumors to the listed origins round-robin, at equal intervals', () => {
     const { rumors } = planned(
       'gossip.messages={count: 5, perSecond: 8, bytes: 9, from: [n4, n2]}',
     );
@@ -91,7 +91,7 @@ describe('planRun, of gossip', () => {
     );
   });
 
-  it('passes on the membership settings, with a default for detectMs', () => {
+  it('copies the membership settings and supplies a default detectMs', () => {
     expect(planned('membership={}').membership).to.deep.equal({ detectMs: 3000 });
     const settings = '{probeMs: 500, timeoutMs: 200, suspicionMs: 900, detectMs: 4000}';
     expect(planned(`membership=${settings}`).membership).to.deep.equal({
@@ -102,7 +102,7 @@ describe('planRun, of gossip', () => {
     });
   });
 
-  it('draws inputs from the seed, within bounds, and independently of the number of nodes', () => {
+  it('generates inputs from the seed, within bounds and independently of the node count', () => {
     const inputs = run([], AVERAGING).setup.plan.averaging?.inputs ?? {};
     expect(Object.keys(inputs)).to.deep.equal(['n1', 'n2', 'n3']);
     for (const input of Object.values(inputs)) expect(input).to.be.within(2, 3);
@@ -125,13 +125,13 @@ describe('planRun, of gossip', () => {
     });
   });
 
-  it('may end early only without forMs and membership', () => {
+  it('lets a run end early only if neither forMs nor membership is set', () => {
     expect(planned().endsEarly).to.equal(true);
     expect(planned('forMs=100').endsEarly).to.equal(false);
     expect(planned('membership={}').endsEarly).to.equal(false);
   });
 
-  it('marks a run with faults as disturbed, so that theory does not judge it', () => {
+  it('marks a run as disturbed for crashes and scheduled faults, but not for network.loss', () => {
     const crash = 'faults.plan=[{node: n2, afterSends: 3}]';
     expect(planned(crash)).to.deep.include({
       disturbed: true,
@@ -142,7 +142,7 @@ describe('planRun, of gossip', () => {
     expect(planned('network.loss=0.25')).to.deep.include({ disturbed: false, loss: 0.25 });
   });
 
-  it('draws the nodes of the schedule from the seed', () => {
+  it('uses the seed to choose the targets of scheduled faults', () => {
     const sets = ['nodes.count=9', 'faults.schedule=[{fault: burn, nodes: 4, atMs: 1, forMs: 9}]'];
     const [burn] = run(sets).schedule;
     expect(burn).to.deep.include({

@@ -8,7 +8,7 @@ import { expectTold } from '../../../support/facts.ts';
 import { Trace } from '../../../support/experiments/records.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
-/** The result of an experiment with this trace, as a script reads it. */
+/** Builds the result for this trace and round-trips it through JSON, which is how a script would see it. */
 function result(trace: Trace, text = SMALL_GOSSIP, ...sets: string[]): GossipResult {
   const plan = planRun(gossipConfig({ file: 'x.yaml', text, overrides: { sets } }), 7);
   const read = buildResult({
@@ -43,7 +43,7 @@ const held = (value: number, cycle: number): JsonObject => ({
 
 const seen = (id: string, state: string): JsonObject => ({ id, state, incarnation: 0 });
 
-/** n1:1 reaches all but n4, n2:1 reaches all. */
+/** Rumor n1:1 reaches every node except n4, and rumor n2:1 reaches every node. */
 const spreadOut = (): Trace =>
   new Trace()
     .add('n1', 'publish', { id: 'n1:1', bytes: 256 }, 10)
@@ -55,8 +55,8 @@ const spreadOut = (): Trace =>
     .add('n1', 'deliver', { id: 'n2:1', from: 'n3', hops: 3 }, 70)
     .add('n2', 'complete', { id: 'n2:1' }, 80);
 
-describe('buildResult, of gossip', () => {
-  it('reports the setup, verdict and measures of an ordinary run', () => {
+describe('buildResult for gossip', () => {
+  it('reports the setup, verdict, and measurements of a completed run', () => {
     const trace = spreadOut()
       .add('n1', 'counts', counted({ rumor: 6, ihave: 2 }))
       .add('n2', 'counts', counted({ rumor: 4, 'membership.ping': 9 }))
@@ -100,7 +100,7 @@ describe('buildResult, of gossip', () => {
       measures: {
         rumors: {
           rumors: 2,
-          // ln 4 + 3 = 4.4 is more than there are others.
+          // The fan-out of ln 4 + 3 = 4.4 is capped at the number of peers.
           fanOut: 3,
           coverage: (3 / 4 + 1) / 2,
           residue: 1 / 8,
@@ -117,7 +117,7 @@ describe('buildResult, of gossip', () => {
     });
   });
 
-  it('measures nothing of a run that never began', () => {
+  it('reports null measurements for a run that never started', () => {
     const { nodes, rumors, faults, measures, verdict } = result(new Trace());
     expect(verdict).to.equal('unknown');
     expect(nodes).to.have.length(4);
@@ -138,7 +138,7 @@ describe('buildResult, of gossip', () => {
     });
   });
 
-  it('has no messages per delivery when the counts of a killed node are lost', () => {
+  it("reports null for messages per delivery when a killed node's counts are lost", () => {
     const trace = spreadOut()
       .add('n1', 'counts', counted({ rumor: 1, ihave: 2 }))
       .add('master', 'gone', { id: 'n2', planned: true, cause: 'SIGKILL' });
@@ -146,12 +146,12 @@ describe('buildResult, of gossip', () => {
     expect(rumors).to.include({ payloadsPerDelivery: null, controlPerDelivery: null });
   });
 
-  it('has no last delivery for a rumor that no node heard', () => {
+  it('reports no last delivery time for a rumor that no node received', () => {
     const [rumor] = result(new Trace().add('n1', 'publish', { id: 'n1:1' }, 10)).rumors;
     expect(rumor).to.deep.include({ delivered: 0, missed: ['n2', 'n3', 'n4'], lastMs: null });
   });
 
-  it('lists planned crashes, unplanned deaths and scheduled faults', () => {
+  it('lists planned crashes, unplanned crashes, and scheduled faults', () => {
     const action = { kind: 'pause' };
     const trace = new Trace()
       .add('n1', 'crash', { afterSends: 3 }, 5)
@@ -224,13 +224,13 @@ describe('buildResult, of gossip', () => {
   });
 
   const THEORIES: readonly [name: string, sets: readonly string[], kind: string | undefined][] = [
-    ['spec in an undisturbed run', ['gossip.mode=spec'], 'reach'],
-    ['spec with loss', ['gossip.mode=spec', 'network.loss=0.1'], 'reach'],
+    ['infect-and-die on a reliable network', ['gossip.mode=spec'], 'reach'],
+    ['infect-and-die with message loss', ['gossip.mode=spec', 'network.loss=0.1'], 'reach'],
     ['push that never stops', ['gossip.mode=push'], 'rounds'],
     ['pull that never stops', ['gossip.mode=pull'], 'rounds'],
     ['push-pull that never stops', ['gossip.mode=push-pull'], 'rounds'],
-    ['push that stops by a counter', ['gossip.mode=push', 'gossip.stop={counter: 2}'], 'reach'],
-    ['pull that stops by a counter', ['gossip.mode=pull', 'gossip.stop={counter: 2}'], undefined],
+    ['push with a counter stop rule', ['gossip.mode=push', 'gossip.stop={counter: 2}'], 'reach'],
+    ['pull with a counter stop rule', ['gossip.mode=pull', 'gossip.stop={counter: 2}'], undefined],
     ['reliable gossip', [], undefined],
     [
       'spec with faults',
@@ -239,7 +239,7 @@ describe('buildResult, of gossip', () => {
     ],
   ];
   for (const [name, sets, kind] of THEORIES) {
-    it(`has ${kind === undefined ? 'no theory' : `a theory of ${kind}`} for ${name}`, () => {
+    it(`includes ${kind === undefined ? 'no prediction' : `the predicted ${kind}`} for ${name}`, () => {
       const trace = spreadOut();
       if (name.includes('faults')) trace.add('master', 'gone', { id: 'n4', planned: true }, 90);
       const { measures } = result(trace, SMALL_GOSSIP, ...sets);
@@ -247,9 +247,9 @@ describe('buildResult, of gossip', () => {
     });
   }
 
-  it('puts the rounds that were measured beside those of theory', () => {
+  it('reports the measured number of rounds alongside the prediction', () => {
     const { measures } = result(spreadOut(), SMALL_GOSSIP, 'gossip.mode=push', 'gossip.roundMs=5');
-    // n2:1 alone reached all, 10 ms after it began.
+    // Only n2:1 reached every node, 10 ms after it was published.
     expect(measures.rumors).to.deep.include({ fanOut: 1 });
     expect(measures.rumors?.theory).to.deep.include({ kind: 'rounds', measuredMean: 2 });
   });

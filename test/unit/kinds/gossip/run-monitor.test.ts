@@ -10,7 +10,7 @@ import { kindOf } from '../../../../pkg/kinds/kind-lookup.ts';
 
 const [N1, N2, N3] = ['n1', 'n2', 'n3'].map(nodeId) as [NodeId, NodeId, NodeId];
 
-/** The monitor of a run with three nodes. */
+/** Creates the monitor for a three-node run. */
 function monitor(sections: string): GossipMonitor {
   const text = `experiment: gossip\nnodes: {count: 3, inputs: [1, 2, 3]}\n${sections}\n`;
   const { setup } = planRun(gossipConfig({ file: 'x.yaml', text }), 1);
@@ -48,7 +48,7 @@ describe('GossipMonitor', () => {
     expect(waitedFor(master)).to.deep.equal([]);
   });
 
-  it('waits for every rumor to begin, to be heard by all others, and to be known as complete', () => {
+  it('waits until every rumor is published, delivered everywhere, and confirmed by its origin', () => {
     const master = twoRumors('reliable');
     const untilThen = master.conclusion;
     expect(waitedFor(master), 'n3 begins none').to.deep.equal(['n1', 'n2']);
@@ -71,7 +71,7 @@ describe('GossipMonitor', () => {
     expect(master.conclusion).to.not.equal(untilThen);
   });
 
-  it("ends when a user's mode fails, whatever other nodes report later", () => {
+  it('ends the run when a custom gossip protocol throws, regardless of later records', () => {
     const master = twoRumors('push');
     report(master, N2, 'threw');
     report(master, N1, 'publish');
@@ -87,7 +87,7 @@ describe('GossipMonitor', () => {
     expect(waitedFor(master)).to.deep.equal([]);
   });
 
-  it('accepts the records of two nodes in any order', () => {
+  it('handles a delivery record that arrives before the publish record', () => {
     const master = twoRumors(ENDLESS_PUSH);
     report(master, N3, 'deliver', { id: 'n1:1' });
     report(master, N1, 'publish');
@@ -99,7 +99,7 @@ describe('GossipMonitor', () => {
     expect(waitedFor(master)).to.deep.equal([]);
   });
 
-  it('waits for nodes that will restart, but not for dead ones', () => {
+  it('waits for a crashed node only if it will restart', () => {
     const master = twoRumors(ENDLESS_PUSH);
     report(master, N1, 'publish');
     expect(master.nodeDied(N3, true)).to.equal(undefined);
@@ -115,7 +115,7 @@ describe('GossipMonitor', () => {
     expect(waitedFor(master)).to.deep.equal([]);
   });
 
-  it('does not count rumors that a restarted node hears again', () => {
+  it("doesn't count a rumor twice when a restarted node delivers it again", () => {
     const master = twoRumors(ENDLESS_PUSH);
     report(master, N1, 'publish', { id: 'n1:1' });
     report(master, N2, 'deliver', { id: 'n1:1' });

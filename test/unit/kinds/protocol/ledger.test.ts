@@ -9,7 +9,7 @@ type Step = readonly [at: number, node: string, kind: string, fields?: JsonObjec
 
 const n1 = nodeId('n1');
 
-/** One request, which is due at n1 after 10 ms. n3 lies. */
+/** Returns the ledger after these steps. The only request is due at n1 after 10 ms, and n3 is Byzantine. */
 function ledgerAfter(steps: readonly Step[]): Ledger {
   const timeline = new Timeline();
   const request = { id: 0, atMs: 10, node: n1, name: 'read', args: null };
@@ -40,42 +40,66 @@ const decide = (at: number, value: JsonObject): Step => [at, 'n1', 'decide', { v
 
 describe('Ledger', () => {
   for (const [what, steps, fate, value, waiting] of [
-    ['that is not due', [], 'unsent', undefined, 1],
-    ['without an answer', [ASK], 'open', undefined, 1],
-    ['that is answered twice', [ASK, answer(11, 'n1', 1), answer(12, 'n1', 2)], 'answered', 1, 0],
-    ['that another node answers', [ASK, answer(11, 'n2', 1)], 'answered', 1, 0],
+    ["it isn't due yet", [], 'unsent', undefined, 1],
+    ['it has no response', [ASK], 'open', undefined, 1],
     [
-      'whose first answer is recorded last',
+      'it gets two responses, and keeps the first',
+      [ASK, answer(11, 'n1', 1), answer(12, 'n1', 2)],
+      'answered',
+      1,
+      0,
+    ],
+    ['a different node responds', [ASK, answer(11, 'n2', 1)], 'answered', 1, 0],
+    [
+      'responses are recorded out of order, and keeps the earliest',
       [ASK, answer(12, 'n1', 2), answer(11, 'n2', 1)],
       'answered',
       1,
       0,
     ],
-    ['whose answer is recorded before it', [answer(11, 'n2', 1), ASK], 'answered', 1, 0],
-    ['that its node answered before it came', [answer(9, 'n1', 1), ASK], 'open', undefined, 1],
-    ['whose answer a real clock dates before it', [answer(9, 'n2', 1), ASK], 'answered', 1, 0],
     [
-      'that was answered before it came, in virtual time',
+      'the response record arrives before the request record',
+      [answer(11, 'n2', 1), ASK],
+      'answered',
+      1,
+      0,
+    ],
+    ['its node responded before receiving it', [answer(9, 'n1', 1), ASK], 'open', undefined, 1],
+    [
+      "another node's wall clock puts the response before the request",
+      [answer(9, 'n2', 1), ASK],
+      'answered',
+      1,
+      0,
+    ],
+    [
+      'the response precedes it in virtual time',
       [VIRTUAL, answer(9, 'n2', 1), ASK],
       'open',
       undefined,
       1,
     ],
-    ['whose node is dead for good', [[5, 'master', 'gone', { id: 'n1' }]], 'lost', undefined, 1],
-    ['that only a liar answers', [ASK, answer(11, 'n3', 1)], 'open', undefined, 1],
-    ['whose node is restarted', [ASK, ...restart(11, 12)], 'lost', undefined, 0],
-    ['that is due during a restart', restart(9, 11), 'lost', undefined, 0],
-    ['that is due just after a restart', restart(9, 10), 'unsent', undefined, 1],
-    ['that comes after a restart', [...restart(5, 6), ASK], 'open', undefined, 1],
     [
-      'that is answered from a log',
+      'its node has crashed permanently',
+      [[5, 'master', 'gone', { id: 'n1' }]],
+      'lost',
+      undefined,
+      1,
+    ],
+    ['only a Byzantine node responds', [ASK, answer(11, 'n3', 1)], 'open', undefined, 1],
+    ['its node restarts before responding', [ASK, ...restart(11, 12)], 'lost', undefined, 0],
+    ["it's due during a restart", restart(9, 11), 'lost', undefined, 0],
+    ["it's due just as a restart ends", restart(9, 10), 'unsent', undefined, 1],
+    ['it arrives after a restart', [...restart(5, 6), ASK], 'open', undefined, 1],
+    [
+      'its node responds after restarting',
       [ASK, ...restart(11, 12), answer(12, 'n1', 1)],
       'answered',
       1,
       0,
     ],
   ] as const) {
-    it(`knows the fate of a request ${what}`, () => {
+    it(`marks a request as ${fate} when ${what}`, () => {
       const ledger = ledgerAfter(steps);
       const [request] = ledger.requests;
       const { unsent, open } = ledger.backlogOf(n1);
@@ -87,7 +111,7 @@ describe('Ledger', () => {
     });
   }
 
-  it('keeps the first decision, and notices another value but not another order of keys', () => {
+  it('keeps the first decision and detects a changed value, ignoring key order', () => {
     const same = [decide(1, { a: 1, b: 2 }), decide(2, { b: 2, a: 1 })];
     expect(ledgerAfter(same).changedDecisionOf(n1)).to.equal(undefined);
     const changed = ledgerAfter([...same, decide(3, { a: 1 })]);

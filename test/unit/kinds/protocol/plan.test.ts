@@ -21,8 +21,8 @@ faults:
   return Array.from({ length: 30 }, (_, seed) => planRun(config, seed));
 }
 
-describe('crashes that are drawn for a protocol', () => {
-  it('spare the nodes that the schedule restarts, and are as many as f', () => {
+describe('random crashes in a protocol experiment', () => {
+  it('hit f nodes and skip nodes that are scheduled to restart', () => {
     for (const { setup, schedule } of plansOf('{ fault: restart, nodes: 3, atMs: 50, forMs: 9 }')) {
       const crashed = setup.plan.crashes.map(({ node }) => node);
       expect(crashed).to.have.length(2);
@@ -30,7 +30,7 @@ describe('crashes that are drawn for a protocol', () => {
     }
   });
 
-  it('leave room for the crashes of the schedule', () => {
+  it('leave room in the fault budget for scheduled crashes', () => {
     for (const { setup, schedule } of plansOf('{ fault: crash, nodes: one, atMs: 50 }')) {
       const crashed = setup.plan.crashes.map(({ node }) => node);
       expect(crashed).to.have.length(1);
@@ -39,7 +39,7 @@ describe('crashes that are drawn for a protocol', () => {
   });
 });
 
-describe('the program of a protocol', () => {
+describe("a protocol's external program", () => {
   const folder = temporaryFolders();
 
   it('can be made executable with the suggested command', () => {

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { hullArea } from '../../../../pkg/kinds/vectors/hull-area.ts';
 
 describe('hullArea', () => {
-  it('is the hull of points, by the first coordinate', () => {
+  it('returns the convex hull or bounding box as a y range for each x coordinate', () => {
     const diamond = [
       [1, 0],
       [0, 1],
@@ -22,7 +22,7 @@ describe('hullArea', () => {
     ]);
   });
 
-  it('is a line for collinear points, and empty for no points', () => {
+  it('returns a line for collinear points, and an empty array for no points', () => {
     const upright = [
       [1, 0],
       [1, 3],

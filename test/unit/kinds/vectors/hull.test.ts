@@ -15,7 +15,7 @@ const pointOf = (d: number): fc.Arbitrary<Point> =>
 const questionOf = (d: number, most: number): fc.Arbitrary<readonly [Point[], Point]> =>
   fc.tuple(fc.array(pointOf(d), { minLength: 1, maxLength: most }), pointOf(d));
 
-/** Checks the proof by multiplying out: who believes it need not believe the simplex method. */
+/** Verifies the proof with direct arithmetic, so that the test doesn't have to trust the simplex method. */
 function demandProof(points: readonly Point[], x: Point, proof: HullProof): void {
   if (proof.inside) {
     expect(proof.weights.length).to.equal(points.length);
@@ -40,7 +40,7 @@ function demandProof(points: readonly Point[], x: Point, proof: HullProof): void
   expect(side(x)).to.equal(1);
 }
 
-/** Of the turn from a over b to c: above 0 to the left, 0 on a line. */
+/** Returns the orientation of the path a, b, c: positive for a left turn, and 0 if the points are collinear. */
 function orientation(a: Point, b: Point, c: Point): number {
   const [ax = ZERO, ay = ZERO] = a;
   const [bx = ZERO, by = ZERO] = b;
@@ -48,7 +48,10 @@ function orientation(a: Point, b: Point, c: Point): number {
   return compare(mul(sub(bx, ax), sub(cy, ay)), mul(sub(by, ay), sub(cx, ax)));
 }
 
-/** In the plane by triangles of the points (Carathéodory), a flat one being a segment. */
+/**
+ * Checks whether x is in a 2D hull by trying every triangle of points (Carathéodory's theorem). A degenerate triangle
+ * counts as a segment.
+ */
 function insideByTriangles(points: readonly Point[], x: Point): boolean {
   return points.some((a) =>
     points.some((b) =>
@@ -64,7 +67,7 @@ function insideByTriangles(points: readonly Point[], x: Point): boolean {
   );
 }
 
-/** On the segment from a to b, given that all three are on a line. */
+/** Returns whether x lies on the segment from a to b. */
 function within(a: Point, b: Point, x: Point): boolean {
   return (
     orientation(a, b, x) === 0 &&
@@ -75,8 +78,8 @@ function within(a: Point, b: Point, x: Point): boolean {
   );
 }
 
-describe('the hull test', () => {
-  it('proves what it says, in any dimension', () => {
+describe('hullProof', () => {
+  it('returns a valid proof in one to four dimensions', () => {
     const question = fc.integer({ min: 1, max: 4 }).chain((d) => questionOf(d, 16));
     fc.assert(
       fc.property(question, ([points, x]) => demandProof(points, x, hullProof(points, x))),
@@ -84,7 +87,7 @@ describe('the hull test', () => {
     );
   });
 
-  it('agrees with orientations in the plane', () => {
+  it('agrees with a brute-force triangle test in two dimensions', () => {
     const tally = { inside: 0, outside: 0 };
     fc.assert(
       fc.property(questionOf(2, 6), ([points, x]) => {
@@ -97,7 +100,7 @@ describe('the hull test', () => {
     expect(Math.min(tally.inside, tally.outside)).to.be.above(50);
   });
 
-  it('finds every combination of points inside, flat hulls and repeated points included', () => {
+  it('places every convex combination inside the hull, even with flat hulls or duplicate points', () => {
     const combined = fc.integer({ min: 2, max: 4 }).chain((d) =>
       fc
         .tuple(fc.array(pointOf(d), { minLength: 1, maxLength: 4 }), fc.integer({ min: 1, max: 4 }))
@@ -126,7 +129,7 @@ describe('the hull test', () => {
     );
   });
 
-  it('tells a point from its neighbour, however near', () => {
+  it('distinguishes a corner of the hull from a point 1e-60 outside it', () => {
     const corner = [fraction(1n), fraction(0n)];
     const triangle = [[ZERO, ZERO], corner, [ZERO, fraction(1n)]];
     const nudge = fraction(1n, 10n ** 60n);

@@ -5,21 +5,25 @@ import { complaints, expectRefused, type Issue } from '../../../support/experime
 const text = (vectors: string, more = '', count = 3): string =>
   `experiment: vectors\nnodes: {count: ${count}}\nvectors: {${vectors}}\n${more}`;
 
-describe('an experiment of vectors is refused', () => {
+describe('vector experiment validation', () => {
   const cases: readonly (readonly [string, string, readonly Issue[]])[] = [
-    ['with a point too few', text('inputs: [[0, 0], [1, 1]], f: 1'), [['3: vectors.inputs', 2, 3]]],
     [
-      'with points of other dimensions',
+      'rejects fewer points than nodes',
+      text('inputs: [[0, 0], [1, 1]], f: 1'),
+      [['3: vectors.inputs', 2, 3]],
+    ],
+    [
+      'rejects points with mismatched dimensions',
       text('inputs: [[0, 0], [1, 1], [1, 1, 1]], f: 1'),
       [['3: vectors.inputs[2] = [1,1,1]', 3, 2]],
     ],
     [
-      'with n = 2f or less',
+      'rejects n <= 2f',
       text('inputs: [[0, 0], [1, 1], [2, 2]], f: 2'),
       [['3: vectors.f = 2', 3, 1, 'mid-extremes', 'vectors.outsideModel']],
     ],
     [
-      'when the hull is asked of coordinate-wise',
+      'rejects hull validity for the coordinate-wise rule',
       text('inputs: [[0, 0], [1, 1], [2, 2]], f: 1, rule: coordinate-wise'),
       [
         [
@@ -32,17 +36,17 @@ describe('an experiment of vectors is refused', () => {
       ],
     ],
     [
-      'when the rounds do not do',
+      "rejects a maxRounds that's too low to reach epsilon",
       text('inputs: [[0, 0], [1, 1], [2, 2]], f: 1, maxRounds: 3'),
       [['3: vectors.maxRounds = 3', 'epsilon', 0.001]],
     ],
     [
-      'on a network that loses messages',
+      'rejects message loss',
       text('inputs: [[0, 0], [1, 1], [2, 2]], f: 1', 'network: {loss: 0.1}'),
       [['4: network.loss = 0.1', 0]],
     ],
     [
-      'with a scheduled partition',
+      'rejects a scheduled partition',
       text(
         'inputs: [[0, 0], [1, 1], [2, 2]], f: 1',
         'faults: {schedule: [{fault: partition, nodes: [n1], atMs: 1}]}',
@@ -50,7 +54,7 @@ describe('an experiment of vectors is refused', () => {
       [['4: faults.schedule[0]', 'partition']],
     ],
     [
-      'with more crashes than f',
+      'rejects more than f crashes',
       text(
         'inputs: [[0, 0], [1, 1], [2, 2]], f: 1',
         'faults: {plan: [{node: n1, afterSends: 1}, {node: n9, afterSends: 1}]}',
@@ -61,12 +65,12 @@ describe('an experiment of vectors is refused', () => {
       ],
     ],
     [
-      'with bounds in disorder',
+      'rejects an input range whose max is below its min',
       text('inputs: {uniform: {dimension: 2, min: 1, max: 0}}, f: 1'),
       [['3: vectors.inputs.uniform.max = 0', 'min', 1]],
     ],
     [
-      'with a liar whom the rule does not tolerate',
+      'rejects a Byzantine node when the rule tolerates only crashes',
       text('inputs: [[0, 0], [1, 1], [2, 2]], f: 1', 'faults: {liars: {nodes: 1}}'),
       [
         [
@@ -79,12 +83,12 @@ describe('an experiment of vectors is refused', () => {
       ],
     ],
     [
-      'with n = (d + 4) f for safe-area',
+      'rejects n = (d + 4)f for safe-area',
       text('inputs: {uniform: {dimension: 2, min: 0, max: 1}}, f: 1, rule: safe-area', '', 6),
       [['3: vectors.f = 1', 6, 0, 'safe-area', 'vectors.outsideModel']],
     ],
     [
-      'with n = 5f for trimmed-midpoint, whose points are in the box',
+      'rejects too few nodes and hull validity for trimmed-midpoint',
       text('inputs: [[0, 0], [1, 1], [2, 2]], f: 1, rule: trimmed-midpoint'),
       [
         ['3: vectors.f = 1', 3, 0, 'trimmed-midpoint', 'vectors.outsideModel'],
@@ -98,17 +102,17 @@ describe('an experiment of vectors is refused', () => {
       ],
     ],
     [
-      'with more liars than safe-area knows safe points for',
+      'rejects a larger f than safe-area supports',
       text('inputs: {uniform: {dimension: 2, min: 0, max: 1}}, f: 2, rule: safe-area', '', 20),
       [['3: vectors.f = 2', 'safe-area', 1, 'trimmed-midpoint']],
     ],
     [
-      'with more nodes than safe-area can look at',
+      'rejects more nodes than safe-area supports',
       text('inputs: {uniform: {dimension: 2, min: 0, max: 1}}, f: 1, rule: safe-area', '', 20),
       [['2: nodes', 20, 10, 'trimmed-midpoint']],
     ],
     [
-      'with a liar who crashes, and with more faults than f',
+      'rejects a planned crash of a Byzantine node, and more than f faults',
       text(
         'inputs: [[0, 0], [1, 1], [2, 2]], f: 1, outsideModel: label',
         'faults: {liars: {nodes: [n1]}, plan: [{node: n1, afterSends: 1}]}',
@@ -116,7 +120,7 @@ describe('an experiment of vectors is refused', () => {
       [['4: faults.plan[0].node = "n1"'], ['4: faults.liars', 'vectors.f', 1]],
     ],
     [
-      'with a lie that nobody can tell of points',
+      "rejects a Byzantine strategy that doesn't support vectors",
       text(
         'inputs: [[0, 0], [1, 1], [2, 2]], f: 1',
         'faults: {liars: {nodes: 1, strategy: forged-sender}}',
@@ -124,7 +128,7 @@ describe('an experiment of vectors is refused', () => {
       [['4: faults.liars.strategy = "forged-sender"', 'split-brain', 'random', 'silent']],
     ],
     [
-      'with no points at all',
+      'rejects a file without inputs',
       text('f: 1'),
       [['3: vectors.inputs', 'uniform', 'dimension', 'min', 'max']],
     ],
@@ -133,7 +137,7 @@ describe('an experiment of vectors is refused', () => {
     it(when, () => expectRefused(yaml, want));
   }
 
-  it('but not when a rule tolerates its liar', () => {
+  it('accepts a Byzantine node when the rule tolerates it', () => {
     for (const [rule, validity, count] of [
       ['safe-area', 'hull', 7],
       ['trimmed-midpoint', 'box', 6],
@@ -145,7 +149,7 @@ describe('an experiment of vectors is refused', () => {
     }
   });
 
-  it('but not when points are drawn', () => {
+  it('accepts randomly generated points', () => {
     expect(
       complaints(text('inputs: {uniform: {dimension: 3, min: 0, max: 1}}, f: 1')),
     ).to.deep.equal([]);

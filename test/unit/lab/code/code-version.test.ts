@@ -36,31 +36,31 @@ describe('CodeVersion', () => {
 
   for (const [what, fields, files, edited] of [
     ['a protocol', protocol(FILE), IMPORTING, 'lib/part.mjs'],
-    ['checks', protocol({ program: ['true'], checks: './mine.mjs' }), IMPORTING, 'lib/part.mjs'],
     [
-      'a liar',
+      'a file of custom checks',
+      protocol({ program: ['true'], checks: './mine.mjs' }),
+      IMPORTING,
+      'lib/part.mjs',
+    ],
+    [
+      'a custom Byzantine strategy',
       protocol({ program: ['true'] }, { liars: { nodes: 1, strategy: FILE } }),
       IMPORTING,
       'lib/part.mjs',
     ],
     [
-      'a rule',
+      'a custom agreement rule',
       { experiment: 'agreement', nodes, agreement: { f: 1, rule: FILE } },
       IMPORTING,
       'lib/part.mjs',
     ],
     [
-      'a mode',
+      'a custom gossip protocol',
       { experiment: 'gossip', nodes: { count: 4 }, gossip: { mode: FILE } },
       IMPORTING,
       'lib/part.mjs',
     ],
-    [
-      'a program for Node',
-      protocol({ program: ['node', './mine.mjs'] }),
-      IMPORTING,
-      'lib/part.mjs',
-    ],
+    ['a Node.js program', protocol({ program: ['node', './mine.mjs'] }), IMPORTING, 'lib/part.mjs'],
     [
       'a Python module',
       PYTHON,
@@ -74,19 +74,19 @@ describe('CodeVersion', () => {
       'lib/part.py',
     ],
     [
-      'a package that imports its parts',
+      'a package with relative imports',
       PYTHON,
       { 'mine.py': 'import lib\n', 'lib/__init__.py': 'from .part import x\n', 'lib/part.py': '' },
       'lib/part.py',
     ],
     [
-      'a table of a program',
+      'a program with a data file',
       PYTHON,
       { 'mine.py': "open(here / 'values.json')\n", 'values.json': '[]' },
       'values.json',
     ],
     [
-      'a wrapper',
+      'a shell wrapper',
       protocol({ program: ['sh', './run.sh'] }),
       { 'run.sh': 'exec python3 "$HERE/mine.py"\n', 'mine.py': 'import a\n', 'a.py': '' },
       'a.py',
@@ -98,7 +98,7 @@ describe('CodeVersion', () => {
       'a.py',
     ],
   ] as const) {
-    it(`is the same in any folder and with any line endings, until an import is edited: ${what}`, () => {
+    it(`detects an edited dependency of ${what}, but ignores location and line endings`, () => {
       const { digests } = versionOf(fields, files);
       const converted = Object.entries(files).map(([name, text]) => [
         name,
@@ -111,7 +111,7 @@ describe('CodeVersion', () => {
     });
   }
 
-  it('does not take what a program writes for an edit', () => {
+  it("doesn't treat a program's output files as edited code", () => {
     const base = folder();
     const code = "open('./notes', 'a')\nSEEN = 'seen.txt'\n";
     const version = versionOf(PYTHON, { 'mine.py': code, notes: '', 'seen.txt': '' }, base);
@@ -119,7 +119,7 @@ describe('CodeVersion', () => {
     expect(version.edited).to.equal(undefined);
   });
 
-  it('notices an edit while it is in use, but not a file that is saved unchanged', () => {
+  it("detects an edit during a run, but ignores a file that's saved unchanged", () => {
     const base = folder();
     const version = versionOf(protocol(FILE), IMPORTING, base);
     writeFileSync(join(base, 'lib/part.mjs'), IMPORTING['lib/part.mjs']);

@@ -15,21 +15,21 @@ function line(fields: object): string {
 
 describe('parseRecord', () => {
   for (const record of RECORDS) {
-    it(`gives back what was written down: ${record.kind}`, () => {
+    it(`round-trips a "${record.kind}" record`, () => {
       expect(parseRecord(JSON.stringify(record))).to.deep.equal(record);
     });
   }
 
   for (const [name, text, ...told] of [
-    ['what is no text', 7, 'record', 'JSON'],
-    ['a line that was cut off', '{"node":"n1"', 'record', 'JSON'],
-    ['a list', '[]', 'record'],
-    ['a record of nobody', line({ node: '' }), 'record.node'],
-    ['a record without place', line({ seq: -1 }), 'record.seq'],
-    ['a record without time', line({ at: null }), 'record.at'],
-    ['a record of no kind', line({ kind: 5 }), 'record.kind'],
+    ["a value that isn't a string", 7, 'record', 'JSON'],
+    ['a truncated line', '{"node":"n1"', 'record', 'JSON'],
+    ['an array', '[]', 'record'],
+    ['a record with an empty node ID', line({ node: '' }), 'record.node'],
+    ['a record with a negative sequence number', line({ seq: -1 }), 'record.seq'],
+    ['a record without a timestamp', line({ at: null }), 'record.at'],
+    ["a record whose kind isn't a string", line({ kind: 5 }), 'record.kind'],
   ] as const) {
-    it(`refuses ${name}`, () => {
+    it(`rejects ${name}`, () => {
       expectRefused(() => parseRecord(text), 'ERR_BAD_SHAPE', ...told);
     });
   }

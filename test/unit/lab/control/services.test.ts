@@ -3,10 +3,10 @@ import { describe, it } from 'mocha';
 import { experimentService } from '../../../../pkg/lab/control/services.ts';
 import { expectRefused } from '../../../support/experiments/refusal.ts';
 
-describe('control as a service', () => {
+describe('experimentService', () => {
   const GO = JSON.stringify({ epochMs: 1 });
 
-  it('hears its messages by their methods, and refuses what is none', () => {
+  it('turns method calls into control messages and rejects malformed ones', () => {
     const heard: unknown[] = [];
     const service = experimentService((message) => heard.push(message));
     service['go']?.(GO, () => undefined);
@@ -14,7 +14,7 @@ describe('control as a service', () => {
     expectRefused(() => service['go']?.('{}', () => undefined), 'ERR_BAD_SHAPE', 'go.epochMs');
   });
 
-  it('lets a bug end the process, and does not answer with it', async () => {
+  it("rethrows a handler's error as an uncaught exception", async () => {
     const bug = new Error('a bug');
     const service = experimentService(() => {
       throw bug;

@@ -7,15 +7,15 @@ import { totalsOf } from '../../../../pkg/lab/exercised/tally.ts';
 import { SMALL_GOSSIP } from '../../../support/experiments/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 
-/** The gaps in a search with one passing run, which exercised these faults. */
+/** Returns the coverage gaps for a search whose only run passed and exercised these faults. */
 function gapsAfter(sets: readonly string[], faults: Exercised['faults']): readonly Gap[] {
   const config = loadConfig({ file: 'x.yaml', text: SMALL_GOSSIP, overrides: { sets } });
   const exercised = { faults, missed: {}, idle: {}, checks: {} };
   return gapsIn(totalsOf([{ verdict: 'pass', exercised }]), { config });
 }
 
-describe('gaps in the faults that a search exercised', () => {
-  it("doesn't report any if the experiment asks for no faults", () => {
+describe('gapsIn', () => {
+  it('reports no gaps if the experiment configures no faults', () => {
     expect(gapsAfter([], {})).to.deep.equal([]);
   });
 
@@ -24,20 +24,20 @@ describe('gaps in the faults that a search exercised', () => {
     ['loss', 'network.loss=0.1', 'network.loss'],
     ['duplicate', 'network.duplicate=0.1', 'network.duplicate'],
   ] as const) {
-    it(`points to ${setting} if no run had a ${kind}`, () => {
+    it(`points to ${setting} if no run had a ${kind} fault`, () => {
       const gaps = gapsAfter([set], {});
       expect(gaps).to.have.length(1);
       expectTold(gaps[0]!.advice, setting);
     });
 
-    it(`doesn't report any once a ${kind} has taken effect`, () => {
+    it(`reports no gaps once a ${kind} fault has taken effect`, () => {
       const faults = { [kind]: { planned: 1, began: 1, effective: 1 } };
       expect(gapsAfter([set], faults)).to.deep.equal([]);
     });
   }
 });
 
-describe('the faults that a sweep left out', () => {
+describe('untested faults in a sweep', () => {
   it('are suggested only if every combination supports them', () => {
     const text = 'experiment: agreement\nnodes: {inputs: [0, 1, 2, 3, 4, 5]}\nagreement: {f: 1}';
     const configs = ['async-byzantine', 'async-witness'].map((model) =>

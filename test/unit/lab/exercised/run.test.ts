@@ -6,7 +6,7 @@ const IDLE = 'export default { start() {} };';
 
 const crash = (nodes: string[], atMs: number) => ({ fault: 'crash', nodes, atMs });
 
-describe('the faults that a run exercised', () => {
+describe('fault coverage for a run', () => {
   const run = protocolRunner();
 
   for (const { name, schedule, counts, idle = {} } of [
@@ -16,7 +16,7 @@ describe('the faults that a run exercised', () => {
       counts: { crash: { planned: 2, began: 2, effective: 2 } },
     },
     {
-      name: 'counts only the nodes that were still up as effective',
+      name: 'counts a crash as effective only if the node was still up',
       schedule: [crash(['n1'], 10), crash(['n1', 'n2'], 20)],
       counts: { crash: { planned: 3, began: 3, effective: 2 } },
     },

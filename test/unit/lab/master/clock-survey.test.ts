@@ -6,7 +6,7 @@ import { surveyClocks } from '../../../../pkg/lab/master/clock-survey.ts';
 
 const [N1, N2] = ['n1', 'n2'].map(nodeId) as [never, never];
 
-/** A node whose clock is ahead, with these delays of request and reply for each round trip. */
+/** Fakes a master whose peer's clock is `aheadMs` ahead. `trips` gives each round trip's request and reply delays. */
 function master(aheadMs: number, trips: readonly (readonly [there: number, back: number])[]) {
   let [now, trip] = [1000, 0];
   return {
@@ -21,8 +21,8 @@ function master(aheadMs: number, trips: readonly (readonly [there: number, back:
   };
 }
 
-describe('the survey of clocks', () => {
-  it('finds every offset to within its error, however unlike the two ways are', async () => {
+describe('surveyClocks', () => {
+  it('estimates an offset within its error bound, even with asymmetric delays', async () => {
     const way = fc.double({ min: 0.01, max: 50, noNaN: true });
     const trips = fc.array(fc.tuple(way, way), { minLength: 1, maxLength: 5 });
     await fc.assert(
@@ -33,7 +33,7 @@ describe('the survey of clocks', () => {
           const found = (await surveyClocks([N1], master(ahead, ways))).get(N1)!;
           expect(Math.abs(found.offsetMs - ahead)).at.most(found.errorMs + 1e-6);
           const shortest = Math.min(...ways.map(([there, back]) => there + back));
-          // Half a millisecond is exact enough.
+          // The survey stops once the error is within half a millisecond.
           expect(found.errorMs).at.most(Math.max(0.5, shortest) + 1e-6);
         },
       ),
@@ -41,7 +41,7 @@ describe('the survey of clocks', () => {
     );
   });
 
-  it('takes the shortest of several trips, and stops at one that is exact enough', async () => {
+  it('uses the shortest round trip and stops once the estimate is precise enough', async () => {
     const found = await surveyClocks(
       [N1],
       master(20, [
@@ -55,12 +55,12 @@ describe('the survey of clocks', () => {
     expect(found.get(N1)?.errorMs).closeTo(0.1, 1e-6);
   });
 
-  it('takes clocks for the same that it cannot tell apart', async () => {
+  it('reports a zero offset when the difference is within the measurement error', async () => {
     const found = await surveyClocks([N1], master(0, [[9, 1]]));
     expect(found.get(N1)).to.deep.equal({ offsetMs: 0, errorMs: 9 });
   });
 
-  it('says nothing of nodes that do not answer', async () => {
+  it("omits nodes that don't respond", async () => {
     expect([...(await surveyClocks([N1, N2], master(5, [[1, 1]]))).keys()]).to.deep.equal([N1]);
   });
 });

@@ -36,7 +36,7 @@ describe('Heartbeat', () => {
     heartbeat.begin();
   });
 
-  /** @param answering Those that answer after each beat. */
+  /** @param answering The nodes that respond to each heartbeat. */
   async function beat(times: number, ...answering: readonly (NodeId | undefined)[]): Promise<void> {
     for (let i = 0; i < times; i++) {
       clock.advance(1000);
@@ -45,14 +45,14 @@ describe('Heartbeat', () => {
     }
   }
 
-  it('finds who does not answer for 15 s, once', async () => {
+  it("reports a node only once when it's unresponsive for 15 s", async () => {
     await beat(15, N1);
     expect(silent).to.deep.equal([]);
     await beat(20, N1);
     expect(silent).to.deep.equal(['n2 15000']);
   });
 
-  it('begins anew with a node that was stopped by the schedule', async () => {
+  it("resets a node's timeout after a scheduled pause", async () => {
     await beat(10, N1);
     watched = ids('n1');
     await beat(30, N1);
@@ -62,7 +62,7 @@ describe('Heartbeat', () => {
     expect(silent).to.deep.equal([]);
   });
 
-  it('is patient where answers take long', async () => {
+  it('extends the timeout when responses have been slow', async () => {
     await beat(10);
     await beat(1, N1, N2);
     await beat(39, N1);
@@ -71,7 +71,7 @@ describe('Heartbeat', () => {
     expect(silent).to.deep.equal(['n2 40000']);
   });
 
-  it('tells of an outage when it is over, or when the run is', async () => {
+  it('reports an outage when the node recovers or the run ends', async () => {
     await beat(3, N1);
     await beat(1, N1, N2);
     expect(missed).to.deep.equal(['n2 5000 back']);
@@ -81,7 +81,7 @@ describe('Heartbeat', () => {
     expect(missed).to.deep.equal(['n2 5000 back', 'n2 4000 gone']);
   });
 
-  it('asks again when a question is lost with its link', async () => {
+  it('pings again when a ping is lost to a broken link', async () => {
     clock.advance(1000);
     answers.get(N2!)?.(false);
     await Promise.resolve();

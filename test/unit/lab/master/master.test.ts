@@ -1,4 +1,6 @@
-/** The master in virtual time: a death, a restart, a pause and Ctrl-C at every millisecond of a run. */
+/**
+ * Tests the master in virtual time by injecting a crash, a restart, a pause, or Ctrl-C at every millisecond of a run.
+ */
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
@@ -37,7 +39,7 @@ const scheduled = (f: number, ...schedule: readonly object[]) =>
 const deciders = ({ records }: VirtualRun): string[] =>
   records.flatMap(({ kind, node }) => (kind === 'decide' ? [node] : [])).toSorted();
 
-/** Runs a case at each moment, and lists its outcomes in the order in which they occur. */
+/** Runs a test case at each given time and returns the outcomes in order, merging consecutive duplicates. */
 async function outcomesAt(
   moments: readonly number[],
   outcomeAt: (atMs: number) => Promise<string>,
@@ -60,7 +62,10 @@ const summaryOf = ({ orderly, fates, times }: VirtualRun): string =>
 
 describe('the master in virtual time', () => {
   const plan = agreementPlan(1);
-  /** The moments of a run without faults: all of them, and those of the experiment by its own clock. */
+  /**
+   * `always` lists every millisecond of a fault-free run. `running` covers only the experiment itself, relative to its
+   * start time, `began`.
+   */
   let [always, running, began] = [[0], [0], 0];
 
   before(async () => {
@@ -69,7 +74,7 @@ describe('the master in virtual time', () => {
     [always, running] = [between(0, times.over!), between(0, times.ending! - began + 2)];
   });
 
-  it('runs an experiment without faults to its end, and lets the nodes exit', async () => {
+  it('completes a fault-free experiment and lets the nodes exit on their own', async () => {
     const run = await virtualRun(plan);
     expect([summaryOf(run), deciders(run), run.nodes.reaped]).to.deep.equal([
       'orderly',
@@ -80,9 +85,9 @@ describe('the master in virtual time', () => {
     expect(always).to.have.length.within(30, 100);
   });
 
-  describe('with a death at any moment', () => {
+  describe('with a crash at any moment', () => {
     for (const victim of [N1, N3]) {
-      it(`goes on within the budget, and tells the survivors: ${victim}`, async () => {
+      it(`continues and notifies the survivors when ${victim} crashes within the fault budget`, async () => {
         const outcomes = await outcomesAt(always, async (atMs) => {
           const run = await virtualRun(plan, signal(atMs, 'SIGKILL', victim));
           if (run.times.running === undefined) expectTold(run.cause, victim, 'SIGKILL');
@@ -96,7 +101,7 @@ describe('the master in virtual time', () => {
       });
     }
 
-    it('ends the run beyond the budget, unless the experiment is over', async () => {
+    it('aborts the run when the fault budget is exceeded, unless the experiment has already finished', async () => {
       const strict = agreementPlan(0);
       const outcomes = await outcomesAt(always, async (atMs) => {
         const run = await virtualRun(strict, signal(atMs, 'SIGKILL'));
@@ -111,7 +116,7 @@ describe('the master in virtual time', () => {
       ]);
     });
 
-    it('counts a scheduled crash as planned, and waits until the survivors can know of it', async () => {
+    it('records a scheduled crash as planned and notifies the survivors before ending', async () => {
       const outcomes = await outcomesAt(running, async (atMs) => {
         const run = await virtualRun(scheduled(1, { fault: 'crash', atMs }));
         const hasBegun = run.records.some(({ kind }) => kind === 'fault');
@@ -121,7 +126,7 @@ describe('the master in virtual time', () => {
       expect(outcomes).to.deep.equal(['orderly, gone n2', 'orderly']);
     });
 
-    it('does not take another death for the scheduled one', async () => {
+    it("doesn't mistake an unplanned crash for the scheduled one", async () => {
       const crashing = scheduled(1, { fault: 'crash', atMs: 5 });
       const run = await virtualRun(crashing, signal(began + 4, 'SIGTERM'));
       expect(summaryOf(run)).to.equal('orderly, gone n2!');
@@ -130,7 +135,7 @@ describe('the master in virtual time', () => {
 
   describe('with a restart at any moment', () => {
     for (const forMs of [1, 10, 1990, 2001]) {
-      it(`takes the node back after ${forMs} ms`, async () => {
+      it(`lets the node rejoin after ${forMs} ms`, async () => {
         const outcomes = await outcomesAt(running, async (atMs) => {
           const run = await virtualRun(scheduled(1, { fault: 'restart', atMs, forMs }));
           expect(deciders(run)).to.deep.equal([N1, N2, N3]);
@@ -143,7 +148,7 @@ describe('the master in virtual time', () => {
           }
           return summaryOf(run);
         });
-        // A node that has decided is not waited for.
+        // The master doesn't wait for a node that has already decided.
         expect(outcomes).to.deep.equal([
           'orderly, gone n2, back n2',
           'orderly, gone n2',
@@ -152,7 +157,7 @@ describe('the master in virtual time', () => {
       });
     }
 
-    it('takes it back from a second restart, also one that hits it while it boots', async () => {
+    it('lets the node rejoin after a second restart, even one that happens during startup', async () => {
       const outcomes = await outcomesAt(between(3, 30), async (atMs) => {
         const restarts = [2, atMs].map((ms) => ({ fault: 'restart', atMs: ms, forMs: 1 }));
         const run = await virtualRun(scheduled(1, ...restarts));
@@ -165,7 +170,7 @@ describe('the master in virtual time', () => {
       ]);
     });
 
-    it('lets a later crash cancel it', async () => {
+    it('cancels a pending restart when a scheduled crash follows', async () => {
       const outcomes = await outcomesAt(between(3, 30), async (atMs) => {
         const faults = [
           { fault: 'restart', atMs: 2, forMs: 5 },
@@ -178,7 +183,7 @@ describe('the master in virtual time', () => {
       expect(outcomes).to.deep.equal(['orderly, gone n2', 'orderly, gone n2, back n2, gone n2']);
     });
 
-    it('tells the new process of a death that it has missed', async () => {
+    it('notifies the restarted node of a crash that it missed', async () => {
       const restarting = scheduled(2, { fault: 'restart', atMs: 2, forMs: 5 });
       const start = (await virtualRun(restarting)).times.running!;
       const outcomes = await outcomesAt(between(start + 1, start + 30), async (atMs) => {
@@ -196,7 +201,7 @@ describe('the master in virtual time', () => {
       ]);
     });
 
-    it('lets the new process continue the numbering of its records', async () => {
+    it('lets the restarted node continue its record numbering', async () => {
       const slow = { fault: 'pause', nodes: ['n3'], atMs: 0, forMs: 100 };
       const run = await virtualRun(scheduled(1, slow, { fault: 'restart', atMs: 40, forMs: 5 }));
       expect(run.nodes.processOf(N2)!.resume).to.deep.equal({
@@ -209,7 +214,7 @@ describe('the master in virtual time', () => {
 
   describe('with a pause at any moment', () => {
     for (const forMs of [1, 10, 20_000]) {
-      it(`lets the node go on after ${forMs} ms, and never takes it for dead`, async () => {
+      it(`resumes the node after ${forMs} ms without declaring it dead`, async () => {
         const outcomes = await outcomesAt(running, async (atMs) => {
           const run = await virtualRun(scheduled(1, { fault: 'pause', atMs, forMs }));
           expect([deciders(run), run.nodes.reaped]).to.deep.equal([[N1, N2, N3], []]);
@@ -219,7 +224,7 @@ describe('the master in virtual time', () => {
       });
     }
 
-    it('says what it has waited for, if somebody else stops a node for good', async () => {
+    it('reports what it was waiting for when an external SIGSTOP freezes a node permanently', async () => {
       const patient = agreementPlan(1, { master: { joinMs: 1500 } });
       const outcomes = await outcomesAt(always, async (atMs) => {
         const run = await virtualRun(patient, signal(atMs, 'SIGSTOP'));
@@ -231,7 +236,7 @@ describe('the master in virtual time', () => {
       expect(outcomes).to.deep.equal(['join', 'connect', 'orderly, gone n2!', 'counts', 'orderly']);
     });
 
-    it('waits for such a node, if it wakes up in time', async () => {
+    it('waits for an externally stopped node that resumes in time', async () => {
       const outcomes = await outcomesAt(always, async (atMs) => {
         const run = await virtualRun(plan, signal(atMs, 'SIGSTOP'), signal(4000, 'SIGCONT'));
         expect(deciders(run)).to.deep.equal([N1, N2, N3]);
@@ -240,7 +245,7 @@ describe('the master in virtual time', () => {
       expect(outcomes).to.deep.equal(['orderly']);
     });
 
-    it('ends the run after master.runMs, and names the node', async () => {
+    it('ends the run after master.runMs and names the stalled node', async () => {
       const run = await virtualRun(
         agreementPlan(1, { master: { runMs: 3000 } }),
         signal(began + 1, 'SIGSTOP'),
@@ -258,7 +263,7 @@ describe('the master in virtual time', () => {
     [1999, 'orderly'],
     [2001, 'orderly, gone n2!'],
   ] as const) {
-    it(`tolerates a lost link for 2 s: ${downMs} ms`, async () => {
+    it(`applies the 2 s grace period to a link that's down for ${downMs} ms`, async () => {
       const slow = scheduled(1, { fault: 'pause', nodes: ['n3'], atMs: 0, forMs: 3000 });
       expect(
         summaryOf(await virtualRun(slow, link(began + 1, false), link(began + 1 + downMs, true))),
@@ -272,7 +277,7 @@ describe('the master in virtual time', () => {
       ['sleep', 3000],
       ['work', 300],
     ] as const) {
-      it(`blames no node, and records ${cause === 'work' ? 'nothing if the master was only busy' : `the length of a ${cause}`}`, async () => {
+      it(`marks no node as failed, and records ${cause === 'work' ? 'nothing if the master was only busy' : `the length of a ${cause}`}`, async () => {
         const random = Random.fromSeed(1).fork(cause);
         await outcomesAt(running.slice(1, -3), async (atMs) => {
           const ms = minMs + random.integer(100_000);
@@ -296,11 +301,11 @@ describe('the master in virtual time', () => {
       { fault: 'pause', nodes: ['n3'], atMs: 1, forMs: 30 },
     ];
     for (const [name, hitsNodes, interrupted] of [
-      ['that reaches only the master', false, plan],
-      ['that kills the nodes too', true, plan],
-      ['during a restart and a pause', false, scheduled(1, ...faults)],
+      ['the signal reaches only the master', false, plan],
+      ['the signal also kills the nodes', true, plan],
+      ['a restart and a pause are in progress', false, scheduled(1, ...faults)],
     ] as const) {
-      it(`ends within a second, and blames no node: ${name}`, async () => {
+      it(`ends within a second and reports no unplanned crashes when ${name}`, async () => {
         const outcomes = await outcomesAt(between(0, 80), async (atMs) => {
           const run = await virtualRun(interrupted, [
             atMs,

@@ -12,22 +12,22 @@ function after(...events: Event[]): NodeEntry {
   return entry;
 }
 
-describe('the table of nodes', () => {
-  it('knows only the nodes of the experiment', () => {
+describe('NodeTable', () => {
+  it("contains only the experiment's nodes", () => {
     const table = new NodeTable(ids('n1', 'n2'));
     expect(table.idsIn('starting')).to.deep.equal(['n1', 'n2']);
     expect(table.get(nodeId('n3'))).to.equal(undefined);
   });
 
-  it('lets a process die once', () => {
+  it('ignores a second exit of the same process', () => {
     expect(after('join', 'die').fire('die')).to.equal(false);
   });
 
-  it('expects no counts from a process that never ran', () => {
+  it("doesn't drain a process that never started the experiment", () => {
     expect(after('join', 'ready').fire('drain')).to.equal(false);
   });
 
-  it('starts a new process with a clean slate, and keeps the count of records', () => {
+  it('resets the process state on restart but keeps the record count', () => {
     const entry = after('join', 'ready', 'go', 'die');
     entry.records = 7;
     entry.process.kill = { willRestart: true };
@@ -36,7 +36,7 @@ describe('the table of nodes', () => {
     expect(entry.records).to.equal(7);
   });
 
-  it('still reaches a crashed node, but gives nobody its address', () => {
+  it('keeps a crashed node reachable but omits it from the live addresses', () => {
     const table = new NodeTable(ids('n1', 'n2'));
     for (const entry of table.in('starting')) {
       for (const event of ['join', 'ready', 'go'] as const) entry.fire(event);

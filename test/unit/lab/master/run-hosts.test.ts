@@ -13,10 +13,10 @@ const place = (fields: Partial<NodePlace>): NodePlace => ({
   ...fields,
 });
 
-describe('the address of a node in a run on several machines', () => {
+describe("a node's address in a multi-host run", () => {
   const { plan } = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 1).setup;
 
-  it('is that of the master for a node beside it, without a host', async () => {
+  it("defaults to the master's address when the node has no host", async () => {
     const hosts = new RunHosts(['env'], []);
     expect(await hosts.open({ ip: '10.0.0.1', port: 7000 }, plan)).to.equal('');
     for (const ip of ['127.0.0.1', '0.0.0.0']) {
@@ -25,7 +25,7 @@ describe('the address of a node in a run on several machines', () => {
     }
   });
 
-  it('is the one that the experiment gives', () => {
+  it('is the configured address when the experiment sets one', () => {
     const hosts = new RunHosts(['env'], []);
     const given = place({ ip: '10.0.0.2', host: 'alpha' });
     expect(hosts.nodeInfoFor(given)).to.deep.equal({ ...given, listen: '0.0.0.0' });
@@ -34,12 +34,12 @@ describe('the address of a node in a run on several machines', () => {
   });
 });
 
-describe('launching many hosts', () => {
+describe('RunHosts with many hosts', () => {
   const { plan } = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 1).setup;
   const places = Array.from({ length: 12 }, (_, i) => place({ host: `host${i}` }));
   const master = { ip: '127.0.0.1', port: 0 };
 
-  it('starts fewer than 10 at once, and gets to all of them @slow', async () => {
+  it('launches every host, fewer than 10 at a time @slow', async () => {
     const hosts = new RunHosts(['false'], places);
     const opened = hosts.open(master, plan);
     expect(hosts.agents.all).to.have.length.within(2, 9);
@@ -47,7 +47,7 @@ describe('launching many hosts', () => {
     expect(hosts.pending).to.deep.equal([]);
   });
 
-  it('starts no more once the run is over @slow', async () => {
+  it('stops launching hosts once the run ends @slow', async () => {
     const hosts = new RunHosts(['false'], places);
     const opened = hosts.open(master, plan);
     hosts.close();
@@ -56,8 +56,8 @@ describe('launching many hosts', () => {
   });
 });
 
-describe('everywhere', () => {
-  it('has both versions of IP for a name, which may have an address of either', () => {
+describe('wildcardAddress', () => {
+  it("matches an address's IP version, and returns the dual-stack wildcard for a hostname", () => {
     const wanted = { '10.0.0.1': '0.0.0.0', '0.0.0.0': '0.0.0.0', 'fd00::1': '::', alpha: '::' };
     for (const [ip, all] of Object.entries(wanted)) expect(wildcardAddress(ip), ip).to.equal(all);
   });

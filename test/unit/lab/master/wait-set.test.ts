@@ -6,7 +6,7 @@ import { FakeClock } from '../../../support/fakes.ts';
 
 const LONG_MS = 60_000;
 
-/** Why a wait has ended the run. */
+/** Returns the reason that a wait failed, or 'reached' if it succeeded. */
 function failed(wait: Promise<void>): Promise<unknown> {
   return wait.then(
     () => 'reached',
@@ -17,11 +17,11 @@ function failed(wait: Promise<void>): Promise<unknown> {
 describe('WaitSet', () => {
   const clock = new FakeClock();
 
-  it('does not wait for what is true already', async () => {
+  it('resolves immediately when the condition already holds', async () => {
     expect(await new WaitSet(clock).within(0, () => true)).to.equal(true);
   });
 
-  it('wakes those for whom it has become true, and lets the others wait', async () => {
+  it('wakes only the waiters whose conditions hold', async () => {
     const waiting = new WaitSet(clock);
     const woken: string[] = [];
     let count = 0;
@@ -41,7 +41,7 @@ describe('WaitSet', () => {
     expect(woken).to.deep.equal(['one', 'true', 'two', 'true']);
   });
 
-  it('looks only when it is told to, and never again after that', async () => {
+  it('reevaluates a condition only on recheck, and stops once it holds', async () => {
     const waiting = new WaitSet(clock);
     let looked = 0;
     const done = waiting.within(LONG_MS, () => ++looked > 1);
@@ -52,7 +52,7 @@ describe('WaitSet', () => {
     expect(looked).to.equal(2);
   });
 
-  it('gives up in time, and does not look again', async () => {
+  it('resolves to false at the timeout and stops evaluating the condition', async () => {
     const waiting = new WaitSet(clock);
     let looked = 0;
     const reached = waiting.within(1, () => {
@@ -65,7 +65,7 @@ describe('WaitSet', () => {
     expect(looked).to.equal(1);
   });
 
-  it('says what was waited for in vain, and ends at once when the run is called off', async () => {
+  it('rejects with the awaited event on timeout, or with the first reason on abort', async () => {
     const waiting = new WaitSet(clock);
     const inVain = waiting.until(
       () => false,

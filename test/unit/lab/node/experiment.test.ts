@@ -20,7 +20,7 @@ const [N1, N2] = setup.plan.ids;
 
 const nothing = (): void => undefined;
 
-/** To whom the first multicast of a node goes when every message is lost with a chance of one half. */
+/** Returns the recipients of a node's first multicast under 50% message loss. */
 async function heardBy(self: NodeId | undefined): Promise<NodeId[]> {
   const transport = new FakeTransport<AgreementMessage>();
   const links = new LinkSwitch();
@@ -38,9 +38,9 @@ async function heardBy(self: NodeId | undefined): Promise<NodeId[]> {
 }
 
 describe('createExperimentHost', () => {
-  it('draws the faults of the schedule for each link by itself', async () => {
+  it('applies scheduled message loss independently and deterministically on each link', async () => {
     const [first, second] = [await heardBy(N1), await heardBy(N2)];
-    // 39 links each: a standard deviation is 3.1 links.
+    // Each node has 39 links, so the standard deviation is 3.1 links.
     for (const { length } of [first, second]) expect(length).to.be.within(8, 31);
     const both = first.filter((id) => second.includes(id));
     expect(both.length).to.be.within(1, Math.min(first.length, second.length) - 1);

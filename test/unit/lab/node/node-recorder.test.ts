@@ -18,7 +18,7 @@ describe('NodeRecorder', () => {
 
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('keeps what must not be forgotten before anybody is told of it, and tells it at once', () => {
+  it('persists a durable event to disk and then sends it immediately', () => {
     const memoryFile = join(folder, 'memory.jsonl');
     const handedIn: (readonly [seq: number, kept: string])[] = [];
     const journal = new NodeRecorder({
@@ -31,7 +31,7 @@ describe('NodeRecorder', () => {
     expect(handedIn).to.deep.equal([[0, `${JSON.stringify(ROUND)}\n`]]);
   });
 
-  it('goes on after a process that was killed, and tells again what of it had not arrived', () => {
+  it('resends undelivered records after a restart and continues their numbering', () => {
     const memoryFile = join(folder, 'memory.jsonl');
     const options = { id: nodeId('n1'), now: () => 0, memoryFile };
     const first = new NodeRecorder({ ...options, sendRecord: () => undefined });
@@ -42,7 +42,7 @@ describe('NodeRecorder', () => {
       sendRecord: ({ seq, round }) => told.push([seq, round ?? null]),
     });
     second.recover({ records: 1, memorable: 1 });
-    // Until its first step, the new process does not have the clock of the run.
+    // The new process doesn't have the run's clock until its first step.
     expect(told).to.deep.equal([]);
     second.record({ ...ROUND, round: 2 });
     expect(told).to.deep.equal([
@@ -51,7 +51,7 @@ describe('NodeRecorder', () => {
     ]);
   });
 
-  it('goes on after several processes, of which one was killed while it wrote', () => {
+  it('recovers across several restarts when a crash leaves a partially written line', () => {
     const memoryFile = join(folder, 'memory.jsonl');
     const options = { id: nodeId('n1'), now: () => 0, memoryFile, sendRecord: () => undefined };
     new NodeRecorder(options).record(ROUND);

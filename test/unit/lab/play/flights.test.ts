@@ -13,12 +13,12 @@ const EXPERIMENT = experimentOf({
 const run = (hurried: PlayOptions['hurried'] = []): Promise<PlayedRun> =>
   play(EXPERIMENT, { seed: 1, hurried });
 
-/** The messages in flight after a step. */
+/** Returns the messages that are in flight at the given time. */
 const waitingAt = ({ flights }: PlayedRun, atMs: number): readonly Flight[] =>
   flights.filter(({ sentMs, receivedMs }) => sentMs <= atMs && (receivedMs ?? Infinity) > atMs);
 
-describe('messages on their way', () => {
-  it('are all that were received, each with its time', async () => {
+describe('in-flight messages during playback', () => {
+  it('include every received message and its arrival time', async () => {
     const { flights, records } = await run();
     const received = records.filter(({ kind, over }) => kind === 'receive' && over !== true);
     expect(flights.filter(({ receivedMs }) => receivedMs !== null)).to.have.length(received.length);
@@ -28,7 +28,7 @@ describe('messages on their way', () => {
     }
   });
 
-  it('arrive next when a reader wants it, and nothing before that changes', async () => {
+  it('can be delivered next on request without changing earlier steps', async () => {
     const before = await run();
     const place = 9;
     const now = before.steps.kept[place]!.atMs;

@@ -10,8 +10,8 @@ const EXPERIMENT = experimentOf({
   faults: { plan: [{ node: 'n2', afterSends: 6 }] },
 });
 
-describe('the steps of a run', () => {
-  it('are as many, and the same, whichever part of them is kept', async () => {
+describe('playback steps', () => {
+  it('are the same regardless of which step playback starts from', async () => {
     const { steps } = await play(EXPERIMENT, { seed: 1 });
     expect(steps.kept).to.have.length(steps.total);
     const later = (await play(EXPERIMENT, { seed: 1, fromStep: 20 })).steps;
@@ -21,7 +21,7 @@ describe('the steps of a run', () => {
     expect(later.before['n1']).to.equal(last?.state);
   });
 
-  it('tell what happened, what followed, and the state from then on', async () => {
+  it('record the event, its effects, and the resulting state', async () => {
     const { steps, records } = await play(EXPERIMENT, { seed: 1 });
     const start = steps.kept.find(({ node, event }) => node === 'n1' && event === 'start');
     const sent = 'value (round: 0, value: 1)';

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { formatValueLabel } from '../../../../pkg/lab/play/value-label.ts';
 
-describe('the number in the circle of a node', () => {
-  it('has three digits', () => {
+describe('formatValueLabel', () => {
+  it('rounds to three significant digits', () => {
     expect([0.44321, 12, 1234.5].map((value) => formatValueLabel(value, 1000))).to.deep.equal([
       '0.443',
       '12',
@@ -12,7 +12,7 @@ describe('the number in the circle of a node', () => {
     expect(formatValueLabel(285_714_286, 1e9)).to.equal('286M');
   });
 
-  it('shows its end where the beginning is the same for all', () => {
+  it('shows the trailing digits when all values share their leading digits', () => {
     const [one, other] = [1_700_000_000.117, 1_700_000_000.12].map((value) =>
       formatValueLabel(value, 0.03),
     );

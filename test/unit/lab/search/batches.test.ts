@@ -46,12 +46,12 @@ describe('batches of jobs', () => {
     expect(thrown).to.include({ name: 'LabError', code: 'ERR_PROTOCOL' });
   });
 
-  it('need few messages for quick jobs, and one for each slow job', async () => {
+  it('group quick jobs together but hold only one slow job each', async () => {
     expect((await schedule(times(1000, 2), 2)).batches).to.be.below(80);
     expect((await schedule(times(50, 200), 2)).batches).to.equal(50);
   });
 
-  it('share slow jobs among the workers, wherever they follow quick ones', async () => {
+  it('spread slow jobs across the workers, no matter how many quick jobs come first', async () => {
     for (let quick = 0; quick < 200; quick++) {
       const jobs = [...times(quick, 1), ...times(16, 10_000)];
       const { totalMs, finished } = await schedule(jobs, 4);

@@ -17,7 +17,7 @@ describe('queryInIsolation', () => {
     ['a string is thrown', 'throw "bad" + "luck"', 'badluck'],
     ['it is killed', 'process.kill(process.pid, "SIGKILL")', 'SIGKILL'],
   ] as const) {
-    it(`says why the process ended if ${what}`, () => {
+    it(`reports why the child process exited when ${what}`, () => {
       const run = folder();
       process.execPath = join(run, 'node');
       const script = `#!/bin/sh\nexec '${execPath}' -e '${code}'\n`;

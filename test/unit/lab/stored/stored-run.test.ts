@@ -13,7 +13,7 @@ describe('StoredRun', () => {
   const folder = temporaryFolders();
 
   for (const path of ['', 'trace.jsonl', 'logs/n1.log']) {
-    it(`is found by ${path === '' ? 'its folder' : path}`, () => {
+    it(`opens a run given the path to ${path === '' ? 'its folder' : path}`, () => {
       expect(StoredRun.open(join(RESTART, path)).folder).to.equal(RESTART);
     });
   }
@@ -21,21 +21,21 @@ describe('StoredRun', () => {
   const wrong: Readonly<Record<string, (folder: string) => string>> = {
     'a path that does not exist': (path) => join(path, 'none'),
     'a folder without a result': (path) => path,
-    'a result of something else': (path) => {
+    "another tool's result.json": (path) => {
       writeFileSync(join(path, 'result.json'), '{"version":1,"ok":true}');
       return path;
     },
-    'a result that is no JSON': (path) => {
+    "a result.json that isn't valid JSON": (path) => {
       writeFileSync(join(path, 'result.json'), '{"version":');
       return path;
     },
-    'a folder in place of the result': (path) => {
+    "a result.json that's a folder": (path) => {
       mkdirSync(join(path, 'result.json'));
       return path;
     },
   };
   for (const [name, make] of Object.entries(wrong)) {
-    it(`says what is expected in place of ${name}`, () => {
+    it(`rejects ${name} and suggests runs/latest`, () => {
       const path = make(folder());
       expectRefused(() => StoredRun.open(path), 'ERR_NO_RUN', path, 'runs/latest');
     });

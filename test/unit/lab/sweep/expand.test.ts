@@ -24,14 +24,14 @@ const sweepOf = (section: string): readonly (readonly unknown[])[] =>
     values.map(({ value }) => value),
   );
 
-/** What is wrong with an experiment; the sentences tell these facts. */
+/** Asserts that the experiment is rejected with a message that mentions `told`, and returns the validation errors. */
 function issuesOf(text: string, ...told: readonly Fact[]): readonly ConfigIssue[] {
   const error = expectRefused(() => experiment(text), 'ERR_CONFIG', ...told);
   return error instanceof ConfigError ? error.issues : [];
 }
 
-describe('the combinations of a sweep', () => {
-  it('are the product of lists, the last field varying fastest', () => {
+describe('sweep combinations', () => {
+  it('are the Cartesian product of the lists, with the last field varying fastest', () => {
     expect(sweepOf('{ nodes.count: [4, 8], agreement.rule: [mean, select] }')).to.deep.equal([
       [4, 'mean'],
       [4, 'select'],
@@ -53,7 +53,7 @@ describe('the combinations of a sweep', () => {
     [0, 0.5],
     [0.2, 0.2],
   ]) {
-    it(`need a step from ${from} to ${to}, and the suggested range works`, () => {
+    it(`require a step for the range ${from} to ${to}, and the error suggests a working one`, () => {
       const [issue] = issuesOf(
         `${BASE}sweep: { network.loss: { from: ${from}, to: ${to} } }`,
         'network.loss',
@@ -65,7 +65,7 @@ describe('the combinations of a sweep', () => {
     });
   }
 
-  it('take ranges with their ends, without losing a step to rounding', () => {
+  it('include both ends of a range despite floating-point rounding', () => {
     expect(sweepOf('{ agreement.f: { from: 0, to: 1, step: 1 } }')).to.deep.equal([[0], [1]]);
     expect(sweepOf('{ network.loss: { from: 0, to: 0.3, step: 0.1 } }')).to.deep.equal([
       [0],
@@ -86,7 +86,7 @@ describe('the combinations of a sweep', () => {
     for (const cell of cells) expect(cell.config).to.not.have.property('sweep');
   });
 
-  it('may set whole sections and fields within lists', () => {
+  it('can set a field to either a number or an object', () => {
     const { cells } = expandSweep(
       experiment(`${BASE}sweep: { network.delayMs: [5, { mean: 3 }, { min: 0, max: 9 }] }`),
     );
@@ -113,9 +113,9 @@ describe('the combinations of a sweep', () => {
     }
   });
 
-  describe('that a protocol refuses', () => {
+  describe("that a protocol doesn't support", () => {
     const folder = temporaryFolders();
-    /** What it needs, and what n and f are. */
+    /** The error should mention the file, the protocol's requirement, and the values of n and f. */
     const PICKY: readonly Fact[] = ['picky.mjs', 'n > 3 * f', 3, 1];
     const sweepWith = (option: string, counts: string): ReturnType<typeof expandSweep> => {
       const here = folder();
@@ -133,7 +133,7 @@ sweep: { nodes.count: ${counts}${option} }
       return expandSweep(config, here);
     };
 
-    it('are left out with skipInvalid', () => {
+    it('are skipped when skipInvalid is set', () => {
       const { cells, skipped } = sweepWith(', skipInvalid: true', '[3, 4, 5]');
       expect(cells.map(({ cell }) => cell)).to.deep.equal([1, 2]);
       expect(skipped).to.have.length(1);
@@ -144,7 +144,7 @@ sweep: { nodes.count: ${counts}${option} }
       expectTold(skipped[0]?.problem ?? '', ...PICKY);
     });
 
-    it('stop the sweep before its first run without it, or when none is left', () => {
+    it('cause an error if skipInvalid is off or no valid combinations remain', () => {
       const facts = ['nodes.count', ...PICKY];
       expectRefused(() => sweepWith('', '[4, 3]'), 'ERR_PROTOCOL', ...facts, 'sweep.skipInvalid');
       const { message } = expectRefused(
@@ -156,7 +156,7 @@ sweep: { nodes.count: ${counts}${option} }
     });
   });
 
-  it('tells a problem that several combinations have only once', () => {
+  it('produce a single error when several share the same problem', () => {
     const text = `${BASE}sweep: { agreement.f: [1, 2], network.delayMs: [1, 2, 3] }`;
     const { message } = expectRefused(() => loadConfig({ file: 'x.yaml', text }), 'ERR_CONFIG', 2);
     expect(message.match(/With agreement\.f = 2/g)).to.have.length(1);
@@ -164,7 +164,7 @@ sweep: { nodes.count: ${counts}${option} }
   });
 
   const AGREEMENT_F = 'sweep["agreement.f"]';
-  /** Where the file is wrong, and what else the refusal names. */
+  /** Each case gives the path of the invalid setting, followed by what the error must mention. */
   const refused: readonly (readonly [
     name: string,
     text: string,
@@ -178,16 +178,28 @@ sweep: { nodes.count: ${counts}${option} }
       'nodes.cuont',
       didYouMean('count'),
     ],
-    ['a value out of range', `${BASE}sweep: { agreement.f: [1, 9] }`, 'sweep', 'agreement.f', 9, 4],
     [
-      'counts with inputs that do not vary with them',
+      'an out-of-range value',
+      `${BASE}sweep: { agreement.f: [1, 9] }`,
+      'sweep',
+      'agreement.f',
+      9,
+      4,
+    ],
+    [
+      'varying node counts with a fixed list of inputs',
       `${BASE.replace('{ uniform: { min: 0, max: 1 } }', '[1, 2, 3, 4]')}sweep: { nodes.count: [4, 8] }`,
       'sweep',
       'nodes.count',
       8,
       'nodes.inputs: {uniform: {min: 0, max: 1}}',
     ],
-    ['a single value', `${BASE}sweep: { agreement.f: 1 }`, AGREEMENT_F, '{from, to, step}'],
+    [
+      'a single value instead of a list',
+      `${BASE}sweep: { agreement.f: 1 }`,
+      AGREEMENT_F,
+      '{from, to, step}',
+    ],
     ['an empty list', `${BASE}sweep: { agreement.f: [] }`, AGREEMENT_F, '[]'],
     [
       'a step of 0',
@@ -209,37 +221,45 @@ sweep: { nodes.count: ${counts}${option} }
       2703,
       2000,
     ],
-    ['seeds', `${BASE}sweep: { seed: [1, 2] }`, 'sweep.seed', 'sweep.repeat'],
-    ['names', `${BASE}sweep: { name: [a, b] }`, 'sweep.name'],
-    ['its own fields', `${BASE}sweep: { sweep.repeat: [3, 4] }`, 'sweep["sweep.repeat"]'],
-    ['traces', `${BASE}sweep: { trace.level: [off, full] }`, 'sweep["trace.level"]'],
+    ['a list of seeds', `${BASE}sweep: { seed: [1, 2] }`, 'sweep.seed', 'sweep.repeat'],
+    ['a list of experiment names', `${BASE}sweep: { name: [a, b] }`, 'sweep.name'],
     [
-      'what only sockets need, in the simulator',
+      'a list of values for sweep.repeat',
+      `${BASE}sweep: { sweep.repeat: [3, 4] }`,
+      'sweep["sweep.repeat"]',
+    ],
+    [
+      'a list of trace levels',
+      `${BASE}sweep: { trace.level: [off, full] }`,
+      'sweep["trace.level"]',
+    ],
+    [
+      'a TCP-only setting in the simulator',
       `${BASE}sweep: { security.mode: [auth, tls] }`,
       'sweep["security.mode"]',
       'engine: tcp',
     ],
     [
-      'a section and a field of it',
+      'a field followed by its whole section',
       `${BASE}sweep: { nodes.count: [4, 7], nodes: [{ count: 5, inputs: [0, 1, 2, 3, 4] }] }`,
       'sweep.nodes',
       'nodes.count',
     ],
     [
-      'a field and its section',
+      'a whole section followed by one of its fields',
       `${BASE}sweep: { agreement: [{ f: 1 }], agreement.f: [0, 1] }`,
       AGREEMENT_F,
       'agreement',
     ],
     [
-      'a range of far too many values, with their number',
+      'a range with too many values',
       `${BASE}sweep: { agreement.epsilon: { from: 1, to: 5000, step: 1 } }`,
       'sweep',
       5000,
       2000,
     ],
     [
-      'a seed with no room for those of all runs',
+      "a seed that's too large to increment for every run",
       `${BASE.replace('seed: 3', 'seed: 9007199254740990')}sweep: { repeat: 3, agreement.f: [1] }`,
       'seed',
       '9007199254740990',
@@ -247,7 +267,7 @@ sweep: { nodes.count: ${counts}${option} }
       3,
     ],
     [
-      'a path into a value',
+      'a path that goes inside a scalar value',
       `${BASE}sweep: { agreement.f.x: [1] }`,
       'sweep',
       'agreement.f.x',
@@ -255,13 +275,13 @@ sweep: { nodes.count: ${counts}${option} }
     ],
   ];
   for (const [name, text, path, ...told] of refused) {
-    it(`are refused for ${name}, with the fix`, () => {
+    it(`are rejected when the sweep has ${name}`, () => {
       const [issue] = issuesOf(text, ...told);
       expect(issue).to.include({ path, line: path === 'seed' ? 3 : 7 });
     });
   }
 
-  it('show three that are wrong, and count the others', () => {
+  it('produce at most three errors, plus a count of the rest', () => {
     const issues = issuesOf(
       `${BASE}sweep: { nodes.count: [20], agreement.f: [1, 10, 11, 12, 13, 14] }`,
     );

@@ -9,7 +9,7 @@ import {
 import { mean, quantile, summarize } from '../../../../pkg/lab/sweep/stats.ts';
 
 describe('quantile', () => {
-  // R 4: quantile(c(1, 2, 4, 8, 16, 32), c(0, .05, .25, .5, .75, .95, 1)), type 7.
+  // Expected values are from R 4: quantile(c(1, 2, 4, 8, 16, 32), c(0, .05, .25, .5, .75, .95, 1)), type 7.
   const cases: readonly (readonly [share: number, want: number])[] = [
     [0, 1],
     [0.05, 1.25],
@@ -20,18 +20,18 @@ describe('quantile', () => {
     [1, 32],
   ];
   for (const [share, want] of cases) {
-    it(`of 1, 2, 4, 8, 16, 32 at ${share} is ${want}`, () => {
+    it(`returns ${want} for the ${share} quantile of [1, 2, 4, 8, 16, 32]`, () => {
       expect(quantile([1, 2, 4, 8, 16, 32], share)).to.be.closeTo(want, 1e-12);
     });
   }
 
-  it('of one value is that value', () => {
+  it('returns the only value in a one-element sample', () => {
     expect(quantile([7], 0.05)).to.equal(7);
   });
 });
 
 describe('summarize', () => {
-  it('has nothing to say about no values', () => {
+  it('returns undefined for an empty sample', () => {
     expect(summarize([])).to.equal(undefined);
   });
 
@@ -39,12 +39,12 @@ describe('summarize', () => {
     expect(summarize([3, 1, 2, 9])).to.deep.equal(summarize([9, 2, 1, 3]));
   });
 
-  it('gives no interval for a single value, or for values that do not differ', () => {
+  it('omits the confidence interval for a single value or identical values', () => {
     expect(summarize([2])).to.deep.include({ count: 1, mean: 2, low: null, high: null });
     expect(summarize([5, 5, 5])).to.deep.include({ mean: 5, low: null, high: null, q95: 5 });
   });
 
-  it('counts runs without a value as later than all others, and gives no mean then', () => {
+  it('ranks missing values above all others and omits the mean', () => {
     const summary = summarize([1, 2, 3], 3);
     expect(summary).to.deep.include({ count: 3, missing: 3, mean: null, low: null, high: null });
     expect(summary).to.deep.include({ q25: 2.25, median: null, q95: null, meanOfCounted: 2 });
@@ -54,13 +54,13 @@ describe('summarize', () => {
       q05: null,
       meanOfCounted: null,
     });
-    // The third of five is the last that is known.
+    // The median is the third of five values, which is the largest known one.
     expect(summarize([1, 2, 3], 2)?.median).to.equal(3);
   });
 });
 
 describe('studentQuantile', () => {
-  // The usual tables, 97.5 %.
+  // The 97.5% quantiles from a standard t table.
   const table: readonly (readonly [degrees: number, t: number])[] = [
     [1, 12.706],
     [2, 4.303],
@@ -78,8 +78,8 @@ describe('studentQuantile', () => {
   }
 });
 
-describe('the 95 % interval of a mean', () => {
-  /** Distributions as sweeps have them: a measure, its mean, and the least share that is covered. */
+describe('the 95% confidence interval for a mean', () => {
+  /** Distributions that are typical of sweeps, each with its true mean and the minimum acceptable coverage. */
   const measures: readonly {
     readonly name: string;
     readonly draw: (random: Random) => number;
@@ -99,7 +99,7 @@ describe('the 95 % interval of a mean', () => {
       mean: 3.2,
       least: 0.9,
     },
-    // The t interval rests on values that are about normal. This is far from it.
+    // The t interval assumes roughly normal values, and this distribution is far from normal.
     {
       name: 'waiting times, exponential',
       draw: (random) => -Math.log(1 - random.float()),
@@ -110,7 +110,7 @@ describe('the 95 % interval of a mean', () => {
   const SAMPLES = 4000;
   for (const { name, draw, mean: truth, least } of measures) {
     for (const runs of [2, 3, 5, 10, 40]) {
-      it(`covers the truth in ${least * 100} % of samples or more: ${name}, ${runs} runs`, () => {
+      it(`contains the true mean in at least ${least * 100}% of samples of ${runs} runs (${name})`, () => {
         const random = Random.fromSeed(42).fork(`${name} ${runs}`);
         let [given, covered] = [0, 0];
         for (let sample = 0; sample < SAMPLES; sample++) {
@@ -126,21 +126,21 @@ describe('the 95 % interval of a mean', () => {
   }
 });
 
-describe('the 95 % interval of a share', () => {
-  it('is that of Wilson', () => {
+describe('the 95% confidence interval for a proportion', () => {
+  it('matches the Wilson score interval', () => {
     // SciPy: binomtest(7, 50).proportion_ci(method='wilson').
     const [low = 0, high = 0] = intervalOfShare(7, 50) ?? [];
     expect([low, high].map((end) => end.toFixed(4))).to.deep.equal(['0.0695', '0.2619']);
   });
 
-  it('tells none of no runs, and reaches 0 and 1 exactly', () => {
+  it('is undefined for zero runs, and reaches exactly 0 or 1 when no runs or all runs succeed', () => {
     expect(intervalOfShare(0, 0)).to.equal(undefined);
     expect(intervalOfShare(0, 10)?.[0]).to.equal(0);
     expect(intervalOfShare(10, 10)?.[1]).to.equal(1);
     expect(intervalOfShare(10, 10)?.[0]).to.be.closeTo(0.7225, 1e-4);
   });
 
-  it('covers the truth in 95 % of samples on average, and in 83 % at worst', () => {
+  it('contains the true proportion in 95% of samples on average, and in 83% at worst', () => {
     for (const runs of [3, 5, 10, 50]) {
       const covered = Array.from({ length: 99 }, (_, index) => coverage((index + 1) / 100, runs));
       expect(mean(covered), `${runs} runs`).to.be.at.least(0.945);
@@ -149,7 +149,7 @@ describe('the 95 % interval of a share', () => {
   });
 });
 
-/** Exactly: the probability of all counts whose interval has the share in it. */
+/** Computes the exact coverage by summing the probability of every count whose interval contains `share`. */
 function coverage(share: number, runs: number): number {
   let [mass, covered] = [(1 - share) ** runs, 0];
   for (let successes = 0; successes <= runs; successes++) {

@@ -5,15 +5,15 @@ import { glomer, runGlomer } from '../../../support/maelstrom/glomers.ts';
 
 const FAULTS: readonly FaultName[] = ['partition', 'one-way', 'loss', 'duplicate', 'pause'];
 
-/** How many additions were acknowledged: a run without any would prove nothing. */
+/** Counts the acknowledged additions. A run without any would be vacuous. */
 function additions({ history }: ReturnType<typeof runGlomer>): number {
   return history.filter(({ type, f }) => type === 'ok' && f === 'add').length;
 }
 
-describe('counters by gossip @slow', () => {
+describe('gossip-based counters @slow', () => {
   for (const workload of ['pn-counter', 'g-counter']) {
     for (const fault of FAULTS) {
-      it(`${workload} ends with the sum, with ${fault}`, () => {
+      it(`converge to the correct sum for ${workload} under ${fault} faults`, () => {
         for (const seed of [1, 2]) {
           const run = runGlomer(glomer(workload, 'gossip'), {
             workload,
@@ -39,8 +39,8 @@ describe('counters by gossip @slow', () => {
   });
 });
 
-describe('the counter over seq-kv', () => {
-  it('reads what is new, although the store may answer with what is old', () => {
+describe('the counter backed by seq-kv', () => {
+  it('returns up-to-date final reads even though the store may return stale values', () => {
     for (const seed of [1, 2, 3]) {
       const run = runGlomer(glomer('g-counter', 'seq-kv'), {
         workload: 'g-counter',
@@ -54,7 +54,7 @@ describe('the counter over seq-kv', () => {
     }
   });
 
-  it('keeps what a node has acknowledged before it was killed', () => {
+  it('keeps additions that a node acknowledged before it was killed', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const run = runGlomer(glomer('g-counter', 'seq-kv'), {
         workload: 'g-counter',
@@ -70,7 +70,7 @@ describe('the counter over seq-kv', () => {
 
 describe('g-set', () => {
   for (const fault of FAULTS) {
-    it(`loses nothing, with ${fault}`, () => {
+    it(`loses no elements under ${fault} faults`, () => {
       for (const seed of [1, 2]) {
         const run = runGlomer(glomer('g-set', 'gossip'), {
           workload: 'g-set',

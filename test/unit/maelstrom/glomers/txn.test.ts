@@ -6,7 +6,7 @@ import { LoneNode, type Sent } from '../../../support/maelstrom/maelstrom.ts';
 
 const txn = glomer('txn', 'available');
 
-/** What a node answers to a transaction. */
+/** Sends a transaction to a node and returns the operations in its response. */
 function carryOut(lone: LoneNode, ops: (string | number | null)[][]): unknown {
   return lone.hear('c1', { type: 'txn', msg_id: 1, txn: ops })[0]?.body['txn'];
 }
@@ -18,7 +18,7 @@ const tell = (from: string, sent: readonly Sent[], to: LoneNode): void => {
 describe('transactions over registers @slow', () => {
   const faults: readonly FaultName[] = ['partition', 'one-way', 'loss', 'duplicate'];
   for (const fault of faults) {
-    it(`keep read committed and are totally available, with ${fault}`, () => {
+    it(`provide read committed isolation and total availability under ${fault} faults`, () => {
       for (const seed of [1, 2]) {
         const run = runGlomer(txn, {
           workload: 'txn-rw-register',
@@ -38,7 +38,7 @@ describe('transactions over registers @slow', () => {
     });
   }
 
-  it('read what they have written themselves, and null where nothing was', () => {
+  it('read their own writes, and read null for unwritten keys', () => {
     const lone = new LoneNode(txn);
     const done = carryOut(lone, [
       ['r', 1, null],
@@ -54,7 +54,7 @@ describe('transactions over registers @slow', () => {
     ]);
   });
 
-  it('end alike on all nodes, whatever comes first', () => {
+  it('converge on all nodes after concurrent writes', () => {
     const [a, b] = [new LoneNode(txn, ['n0', 'n1']), new LoneNode(txn, ['n1', 'n0'])];
     carryOut(a, [
       ['w', 1, 'a'],
@@ -78,7 +78,7 @@ describe('transactions over registers @slow', () => {
     expect(carryOut(b, reads)).to.deep.equal(carryOut(a, reads));
   });
 
-  it('tell nobody what a transaction has written over', () => {
+  it("don't replicate intermediate writes", () => {
     const lone = new LoneNode(txn);
     carryOut(lone, [
       ['w', 1, 'draft'],

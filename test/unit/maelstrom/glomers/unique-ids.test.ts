@@ -4,8 +4,8 @@ import { glomer, runGlomer } from '../../../support/maelstrom/glomers.ts';
 
 const uniqueIds = glomer('unique-ids', 'only');
 
-describe('the node of unique ids', () => {
-  it('is totally available under partition, and no id is given twice', () => {
+describe('the unique ID generator', () => {
+  it('stays totally available under partition and never issues an ID twice', () => {
     const run = runGlomer(uniqueIds, {
       workload: 'unique-ids',
       nodes: 3,
@@ -19,7 +19,7 @@ describe('the node of unique ids', () => {
     expect(run.serverMessages).to.equal(0);
   });
 
-  it('gives no id again when it was started anew', () => {
+  it("doesn't reuse IDs after a restart", () => {
     const run = runGlomer(uniqueIds, {
       workload: 'unique-ids',
       nodes: 3,

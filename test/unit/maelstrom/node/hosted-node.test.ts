@@ -62,7 +62,7 @@ describe('a node with async handlers', () => {
     expect(await wait(1)).to.deep.equal([{ type: 'go_ok', in_reply_to: 9 }]);
   });
 
-  it('measures the deadline of a call between steps from the current time', async () => {
+  it("measures an RPC's deadline from the current time when it's called outside a handler", async () => {
     let ask: (() => void) | undefined;
     const { wait } = start((node) => {
       const report = (error: RpcError): void => node.send('c1', error.body);
@@ -80,7 +80,7 @@ describe('a node with async handlers', () => {
     [{ type: 'error', code: 20 }, [true, false]],
     [{ type: 'error', code: 22 }, [false, true]],
   ] as const) {
-    it(`settles a read from a store with ${JSON.stringify(reply)}`, async () => {
+    it(`settles a key-value read when the store replies with ${JSON.stringify(reply)}`, async () => {
       const { hear } = start((node) =>
         node.on('go', async () => {
           const read = new KeyValue(node, 'lin-kv').read('k');

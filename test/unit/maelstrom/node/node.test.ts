@@ -5,26 +5,26 @@ import { RpcError } from '../../../../pkg/maelstrom/node/rpc-error.ts';
 import { asInteger } from '../../../../pkg/wire/schema.ts';
 import { LoneNode } from '../../../support/maelstrom/maelstrom.ts';
 
-describe('a node of a challenge', () => {
-  it('answers whoever asked, with the number of the question', () => {
+describe('a Glomers node', () => {
+  it("replies to the sender with in_reply_to set to the request's msg_id", () => {
     const lone = new LoneNode((node) => node.on('ping', () => ({ type: 'ping_ok' })));
     expect(lone.hear('c3', { type: 'ping', msg_id: 9 })).to.deep.equal([
       { to: 'c3', body: { type: 'ping_ok', in_reply_to: 9 } },
     ]);
   });
 
-  it('does not answer who wants no answer', () => {
+  it("doesn't reply to a message without a msg_id", () => {
     const lone = new LoneNode((node) => node.on('ping', () => ({ type: 'ping_ok' })));
     expect(lone.hear('n1', { type: 'ping' })).to.deep.equal([]);
     expect(lone.hear('n1', { type: 'pong' })).to.deep.equal([]);
   });
 
-  it('says of a type that it does not know that it is not supported', () => {
+  it('replies with a not-supported error for an unknown message type', () => {
     const [sent] = new LoneNode(() => {}).hear('c1', { type: 'nonsense', msg_id: 1 });
     expect(sent?.body).to.include({ type: 'error', code: 10, in_reply_to: 1 });
   });
 
-  it('answers with what a handler throws, and lives on', () => {
+  it("turns a handler's exception into an error reply and keeps running", () => {
     const lone = new LoneNode((node) => {
       node.on('refuse', () => {
         throw new RpcError('precondition-failed', 'no');
@@ -44,7 +44,7 @@ describe('a node of a challenge', () => {
     expect(lone.logged.join()).to.include('oops').and.include('bug');
   });
 
-  it('can answer later', () => {
+  it('can reply after the handler has returned', () => {
     const lone = new LoneNode((node) =>
       node.on('slow', (_, request) => {
         node.after(50, () => node.reply(request, { type: 'slow_ok' }));
@@ -56,7 +56,7 @@ describe('a node of a challenge', () => {
     expect(lone.wait(1)).to.deep.equal([{ to: 'c1', body: { type: 'slow_ok', in_reply_to: 4 } }]);
   });
 
-  it('can give up a timer', () => {
+  it('can cancel a timer', () => {
     const lone = new LoneNode((node) => {
       let cancel: (() => void) | undefined;
       node.on('set', () => {
@@ -76,7 +76,7 @@ describe('a node of a challenge', () => {
   });
 });
 
-/** A node that asks n1 when it is told to, and what came of it. */
+/** Creates a node that calls n1 whenever it receives `go`, and collects the results. */
 function asking(limits: { deadlineMs?: number; retryMs?: number }): {
   lone: LoneNode;
   answers: Answer[];
@@ -91,8 +91,8 @@ function asking(limits: { deadlineMs?: number; retryMs?: number }): {
   return { lone, answers };
 }
 
-describe('a call', () => {
-  it('ends with the answer to its number', () => {
+describe('an RPC from a Glomers node', () => {
+  it('completes once, on the reply that matches its msg_id', () => {
     const { lone, answers } = asking({});
     const [question] = lone.hear('c1', { type: 'go' });
     lone.hear('n1', { type: 'answer', in_reply_to: 99 });
@@ -105,17 +105,17 @@ describe('a call', () => {
     expect(lone.timers.size).to.equal(0);
   });
 
-  it('is sent once, however early its timer goes off', () => {
+  it("isn't resent when its deadline timer fires early", () => {
     const { lone, answers } = asking({ deadlineMs: 100 });
     expect(lone.hear('c1', { type: 'go' })).to.have.length(1);
-    // Node's timers may fire up to a millisecond before their time.
+    // Node's timers can fire up to a millisecond early.
     expect(lone.fireEarly(0.4)).to.deep.equal([]);
     expect(answers).to.deep.equal([]);
     expect(lone.wait(1)).to.deep.equal([]);
     expect(answers).to.have.length(1);
   });
 
-  it('is not repeated at its deadline', () => {
+  it("isn't retried at its deadline", () => {
     const { lone, answers } = asking({ deadlineMs: 100, retryMs: 50 });
     lone.hear('c1', { type: 'go' });
     expect(lone.wait(51)).to.have.length(1);
@@ -124,7 +124,7 @@ describe('a call', () => {
     expect(answers).to.have.length(1);
   });
 
-  it('ends with the code of an error', () => {
+  it('fails with the code and text from an error reply', () => {
     const { lone, answers } = asking({});
     const [question] = lone.hear('c1', { type: 'go' });
     const id = question?.body.msg_id ?? 0;
@@ -132,7 +132,7 @@ describe('a call', () => {
     expect(answers).to.deep.equal([{ ok: false, code: 20, text: 'no such key' }]);
   });
 
-  it('is forgotten at its deadline, also by a peer that never answers', () => {
+  it("times out and is cleaned up when the peer doesn't reply by the deadline", () => {
     const { lone, answers } = asking({ deadlineMs: 100 });
     for (let i = 0; i < 1000; i++) lone.hear('c1', { type: 'go' });
     expect(lone.node.openCalls).to.equal(1000);
@@ -147,7 +147,7 @@ describe('a call', () => {
     expect(answers.length).to.equal(1000);
   });
 
-  it('is sent again with the same number until its deadline', () => {
+  it('is retried with the same msg_id until a reply arrives', () => {
     const { lone, answers } = asking({ deadlineMs: 100, retryMs: 40 });
     const [first] = lone.hear('c1', { type: 'go' });
     const again = lone.wait(99);

@@ -27,7 +27,7 @@ const program: Program = (node) => {
   node.on('type', ({ value }) => ({ type: 'type_ok', is: typeof value, value: value ?? null }));
 };
 
-/** All that was written to a stream; newer versions of Node give one piece at a time. */
+/** Reads everything written to a stream. Newer versions of Node return one chunk per read. */
 function written(stream: PassThrough): string {
   let text = '';
   for (let piece: unknown = stream.read(); piece !== null; piece = stream.read())
@@ -35,7 +35,7 @@ function written(stream: PassThrough): string {
   return text;
 }
 
-/** What a node writes about what it reads, once it has taken in all of it. */
+/** Feeds these lines to a node and returns its output after it has processed them all. */
 async function told(
   lines: readonly unknown[],
   { ended = false } = {},
@@ -64,12 +64,12 @@ async function told(
 
 const ask = (type: string, id: number) => ({ src: 'c4', dest: 'n1', body: { type, msg_id: id } });
 
-/** Asks for the type that a number has in the program. */
+/** Builds a request that asks for a number's JavaScript type as the program sees it. */
 const typeOf = (value: string): string =>
   `{"src":"c4","dest":"n1","body":{"type":"type","msg_id":1,"value":${value}}}`;
 
 describe('a node on stdin and stdout', () => {
-  it('answers init itself, and knows from it who takes part', async () => {
+  it('handles init automatically and learns its ID and peers from it', async () => {
     const { said, complaints } = await told([INIT, ask('who', 3)]);
     expect(said).to.deep.equal([
       { src: 'n1', dest: 'c0', body: { type: 'init_ok', in_reply_to: 1 } },
@@ -82,7 +82,7 @@ describe('a node on stdin and stdout', () => {
     expect(complaints).to.equal('');
   });
 
-  it('gives a program large integers as bigint, and sends them as they are', async () => {
+  it('passes large integers to the program as bigints and sends them without losing precision', async () => {
     const large64 = '-18446744073709551617';
     const { text } = await told([INIT, typeOf('9007199254740991'), typeOf(large64)]);
     const [, safe, large] = text.split('\n');
@@ -95,20 +95,20 @@ describe('a node on stdin and stdout', () => {
     expect(said[2]).to.have.nested.property('body.count', 2);
   });
 
-  it('keeps what comes before init', async () => {
+  it('buffers messages that arrive before init', async () => {
     const { said } = await told([ask('who', 3), INIT]);
     expect(said.length).to.equal(2);
     expect(said[1]).to.have.nested.property('body.in_reply_to', 3);
   });
 
-  it('answers a second init, and stays what it is', async () => {
+  it('acknowledges a second init but keeps its original ID', async () => {
     const other = { ...INIT, body: { ...INIT.body, msg_id: 2, node_id: 'n2' } };
     const { said } = await told([INIT, other, ask('who', 3)]);
     expect(said[1]).to.have.nested.property('body.in_reply_to', 2);
     expect(said[2]).to.have.nested.property('body.id', 'n1');
   });
 
-  it('reports what is no message by line, and goes on', async () => {
+  it('reports malformed input with line numbers and keeps running', async () => {
     const { said, complaints } = await told([
       INIT,
       'rubbish',
@@ -125,7 +125,7 @@ describe('a node on stdin and stdout', () => {
     expect(lines[3]).to.include('body.msg_id');
   });
 
-  it('does nothing more once stdin has ended', async () => {
+  it('cancels its timers when stdin closes', async () => {
     const { clock } = await told([INIT, ask('later', 3)], { ended: true });
     expect(clock.pending).to.equal(0);
     expect((await told([INIT, ask('later', 3)])).clock.pending).to.equal(1);

@@ -15,7 +15,7 @@ function bouncingNodeAfter(first: (detector: BounceDetector) => void) {
 }
 
 describe('BounceDetector', () => {
-  it('reports messages that a request set off and that never stop', () => {
+  it('reports a node when a request triggers an endless exchange of messages', () => {
     expect(bouncingNodeAfter((detector) => detector.recordDelivery('n1', false, 100))).to.equal(
       'n1',
     );

@@ -10,7 +10,7 @@ import {
 } from '../../../../support/agreement/doctor.ts';
 import { asyncCrash, exactRounds, itJudges } from '../../../../support/agreement/scenarios.ts';
 
-/** n4 stands still after round 1, so that the oracle cannot speak; the others give up in round 4. */
+/** n4 stalls after round 1, so the oracle can't choose a stop round. The other nodes give up in round 4. */
 const stuck = (trace: readonly TraceRecord[]): readonly TraceRecord[] =>
   renumber(
     interrupt(trace).flatMap((record) => {
@@ -24,13 +24,13 @@ const stuck = (trace: readonly TraceRecord[]): readonly TraceRecord[] =>
 describe('termination', () => {
   itJudges('termination', 'pass', [
     {
-      name: 'all that live have decided',
+      name: 'all surviving nodes have decided',
       from: asyncCrash,
       tells: ['n1', 'n3', 'n4', 'n6', 'n7', 4, 200],
     },
-    { name: 'all decide in round R', from: exactRounds, tells: [7] },
+    { name: 'all nodes decide in the planned round', from: exactRounds, tells: [7] },
     {
-      name: 'the run was broken off after all had decided',
+      name: 'the run is interrupted after all nodes have decided',
       from: asyncCrash,
       doctor: interrupt,
       tells: ['n1', 'n3', 'n4', 'n6', 'n7', 4],
@@ -39,20 +39,20 @@ describe('termination', () => {
 
   itJudges('termination', 'fail', [
     {
-      name: 'a living node never decided',
+      name: 'a surviving node never decides',
       from: asyncCrash,
       doctor: (trace) => remove(trace, { node: 'n4', kind: 'decide' }),
       tells: ['n4', 4],
     },
     {
-      name: 'a node gave up',
+      name: 'a node reaches the round limit without deciding',
       from: asyncCrash,
       doctor: (trace) =>
         edit(trace, { node: 'n4', kind: 'decide' }, { kind: 'exhausted', round: 4 }),
       tells: ['n4', 200],
     },
     {
-      name: 'nodes gave up apart from each other while the oracle waited for another one',
+      name: 'nodes give up more than epsilon apart while the oracle waits for a stalled node',
       from: asyncCrash,
       doctor: (trace) =>
         stuck(trace).map((record) =>
@@ -61,7 +61,7 @@ describe('termination', () => {
       tells: ['n1', 'n3', 200],
     },
     {
-      name: 'a node decided later than in round R',
+      name: 'a node decides after the planned round',
       from: exactRounds,
       doctor: (trace) => edit(trace, { node: 'n4', kind: 'decide' }, { round: 8 }),
       tells: ['n4', 8, 7],
@@ -70,25 +70,25 @@ describe('termination', () => {
 
   itJudges('termination', 'unknown', [
     {
-      name: 'the run was broken off before a node had decided',
+      name: 'the run is interrupted before one of the nodes decides',
       from: asyncCrash,
       doctor: (trace) => interrupt(remove(trace, { node: 'n4', kind: 'decide' })),
       tells: ['n4', CUT_SHORT],
     },
     {
-      name: 'nodes gave up within epsilon while the oracle waited for another one',
+      name: 'nodes give up within epsilon of each other while the oracle waits for a stalled node',
       from: asyncCrash,
       doctor: stuck,
       tells: ['n1', 'n3', 'n6', 'n7', 3, 'n4'],
     },
     {
-      name: 'the trace has no end',
+      name: 'a node is undecided and the trace has no end record',
       from: asyncCrash,
       doctor: (trace) => remove(remove(trace, { node: 'n4', kind: 'decide' }), { kind: 'end' }),
       tells: ['n4'],
     },
     {
-      name: 'deaths from outside took more nodes than f',
+      name: 'a node is undecided and an unplanned crash brings the total above f',
       from: asyncCrash,
       doctor: (trace) => declareDead(remove(trace, { node: 'n4', kind: 'decide' }), 'n1', false),
       tells: ['n4', 4, 'n1', 3, 2],

@@ -19,20 +19,20 @@ describe('validity', () => {
       tells: [7, 0.1, 0.9],
     },
     {
-      name: 'nodes halt one after another',
+      name: 'nodes halt at different times',
       from: localHalts,
       tells: [7, 0.1, 40],
     },
     {
-      name: 'a liar reports nonsense about itself',
+      name: 'a Byzantine node records an out-of-range value for itself',
       from: syncByzantine,
       doctor: (trace) => edit(trace, { node: 'n6', kind: 'round', round: 1 }, { value: 1e6 }),
       tells: [5, 0.1, 0.9],
     },
     {
-      name: 'an algorithm allows for values outside the range, and this one is',
+      name: 'a value is outside the input range but within the margin that sync-fca allows',
       from: fcaRounds,
-      // Half of what 2/7 of the bound 4/5 would allow.
+      // This is half of the allowed margin, which is 2/7 of the 4/5 bound.
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '-1/70' }),
       tells: ['sync-fca', '8/15'],
     },
@@ -40,26 +40,26 @@ describe('validity', () => {
 
   itJudges('validity', 'fail', [
     {
-      name: 'a value is further outside than Delphi allows for',
+      name: 'a value exceeds the margin that async-delphi allows',
       from: delphiRounds,
-      // Inputs from 0.1 to 0.9.
+      // The inputs range from 0.1 to 0.9.
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '9/5' }),
       tells: ['n3', 1, '9/5', -0.7, 1.7, 'async-delphi', 0.8],
     },
     {
-      name: 'a value is further outside than the algorithm allows for in all',
+      name: 'a value exceeds the total margin that sync-fca allows',
       from: fcaRounds,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '3/2' }),
       tells: ['n3', 1, '3/2', '-13/30', '43/30', 'sync-fca', '8/15'],
     },
     {
-      name: 'a value is further outside than the algorithm allows for in a round',
+      name: 'a value exceeds the per-round margin that sync-fca allows',
       from: fcaRounds,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '-1/7' }),
       tells: ['n3', 1, '-1/7', '-9/70', '79/70', 0],
     },
     {
-      name: 'a value lies above all inputs',
+      name: 'a value is greater than every input',
       from: asyncCrash,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 2 }, { value: 0.91 }),
       tells: ['n3', 2, 0.91, 0.1, 0.9],
@@ -72,7 +72,7 @@ describe('validity', () => {
       tells: ['n3', 2, '0.9000000000000001'],
     },
     {
-      name: 'an exact value is out of range by less than any double shows',
+      name: 'a rational value is out of range by less than double precision can represent',
       from: exactRounds,
       doctor: (trace) =>
         edit(
@@ -83,7 +83,7 @@ describe('validity', () => {
       tells: ['n3', 2, 0.1, 0.9],
     },
     {
-      name: 'a node that crashed later held a value out of range',
+      name: 'a node holds an out-of-range value before it crashes',
       from: asyncCrash,
       doctor: (trace) => edit(trace, { node: 'n2', kind: 'round', round: 1 }, { value: 0.05 }),
       tells: ['n2', 1, 0.05],
@@ -95,25 +95,25 @@ describe('validity', () => {
       tells: ['n7', -1],
     },
     {
-      name: 'a value is no number',
+      name: "a value isn't a number",
       from: asyncCrash,
       doctor: (trace) => edit(trace, { node: 'n7', kind: 'round', round: 3 }, { value: null }),
       tells: ['n7', 3],
     },
     {
-      name: 'a value lies in the range of the inputs of liars only',
+      name: 'a value is in range only if Byzantine inputs are counted',
       from: syncByzantine,
       doctor: (trace) => edit(trace, { node: 'n1', kind: 'round', round: 1 }, { value: 2 }),
       tells: ['n1', 1, 2, 0.1, 0.9],
     },
     {
-      name: 'a value leaves the range of the round before',
+      name: "a value is outside the previous round's range",
       from: asyncCrash,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 3 }, { value: 0.51 }),
       tells: ['n3', 3, 0.51, 0.488889, 0.5, 2],
     },
     {
-      name: 'a value is out of range in a run that was broken off',
+      name: 'a value is out of range in an interrupted run',
       from: asyncCrash,
       doctor: (trace) =>
         interrupt(edit(trace, { node: 'n3', kind: 'round', round: 2 }, { value: 0.91 })),
@@ -123,7 +123,7 @@ describe('validity', () => {
 
   itJudges('validity', 'unknown', [
     {
-      name: 'the run was broken off and nothing is out of range so far',
+      name: 'the run is interrupted with all values still in range',
       from: asyncCrash,
       doctor: interrupt,
       tells: [CUT_SHORT],

@@ -5,7 +5,7 @@ import { delphiRounds, itJudges } from '../../../../support/agreement/scenarios.
 
 type Pair = readonly [checkpoint: string, weight: string];
 
-/** Changes the weights with which n3 began a round. */
+/** Changes the weights that n3 held at the start of a round. */
 function reweigh(
   trace: readonly TraceRecord[],
   round: number,
@@ -16,26 +16,26 @@ function reweigh(
   }));
 }
 
-describe('integrity of weights', () => {
+describe('the integrity check on Delphi weights', () => {
   itJudges('integrity', 'pass', [
-    { name: 'weights are agreed upon', from: delphiRounds, tells: [36] },
+    { name: 'every node follows the algorithm', from: delphiRounds, tells: [36] },
   ]);
 
   itJudges('integrity', 'fail', [
     {
-      name: 'the value is not the output of the weights',
+      name: "a node's value doesn't match its weights",
       from: delphiRounds,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 2 }, { value: '1/3' }),
       tells: ['n3', '1/3', 2, '1/2'],
     },
     {
-      name: 'a weight follows from none of the round before',
+      name: "a weight can't be derived from the previous round's weights",
       from: delphiRounds,
       doctor: (trace) => reweigh(trace, 2, (weights) => [...weights, ['9:40', '1/4']]),
       tells: ['n3', '9:40', '1/4', 2, 1],
     },
     {
-      name: 'no weights are told',
+      name: 'a node records no weights for a round',
       from: delphiRounds,
       doctor: (trace) => remove(trace, { node: 'n3', kind: 'weights', round: 2 }),
       tells: ['n3', 2],
@@ -44,7 +44,7 @@ describe('integrity of weights', () => {
 
   itJudges('integrity', 'unknown', [
     {
-      name: 'the weights of a record cannot be read',
+      name: 'a record contains malformed weights',
       from: delphiRounds,
       doctor: (trace) =>
         insert(trace, { node: 'n3', kind: 'weights', round: 2 }, { weights: [['x', '1/2']] }),
@@ -53,7 +53,7 @@ describe('integrity of weights', () => {
   ]);
 });
 
-describe('contraction of weights', () => {
+describe('the contraction check on Delphi weights', () => {
   itJudges('contraction', 'pass', [
     {
       name: 'weights are exactly 1/4 apart after two halvings',
@@ -64,13 +64,13 @@ describe('contraction of weights', () => {
 
   itJudges('contraction', 'fail', [
     {
-      name: 'weights are further apart than they can be',
+      name: 'weights are 1/3 apart after two halvings',
       from: delphiRounds,
       doctor: (trace) => reweigh(trace, 2, (weights) => [...weights, ['9:40', '1/3']]),
       tells: [2, '9:40', '1/3', 'async-delphi', 0.25],
     },
     {
-      name: 'weights are just more than 1/4 apart',
+      name: 'weights are just over 1/4 apart after two halvings',
       from: delphiRounds,
       doctor: (trace) => reweigh(trace, 2, (weights) => [...weights, ['9:40', '257/1024']]),
     },

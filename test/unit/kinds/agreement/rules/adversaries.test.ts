@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { complaints, expectRefused, type Issue } from '../../../../support/experiments/config.ts';
 
-/** Seven nodes; the section `faults` begins in line 4. */
+/** Builds a seven-node experiment file whose `faults` section is on line 4. */
 function text(agreement: string, faults: string): string {
   return `experiment: agreement
 nodes: {count: 7, inputs: {uniform: {min: 0, max: 1}}}
@@ -17,7 +17,7 @@ const CRASH = 'model: sync-crash, f: 3';
 const MIXED = 'model: sync-mixed, f: 2';
 const WITNESS = 'model: async-witness, rule: midpoint, f: 2';
 
-/** What is said stands on line 4, below `faults`. */
+/** Every expected error is on line 4, and its path is relative to `faults`. */
 const REFUSED: readonly (readonly [
   name: string,
   agreement: string,
@@ -25,31 +25,31 @@ const REFUSED: readonly (readonly [
   want: Issue,
 ])[] = [
   [
-    'a forged sender without origins',
+    "forged-sender in a model whose messages don't name their origin",
     ASYNC,
     'liars: {nodes: 1, strategy: forged-sender}',
     ['liars.strategy = "forged-sender"', 'async-byzantine'],
   ],
   [
-    'a split without a broadcast',
+    'broadcast-split in a model without reliable broadcast',
     SYNC,
     'liars: {nodes: 1, strategy: broadcast-split}',
     ['liars.strategy = "broadcast-split"', 'sync-byzantine'],
   ],
   [
-    'wrong reports where there are none',
+    'witness-lies in a model without witness reports',
     SYNC,
     'liars: {nodes: 1, strategy: witness-lies}',
     ['liars.strategy = "witness-lies"', 'sync-byzantine'],
   ],
   [
-    'a halt where nobody halts',
+    'premature-halt in a model without halt messages',
     WITNESS,
     'liars: {nodes: 1, strategy: premature-halt}',
     ['liars.strategy = "premature-halt"', 'async-witness'],
   ],
   [
-    'withholding in a synchronous model',
+    'withhold-and-split in a synchronous model',
     SYNC,
     'liars: {nodes: 1, strategy: withhold-and-split}',
     ['liars.strategy = "withhold-and-split"', 'sync-byzantine', 'split-brain'],
@@ -57,20 +57,20 @@ const REFUSED: readonly (readonly [
   ...['omit', 'own-side', 'malformed'].map(
     (strategy) =>
       [
-        `${strategy} where faults are counted by kind`,
+        `${strategy} in sync-mixed, which counts faults by type`,
         MIXED,
         `liars: {nodes: 1, strategy: ${strategy}}`,
         [`liars.strategy = "${strategy}"`, 'sync-mixed', 'silent'],
       ] as const,
   ),
   [
-    'a crash on a schedule where faults are counted by kind',
+    'a scheduled crash in sync-mixed, which counts faults by type',
     MIXED,
     'schedule: [{fault: crash, nodes: [n6], atMs: 0}]',
     ['schedule', 'crashes', 'sync-mixed', 'faults.liars', 'silent'],
   ],
   [
-    'a last round of who is never silent',
+    'lastRound for a strategy that never goes silent',
     SYNC,
     'liars: {nodes: 1, lastRound: 3}',
     ['liars.lastRound = 3', 'split-brain', 'silent-after'],
@@ -82,77 +82,82 @@ const REFUSED: readonly (readonly [
     ['scheduler.strategy = "slow-side"', 'sync-crash'],
   ],
   [
-    'a split of what nobody reports',
+    'core-split in a model without witness reports',
     'f: 1',
     'scheduler: {strategy: core-split}',
     ['scheduler.strategy = "core-split"', 'async-crash', 'slow-side'],
   ],
   [
-    'another scheduler than the one that is brought along',
+    'a scheduler that conflicts with the one that withhold-and-split implies',
     ASYNC,
     'liars: {nodes: 1, strategy: withhold-and-split}, scheduler: {strategy: slow-node, node: n1}',
     ['scheduler.strategy = "slow-node"', 'withhold-and-split', 'withhold'],
   ],
   [
-    'a scheduler beside a liar that goes by sides of its own',
+    'a scheduler combined with "strategy: own-side"',
     ASYNC,
     'liars: {nodes: 1, strategy: own-side}, scheduler: {strategy: slow-side}',
     ['scheduler.strategy = "slow-side"', 'own-side'],
   ],
   [
-    'a slow node without a name',
+    'slow-node without a target node',
     'f: 1',
     'scheduler: {strategy: slow-node}',
     ['scheduler.node', 'slow-node'],
   ],
   [
-    'a slow node that does not exist',
+    'slow-node with an unknown target node',
     'f: 1',
     'scheduler: {strategy: slow-node, node: n8}',
     ['scheduler.node = "n8"', 'n1', 'n7'],
   ],
   [
-    'a slow node of who slows all',
+    'a target node for the slow-side scheduler',
     'f: 1',
     'scheduler: {strategy: slow-side, node: n1}',
     ['scheduler.node = "n1"', 'slow-side'],
   ],
   [
-    'sides that nobody asks for',
+    'highSide when no strategy uses it',
     ASYNC,
     'liars: {nodes: 1, strategy: extreme}, highSide: 2',
     ['highSide = 2'],
   ],
-  ['a low side without nodes', ASYNC, 'liars: {nodes: 1}, highSide: 6', ['highSide = 6', 6]],
   [
-    'a ladder outside sync-crash',
+    'a highSide that leaves the low side empty',
+    ASYNC,
+    'liars: {nodes: 1}, highSide: 6',
+    ['highSide = 6', 6],
+  ],
+  [
+    'crash.ladder in a model other than sync-crash',
     'f: 1',
     'crash: {ladder: [1]}',
     ['crash.ladder = [1]', 'async-crash'],
   ],
   [
-    'a ladder and drawn crashes',
+    'crash.ladder combined with random crashes',
     CRASH,
     'crash: {ladder: [1], probability: 0.1}',
     ['crash.probability = 0.1', 'ladder'],
   ],
   [
-    'a ladder that leaves nobody',
+    'a crash.ladder that leaves no survivors',
     CRASH,
     'crash: {ladder: [7]}, allowOverBudget: true',
     ['crash.ladder = [7]', 7],
   ],
   [
-    'a ladder beyond the budget',
+    'a crash.ladder that exceeds the fault budget',
     CRASH,
     'crash: {ladder: [2, 2]}',
     ['crash', 4, 'agreement.f', 3, 'faults.allowOverBudget'],
   ],
 ];
 
-describe('the rules on adversaries', () => {
+describe('adversary validation', () => {
   for (const [name, agreement, faults, [place, ...facts]] of REFUSED) {
-    it(`refuse ${name}`, () => {
+    it(`rejects ${name}`, () => {
       expectRefused(text(agreement, faults), [[`4: faults.${place}`, ...facts]]);
     });
   }
@@ -169,11 +174,11 @@ describe('the rules on adversaries', () => {
     [WITNESS, 'scheduler: {strategy: core-split}, highSide: 4'],
     ['f: 1', 'scheduler: {strategy: slow-node, node: n4}'],
     [CRASH, 'crash: {ladder: [1, 0, 2]}'],
-    // What is planned replaces what the ladder would say.
+    // An explicit crash plan overrides `crash.ladder`.
     [CRASH, 'crash: {ladder: [2, 2]}, plan: []'],
   ];
   for (const [agreement, faults] of accepted) {
-    it(`accept ${faults} with ${agreement}`, () => {
+    it(`accepts ${faults} with ${agreement}`, () => {
       expect(complaints(text(agreement, faults))).to.deep.equal([]);
     });
   }

@@ -1,8 +1,8 @@
-/** Rules of algorithms that ask for inputs, sections or arithmetic of their own. */
+/** Tests validation for algorithms that require particular inputs, sections, or arithmetic. */
 import { describe, it } from 'mocha';
 import { expectRefused, SMALL, type Issue } from '../../../../support/experiments/config.ts';
 
-/** An experiment of n nodes with inputs from 0 to 1; `agreement` stands on line 5. */
+/** Builds an experiment with n nodes and inputs from 0 to 1. The `agreement` section is on line 5. */
 function experiment(n: number, agreement: string, more = ''): string {
   return `experiment: agreement
 nodes:
@@ -22,49 +22,49 @@ interface Case {
 
 const REFUSED: readonly Case[] = [
   {
-    name: 'inputs of async-binary that are neither 0 nor 1',
+    name: 'rejects async-binary inputs other than 0 and 1',
     text: `${SMALL.replace('[1, 2, 3]', '[1, 0, 0.5]').replace('f: 1', 'f: 0')}  model: async-binary\n  rule: midpoint\n`,
     want: [['4: nodes.inputs[2] = 0.5', 'async-binary', 0, 1]],
   },
   {
-    name: 'inputs of async-binary that are to be drawn',
+    name: 'rejects uniformly distributed inputs for async-binary',
     text: experiment(7, 'model: async-binary, rule: midpoint, f: 2'),
     want: [['4: nodes.inputs = {"uniform":{"min":0,"max":1}}', 'async-binary', 0, 1]],
   },
   {
-    name: 'async-delphi without checkpoints',
+    name: 'rejects async-delphi without checkpoint settings',
     text: experiment(7, 'model: async-delphi, rule: mean, f: 2'),
     want: [['5: agreement.delphi', 'async-delphi', 'rho0', 'delta']],
   },
   {
-    name: 'checkpoints of another model',
+    name: 'rejects Delphi checkpoint settings in another model',
     text: experiment(7, 'f: 2, delphi: {rho0: 1, delta: 2}'),
     want: [['5: agreement.delphi = {"rho0":1,"delta":2}', 'async-crash', 'async-delphi']],
   },
   {
-    name: 'checkpoints that do not reach the inputs',
+    name: "rejects a delphi.delta that's smaller than the input range",
     text: experiment(7, 'model: async-delphi, rule: mean, f: 2, delphi: {rho0: 0.125, delta: 0.5}'),
     want: [['5: agreement.delphi.delta = 0.5', 1]],
   },
   {
-    name: 'checkpoints further apart than they reach',
+    name: "rejects a delphi.rho0 that's larger than delphi.delta",
     text: experiment(7, 'model: async-delphi, rule: mean, f: 2, delphi: {rho0: 3, delta: 2}'),
     want: [['5: agreement.delphi.rho0 = 3', 'delta', 2]],
   },
   {
-    name: 'sync-fca in doubles',
+    name: 'rejects sync-fca with floating-point arithmetic',
     text: experiment(7, 'model: sync-fca, rule: mean, f: 2'),
     want: [['5: agreement.arithmetic = "float"', 'sync-fca', 'rational']],
   },
   ...['rounds', 'local'].map((stop): Case => ({
-    name: `stop: ${stop} for a rule that need not converge`,
+    name: `rejects "stop: ${stop}" for a rule that isn't guaranteed to converge`,
     text: experiment(7, `${BYZANTINE}, rule: median, stop: ${stop}`),
     want: [[`5: agreement.stop = "${stop}"`, 'median', 7, 2, 'sync-byzantine', 'master']],
   })),
 ];
 
-describe('rules of single algorithms', () => {
-  describe('refuse', () => {
+describe('algorithm-specific validation', () => {
+  describe('with invalid settings', () => {
     for (const { name, text, want } of REFUSED) {
       it(name, () => expectRefused(text, want));
     }

@@ -8,12 +8,12 @@ const label = (text: string): string | undefined =>
   outsideModel(agreementConfig({ file: 'x.yaml', text }));
 
 describe('outsideModel', () => {
-  it('is undefined inside the model', () => {
+  it("returns undefined when the experiment meets the model's assumptions", () => {
     expect(label(SMALL)).to.equal(undefined);
     expect(label(`${SMALL}  outsideModel: label\n`)).to.equal(undefined);
   });
 
-  it('names every condition that is broken on request', () => {
+  it('lists every violated assumption when outsideModel is set to label', () => {
     const agreement = 'model: sync-byzantine, f: 2, outsideModel: label';
     const text = `experiment: agreement
 nodes: {count: 6, inputs: {uniform: {min: 0, max: 1}}}

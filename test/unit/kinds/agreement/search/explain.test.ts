@@ -1,4 +1,4 @@
-/** Sentences about runs of which every number is known. */
+/** Tests failure explanations on small traces in which every value is known. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { findingsOf } from '../../../../../pkg/checkers/check.ts';
@@ -13,7 +13,7 @@ import { planRun } from '../../../../../pkg/lab/planner.ts';
 
 type Told = readonly [node: string, fact: JsonObject & { readonly kind: string }];
 
-/** The history of four nodes with inputs 0, 1, 0 and 0, of which n3 lies and n4 does nothing. */
+/** Builds a history for four nodes with inputs 0, 1, 0, and 0. n3 is Byzantine, and n4 does nothing. */
 function historyOf(facts: readonly Told[]): AgreementHistory {
   const config = experiment(`
 experiment: agreement
@@ -42,7 +42,7 @@ const decide = (node: string, at: number, value: number): Told => [
   { kind: 'decide', round: at, value },
 ];
 
-/** What is said of a check that fails on the history of these facts. */
+/** Returns the explanation for a check that fails on these events. */
 function explained(check: string, ...facts: readonly Told[]): string {
   const history = historyOf(facts);
   const finding = findingsOf(AGREEMENT_CHECKS, history).find(({ name }) => name === check);
@@ -50,7 +50,7 @@ function explained(check: string, ...facts: readonly Told[]): string {
   return explainFinding(history, finding);
 }
 
-/** Of two that decide 0.125 and 0.875, while n3 tells one of them 0.02 and the other this. */
+/** Explains a run in which n1 and n2 decide 0.125 and 0.875 after n3 sends 0.02 to n1 and `toN2` to n2. */
 const disagreement = (toN2: number): string =>
   explained(
     'epsilon-agreement',
@@ -62,7 +62,7 @@ const disagreement = (toN2: number): string =>
     decide('n2', 1, 0.875),
   );
 
-/** Of two that give up, each of which has heard this beside its own value and that of the other. */
+/** Explains a run in which n1 and n2 give up. Each has received both nodes' values, plus those in `more`. */
 const exhaustion = (more: Readonly<Record<'n1' | 'n2', Heard>>): string =>
   explained(
     'termination',
@@ -74,7 +74,7 @@ const exhaustion = (more: Readonly<Record<'n1' | 'n2', Heard>>): string =>
     ['n2', { kind: 'exhausted', round: 1 }],
   );
 
-/** Of a value outside the inputs, to which n3 has contributed this. */
+/** Explains a run in which n1 leaves the input range after receiving `ofN3` from n3. */
 const stray = (ofN3: number): string =>
   explained(
     'validity',
@@ -83,26 +83,26 @@ const stray = (ofN3: number): string =>
     round('n1', 1, 3, Object.entries({ n1: 0, n2: 1, n3: ofN3 })),
   );
 
-describe('explain', () => {
-  it('names the two decisions, the last time they met, and who told them different things', () => {
+describe('explainFinding', () => {
+  it('reports the conflicting decisions, the last round of agreement, and the node that equivocated', () => {
     const sentence = disagreement(0.97);
     expectTold(sentence, 'n1', 0.125, 'n2', 0.875, 0.75, 0.001);
     expectTold(sentence, 0, 1, 0.5, 'n3', 0.02, 0.97);
     expect(sentence.replace('0.97', '0.02')).to.not.equal(disagreement(0.02));
   });
 
-  it('says who gave up, how far apart they were, and what stands in for silence', () => {
+  it('reports which nodes gave up, how far apart they were, and what replaced missing messages', () => {
     const sentence = exhaustion({ n1: [['n1', 0]], n2: [['n2', 0.9]] });
     expectTold(sentence, 'n1', 0.2, 'n2', 0.8, 0.6, 0.001, 0.9, 1);
     expect(sentence).to.not.equal(exhaustion({ n1: [], n2: [] }));
   });
 
-  it('names the message that carried a value from outside the inputs', () => {
+  it('identifies the message that carried a value from outside the input range', () => {
     expectTold(stray(8), 'n1', 3, 'n2', 'n3', 8);
     expect(stray(8).replace('8', '0.5')).to.not.equal(stray(0.5));
   });
 
-  it('names round, extreme nodes and what they heard when a round does not contract', () => {
+  it('reports the round, the two extreme nodes, and the values they received when contraction fails', () => {
     const sentence = explained(
       'contraction',
       round('n1', 0, 0),
@@ -113,7 +113,7 @@ describe('explain', () => {
     expectTold(sentence, 0, 1, 0.93, 0.5, 'n1', 0.03, 'n2', 0.96, 'n3', 0.06, 0.92);
   });
 
-  it('repeats the finding where there is nothing to add', () => {
+  it("returns the finding's own message when there's nothing to add", () => {
     for (const name of ['integrity', 'termination']) {
       const finding = { name, verdict: 'fail', detail: 'n1 decided twice.' } as const;
       expect(explainFinding(historyOf([]), finding)).to.equal(finding.detail);

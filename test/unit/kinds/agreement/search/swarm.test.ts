@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { swarm } from '../../../../../pkg/lab/search/job.ts';
 import { agreementConfig } from '../../../../support/experiments/config.ts';
 
-/** What version 0.2.0 generates for seeds 1 to 200. Users have saved such seeds, so this must never change. */
+/** A hash of what version 0.2.0 generates for seeds 1 to 200. Users have saved seeds, so this must never change. */
 const RELEASED_DIGEST = '09ada612131385d126ced3b709bc6bc372ea06ab1d977311447659cd3e31ec0d';
 
 describe('the experiments that --swarm generates', () => {

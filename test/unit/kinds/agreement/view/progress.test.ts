@@ -13,7 +13,7 @@ import {
   startUp,
 } from '../../../../support/experiments/run-events.ts';
 
-/** What is known of the smallest experiment, some fields changed, after these events. */
+/** Returns the progress of a minimal experiment after these events. `sets` overrides its settings. */
 function progress(events: readonly RunEvent[], ...sets: string[]): AgreementProgress {
   const known = new AgreementProgress(
     agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } }),
@@ -29,7 +29,7 @@ const BYZANTINE = [
 ];
 
 describe('AgreementProgress', () => {
-  it('counts who has come, and knows the phase', () => {
+  it('tracks the phase and the number of joined and connected nodes', () => {
     expect(progress([])).to.deep.include({ total: 3, joined: 0, connected: 0, phase: 'starting' });
     const some = progress([joined('n2', 1, 3), joined('n1', 2, 3), connected('n1', 1, 3)]);
     expect(some).to.deep.include({ joined: 2, connected: 1, phase: 'starting' });
@@ -39,7 +39,7 @@ describe('AgreementProgress', () => {
     expect(ended).to.deep.include({ phase: 'ending', cause: 'interrupted' });
   });
 
-  it('knows the spread of each round, in order, whenever its values come', () => {
+  it("lists each round's spread in order, even if values arrive out of order", () => {
     const known = progress([
       ...round(1, { n1: 2 }),
       ...round(0, { n1: 1, n3: 3, n2: 2 }),
@@ -53,7 +53,7 @@ describe('AgreementProgress', () => {
     expect(known.round(2)).to.equal(undefined);
   });
 
-  it('waits for every living node, however many of the dead have been there', () => {
+  it('completes a round only after every live node reports, even if a crashed node also reported', () => {
     const crash = record('n1', 'crash', { afterSends: 4 });
     const waiting = progress([...round(0, { n1: 1, n2: 2 }), ...crash]);
     expect(waiting.round(0)).to.deep.include({ reached: 2, complete: false });
@@ -61,7 +61,7 @@ describe('AgreementProgress', () => {
     expect(done.round(0)).to.deep.equal({ round: 0, spread: 2, reached: 3, complete: true });
   });
 
-  it('waits for no node that has decided or given up before', () => {
+  it("doesn't wait for nodes that have already decided or given up", () => {
     const known = progress([
       ...round(0, { n1: 1, n2: 2, n3: 3 }),
       ...record('n1', 'decide', { round: 0, value: 1 }),
@@ -71,7 +71,7 @@ describe('AgreementProgress', () => {
     expect(known.round(1)).to.deep.equal({ round: 1, spread: 0, reached: 1, complete: true });
   });
 
-  it('lists each crash and death once, with its cause', () => {
+  it('lists each planned or unplanned crash once, with its cause', () => {
     const known = progress([
       ...record('n1', 'crash', { afterSends: 4 }),
       ...record('master', 'gone', { id: 'n1', planned: true, cause: 'SIGKILL' }),
@@ -83,7 +83,7 @@ describe('AgreementProgress', () => {
     expect(known.living).to.equal(0);
   });
 
-  it('counts decisions of the living, and the round in which to stop', () => {
+  it("records the stop round and counts only live nodes' decisions", () => {
     const decide = ['n1', 'n2'].flatMap((id) => record(id, 'decide', { round: 3, value: 1 }));
     const known = progress([...record('master', 'stop', { round: 3 }), ...decide]);
     expect(known).to.deep.include({ stopRound: 3, decided: 2, living: 3 });
@@ -92,7 +92,7 @@ describe('AgreementProgress', () => {
     expect(progress([]).stopRound).to.equal(undefined);
   });
 
-  it('tells what the schedule of faults did, with the time', () => {
+  it('reports when a scheduled fault starts and heals', () => {
     const pause = { action: { kind: 'pause' }, nodes: ['n2'] };
     const known = progress([
       ...record('master', 'fault', { turn: 'begin', ...pause }),
@@ -102,7 +102,7 @@ describe('AgreementProgress', () => {
     expect(known.events[0]).to.not.equal(known.events[1]);
   });
 
-  it('waits for no node that the schedule has killed, and tells nothing more of it', () => {
+  it('stops waiting for and reporting on a node after its scheduled crash', () => {
     const paused = { action: { kind: 'pause' }, nodes: ['n2'] };
     const known = progress([
       ...round(0, { n1: 1, n2: 2, n3: 3 }),
@@ -116,7 +116,7 @@ describe('AgreementProgress', () => {
     expect(known.living).to.equal(2);
   });
 
-  it('forgets rounds after the stop that only some of the living nodes reached', () => {
+  it('omits rounds after the stop round unless every live node reached them', () => {
     const stopped = [
       ...round(0, { n1: 1, n2: 1, n3: 1 }),
       ...round(1, { n1: 1 }),
@@ -132,7 +132,7 @@ describe('AgreementProgress', () => {
     expect(all.rounds().map(({ round: r }) => r)).to.deep.equal([0, 1]);
   });
 
-  it('leaves liars out of everything, also when they die', () => {
+  it('excludes Byzantine nodes from spreads and counts, even when they crash', () => {
     const known = progress(
       [
         ...round(0, { n1: 1, n2: 2, n3: 3, n4: 99 }),
@@ -146,7 +146,7 @@ describe('AgreementProgress', () => {
     expect(known.events).to.have.length(1);
   });
 
-  it('subtracts exactly, and takes no notice of what is no number', () => {
+  it('computes rational spreads exactly and ignores malformed records', () => {
     const exact = progress(
       [...round(0, { n1: '1/3', n2: '0.3333333333333333333333' })],
       'agreement.arithmetic=rational',

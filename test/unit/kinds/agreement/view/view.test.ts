@@ -20,13 +20,13 @@ function lines(events: readonly RunEvent[], ...sets: string[]): string[] {
 }
 
 describe('PlainLines', () => {
-  it('begin with what is run', () => {
+  it('describes the experiment in one line', () => {
     const plain = new PlainLines(agreementConfig({ file: 'x.yaml', text: SMALL }), 7);
     expectTold(plain.description, 3, 'async-crash', 'select', 1, 0.001, 7);
     expect(plain.description).to.not.include('\n');
   });
 
-  it('tell each step of a run once', () => {
+  it('reports each step of a run once', () => {
     const told = lines([
       ...startUp(3),
       ...round(0, { n1: 1, n2: 2 }),
@@ -55,7 +55,7 @@ describe('PlainLines', () => {
     expect(told[7]).to.match(PROGRESS.ending);
   });
 
-  it('tell of rounds that somebody will not reach as soon as that is known', () => {
+  it('reports a round as soon as the missing nodes have crashed or decided', () => {
     const told = lines([
       ...round(0, { n1: 1, n2: 2, n3: 3 }),
       ...round(1, { n1: 1, n3: 3 }),
@@ -66,11 +66,11 @@ describe('PlainLines', () => {
     expectLines(told, [0, 2, 3], ['n2', 'x'], [1, 2], [2, 1]);
   });
 
-  it('put a cause of several lines on one', () => {
+  it('collapses a multiline end reason into one line', () => {
     expectLines(lines([ending('n1 said: {\n  "a": 1\n}')]), ['n1 said: { "a": 1 }']);
   });
 
-  it('speak of one node as of one', () => {
+  it('uses the singular for a one-node cluster', () => {
     const alone = ['nodes={count: 1, inputs: [1]}', 'agreement.f=0'];
     const told = lines(startUp(1), ...alone).slice(0, 3);
     expectLines(told, PROGRESS.listening, /^1 node joined/, PROGRESS.running);

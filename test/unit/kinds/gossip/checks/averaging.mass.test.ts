@@ -24,36 +24,36 @@ describe('mass', () => {
   const judge = (records: readonly TraceRecord[]) =>
     checkMass(GossipHistory.of(sound.plan, records));
   const last = { kind: 'average', cycle: 5, node: 'n2' };
-  /** Changes some of the last numbers of n2 by 1. */
+  /** Adds 1 to the given fields in n2's final record. */
   const changed = (...fields: readonly string[]) =>
     edit(sound.records, last, (record) =>
       Object.fromEntries(fields.map((field) => [field, Number(record[field]) + 1])),
     );
 
-  it('is conserved', () => {
+  it('passes when mass is conserved', () => {
     expect(judge(sound.records).verdict).to.equal('pass');
   });
 
-  it('fails when a node holds something else than its accounts say', () => {
+  it("fails when a node's mass doesn't match what it sent and received", () => {
     const { verdict, detail } = judge(changed('mass'));
     expect(verdict).to.equal('fail');
     const mass = Number(find(sound.records, last)['mass']);
     expectTold(detail, 'n2', mass + 1, mass);
   });
 
-  it('fails when all has arrived and what the sum is divided by has changed', () => {
+  it('fails when the total weight has changed and no messages are in flight', () => {
     const { verdict, detail } = judge(changed('weight'));
     expect(verdict).to.equal('fail');
     expectTold(detail, 16, 5, 4);
   });
 
-  it('is unknown when an exchange was still under way at the end', () => {
+  it('is inconclusive when an exchange is still in progress at the end', () => {
     const { verdict, detail } = judge(changed('mass', 'receivedMass'));
     expect(verdict).to.equal('unknown');
     expectTold(detail, 0.25, 'averaging.cycleMs');
   });
 
-  it('does not know of a run that was broken off', () => {
+  it('is inconclusive when the run is interrupted', () => {
     expect(judge(interrupt(sound.records)).verdict).to.equal('unknown');
   });
 });

@@ -1,4 +1,4 @@
-/** The checks on averaging, on traces that were doctored to break what they look at. */
+/** Tests the averaging checks on traces that are edited to violate each property. */
 import { CUT_SHORT } from '../../../../support/texts.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -8,11 +8,11 @@ import type { JsonObject } from '../../../../../pkg/core/json.ts';
 import { edit, insert, interrupt, remove } from '../../../../support/agreement/doctor.ts';
 import { averaging, itJudgesGossip } from '../../../../support/gossip/scenarios.ts';
 
-/** What n2 holds in the end: 24 is there in all, with weight 6. */
+/** Matches n2's final state. The cluster's total mass is 24, and its total weight is 6. */
 const LAST = { node: 'n2', kind: 'average', cycle: 30 };
 const ENDED = { node: 'n2', kind: 'averaged' };
 
-/** Changes of some numbers of a record, by their differences. */
+/** Returns an edit that adds the given amounts to a record's numeric fields. */
 const by =
   (changes: Readonly<Record<string, number>>) =>
   (record: JsonObject): JsonObject =>
@@ -23,24 +23,24 @@ const by =
 describe('mass', () => {
   itJudgesGossip('mass', 'pass', [
     {
-      name: 'the sum of what all hold is that of the inputs',
+      name: 'the total mass equals the sum of the inputs',
       from: averaging,
     },
     {
-      name: 'an exchange was under way at the end, and hardly matters',
+      name: 'an unfinished exchange has a negligible effect on the result',
       from: averaging,
       doctor: (trace) => edit(trace, LAST, by({ mass: 1e-6, receivedMass: 1e-6 })),
       tells: [1.67e-7],
     },
     {
-      name: 'it was lost with messages that the lab drops, and says what that did',
+      name: 'injected message loss explains the missing mass, and reports the bias',
       from: averaging,
       doctor: (trace) => edit(trace, LAST, by({ mass: -0.5, receivedMass: -0.5 })),
       plan: { loss: 0.1 },
       tells: [-0.0833],
     },
     {
-      name: 'it was lost with a node that crashed',
+      name: 'mass is lost because a node crashed',
       from: averaging,
       doctor: (trace) =>
         insert(trace, { kind: 'run' }, { kind: 'gone', id: 'n2', planned: true, cause: 'x' }),
@@ -50,19 +50,19 @@ describe('mass', () => {
 
   itJudgesGossip('mass', 'fail', [
     {
-      name: 'a millionth of what a node holds is gone',
+      name: "a node's mass is off by one millionth",
       from: averaging,
       doctor: (trace) => edit(trace, LAST, by({ mass: -1e-6 })),
       tells: ['n2', 1.30796],
     },
     {
-      name: 'there is more weight than nodes',
+      name: 'the total weight exceeds the number of nodes',
       from: averaging,
       doctor: (trace) => edit(trace, LAST, by({ weight: 0.001 })),
       tells: [24, 6],
     },
     {
-      name: 'mass and weight are gone alike, so that the mean stays',
+      name: 'mass and weight are lost in proportion, leaving the mean unchanged',
       from: averaging,
       doctor: (trace) => edit(trace, LAST, by({ mass: -0.4, weight: -0.1 })),
       tells: ['n2', 0.90796, 1.30796],
@@ -71,28 +71,28 @@ describe('mass', () => {
 
   itJudgesGossip('mass', 'unknown', [
     {
-      name: 'nobody told what it holds',
+      name: 'no node reports its mass',
       from: averaging,
       doctor: (trace) => trace.filter(({ kind }) => !kind.startsWith('average')),
     },
     {
-      name: 'one did not come to its end',
+      name: "a node doesn't finish averaging",
       from: averaging,
       doctor: (trace) => remove(remove(trace, ENDED), LAST),
     },
     {
-      name: 'one that did not come to its end may hold what is missing',
+      name: 'an unfinished node may hold the missing weight',
       from: averaging,
       doctor: (trace) => edit(remove(trace, ENDED), LAST, by({ weight: -0.1 })),
     },
     {
-      name: 'an exchange was still under way when nodes came to their end',
+      name: 'an exchange is still in progress as the nodes finish',
       from: averaging,
       doctor: (trace) => edit(trace, LAST, by({ mass: 1, receivedMass: 1 })),
       tells: [0.167, 'averaging.cycleMs'],
     },
     {
-      name: 'the run was broken off while something was on its way',
+      name: 'the run is interrupted with mass in flight',
       from: averaging,
       doctor: (trace) => interrupt(edit(trace, LAST, by({ mass: -0.5, sentMass: 0.5 }))),
       tells: [CUT_SHORT],
@@ -103,7 +103,7 @@ describe('mass', () => {
 describe('average', () => {
   itJudgesGossip('average', 'pass', [
     {
-      name: 'all end as near as was asked for',
+      name: 'all nodes end within the tolerance',
       from: averaging,
       tells: [4, 0.008],
     },
@@ -114,7 +114,7 @@ describe('average', () => {
       tells: [0.0079, 4],
     },
     {
-      name: 'somebody who died was far away',
+      name: 'only a crashed node is outside the tolerance',
       from: averaging,
       doctor: (trace) =>
         insert(
@@ -129,7 +129,7 @@ describe('average', () => {
 
   itJudgesGossip('average', 'fail', [
     {
-      name: 'a node ends too far away',
+      name: 'a node ends just outside the tolerance',
       from: averaging,
       doctor: (trace) => edit(trace, ENDED, { value: 4.0081 }),
       tells: [0.0081, 4, 0.008],
@@ -138,7 +138,7 @@ describe('average', () => {
 
   itJudgesGossip('average', 'unknown', [
     {
-      name: 'faults lasted longer than averaging',
+      name: 'a node is outside the tolerance and a fault outlasts the last cycle',
       from: averaging,
       doctor: (trace) => {
         const pause = { kind: 'fault', action: { kind: 'pause' }, nodes: ['n1'] };
@@ -152,17 +152,17 @@ describe('average', () => {
       tells: [6100, 3000, 'averaging.cycles', 91],
     },
     {
-      name: 'a node did not come to its end',
+      name: "a node doesn't finish averaging",
       from: averaging,
       doctor: (trace) => remove(trace, ENDED),
     },
     {
-      name: 'nobody told anything',
+      name: 'no node reports an estimate',
       from: averaging,
       doctor: (trace) => trace.filter(({ kind }) => !kind.startsWith('average')),
     },
     {
-      name: 'the run was broken off',
+      name: 'the run is interrupted',
       from: averaging,
       doctor: interrupt,
       tells: [CUT_SHORT],
@@ -170,11 +170,11 @@ describe('average', () => {
   ]);
 });
 
-describe('the report on averaging', () => {
-  it('gives mean, bias, distance and the variance of every cycle', async () => {
+describe('averagingReport', () => {
+  it('reports the mean, bias, input range, and per-cycle variance', async () => {
     const { plan, records } = await averaging();
     const report = averagingReport(GossipHistory.of(plan, records));
-    // The inputs are 1, 2, 3, 4, 5 and 9: their mean is 4, and their variance 40 / 6.
+    // The inputs are 1, 2, 3, 4, 5, and 9, so the mean is 4 and the variance is 40 / 6.
     expect(report?.mean).to.equal(4);
     expect(report?.settled).to.be.closeTo(4, 1e-12);
     expect(report?.bias).to.be.closeTo(0, 1e-12);
@@ -184,7 +184,7 @@ describe('the report on averaging', () => {
     expect(report?.variance[30]).to.be.below(1e-12);
   });
 
-  it('is none where nothing was averaged', async () => {
+  it('returns undefined for an experiment without averaging', async () => {
     const { plan, records } = await averaging();
     const { averaging: _, ...without } = plan;
     expect(averagingReport(GossipHistory.of(without, records))).to.equal(undefined);

@@ -1,4 +1,4 @@
-/** The checks on rumors, on traces that were doctored to break what they look at. */
+/** Tests the rumor checks on traces that are edited to violate each property. */
 import { CUT_SHORT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import { durationElapsed } from '../../../../../pkg/experiment/run-monitor.ts';
@@ -21,7 +21,7 @@ import {
 
 type Trace = readonly TraceRecord[];
 
-/** All that a node heard of some rumors is taken out, its own records renumbered. */
+/** Removes a node's deliveries of the matching rumors and renumbers its remaining records. */
 function deaf(trace: Trace, node: string, ids: (id: unknown) => boolean): TraceRecord[] {
   let left = [...trace];
   for (const { id } of trace.filter((each) => isDelivery(each, node) && ids(each['id']))) {
@@ -30,7 +30,7 @@ function deaf(trace: Trace, node: string, ids: (id: unknown) => boolean): TraceR
   return left;
 }
 
-/** What the master measured of two clocks. */
+/** Adds the master's clock offset measurements for n3 and n4. */
 const measured = (trace: Trace, errorMs: number): TraceRecord[] =>
   insert(
     trace,
@@ -38,7 +38,7 @@ const measured = (trace: Trace, errorMs: number): TraceRecord[] =>
     { kind: 'clocks', offsets: { n3: { offsetMs: 20, errorMs }, n4: { offsetMs: 0, errorMs } } },
   );
 
-/** The same run, over by its time. */
+/** Makes the run end because its planned duration elapsed. */
 const timedOut = (trace: Trace, ms: number): TraceRecord[] =>
   edit(trace, { kind: 'end' }, { ...durationElapsed(ms) });
 
@@ -48,18 +48,22 @@ const isDelivery = ({ node, kind }: TraceRecord, who: string): boolean =>
 describe('coverage', () => {
   itJudgesGossip('coverage', 'pass', [
     {
-      name: 'everyone has heard everything',
+      name: 'every node receives every rumor',
       from: reliable,
       tells: [6, 24],
     },
     {
-      name: 'a node was cut off to the end, though that was healed when the run was over',
+      name: 'the node that misses rumors stays partitioned until the run ends',
       from: cutOff,
       tells: [6, 17],
     },
-    { name: 'as many heard as theory says', from: spec, tells: [0.969, 0.697] },
     {
-      name: 'nobody heard a rumor whose origin died at once',
+      name: 'the measured coverage matches the theoretical prediction',
+      from: spec,
+      tells: [0.969, 0.697],
+    },
+    {
+      name: 'no node receives a rumor whose origin crashed right after publishing it',
       from: reliable,
       doctor: (trace) =>
         insert(
@@ -76,20 +80,20 @@ describe('coverage', () => {
 
   itJudgesGossip('coverage', 'fail', [
     {
-      name: 'a living node never heard a rumor',
+      name: 'a live node never receives a rumor',
       from: reliable,
       doctor: (trace) => remove(trace, { node: 'n4', kind: 'deliver', id: 'n3:1' }),
       tells: ['n4', 'n3:1'],
     },
     {
-      name: 'a node was cut off for a time only',
+      name: 'a node still lacks a rumor long after its partition healed',
       from: cutOff,
       doctor: (trace) =>
         timedOut(edit(trace, { kind: 'fault', turn: 'heal' }, { over: false, at: 200 }), 9000),
       tells: ['n5', 'n3:1'],
     },
     {
-      name: 'one heard it of an origin that died, and another did not',
+      name: 'a rumor from a crashed origin reaches some live nodes but not others',
       from: reliable,
       doctor: (trace) =>
         insert(
@@ -100,13 +104,13 @@ describe('coverage', () => {
       tells: ['n4', 'n3:1'],
     },
     {
-      name: 'fewer nodes heard than chance explains',
+      name: 'fewer nodes receive rumors than chance can explain',
       from: spec,
       doctor: (trace) => renumber(trace.filter((each) => !isDelivery(each, 'n7'))),
       tells: [0.969, 0.697],
     },
     {
-      name: 'more rumors reached all than chance explains',
+      name: 'more rumors reach every node than chance can explain',
       from: spec,
       plan: { loss: 0.2 },
       tells: [0.912, 0.425],
@@ -115,24 +119,24 @@ describe('coverage', () => {
 
   itJudgesGossip('coverage', 'unknown', [
     {
-      name: 'a node was cut off until shortly before the end',
+      name: 'the node that misses a rumor is partitioned until shortly before the end',
       from: cutOff,
       doctor: (trace) => edit(trace, { kind: 'fault', turn: 'heal' }, { over: false }),
       tells: ['n5', 'n3:1', 5250],
     },
     {
-      name: 'no rumor began',
+      name: 'no rumors are published',
       from: reliable,
       doctor: (trace) => trace.filter(({ kind }) => kind !== 'publish' && kind !== 'deliver'),
     },
     {
-      name: 'the run was broken off before all could hear',
+      name: 'the run is interrupted before a rumor reaches every node',
       from: reliable,
       doctor: (trace) => interrupt(remove(trace, { node: 'n4', kind: 'deliver', id: 'n3:1' })),
       tells: ['n4', 'n3:1', CUT_SHORT],
     },
     {
-      name: 'the run was broken off after all had heard',
+      name: 'the run is interrupted after all rumors have reached every node',
       from: reliable,
       doctor: interrupt,
       tells: [CUT_SHORT],
@@ -144,9 +148,9 @@ describe('exactly-once', () => {
   const again = { node: 'n4', kind: 'deliver', id: 'n3:1' };
 
   itJudgesGossip('exactly-once', 'pass', [
-    { name: 'each heard each once', from: reliable, tells: [24] },
+    { name: 'every node delivers each rumor once', from: reliable, tells: [24] },
     {
-      name: 'a node that was started anew hears a rumor again',
+      name: 'a restarted node delivers a rumor again',
       from: reliable,
       doctor: (trace) =>
         insert(
@@ -161,7 +165,7 @@ describe('exactly-once', () => {
       tells: [25],
     },
     {
-      name: 'what a killed process began is known to others alone',
+      name: "a rumor's publish record is missing because its origin was killed",
       from: reliable,
       doctor: (trace) =>
         insert(
@@ -187,7 +191,7 @@ describe('exactly-once', () => {
       tells: ['n4', 'n4:1'],
     },
     {
-      name: 'a node delivers what nobody began',
+      name: 'a node delivers a rumor that was never published',
       from: reliable,
       doctor: (trace) => insert(trace, again, { id: 'n3:9' }),
       tells: ['n4', 'n3:9'],
@@ -196,7 +200,7 @@ describe('exactly-once', () => {
 
   itJudgesGossip('exactly-once', 'unknown', [
     {
-      name: 'the run was broken off',
+      name: 'the run is interrupted',
       from: reliable,
       doctor: interrupt,
       tells: [CUT_SHORT],
@@ -204,11 +208,11 @@ describe('exactly-once', () => {
   ]);
 });
 
-/** n4 hears of a rumor of n3 long after the others. */
+/** Makes n4 receive n3's rumor long after the other nodes do. */
 const late = (trace: readonly TraceRecord[]): TraceRecord[] =>
   edit(trace, { node: 'n4', kind: 'deliver', id: 'n3:1' }, { at: 400 });
 
-/** n3 changes its mind about n4. */
+/** Records a change in n3's view of n4's membership state. */
 const seen = (trace: readonly TraceRecord[], after: Match, state: string): TraceRecord[] =>
   insert(trace, after, { kind: 'member', id: 'n4', state, incarnation: 1 });
 
@@ -218,30 +222,30 @@ describe('knowledge', () => {
 
   itJudgesGossip('knowledge', 'pass', [
     {
-      name: 'every origin knows',
+      name: 'every origin learns that its rumor reached all nodes',
       from: reliable,
       tells: [6],
     },
     {
-      name: 'an origin cannot know, as a node is cut off to the end',
+      name: 'a permanent partition keeps an origin from confirming delivery',
       from: cutOff,
       tells: [2, 6],
     },
     {
-      name: 'a node that has heard a rumor is cut off before it can say so',
+      name: 'a node is partitioned before it can acknowledge a rumor',
       from: cutOff,
       doctor: (trace) => remove(trace, { node: 'n2', kind: 'complete' }),
       tells: [1, 6],
     },
     {
-      name: 'a rumor never came to all: another check says so',
+      name: 'an unconfirmed rumor never reached all nodes, which the coverage check reports',
       from: reliable,
       doctor: (trace) =>
         remove(remove(trace, complete), { node: 'n4', kind: 'deliver', id: 'n3:1' }),
       tells: [5, 6],
     },
     {
-      name: 'a node is dead and nobody finds out who is',
+      name: "a node has crashed and there's no failure detector",
       from: oneDead,
       tells: [0, 5],
     },
@@ -249,14 +253,14 @@ describe('knowledge', () => {
 
   itJudgesGossip('knowledge', 'pass', [
     {
-      name: 'an origin knew too early by less than the clocks are exact',
+      name: 'an origin reports completion early, but within the clock error',
       from: reliable,
       doctor: (trace) =>
         measured(edit(trace, { node: 'n4', kind: 'deliver', id: 'n3:1' }, { at: 130 }), 10),
       tells: [6],
     },
     {
-      name: 'an origin took a node for dead, and for alive at the very moment after',
+      name: 'an origin skips a node that it considers dead and marks it alive right afterward',
       from: reliable,
       doctor: (trace) => seen(seen(late(trace), complete, 'alive'), begun, 'dead'),
       tells: [6],
@@ -265,32 +269,32 @@ describe('knowledge', () => {
 
   itJudgesGossip('knowledge', 'fail', [
     {
-      name: 'an origin knew too early by more than the clocks are exact',
+      name: 'an origin reports completion early by more than the clock error',
       from: reliable,
       doctor: (trace) =>
         measured(edit(trace, { node: 'n4', kind: 'deliver', id: 'n3:1' }, { at: 130 }), 1),
       tells: ['n3', 'n3:1', 111.611, 'n4'],
     },
     {
-      name: 'an origin never learned that all have its rumor',
+      name: 'an origin never learns that its rumor reached all nodes',
       from: reliable,
       doctor: (trace) => remove(trace, complete),
       tells: ['n3', 'n3:1'],
     },
     {
-      name: 'an origin knew too early',
+      name: 'an origin reports completion before the last delivery',
       from: reliable,
       doctor: late,
       tells: ['n3', 'n3:1', 111.611, 'n4'],
     },
     {
-      name: 'an origin did not wait for a node that it took for dead no more',
+      name: "an origin doesn't wait for a node that it considers alive again",
       from: reliable,
       doctor: (trace) => seen(seen(late(trace), begun, 'alive'), begun, 'dead'),
       tells: ['n3', 'n3:1', 111.611, 'n4'],
     },
     {
-      name: 'an origin took a rumor for complete that somebody never got',
+      name: 'an origin reports completion for a rumor that one node never received',
       from: reliable,
       doctor: (trace) => remove(trace, { node: 'n4', kind: 'deliver', id: 'n3:1' }),
       tells: ['n3', 'n3:1', 111.611, 'n4'],
@@ -299,13 +303,13 @@ describe('knowledge', () => {
 
   itJudgesGossip('knowledge', 'unknown', [
     {
-      name: 'an origin does not know yet when the run is over by its time',
+      name: "the run's duration elapses before an origin has had time to confirm delivery",
       from: reliable,
       doctor: (trace) => timedOut(remove(trace, complete), 400),
       tells: ['n3', 'n3:1', 400, 4100],
     },
     {
-      name: 'the run was broken off before an origin knew',
+      name: 'the run is interrupted before an origin confirms delivery',
       from: reliable,
       doctor: (trace) => interrupt(remove(trace, complete)),
       tells: ['n3', 'n3:1', CUT_SHORT],
@@ -316,12 +320,12 @@ describe('knowledge', () => {
 describe('accounting', () => {
   itJudgesGossip('accounting', 'pass', [
     { name: 'every message arrived', from: reliable, tells: [120] },
-    { name: 'a partition dropped the rest', from: cutOff, tells: [73] },
+    { name: 'a partition accounts for every undelivered message', from: cutOff, tells: [73] },
   ]);
 
   itJudgesGossip('accounting', 'fail', [
     {
-      name: 'a node counts one receipt less',
+      name: "a node's count of received messages is too low by one",
       from: reliable,
       doctor: (trace) =>
         edit(trace, { node: 'n1', kind: 'counts' }, ({ received }) => ({

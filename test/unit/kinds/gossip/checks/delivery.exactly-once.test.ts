@@ -25,13 +25,13 @@ describe('exactly-once', () => {
   });
   const match = { kind: 'deliver', node: 'n2', id: 'n1:1' };
 
-  it('holds in a sound run', () => {
+  it('passes in a fault-free run', () => {
     const { verdict, detail } = judge(sound);
     expect(verdict).to.equal('pass');
     expectTold(detail, 30);
   });
 
-  it('holds when a process that was started anew hears what its predecessor began', async () => {
+  it('passes when a node delivers a rumor that it published before restarting', async () => {
     const restarted = await simulateGossip(`${TEXT}${RESTART}`);
     expect(find(restarted.records, { kind: 'deliver', node: 'n3', id: 'n3:1' }).at).above(300);
     expect(judge(restarted).verdict).to.equal('pass');
@@ -48,12 +48,12 @@ describe('exactly-once', () => {
       tells: ['n2', 'n1:1'],
     },
     {
-      name: 'a node delivers what it has begun itself',
+      name: 'a node delivers its own rumor',
       doctored: () => insert(sound.records, match, { id: 'n2:1' }),
       tells: ['n2', 'n2:1'],
     },
     {
-      name: 'a node delivers what nobody has begun',
+      name: 'a node delivers a rumor that was never published',
       doctored: () => edit(sound.records, match, { id: 'n1:9' }),
       tells: ['n2', 'n1:9'],
     },
@@ -65,7 +65,7 @@ describe('exactly-once', () => {
     });
   }
 
-  it('does not know of a run that was broken off', () => {
+  it('is inconclusive when the run is interrupted', () => {
     const records = interrupt(sound.records);
     expect(judge({ plan: sound.plan, records }).verdict).to.equal('unknown');
   });

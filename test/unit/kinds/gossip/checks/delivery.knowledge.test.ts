@@ -11,7 +11,7 @@ import {
   type SimulatedGossip,
 } from '../../../../support/gossip/simulate-gossip.ts';
 
-/** Four rumors of four nodes. */
+/** Simulates four nodes that spread four rumors. */
 const run = (faults = ''): Promise<SimulatedGossip> =>
   simulateGossip(`${SMALL_GOSSIP.replace('{}', '{messages: {count: 4}}')}engine: sim\n${faults}`);
 
@@ -26,19 +26,19 @@ describe('knowledge', () => {
   const doctored = (doctor: (trace: readonly TraceRecord[]) => readonly TraceRecord[]) =>
     judge({ plan: sound.plan, records: doctor(sound.records) });
 
-  it('says of how many rumors the origins knew', () => {
+  it('passes and reports how many rumors their origins confirmed', () => {
     const { verdict, detail } = judge(sound);
     expect(verdict).to.equal('pass');
     expectTold(detail, 4);
   });
 
-  it('demands nothing where a node is dead and nobody finds out who is', async () => {
+  it("passes without confirmations when a node has crashed and there's no failure detector", async () => {
     const { verdict, detail } = judge(await run('faults: {plan: [{node: n1, afterSends: 1}]}\n'));
     expect(verdict).to.equal('pass');
     expectTold(detail, 0, 4);
   });
 
-  it('fails when an origin never learned it, though all live', () => {
+  it('fails when an origin never reports completion even though all nodes are alive', () => {
     const { verdict, detail } = doctored((trace) =>
       remove(trace, { kind: 'complete', node: 'n3' }),
     );
@@ -46,7 +46,7 @@ describe('knowledge', () => {
     expectTold(detail, 'n3', 'n3:1');
   });
 
-  it('fails when an origin was told too early', () => {
+  it('fails when an origin reports completion too early', () => {
     const { verdict, detail } = doctored((trace) =>
       edit(trace, { kind: 'complete', node: 'n2' }, { at: 0 }),
     );
@@ -54,7 +54,7 @@ describe('knowledge', () => {
     expectTold(detail, 'n2', 'n2:1', 0);
   });
 
-  it('does not know of a run that was broken off', () => {
+  it('is inconclusive when the run is interrupted', () => {
     expect(doctored(interrupt).verdict).to.equal('unknown');
   });
 });

@@ -8,10 +8,10 @@ import {
 import { itGives, plannedAs } from '../../../../support/experiments/check-tables.ts';
 
 interface Run extends Partial<GraphAveraging> {
-  /** How far the farthest node is from the mean, and how far it may be. */
+  /** `distance` is the farthest node's distance from the mean, and `allowed` is the tolerance. */
   readonly distance?: number;
   readonly allowed?: number;
-  /** The imbalance after the last cycle, as a multiple of its expectation, or as it stands. */
+  /** The final imbalance, as a multiple of its expected value (`times`) or as an absolute value (`left`). */
   readonly times?: number;
   readonly left?: number;
   readonly network?: object;
@@ -51,23 +51,59 @@ function judge(run: Run): Outcome {
 const SLOW = { times: 100_001 };
 const STOPPING = { undecided: 0, decided: 4 };
 
-describe('average on a graph', () => {
+describe('checkGraphAverage', () => {
   itGives(judge, [
     ['pass', 'the farthest node is at the tolerance', { distance: 1 / 128 }],
-    ['unknown', 'just further, at the expected pace', { distance: 1 / 127 }],
-    ['pass', 'just below 100,000 times the expected imbalance', { times: 99_999 }],
-    ['fail', 'just above', SLOW, 10],
-    ['unknown', 'just above, with an excuse', { ...SLOW, excuse: 'a node was slow' }],
-    ['pass', 'far above, but at the square of the tolerance', { left: 1e6, allowed: 1000 }],
-    ['fail', 'just above that square', { left: 1e6 + 1, allowed: 1000 }],
-    ['pass', 'only after cycle 10, and near in the end', { ...SLOW, cycles: [0, 11] }],
-    ['fail', 'only after cycle 10, and never near', { ...SLOW, cycles: [0, 11], nearAfter: null }],
-    ['fail', 'delays are a tenth of a cycle', { ...SLOW, network: { delayMs: 10 } }],
-    ['pass', 'theory does not cover longer ones', { ...SLOW, network: { delayMs: 11 } }],
-    ['pass', 'nor lost messages', { ...SLOW, network: { loss: 0.01 } }],
-    ['pass', 'nor other faults', { ...SLOW, isDisturbed: true }],
+    [
+      'unknown',
+      'a node is just outside the tolerance but converging at the expected rate',
+      { distance: 1 / 127 },
+    ],
+    ['pass', 'the imbalance is just under 100,000 times its expected value', { times: 99_999 }],
+    ['fail', 'the imbalance is just over 100,000 times its expected value', SLOW, 10],
+    [
+      'unknown',
+      'a slow node may explain an excessive imbalance',
+      { ...SLOW, excuse: 'a node was slow' },
+    ],
+    [
+      'pass',
+      'the imbalance is far above its expected value but equals the squared tolerance',
+      { left: 1e6, allowed: 1000 },
+    ],
+    [
+      'fail',
+      'an excessive imbalance is just above the squared tolerance',
+      { left: 1e6 + 1, allowed: 1000 },
+    ],
+    [
+      'pass',
+      'the imbalance is excessive only after cycle 10 and the nodes converge',
+      { ...SLOW, cycles: [0, 11] },
+    ],
+    [
+      'fail',
+      'the imbalance is excessive only after cycle 10 and the nodes never converge',
+      { ...SLOW, cycles: [0, 11], nearAfter: null },
+    ],
+    [
+      'fail',
+      'convergence is slow and delays are a tenth of a cycle',
+      { ...SLOW, network: { delayMs: 10 } },
+    ],
+    [
+      'pass',
+      'convergence is slow but delays are too long for the theory to apply',
+      { ...SLOW, network: { delayMs: 11 } },
+    ],
+    [
+      'pass',
+      'convergence is slow but messages are being lost',
+      { ...SLOW, network: { loss: 0.01 } },
+    ],
+    ['pass', 'convergence is slow but faults were injected', { ...SLOW, isDisturbed: true }],
     ['pass', 'a decision is at the tolerance', { ...STOPPING, largest: 1 / 128 }],
-    ['unknown', 'a decision is just further', { ...STOPPING, largest: 1 / 127 }],
-    ['unknown', 'nobody decided', { undecided: 4 }],
+    ['unknown', 'a decision is just outside the tolerance', { ...STOPPING, largest: 1 / 127 }],
+    ['unknown', 'no node decides', { undecided: 4 }],
   ]);
 });

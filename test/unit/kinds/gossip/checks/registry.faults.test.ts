@@ -9,7 +9,7 @@ import {
   type SimulatedGossip,
 } from '../../../../support/gossip/simulate-gossip.ts';
 
-/** n1 is cut off from the others for good, and n2 stopped, while rumors go on; all is healed for the end. */
+/** n1 is partitioned and n2 is paused while rumors spread. Neither fault heals until the run shuts down. */
 const TEXT = `experiment: gossip
 engine: sim
 nodes: {count: 6}
@@ -21,7 +21,7 @@ faults:
     - {fault: pause, nodes: [n2], atMs: 300}
 `;
 
-describe('faults that last to the end of a run', () => {
+describe('gossip checks with long-lasting faults', () => {
   let run: SimulatedGossip;
   before(async () => {
     run = await simulateGossip(TEXT);
@@ -34,12 +34,12 @@ describe('faults that last to the end of a run', () => {
       ]),
     );
 
-  it('excuse those whom they concern, although all is healed when the run is over', () => {
+  it('exempt the affected nodes when the faults heal only at shutdown', () => {
     expect(find(run.records, { kind: 'fault', turn: 'heal' })).to.deep.include({ over: true });
     expect(new Set(Object.values(judge(run.records)))).to.deep.equal(new Set(['pass']));
   });
 
-  it('excuse nobody when they were healed before', () => {
+  it('fail coverage and reunion when the partition heals earlier but the node never catches up', () => {
     const healed = edit(run.records, { kind: 'fault', turn: 'heal' }, { over: false, at: 1000 });
     expect(judge(healed)).to.deep.include({ coverage: 'fail', reunion: 'fail' });
   });

@@ -1,4 +1,4 @@
-/** The limits in the checks of gossip: for rumors, for rounds on a graph, for membership and for averaging. */
+/** Tests the boundary conditions of the gossip checks for rumors, rounds on a graph, membership, and averaging. */
 import { describe } from 'mocha';
 import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts';
 import { judgeGossip } from '../../../../../pkg/kinds/gossip/checks/registry.ts';
@@ -33,59 +33,134 @@ const hears = (id: string, at: number): Line => [
   at,
 ];
 
-/** It begins after 1 s. */
+/** A run in which n1 publishes a rumor after 1 s. Any deliveries must be passed in `more`. */
 const unheard = (endMs: number, ...more: Line[]): Run => ({
   fields: { nodes: { count: 3 }, gossip: { mode: 'reliable' } },
   lines: [publishes(1000), ...more, endsAfter(endMs)],
 });
 
-describe('a reliable rumor', () => {
-  /** n3 does not hear it. */
+describe('reliable gossip checks', () => {
+  /** A run in which the rumor reaches n2 but not n3. */
   const missed = (endMs: number, ...more: Line[]): Run =>
     unheard(endMs, hears('n2', 1001), ...more);
   const slow = { network: { delayMs: 100 } };
-  // A request and its reply fail with 2 %. For 3 nodes, 4 retries of 5 s push that below one in a million.
+  // A round trip fails 2% of the time. For 3 nodes, 4 retries of 5 s each bring the chance of any failure below one in
+  // a million.
   const lossy = { network: { loss: 0.01 } };
   const pausedUntil = (ms: number): Run => missed(90_000, ...faultOf('pause', 'n2', 0, ms));
   table('coverage', [
-    ['pass', 'heard at the last moment', missed(9000, hears('n3', 9000))],
-    ['unknown', 'missed just before 4 s are over', missed(4999), 'gossip.settleMs', 4000],
-    ['fail', 'missed after 4 s', missed(5000), 'n3'],
-    ['unknown', 'just before ten delays more', { ...missed(5999), ...slow }],
-    ['fail', 'after ten delays more', { ...missed(6000), ...slow }],
+    ['pass', 'the rumor arrives just as the run ends', missed(9000, hears('n3', 9000))],
     [
       'unknown',
-      'just before 8 s after a pause',
+      'the rumor is missing just before the 4 s deadline',
+      missed(4999),
+      'gossip.settleMs',
+      4000,
+    ],
+    ['fail', 'the rumor is missing at the 4 s deadline', missed(5000), 'n3'],
+    [
+      'unknown',
+      'the rumor is missing just before 4 s plus ten network delays',
+      { ...missed(5999), ...slow },
+    ],
+    [
+      'fail',
+      'the rumor is missing after 4 s plus ten network delays',
+      { ...missed(6000), ...slow },
+    ],
+    [
+      'unknown',
+      'the rumor is missing just under 8 s after a pause ends',
       missed(13_999, ...faultOf('pause', 'n2', 5000, 6000)),
     ],
-    ['fail', '8 s after a pause', missed(14_000, ...faultOf('pause', 'n2', 5000, 6000))],
-    ['fail', 'the pause began just too late', missed(7000, ...faultOf('pause', 'n2', 5001, 6000))],
+    [
+      'fail',
+      'the rumor is missing 8 s after a pause ends',
+      missed(14_000, ...faultOf('pause', 'n2', 5000, 6000)),
+    ],
+    [
+      'fail',
+      'the rumor is missing and a pause starts just after the deadline',
+      missed(7000, ...faultOf('pause', 'n2', 5001, 6000)),
+    ],
     [
       'unknown',
-      'just before 30 s after bad links',
+      'the rumor is missing just under 30 s after message loss ends',
       missed(31_999, ...faultOf('loss', 'n2', 0, 2000)),
     ],
-    ['fail', '30 s after bad links', missed(32_000, ...faultOf('loss', 'n2', 0, 2000))],
-    ['unknown', 'just before the last retry', { ...missed(24_999), ...lossy }],
-    ['fail', 'after the last retry', { ...missed(25_000), ...lossy }],
-    ['fail', 'due when nodes forget it, after 60 s', pausedUntil(53_000)],
-    ['unknown', 'due just after that', pausedUntil(53_001)],
-    ['fail', 'copies delay nothing', missed(5000, ...faultOf('duplicate', 'n2', 0))],
-    ['pass', 'cut off when it was due', missed(20_000, ...faultOf('partition', 'n3', 5000))],
-    ['fail', 'cut off just later', missed(20_000, ...faultOf('partition', 'n3', 5001))],
-    ['pass', 'paused for good when it was due', missed(20_000, ...faultOf('pause', 'n3', 5000))],
-    ['fail', 'paused just later', missed(20_000, ...faultOf('pause', 'n3', 5001))],
-    ['pass', 'restarted just after it began', missed(20_000, ...faultOf('restart', 'n3', 0, 1001))],
-    ['fail', 'restarted just before', missed(20_000, ...faultOf('restart', 'n3', 0, 999))],
-    ['pass', 'the origin died, and nobody heard it', unheard(20_000, dies('n1', 5000))],
-    ['fail', 'it died just too late for that', unheard(20_000, dies('n1', 5001))],
-    ['fail', 'it died, and one node heard it', missed(20_000, dies('n1', 5000))],
-    ['unknown', 'only one node survived', missed(20_000, dies('n2', 2000), dies('n3', 2000))],
+    [
+      'fail',
+      'the rumor is missing 30 s after message loss ends',
+      missed(32_000, ...faultOf('loss', 'n2', 0, 2000)),
+    ],
+    [
+      'unknown',
+      'the rumor is missing just before the last retry on a lossy network',
+      { ...missed(24_999), ...lossy },
+    ],
+    [
+      'fail',
+      'the rumor is missing after the last retry on a lossy network',
+      { ...missed(25_000), ...lossy },
+    ],
+    ['fail', 'a missing rumor is due exactly at its 60 s expiry', pausedUntil(53_000)],
+    ['unknown', 'a missing rumor is due just after its 60 s expiry', pausedUntil(53_001)],
+    [
+      'fail',
+      'the rumor is missing at the deadline and the only fault is duplication',
+      missed(5000, ...faultOf('duplicate', 'n2', 0)),
+    ],
+    [
+      'pass',
+      'the node missing the rumor is partitioned at the deadline',
+      missed(20_000, ...faultOf('partition', 'n3', 5000)),
+    ],
+    [
+      'fail',
+      'the node missing the rumor is partitioned just after the deadline',
+      missed(20_000, ...faultOf('partition', 'n3', 5001)),
+    ],
+    [
+      'pass',
+      'the node missing the rumor is paused permanently at the deadline',
+      missed(20_000, ...faultOf('pause', 'n3', 5000)),
+    ],
+    [
+      'fail',
+      'the node missing the rumor is paused just after the deadline',
+      missed(20_000, ...faultOf('pause', 'n3', 5001)),
+    ],
+    [
+      'pass',
+      "the node missing the rumor restarts just after it's published",
+      missed(20_000, ...faultOf('restart', 'n3', 0, 1001)),
+    ],
+    [
+      'fail',
+      "the node missing the rumor restarts just before it's published",
+      missed(20_000, ...faultOf('restart', 'n3', 0, 999)),
+    ],
+    [
+      'pass',
+      'no node has the rumor and its origin crashes at the deadline',
+      unheard(20_000, dies('n1', 5000)),
+    ],
+    [
+      'fail',
+      'no node has the rumor and its origin crashes just after the deadline',
+      unheard(20_000, dies('n1', 5001)),
+    ],
+    [
+      'fail',
+      'the origin crashes after reaching only one of its two peers',
+      missed(20_000, dies('n1', 5000)),
+    ],
+    ['unknown', 'only one node survives', missed(20_000, dies('n2', 2000), dies('n3', 2000))],
   ]);
 });
 
-// n1 pushes to its only neighbour, so theory expects one delivery in each round of 100 ms, with certainty. The bound
-// counts a variance of at least 1, and so allows 12 rounds without it.
+// n1 pushes to its only neighbor, so in theory every 100 ms round is certain to deliver the rumor. The bound assumes a
+// variance of at least 1, so it allows 12 rounds without a delivery.
 const pushed = (endMs: number, ...more: Line[]): Run => ({
   fields: { nodes: { count: 2 }, gossip: { mode: 'push', topology: 'line' } },
   lines: [publishes(0), ...more, endsAfter(endMs)],
@@ -93,26 +168,67 @@ const pushed = (endMs: number, ...more: Line[]): Run => ({
 
 const stops = (at: number): Line => ['n1', 'stopped', { id: 'n1:1' }, at];
 
-describe('a rumor on a graph', () => {
+describe('rumor checks on a graph', () => {
   table('coverage', [
-    ['pass', '12 whole rounds in vain', pushed(1394)],
-    ['fail', '13, of which the last may end a little early', pushed(1396), 'n1:1'],
-    ['pass', 'heard in round 13', pushed(9000, hears('n2', 1300))],
-    ['fail', 'heard in round 14', pushed(9000, hears('n2', 1459))],
-    ['pass', 'so late in it that theory does not apply', pushed(9000, hears('n2', 1461))],
-    ['pass', 'the origin stops in round 13', pushed(9000, stops(1300))],
-    ['fail', 'it stops in round 14', pushed(9000, stops(1400))],
-    ['pass', 'the neighbour dies in round 13', pushed(9000, dies('n2', 1350))],
-    ['fail', 'it dies in round 14', pushed(9000, dies('n2', 1450))],
+    ['pass', '12 full rounds go by without a delivery', pushed(1394)],
     [
       'fail',
-      'delays are below a quarter of a round',
+      '13 rounds go by without a delivery, even if the last ends slightly early',
+      pushed(1396),
+      'n1:1',
+    ],
+    [
+      'pass',
+      'the rumor arrives in round 13, the last round allowed',
+      pushed(9000, hears('n2', 1300)),
+    ],
+    ['fail', 'the rumor arrives one round too late', pushed(9000, hears('n2', 1459))],
+    [
+      'pass',
+      "the rumor arrives so late within a round that the theory doesn't apply",
+      pushed(9000, hears('n2', 1461)),
+    ],
+    [
+      'pass',
+      'the origin stops pushing after 12 rounds without a delivery',
+      pushed(9000, stops(1300)),
+    ],
+    [
+      'fail',
+      'the origin stops pushing after 13 rounds without a delivery',
+      pushed(9000, stops(1400)),
+    ],
+    [
+      'pass',
+      'the neighbor crashes after 12 rounds without a delivery',
+      pushed(9000, dies('n2', 1350)),
+    ],
+    [
+      'fail',
+      'the neighbor crashes after 13 rounds without a delivery',
+      pushed(9000, dies('n2', 1450)),
+    ],
+    [
+      'fail',
+      'the rumor stalls and delays are under a quarter of a round',
       { ...pushed(9000), network: { delayMs: 24 } },
     ],
-    ['pass', 'they are a quarter', { ...pushed(9000), network: { delayMs: 25 } }],
-    ['pass', 'theory does not cover a pause', pushed(9000, ...faultOf('pause', 'n2', 1, 2))],
-    ['unknown', 'real processes may skip rounds', pushed(9000, clockError('n2', 0))],
-    ['unknown', 'nobody survived', pushed(9000, dies('n1', 1), dies('n2', 1))],
+    [
+      'pass',
+      'the rumor stalls but delays are too long for the theory to apply',
+      { ...pushed(9000), network: { delayMs: 25 } },
+    ],
+    [
+      'pass',
+      "the rumor stalls in a run with a pause, which the theory doesn't cover",
+      pushed(9000, ...faultOf('pause', 'n2', 1, 2)),
+    ],
+    [
+      'unknown',
+      'the rumor stalls on real processes, which may skip rounds',
+      pushed(9000, clockError('n2', 0)),
+    ],
+    ['unknown', 'no nodes survive', pushed(9000, dies('n1', 1), dies('n2', 1))],
   ]);
 });
 
@@ -132,26 +248,48 @@ const paused = (ms: number): Run => members(...faultOf('pause', 'n3', 0, ms), re
 const accused = (pauseMs: number, at: number): Run =>
   members(...faultOf('pause', 'n3', 0, pauseMs), removes('n1', at));
 
-describe('membership', () => {
+describe('membership checks', () => {
   const slightlyLossy = { network: { loss: 0.01 } };
   const lossy = { network: { loss: 0.1 } };
   table('detection', [
-    ['pass', 'noticed after detectMs', noticed(3000)],
-    ['fail', 'just later', noticed(3001), 'n1', 'n3'],
-    ['unknown', 'with 1% loss, two probe periods late', { ...noticed(3500), ...slightlyLossy }],
-    ['fail', 'with 1% loss, 2 s late', { ...noticed(5000), ...slightlyLossy }],
-    ['unknown', 'with losses, just within 30 s', { ...noticed(29_999), ...lossy }],
-    ['fail', 'with losses, after 30 s', { ...noticed(30_000), ...lossy }],
-    ['pass', 'a pause just below detectMs goes unnoticed', paused(2999)],
-    ['fail', 'one of detectMs does', paused(3000)],
+    ['pass', 'a crash is detected after exactly detectMs', noticed(3000)],
+    ['fail', 'a crash is detected just after detectMs', noticed(3001), 'n1', 'n3'],
+    [
+      'unknown',
+      'a crash is detected two probe periods late with 1% loss',
+      { ...noticed(3500), ...slightlyLossy },
+    ],
+    ['fail', 'a crash is detected 2 s late with 1% loss', { ...noticed(5000), ...slightlyLossy }],
+    [
+      'unknown',
+      'a crash is detected in just under 30 s with 10% loss',
+      { ...noticed(29_999), ...lossy },
+    ],
+    ['fail', 'a crash is detected after 30 s with 10% loss', { ...noticed(30_000), ...lossy }],
+    ['pass', 'a pause just shorter than detectMs goes undetected', paused(2999)],
+    ['fail', 'a pause of exactly detectMs goes undetected', paused(3000)],
   ]);
 
   table('stability', [
-    ['pass', 'accused 5 s after a pause of timeoutMs', accused(100, 5100)],
-    ['fail', 'just later', accused(100, 5101), 'n1', 'n3'],
-    ['fail', 'after a pause that is just shorter', accused(99, 200)],
-    ['unknown', 'half of the messages are lost', { ...accused(0, 200), network: { loss: 0.5 } }],
-    ['fail', 'just fewer', { ...accused(0, 200), network: { loss: 0.49 } }],
+    ['pass', 'a node is removed 5 s after a pause of timeoutMs', accused(100, 5100)],
+    [
+      'fail',
+      'a node is removed just over 5 s after a pause of timeoutMs',
+      accused(100, 5101),
+      'n1',
+      'n3',
+    ],
+    ['fail', 'a node is removed after a pause just shorter than timeoutMs', accused(99, 200)],
+    [
+      'unknown',
+      'a healthy node is removed with 50% message loss',
+      { ...accused(0, 200), network: { loss: 0.5 } },
+    ],
+    [
+      'fail',
+      'a healthy node is removed with 49% message loss',
+      { ...accused(0, 200), network: { loss: 0.49 } },
+    ],
   ]);
 });
 
@@ -166,14 +304,14 @@ describe('a member that is wrongly considered dead', () => {
   });
   const pause = faultOf('pause', 'n3', 500, 2000);
   table('reunion', [
-    ['unknown', 'just before 9 s are over', until(8999)],
-    ['fail', 'after 9 s', until(9000), 'n1', 'n3'],
-    ['unknown', 'just before 9 s after a pause', until(10_999, ...pause)],
-    ['fail', '9 s after a pause', until(11_000, ...pause), 'n1', 'n3'],
+    ['unknown', 'the run ends just before the 9 s recovery deadline', until(8999)],
+    ['fail', 'the run ends at the 9 s recovery deadline', until(9000), 'n1', 'n3'],
+    ['unknown', 'the run ends just under 9 s after a pause', until(10_999, ...pause)],
+    ['fail', 'the run ends 9 s after a pause', until(11_000, ...pause), 'n1', 'n3'],
   ]);
 });
 
-/** After 1010 ms, n1 believes that all have the rumor. */
+/** A run in which n1 reports at 1010 ms that every node has the rumor. */
 const completed = (heardAt: number, ...more: Line[]): Run =>
   unheard(
     9000,
@@ -189,27 +327,44 @@ const twice = (at: number): Run =>
 const own = (bornAt: number): Run =>
   unheard(9000, ...faultOf('restart', 'n1', bornAt, bornAt), hears('n1', 3000));
 
-describe('deliveries', () => {
+describe('delivery checks', () => {
   table('knowledge', [
-    ['pass', 'the last node records it 2 ms later', completed(1012)],
-    ['fail', 'just after that', completed(1012.1), 'n3'],
+    ['pass', 'the last delivery is recorded 2 ms after completion', completed(1012)],
+    [
+      'fail',
+      'the last delivery is recorded just over 2 ms after completion',
+      completed(1012.1),
+      'n3',
+    ],
     [
       'pass',
-      'later by the error and the drift of its clock',
+      'clock error and drift explain a delivery recorded after completion',
       completed(1017.1, clockError('n3', 5)),
     ],
-    ['fail', 'just beyond that', completed(1017.2, clockError('n3', 5)), 'n3'],
+    [
+      'fail',
+      'a delivery follows completion by more than clock error and drift explain',
+      completed(1017.2, clockError('n3', 5)),
+      'n3',
+    ],
   ]);
 
   table('exactly-once', [
-    ['pass', 'again by a process that has just started', twice(2000)],
-    ['fail', 'again just before the restart', twice(1999), 'n2'],
-    ['pass', 'the origin hears what its last process has published', own(1001)],
-    ['fail', 'what it has published as soon as it started', own(1000), 'n1'],
+    ['pass', 'a node delivers a rumor again right after restarting', twice(2000)],
+    ['fail', 'a node delivers a rumor again just before restarting', twice(1999), 'n2'],
+    ['pass', 'the origin delivers a rumor that it published before restarting', own(1001)],
+    [
+      'fail',
+      'the origin delivers a rumor that it published right after restarting',
+      own(1000),
+      'n1',
+    ],
   ]);
 });
 
-/** n1 and n2 have turned 0 and 4 into 2 and 2, in 31 cycles of 100 ms. `last` changes the last report of n2. */
+/**
+ * A run in which n1 and n2 average 0 and 4 to 2 over 31 cycles of 100 ms. `last` overrides fields in n2's final report.
+ */
 function averaged(last: Record<string, number>, atMs = 3100, ...more: Line[]): Run {
   const still = { weight: 1, sentMass: 0, sentWeight: 0, receivedMass: 0, receivedWeight: 0 };
   const end = { ...still, cycle: 31, value: 2, mass: 2 };
@@ -231,22 +386,40 @@ function averaged(last: Record<string, number>, atMs = 3100, ...more: Line[]): R
   };
 }
 
-describe('averaging', () => {
-  /** What rounding may do to the number 1 in this run: 16 roundings for each cycle, and for the start. */
+describe('averaging checks', () => {
+  /** The maximum relative rounding error in this run, allowing 16 roundings per cycle and 16 at the start. */
   const ERROR = 16 * 32 * Number.EPSILON;
   const lossy = { network: { loss: 0.1 } };
   const inTransit = (mass: number): Run => averaged({ mass: 2 - mass, sentMass: 2 + mass });
   table('mass', [
     [
       'pass',
-      'a node is off by what rounding explains',
+      "a node's mass is off by exactly the rounding allowance",
       { ...averaged({ mass: 2 + 4 * ERROR }), ...lossy },
     ],
-    ['fail', 'by just more', { ...averaged({ mass: 2 + 4.01 * ERROR }), ...lossy }, 'n2'],
-    ['pass', 'the weights are off by what rounding explains', averaged({ weight: 1 + 2 * ERROR })],
-    ['fail', 'by just more', averaged({ weight: 1 + 2.01 * ERROR })],
-    ['pass', 'mass in transit moves the result by the tolerance', inTransit(2)],
-    ['unknown', 'by just more', inTransit(2.01), 'averaging.cycleMs'],
+    [
+      'fail',
+      "a node's mass is off by just over the rounding allowance",
+      { ...averaged({ mass: 2 + 4.01 * ERROR }), ...lossy },
+      'n2',
+    ],
+    [
+      'pass',
+      'the total weight is off by exactly the rounding allowance',
+      averaged({ weight: 1 + 2 * ERROR }),
+    ],
+    [
+      'fail',
+      'the total weight is off by just over the rounding allowance',
+      averaged({ weight: 1 + 2.01 * ERROR }),
+    ],
+    ['pass', 'in-flight mass shifts the result by exactly the tolerance', inTransit(2)],
+    [
+      'unknown',
+      'in-flight mass shifts the result by just over the tolerance',
+      inTransit(2.01),
+      'averaging.cycleMs',
+    ],
   ]);
 
   const far = { value: 3.01 };
@@ -254,19 +427,44 @@ describe('averaging', () => {
   table('average', [
     [
       'pass',
-      'a node ends at the tolerance, and what rounding adds',
+      'a node ends at the tolerance plus the rounding allowance',
       averaged({ value: 3 + 4 * ERROR }),
     ],
-    ['fail', 'just beyond', averaged({ value: 3 + 4.01 * ERROR })],
-    ['fail', 'it was two cycles late', averaged(far, 3300)],
-    ['unknown', 'just later', averaged(far, 3301), 'n2', 'averaging.cycleMs'],
+    [
+      'fail',
+      'a node ends just beyond the tolerance plus the rounding allowance',
+      averaged({ value: 3 + 4.01 * ERROR }),
+    ],
+    ['fail', 'a node outside the tolerance finishes two cycles late', averaged(far, 3300)],
     [
       'unknown',
-      'a fault began with the last report',
+      'a node outside the tolerance finishes more than two cycles late',
+      averaged(far, 3301),
+      'n2',
+      'averaging.cycleMs',
+    ],
+    [
+      'unknown',
+      'a node is outside the tolerance and a fault starts at the final report',
       averaged(far, 3100, ...faultOf('pause', 'n1', 3100, 3200)),
     ],
-    ['fail', 'just after it', averaged(far, 3100, ...faultOf('pause', 'n1', 3101, 3200))],
-    ['unknown', 'a fault ended with the last cycle', pausedUntil(3100), 'participate throughout'],
-    ['unknown', 'just after it', pausedUntil(3101), 'averaging.cycles', 63],
+    [
+      'fail',
+      'a node is outside the tolerance and a fault starts after the final report',
+      averaged(far, 3100, ...faultOf('pause', 'n1', 3101, 3200)),
+    ],
+    [
+      'unknown',
+      'a node is outside the tolerance and a fault lasts until the final cycle',
+      pausedUntil(3100),
+      'participate throughout',
+    ],
+    [
+      'unknown',
+      'a node is outside the tolerance and a fault outlasts the final cycle',
+      pausedUntil(3101),
+      'averaging.cycles',
+      63,
+    ],
   ]);
 });

@@ -35,7 +35,7 @@ const traffic = (fields: JsonObject): Line => [
   { sent: 7, received: 4, droppedByFault: 2, lostToCrash: 1, byKind: {}, ...fields },
 ];
 
-/** 2048 nodes with inputs from 0 to 1, whose variance is 1/16. They may end 1/8 from the mean. */
+/** A run with 2048 nodes whose inputs range from 0 to 1 with a variance of 1/16. The tolerance is 1/8. */
 function averages(held: JsonObject, { cycles = 31, loss = 0, living = 2048 } = {}): Run {
   const sums = {
     mass: 1024,
@@ -60,8 +60,9 @@ function averages(held: JsonObject, { cycles = 31, loss = 0, living = 2048 } = {
   };
 }
 
-// 30 messages miss m of 2000 nodes with a probability of at most (1 - m/2000)^30. Counted four times, for both
-// sides of the step and of the sum, this falls below 1e-6 from m = 796 on, and below half of it from m = 823 on.
+// The probability that 30 messages miss m of 2000 nodes is at most (1 - m/2000)^30. The check multiplies this by four
+// to cover both tails of the step and of the sum. The result is below 1e-6 for m >= 796, and below half of that for m
+// >= 823.
 const misses = (lacking: number): Line => step({ telling: 10, lacking });
 
 const known = (twice: number): Line[] => [
@@ -73,10 +74,11 @@ const between = (...ends: number[]): JsonObject => ({
   quantiles: ends.map((value, share) => [share, value]),
 });
 
-describe('the checks of a crowd', () => {
+describe('large-scale gossip checks', () => {
   const stalls = (at: number, stop: unknown = 'never'): Run =>
     spreads({ mode: 'push', roundsMax: 10, stop }, step({ telling: 1000, lacking: 1001 }, at));
-  // Freedman's bound for a variance of 1 is 4 exp(-x^2 / (2 + 2x/3)): 1e-6 at x = 12.56, and half of it at 13.04.
+  // Freedman's bound for a variance of 1 is 4 exp(-x^2 / (2 + 2x/3)). It equals 1e-6 at x = 12.56, and half of that at
+  // x = 13.04.
   const onRing = (expected: number, heard: number, ...more: Line[]): Run =>
     spreads(
       { mode: 'push', topology: 'ring' },
@@ -85,62 +87,127 @@ describe('the checks of a crowd', () => {
       ...more,
     );
   table('coverage', [
-    ['pass', 'a step is just likely enough', spec(misses(795))],
-    ['fail', 'just too unlikely', spec(misses(796)), 'n1:1'],
-    ['pass', 'just likely enough for one of two rumors', spec(misses(822), OTHER_RUMOR)],
-    ['fail', 'just too unlikely for that', spec(misses(823), OTHER_RUMOR)],
-    ['fail', 'nobody hears half of the nodes push', stalls(949)],
-    ['pass', 'they may have stopped by then', stalls(950)],
-    ['pass', 'they may have lost interest', stalls(0, { counter: 2 })],
-    ['pass', 'on a graph, just few enough are missed', onRing(12.5, 0)],
-    ['fail', 'just too many are missed', onRing(12.6, 0)],
-    ['fail', 'just too many hear it', onRing(0.4, 13)],
-    ['pass', 'few enough for one of two rumors', onRing(13, 0, OTHER_RUMOR)],
-    ['unknown', 'no rumor', spec()],
-    ['unknown', 'no rumor on a graph', spreads({ mode: 'push', topology: 'ring' })],
-    ['unknown', 'cut short', spec(misses(1), INTERRUPTED)],
+    ['pass', "a step's probability is just above the threshold", spec(misses(795))],
+    ['fail', "a step's probability is just below the threshold", spec(misses(796)), 'n1:1'],
+    [
+      'pass',
+      "a step's probability is just above the threshold for two rumors",
+      spec(misses(822), OTHER_RUMOR),
+    ],
+    [
+      'fail',
+      "a step's probability is just below the threshold for two rumors",
+      spec(misses(823), OTHER_RUMOR),
+    ],
+    ['fail', 'half of the nodes push a rumor and no new node receives it', stalls(949)],
+    ['pass', 'a rumor stalls after its senders may have reached roundsMax', stalls(950)],
+    [
+      'pass',
+      'a rumor stalls after a counter may have stopped its senders',
+      stalls(0, { counter: 2 }),
+    ],
+    ['pass', 'deliveries on a graph are just above the lower bound', onRing(12.5, 0)],
+    ['fail', 'deliveries on a graph are just below the lower bound', onRing(12.6, 0)],
+    ['fail', 'deliveries on a graph are just above the upper bound', onRing(0.4, 13)],
+    [
+      'pass',
+      'deliveries on a graph are within the wider bound for two rumors',
+      onRing(13, 0, OTHER_RUMOR),
+    ],
+    ['unknown', 'no rumors are published', spec()],
+    ['unknown', 'no rumors are published on a graph', spreads({ mode: 'push', topology: 'ring' })],
+    ['unknown', 'the run is interrupted', spec(misses(1), INTERRUPTED)],
   ]);
 
   table('exactly-once', [
     ['pass', 'no delivery is repeated', spec(...known(0), traffic({ unknownRumors: 0 }))],
-    ['fail', 'one is', spec(...known(1)), 'n1:1'],
-    ['fail', 'one is of a rumor that nobody began', spec(traffic({ unknownRumors: 1 }))],
-    ['unknown', 'cut short', spec(...known(0), INTERRUPTED)],
+    ['fail', 'one delivery is repeated', spec(...known(1)), 'n1:1'],
+    [
+      'fail',
+      'a node delivers a rumor that was never published',
+      spec(traffic({ unknownRumors: 1 })),
+    ],
+    ['unknown', 'the run is interrupted', spec(...known(0), INTERRUPTED)],
   ]);
 
-  // The start and 31 cycles round 16 times each, which may change an amount by 2^-43 of its size.
+  // The start and each of the 31 cycles may round 16 times, for a relative error of up to 2^-43.
   const [most, more] = [2 ** -43, 1.01 * 2 ** -43];
   const rounded = { mass: 1024 * (1 + most), weight: 2048 * (1 - most), off: most };
   table('mass', [
-    ['pass', 'all is off by what rounding explains', averages(rounded)],
-    ['fail', 'the sum is just higher', averages({ mass: 1024 * (1 + more) })],
-    ['fail', 'the sum is just lower', averages({ mass: 1024 * (1 - more) })],
-    ['fail', 'the weight is just lower', averages({ weight: 2048 * (1 - more) })],
-    ['fail', 'the balance of a node is, even with losses', averages({ off: more }, { loss: 0.01 })],
-    ['pass', 'lost messages took mass along', averages({ mass: 1023 }, { loss: 0.01 })],
-    ['pass', 'one dead node did', averages({ mass: 1023 }, { living: 2047 })],
-    ['unknown', 'one node has not finished', averages({ mass: 1023, nodes: 2047 })],
-    ['unknown', 'none has', averages({ nodes: 0 })],
+    ['pass', 'every total is off by exactly the rounding allowance', averages(rounded)],
+    [
+      'fail',
+      'the total mass is higher than rounding can explain',
+      averages({ mass: 1024 * (1 + more) }),
+    ],
+    [
+      'fail',
+      'the total mass is lower than rounding can explain',
+      averages({ mass: 1024 * (1 - more) }),
+    ],
+    [
+      'fail',
+      'the total weight is lower than rounding can explain',
+      averages({ weight: 2048 * (1 - more) }),
+    ],
+    [
+      'fail',
+      "a node's balance is off by more than rounding, even with message loss",
+      averages({ off: more }, { loss: 0.01 }),
+    ],
+    ['pass', 'message loss explains the missing mass', averages({ mass: 1023 }, { loss: 0.01 })],
+    [
+      'pass',
+      'a crashed node explains the missing mass',
+      averages({ mass: 1023 }, { living: 2047 }),
+    ],
+    [
+      'unknown',
+      "mass is missing and one node hasn't finished",
+      averages({ mass: 1023, nodes: 2047 }),
+    ],
+    ['unknown', 'no node has finished', averages({ nodes: 0 })],
   ]);
 
-  // The squares add up to 8192 times that of the tolerance. 0.303^cycles x 8192 is below 1e-4 from 16 cycles on.
+  // The squared errors sum to 8192 times the squared tolerance, and 0.303^cycles x 8192 is below 1e-4 after 16 or more
+  // cycles.
   const FAR = between(0.5, 0.626);
   table('average', [
-    ['pass', 'at the tolerance on both sides', averages(between(0.375, 0.625))],
-    ['fail', 'just below', averages(between(0.374, 0.5))],
-    ['fail', 'just above, after enough cycles', averages(FAR, { cycles: 16 })],
-    ['unknown', 'after one cycle fewer', averages(FAR, { cycles: 15 })],
-    ['unknown', 'with a small weight', averages({ ...FAR, weightMin: 0.5 }, { cycles: 16 })],
-    ['unknown', 'with lost messages', averages(FAR, { loss: 0.01 })],
-    ['unknown', 'with one dead node', averages(FAR, { living: 2047 })],
-    ['unknown', 'near, but one node has not finished', averages({ nodes: 2047 })],
+    [
+      'pass',
+      'the lowest and highest estimates are exactly at the tolerance',
+      averages(between(0.375, 0.625)),
+    ],
+    ['fail', 'an estimate is just below the allowed range', averages(between(0.374, 0.5))],
+    [
+      'fail',
+      'an estimate is too high after enough cycles to converge',
+      averages(FAR, { cycles: 16 }),
+    ],
+    [
+      'unknown',
+      'an estimate is too high but the run is one cycle too short',
+      averages(FAR, { cycles: 15 }),
+    ],
+    [
+      'unknown',
+      'an estimate is too high but a node has a small weight',
+      averages({ ...FAR, weightMin: 0.5 }, { cycles: 16 }),
+    ],
+    ['unknown', 'an estimate is too high but messages were lost', averages(FAR, { loss: 0.01 })],
+    ['unknown', 'an estimate is too high but a node crashed', averages(FAR, { living: 2047 })],
+    [
+      'unknown',
+      "the estimates are within the tolerance but one node hasn't finished",
+      averages({ nodes: 2047 }),
+    ],
   ]);
 
   table('accounting', [
-    ['pass', 'every message has a fate', spec(traffic({}))],
-    ['fail', 'one has none', spec(traffic({ sent: 8 }))],
-    ['fail', 'one has two', spec(traffic({ sent: 6 }))],
-    ['unknown', 'nothing was counted', spec()],
-    ['unknown', 'cut short', spec(traffic({}), INTERRUPTED)],
+    ['pass', 'every message is accounted for', spec(traffic({}))],
+    ['fail', 'one message is unaccounted for', spec(traffic({ sent: 8 }))],
+    ['fail', 'one message is counted twice', spec(traffic({ sent: 6 }))],
+    ['unknown', 'the trace has no message counts', spec()],
+    ['unknown', 'the run is interrupted', spec(traffic({}), INTERRUPTED)],
   ]);
 });

@@ -24,7 +24,9 @@ function lines(sections: string, events: readonly RunEvent[]): string[] {
   return events.flatMap((event) => shown.observe(event));
 }
 
-/** n1 begins rumors with these numbers, and n2, the only other one, hears them. */
+/**
+ * Returns events in which n1 publishes the rumors numbered `from` through `to`, and its only peer, n2, delivers them.
+ */
 const spread = (from: number, to: number): RunEvent[] =>
   Array.from({ length: to - from + 1 }, (_, i) => `n1:${from + i}`).flatMap((id) => [
     ...record('n1', 'publish', { id }),
@@ -34,7 +36,7 @@ const spread = (from: number, to: number): RunEvent[] =>
 const average = (node: string, cycle: number, value: number): RunEvent[] =>
   record(node, 'average', { cycle, value, mass: value, weight: 1, sentMass: 0, receivedMass: 0 });
 
-describe('the headline of gossip', () => {
+describe('gossipHeadline', () => {
   const HEADS: readonly (readonly [sections: string, ...told: readonly Fact[]])[] = [
     ['gossip: {messages: {count: 1}}', 1, 'reliable'],
     ['membership: {}'],
@@ -46,7 +48,7 @@ describe('the headline of gossip', () => {
     ],
   ];
   for (const [sections, ...told] of HEADS) {
-    it(`says what is done: ${told.join(', ')}`, () => {
+    it(`includes the node count, the seed, and the settings [${told.join(', ')}]`, () => {
       const head = gossipHeadline(config(sections), 7);
       expectTold(head, 2, 7, ...told);
       expect(new GossipLines(config(sections), 7).description).to.equal(head);
@@ -55,7 +57,7 @@ describe('the headline of gossip', () => {
 });
 
 describe('GossipLines', () => {
-  it('report each step of a run once', () => {
+  it('reports each step of a run once', () => {
     const told = lines('gossip: {messages: {count: 1}}\nmembership: {}', [
       ...startUp(2),
       ...spread(1, 1),
@@ -77,12 +79,12 @@ describe('GossipLines', () => {
     );
   });
 
-  it('report many rumors in about ten lines', () => {
+  it('summarizes many rumors in about ten lines', () => {
     const told = lines('gossip: {messages: {count: 95}}', spread(1, 95));
     expectLines(told, ...[10, 20, 30, 40, 50, 60, 70, 80, 90].map((count) => [count]));
   });
 
-  it('report the spread of the estimates once per cycle', () => {
+  it('reports the spread of the estimates once per cycle', () => {
     const told = lines('averaging: {}', [
       ...average('n1', 0, 1),
       ...average('n2', 0, 5),

@@ -14,7 +14,7 @@ import {
 import { averageOf } from '../../../../support/experiments/records.ts';
 import * as fc from 'fast-check';
 
-/** The lines of a picture after these events, without colours. */
+/** Returns the lines of the live display after these events, without colors. */
 function picture(
   sections: string,
   events: readonly RunEvent[],
@@ -26,13 +26,13 @@ function picture(
   return stripVTControlCharacters(shown.draw(columns)).split('\n');
 }
 
-/** Which part of its bar is full, in percent. */
+/** Returns how full the line's progress bar is, as a percentage. */
 function fullness(line = ''): number {
   const [, full = '', free = ''] = /(█*)(·*) /.exec(line.trimStart().replace(/^\w+: +/, '')) ?? [];
   return Math.round((100 * full.length) / (full + free).length);
 }
 
-/** The lines about nodes: which one, and the numbers behind it. */
+/** Extracts the node ID and the counts from each per-node line. */
 const nodesIn = (lines: readonly string[]): readonly string[] =>
   lines
     .filter((line) => /^ *n\d+ /.test(line))
@@ -50,20 +50,20 @@ const saw = (state: string, id: string, ...observers: readonly string[]): RunEve
   observers.flatMap((node) => record(node, 'member', { id, state, incarnation: 0 }));
 
 describe('GossipPicture', () => {
-  it('shows how far the rumors are: 2 of 4 begun, and 3 of 4 deliveries of those', () => {
+  it('shows progress bars for published rumors and their deliveries', () => {
     const shown = picture(RUMORS, [...startUp(3), ...begun]);
     expectLines(shown, ['x', 3, 4, 'reliable', 7], [2, 4], [3, 1], /\w/);
     expect(fullness(shown[1])).to.be.closeTo(50, 5);
     expect(fullness(shown[2])).to.be.closeTo(75, 5);
   });
 
-  it('shows nothing as heard before anything has begun', () => {
+  it('shows empty bars before any rumor is published', () => {
     const shown = picture(RUMORS, startUp(3).slice(0, 5));
     expectLines(shown, ['x'], [0, 4], [0], [3, 1]);
     expect(shown.slice(1, 3).map(fullness)).to.deep.equal([0, 0]);
   });
 
-  it('shows how the others see each node, and what happened', () => {
+  it("shows how each node's peers see it, followed by recent events", () => {
     const events = [
       ...startUp(3),
       ...saw('alive', 'n1', 'n2', 'n3'),
@@ -78,7 +78,7 @@ describe('GossipPicture', () => {
     expectLines(shown.slice(4), ['n3', 'dead'], ['all is said']);
   });
 
-  it('shows only suspected and dead nodes when there are many', () => {
+  it('hides healthy nodes in a large cluster', () => {
     const ids = Array.from({ length: 13 }, (_, i) => `n${i + 1}`);
     const events = [
       ...ids.flatMap((id) => saw('alive', id, ...ids.filter((other) => other !== id))),
@@ -109,7 +109,7 @@ describe('GossipPicture', () => {
     expect(named).to.deep.equal(['n3', 'n4', 'n5', 'n6', 'n7', 'n8', 'n9', 'n10']);
   });
 
-  it('is never wider than the terminal, whatever happens', () => {
+  it('fits any terminal width from 20 to 120 columns', () => {
     const events = [
       ...begun,
       ...saw('dead', 'n3', 'n1', 'n2'),

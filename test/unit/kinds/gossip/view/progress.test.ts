@@ -32,14 +32,14 @@ const cycle = (number: number, ...values: number[]) =>
   values.flatMap((value, index) => record(`n${index + 1}`, 'average', averageOf(number, value)));
 
 describe('GossipProgress', () => {
-  it('follows a run from its start to its end', () => {
+  it("tracks a run's phase and the number of joined and connected nodes", () => {
     expect(known()).to.deep.include({ of: 4, joined: 0, connected: 0, phase: 'starting' });
     expect(known(...startUp(4).slice(0, 3))).to.deep.include({ joined: 2, phase: 'starting' });
     expect(known(...startUp(4))).to.deep.include({ joined: 4, connected: 4, phase: 'running' });
     expect(known(ending('x'))).to.deep.include({ phase: 'ending', cause: 'x' });
   });
 
-  it('counts rumors that began, deliveries, and rumors that all others have heard', () => {
+  it('counts published rumors, deliveries, and rumors that reached every node', () => {
     const some = known(
       ...record('n1', 'publish', { id: 'n1:1' }),
       ...record('n2', 'publish', { id: 'n2:1' }),
@@ -56,7 +56,7 @@ describe('GossipProgress', () => {
     expect(known(...first, ...cycle(1, 3, 3, 2, 3))).to.deep.include({ cycle: 1, range: 1 });
   });
 
-  it('counts the views of a node, without dead observers and its own', () => {
+  it('tallies how a node is seen, excluding crashed observers and the node itself', () => {
     expect(known().tallyOf(N4)).to.equal(undefined);
     const progress = known(
       ...saw('alive', 'n4', 'n1', 'n2', 'n3'),
@@ -71,7 +71,7 @@ describe('GossipProgress', () => {
     expect(progress.tallyOf(N4)).to.deep.equal({ alive: 1, suspect: 1, dead: 1 });
   });
 
-  it('reports once that all others declared a node dead, and once that none does any more', () => {
+  it('reports once when all peers declare a node dead, and once when all readmit it', () => {
     const { events } = known(
       ...saw('alive', 'n4', 'n1', 'n2', 'n3'),
       ...saw('dead', 'n4', 'n1', 'n2'),
@@ -83,9 +83,9 @@ describe('GossipProgress', () => {
     expect(events[0]).to.not.equal(events[1]);
   });
 
-  it('reports deaths, restarts and scheduled faults', () => {
+  it('reports crashes, restarts, and scheduled faults', () => {
     const partition = { action: actionOf('partition'), nodes: ['n1', 'n2'] };
-    // Seven of them live.
+    // Seven of these nodes are alive when the fault starts.
     const ids = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
     const many = { action: { kind: 'burn' }, nodes: ids };
     const { events } = known(
@@ -102,7 +102,7 @@ describe('GossipProgress', () => {
     expect(events[3], 'the end of the partition').to.not.equal(events[4]);
   });
 
-  it('does not report a dead node as reconnected', () => {
+  it("doesn't report a crashed node as reconnected", () => {
     const partition = { action: actionOf('partition'), nodes: ['n3'] };
     const { events } = known(
       ...record('master', 'fault', { turn: 'begin', ...partition }),
@@ -112,7 +112,7 @@ describe('GossipProgress', () => {
     expectLines(events, [0, 'n3'], [0, 'n3', 1]);
   });
 
-  it('is not thrown off by records that make no sense', () => {
+  it('ignores malformed records', () => {
     const odd = known(
       ...record('n1', 'deliver', {}),
       ...record('n1', 'member', { id: 'not an id', state: 3 }),

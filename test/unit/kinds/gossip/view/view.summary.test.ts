@@ -1,4 +1,4 @@
-/** The figures of gossip in words, as the summary of a run shows them. */
+/** Tests how the run summary presents gossip measurements. */
 import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -44,7 +44,7 @@ const RESULT: GossipResult = {
   config: gossipConfig({ file: 'x.yaml', text: SMALL_GOSSIP }),
 };
 
-/** The lines of a summary about what was measured. */
+/** Returns the measurement lines from a run summary. */
 function lines(measures: GossipMeasures, columns?: number): string[] {
   const text = runSummary({ ...RESULT, measures }, 'runs/x', {
     colour: false,
@@ -52,7 +52,7 @@ function lines(measures: GossipMeasures, columns?: number): string[] {
     details: true,
   });
   expect(stripVTControlCharacters(text)).to.equal(text);
-  // Below the verdict and the checks.
+  // The measurements come after the verdict and the checks.
   return (text.split('\n\n')[2] ?? '').split('\n');
 }
 
@@ -69,11 +69,11 @@ const RUMORS: RumorMeasures = {
   theory: null,
 };
 
-/** What stands beside the measures of rumors. */
+/** Returns the line that shows the theoretical prediction for rumors. */
 const beside = (theory: RumorTheory): string => lines({ rumors: { ...RUMORS, theory } })[1] ?? '';
 
-describe('the summary of gossip', () => {
-  it('follows the verdict and the checks', () => {
+describe('the gossip summary', () => {
+  it('shows the verdict, the checks, and then the measurements', () => {
     const options = { colour: false, columns: undefined, details: true };
     const measures = { rumors: RUMORS };
     const [verdict = '', checks = '', figures = ''] = runSummary(
@@ -86,7 +86,7 @@ describe('the summary of gossip', () => {
     expect(figures.split('\n')).to.deep.equal(lines(measures));
   });
 
-  it('reports the coverage, cost and latency of rumors', () => {
+  it('reports the coverage, cost, and latency of rumors', () => {
     expectLines(
       lines({ rumors: RUMORS }),
       [2, 3, 0.98765, 0.5],
@@ -96,7 +96,7 @@ describe('the summary of gossip', () => {
     );
   });
 
-  it('leaves out what was not measured', () => {
+  it('omits missing measurements', () => {
     const nothing = {
       payloadsPerDelivery: null,
       controlPerDelivery: null,
@@ -110,7 +110,7 @@ describe('the summary of gossip', () => {
     expect(latency).to.not.match(/null|NaN|undefined/);
   });
 
-  it('puts theory beside what was measured', () => {
+  it('shows theoretical predictions alongside the measurements', () => {
     const reach = { kind: 'reach', coverage: 0.991, all: 1 } as const;
     expectTold(beside(reach), 0.991, 1);
     const rounds = { kind: 'rounds', mean: 7.256, p99: 11, measuredMean: 7.5 } as const;
@@ -120,7 +120,7 @@ describe('the summary of gossip', () => {
     expect(alone).to.not.match(/null|NaN|undefined/);
   });
 
-  it('reports detection times, false alarms and the number of views', () => {
+  it('reports detection times, false alarms, and the number of views', () => {
     const views = {
       ever: 3,
       overTime: [
@@ -133,7 +133,7 @@ describe('the summary of gossip', () => {
     expectLines(lines({ membership }), ['n3', 1200, 1500], [1, 0], [3, 2]);
   });
 
-  it('reports the value, accuracy and pace of averaging', () => {
+  it('reports the value, accuracy, and convergence rate of averaging', () => {
     const averaging = {
       mean: 3,
       settled: 3.25,

@@ -19,21 +19,25 @@ const lied = (lies: number): ProtocolRun => ({
   lines: [countsOf('n1'), countsOf('n2'), countsOf('n3', { view: { lies } })],
 });
 
-describe('the checks of every protocol', () => {
+describe('built-in protocol checks', () => {
   protocolTable('no-errors', [
-    ['pass', 'nobody throws', { lines: [] }],
+    ['pass', 'no node throws', { lines: [] }],
     ['fail', 'one node throws', { lines: [throwsAt('n2', 5)] }, 'n2', 'oops'],
-    ['fail', 'a liar throws', { ...N3_LIES, lines: [throwsAt('n3', 5)] }],
-    ['unknown', 'a program may have lacked processor time', { lines: [throwsAt('n2', 5, true)] }],
-    ['unknown', 'cut short', { lines: [INTERRUPTED] }],
+    ['fail', 'a Byzantine node throws', { ...N3_LIES, lines: [throwsAt('n3', 5)] }],
+    [
+      'unknown',
+      'a program may have failed for lack of CPU time',
+      { lines: [throwsAt('n2', 5, true)] },
+    ],
+    ['unknown', 'the run is interrupted', { lines: [INTERRUPTED] }],
   ]);
 
   const lines: Line[] = [['n3', 'differs', { on: 'start', once: 'heads', again: 'tails' }]];
   protocolTable('determinism', [
-    ['pass', 'no copy differs', { lines: [] }],
-    ['fail', 'one differs', { lines }, 'n3', 'heads', 'tails'],
-    ['pass', 'that of a liar', { ...N3_LIES, lines }],
-    ['skipped', 'there are no copies', { twice: false, lines: [] }],
+    ['pass', 'both copies of every node behave the same', { lines: [] }],
+    ['fail', "a node's two copies diverge", { lines }, 'n3', 'heads', 'tails'],
+    ['pass', "only a Byzantine node's two copies diverge", { ...N3_LIES, lines }],
+    ['skipped', 'protocol.twice is off', { twice: false, lines: [] }],
   ]);
 
   const restart: Line[] = [...faultOf('restart', 'n3', 10, 20), ['n3', 'resume', {}, 20]];
@@ -41,34 +45,52 @@ describe('the checks of every protocol', () => {
     lines: [decides('n3', [1], 9), ...restart, decides('n3', value, 21)],
   });
   protocolTable('integrity', [
-    ['pass', 'the same decision after a restart', decidesAgain([1])],
-    ['fail', 'another one', decidesAgain([2]), 'n3', 9, 21],
-    ['pass', 'none', { lines: [decides('n3', 1, 9), ...restart] }],
+    ['pass', 'a node makes the same decision after a restart', decidesAgain([1])],
+    ['fail', 'a node changes its decision after a restart', decidesAgain([2]), 'n3', 9, 21],
+    [
+      'pass',
+      "a node doesn't decide again after a restart",
+      { lines: [decides('n3', 1, 9), ...restart] },
+    ],
     [
       'absent',
-      'the first decision follows the restart',
+      'a node makes its first decision after a restart',
       { lines: [...restart, decides('n3', 1, 21)] },
     ],
-    ['absent', 'a liar changes its decision', { ...N3_LIES, ...decidesAgain([2]) }],
+    ['absent', 'only a Byzantine node changes its decision', { ...N3_LIES, ...decidesAgain([2]) }],
   ]);
 
   protocolTable('crash-budget', [
-    ['pass', 'f crash, and another restarts', { lines: [dies('n1'), ...restart] }],
-    ['pass', 'and is not back yet', { lines: [dies('n1'), ...faultOf('restart', 'n3', 10)] }],
-    ['skipped', 'f + 1 crash by plan', { lines: [dies('n1'), dies('n2')] }],
+    ['pass', 'f nodes crash and another restarts', { lines: [dies('n1'), ...restart] }],
+    [
+      'pass',
+      'f nodes crash and another is still restarting',
+      { lines: [dies('n1'), ...faultOf('restart', 'n3', 10)] },
+    ],
+    ['skipped', 'f + 1 nodes crash as planned', { lines: [dies('n1'), dies('n2')] }],
     [
       'unknown',
-      'one of them is killed from outside',
+      'an unplanned crash brings the total to f + 1',
       { lines: [dies('n1'), dies('n2', 0, false)] },
     ],
-    ['pass', 'the liar is killed', { ...N3_LIES, lines: [dies('n3', 0, false)] }],
-    ['unknown', 'another node than the liar', { ...N3_LIES, lines: [dies('n2', 0, false)] }],
+    ['pass', 'the Byzantine node is killed', { ...N3_LIES, lines: [dies('n3', 0, false)] }],
+    [
+      'unknown',
+      'an honest node is killed while f nodes are Byzantine',
+      { ...N3_LIES, lines: [dies('n2', 0, false)] },
+    ],
   ]);
 
   protocolTable('lies', [
-    ['pass', 'one lie', lied(1)],
-    ['unknown', 'no lie', lied(0), 'n3', 'faults.liars.strategy'],
-    ['unknown', 'the liar has not told', { ...N3_LIES, lines: [] }],
-    ['absent', 'no liar', { lines: [] }],
+    ['pass', 'a Byzantine node forges one message', lied(1)],
+    [
+      'unknown',
+      'the Byzantine node never forges a message',
+      lied(0),
+      'n3',
+      'faults.liars.strategy',
+    ],
+    ['unknown', "the Byzantine node doesn't report its counts", { ...N3_LIES, lines: [] }],
+    ['absent', 'there are no Byzantine nodes', { lines: [] }],
   ]);
 });

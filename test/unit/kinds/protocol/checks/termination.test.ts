@@ -17,12 +17,12 @@ import {
 
 const TIME_IS_UP: Line = ['master', 'end', { orderly: false, timedOut: true, runMs: 1000 }, 1000];
 
-/** n1 and n2 decide. */
+/** A run in which n1 and n2 decide. n3 stays undecided unless `more` adds its decision. */
 const undecided = (...more: Line[]): ProtocolRun => ({
   lines: [decides('n1'), decides('n2'), ...more],
 });
 
-/** There are two requests to n1. The first is answered at once; the second arrives at `at`, if at all. */
+/** A run with two requests to n1. The first gets an immediate response, and the second arrives at `at`, if at all. */
 function asked(at: number | undefined, ...more: Line[]): ProtocolRun {
   const requests = [0, 1].map((id) => ({
     id,
@@ -46,36 +46,70 @@ function asked(at: number | undefined, ...more: Line[]): ProtocolRun {
 
 const answer = (at: number, id = 'n1'): Line => [id, 'answer', { id: 1, value: 1 }, at];
 
-/** Without faults, the answer is due after 150 ms. */
+/** Without faults, the response is due at 150 ms. */
 const due = (...more: Line[]): ProtocolRun => ({ ...asked(100, ...more), answerMs: 50 });
 const paused = (from: number, to?: number): Line[] => faultOf('pause', 'n2', from, to);
 
 describe('protocols that decide', () => {
   protocolTable('termination', [
-    ['pass', 'all decide', undecided(decides('n3'))],
-    ['fail', 'all but one', undecided(), 'n3'],
-    ['pass', 'that one crashed', undecided(dies('n3'))],
-    ['pass', 'that one lies', { ...undecided(), ...N3_LIES }],
-    ['fail', 'it is back from a restart', undecided(...faultOf('restart', 'n3', 1, 2))],
-    ['unknown', 'it is not back yet', undecided(...faultOf('restart', 'n3', 1))],
-    ['fail', 'f others crashed', undecided(dies('n1', 1))],
-    ['unknown', 'f + 1 others crashed', undecided(dies('n1', 1), dies('n2', 1))],
-    ['unknown', 'a partition never healed', undecided(...faultOf('partition', 'n3', 1))],
-    ['unknown', 'the machine may have been slow', { ...undecided(), clock: 'wall' }],
-    ['fail', 'left alone for half of the time', undecided(...paused(1, 500), TIME_IS_UP)],
-    ['unknown', 'for just less', undecided(...paused(1, 501), TIME_IS_UP), 'master.runMs'],
-    ['unknown', 'interrupted', undecided(INTERRUPTED)],
-    ['unknown', 'nobody survived', { lines: [dies('n1'), dies('n2'), dies('n3')] }],
+    ['pass', 'all nodes decide', undecided(decides('n3'))],
+    ['fail', 'one node never decides', undecided(), 'n3'],
+    ['pass', 'the only undecided node has crashed', undecided(dies('n3'))],
+    ['pass', 'the only undecided node is Byzantine', { ...undecided(), ...N3_LIES }],
+    [
+      'fail',
+      'the undecided node has finished restarting',
+      undecided(...faultOf('restart', 'n3', 1, 2)),
+    ],
+    [
+      'unknown',
+      'the undecided node is still restarting',
+      undecided(...faultOf('restart', 'n3', 1)),
+    ],
+    ['fail', 'a node is undecided and f others have crashed', undecided(dies('n1', 1))],
+    [
+      'unknown',
+      'a node is undecided and f + 1 others have crashed',
+      undecided(dies('n1', 1), dies('n2', 1)),
+    ],
+    [
+      'unknown',
+      'the undecided node is permanently partitioned',
+      undecided(...faultOf('partition', 'n3', 1)),
+    ],
+    [
+      'unknown',
+      'a node is undecided in a real-time run, where the machine may be slow',
+      { ...undecided(), clock: 'wall' },
+    ],
+    [
+      'fail',
+      'a node is undecided although the last half of the run was fault-free',
+      undecided(...paused(1, 500), TIME_IS_UP),
+    ],
+    [
+      'unknown',
+      'a node is undecided and less than half of the run was fault-free',
+      undecided(...paused(1, 501), TIME_IS_UP),
+      'master.runMs',
+    ],
+    ['unknown', 'the run is interrupted before a node decides', undecided(INTERRUPTED)],
+    ['unknown', 'no nodes survive', { lines: [dies('n1'), dies('n2'), dies('n3')] }],
   ]);
 });
 
-describe('protocols that answer', () => {
+describe('protocols that respond to requests', () => {
   protocolTable('termination', [
-    ['pass', 'another node answers', asked(100, answer(900, 'n2'))],
-    ['fail', 'only a liar answers', { ...asked(100, answer(900, 'n3')), ...N3_LIES }, 'n1'],
-    ['pass', 'the node crashed with the request', asked(100, dies('n1', 101))],
-    ['fail', 'open for half of the time', asked(500, TIME_IS_UP)],
-    ['unknown', 'open for just less', asked(501, TIME_IS_UP)],
+    ['pass', 'a different node responds to the request', asked(100, answer(900, 'n2'))],
+    [
+      'fail',
+      'only a Byzantine node responds',
+      { ...asked(100, answer(900, 'n3')), ...N3_LIES },
+      'n1',
+    ],
+    ['pass', 'a node crashes with a request pending', asked(100, dies('n1', 101))],
+    ['fail', 'a request stays pending for half of the run', asked(500, TIME_IS_UP)],
+    ['unknown', 'a request stays pending for just under half of the run', asked(501, TIME_IS_UP)],
     ['unknown', 'a request was never sent', asked(undefined)],
     ['unknown', 'there are no requests', { until: 'answered', lines: [] }],
   ]);
@@ -83,29 +117,87 @@ describe('protocols that answer', () => {
 
 describe('protocols with answerMs', () => {
   protocolTable('termination', [
-    ['pass', 'answered when due', due(answer(150)), 50],
-    ['fail', 'just later', due(answer(151)), 'n1', 51],
-    ['pass', 'the run ends when it is due', due(endsAfter(150))],
-    ['fail', 'it ends just later', due(endsAfter(151))],
-    ['pass', 'the node dies when it is due', due(dies('n1', 150), endsAfter(900))],
-    ['fail', 'it dies just later', due(dies('n1', 151), endsAfter(900))],
-    ['pass', 'answerMs after a fault has healed', due(...paused(150, 200), answer(250))],
-    ['fail', 'just later than that', due(...paused(150, 200), answer(251))],
-    ['fail', 'the fault began just too late', due(...paused(151, 200), answer(201))],
-    ['pass', 'answerMs after another node died', due(dies('n2', 120), answer(170))],
-    ['fail', 'just later than the death allows', due(dies('n2', 120), answer(171))],
-    ['unknown', 'a lasting fault began when it was due', due(...paused(150), answer(900))],
-    ['fail', 'it began just later', due(...paused(151), answer(900))],
-    ['unknown', 'code threw when it was due', due(throwsAt('n2', 150), answer(900))],
-    ['fail', 'it threw just later', due(throwsAt('n2', 151), answer(900))],
-    ['unknown', 'in time, but cut short', due(answer(150), INTERRUPTED)],
+    ['pass', 'the response arrives at the deadline', due(answer(150)), 50],
+    ['fail', 'the response arrives just after the deadline', due(answer(151)), 'n1', 51],
+    ['pass', "the run ends at a pending request's deadline", due(endsAfter(150))],
+    ['fail', "the run ends just after a pending request's deadline", due(endsAfter(151))],
+    [
+      'pass',
+      "the node crashes at a pending request's deadline",
+      due(dies('n1', 150), endsAfter(900)),
+    ],
+    [
+      'fail',
+      "the node crashes just after a pending request's deadline",
+      due(dies('n1', 151), endsAfter(900)),
+    ],
+    [
+      'pass',
+      'the response arrives answerMs after a fault heals',
+      due(...paused(150, 200), answer(250)),
+    ],
+    [
+      'fail',
+      'the response arrives just over answerMs after a fault heals',
+      due(...paused(150, 200), answer(251)),
+    ],
+    [
+      'fail',
+      'the response is late and a fault starts just after the deadline',
+      due(...paused(151, 200), answer(201)),
+    ],
+    [
+      'pass',
+      'the response arrives answerMs after another node crashes',
+      due(dies('n2', 120), answer(170)),
+    ],
+    [
+      'fail',
+      'the response arrives just over answerMs after another node crashes',
+      due(dies('n2', 120), answer(171)),
+    ],
+    [
+      'unknown',
+      'the response is late and a permanent fault starts at the deadline',
+      due(...paused(150), answer(900)),
+    ],
+    [
+      'fail',
+      'the response is late and a permanent fault starts just after the deadline',
+      due(...paused(151), answer(900)),
+    ],
+    [
+      'unknown',
+      'the response is late and a handler throws at the deadline',
+      due(throwsAt('n2', 150), answer(900)),
+    ],
+    [
+      'fail',
+      'the response is late and a handler throws just after the deadline',
+      due(throwsAt('n2', 151), answer(900)),
+    ],
+    [
+      'unknown',
+      'the response is on time but the run is interrupted',
+      due(answer(150), INTERRUPTED),
+    ],
   ]);
 });
 
 describe('protocols with forMs', () => {
   protocolTable('termination', [
-    ['pass', 'the time is over, and nobody decided', { forMs: 900, lines: [endsAfter(900)] }, 900],
-    ['unknown', 'master.runMs is shorter', { forMs: 1001, lines: [TIME_IS_UP] }, 'master.runMs'],
-    ['unknown', 'nobody survived', { forMs: 900, lines: [dies('n1'), dies('n2'), dies('n3')] }],
+    [
+      'pass',
+      'forMs elapses, even if no node has decided',
+      { forMs: 900, lines: [endsAfter(900)] },
+      900,
+    ],
+    [
+      'unknown',
+      'master.runMs is shorter than forMs',
+      { forMs: 1001, lines: [TIME_IS_UP] },
+      'master.runMs',
+    ],
+    ['unknown', 'no nodes survive', { forMs: 900, lines: [dies('n1'), dies('n2'), dies('n3')] }],
   ]);
 });

@@ -21,7 +21,7 @@ const own = (part: string, source: string, lines: readonly Line[] = []): Protoco
 
 const returns = (value: string): ProtocolRun => own('checks', `() => ${value}`);
 
-/** All living nodes must decide, and n3 does not. */
+/** A run whose custom check requires every live node to decide. By default, n3 doesn't decide. */
 const undecided = (...more: Line[]): ProtocolRun =>
   own('checks', '(run) => run.living.every((node) => node.decided)', [
     decides('n1'),
@@ -36,55 +36,86 @@ const leads = (id: string, at: number, isLeader = true): Line => [
   at,
 ];
 
-/** n1 leads from the start, and at most one node may. */
+/** A run whose invariant allows at most one leader. n1 is the leader from the start. */
 const oneLeader = (...more: Line[]): ProtocolRun =>
   own('invariants', '({ nodes }) => nodes.filter(({ state }) => state.isLeader).length < 2', [
     leads('n1', 0),
     ...more,
   ]);
 
-/** n3 takes over after 10 s, when clocks may have drifted by 1 ms, and n1 steps down this much later. */
+/** n3 takes over after 10 s, when clocks may have drifted by 1 ms. n1 steps down `ms` milliseconds later. */
 const overlap = (ms: number, ...more: Line[]): ProtocolRun =>
   oneLeader(leads('n3', 10_000), leads('n1', 10_000 + ms, false), ...more);
 const CLOCKS = [clockError('n1', 1), clockError('n3', 2)];
 
-describe('the checks of a user', () => {
+describe('custom checks', () => {
   protocolTable('mine', [
-    ['pass', 'it returns nothing', returns('undefined')],
-    ['pass', 'an empty list', returns('[]')],
-    ['fail', 'a text', returns('"wrong"'), 'wrong'],
-    ['fail', 'a list of one', returns('[{ text: "wrong", at: 7, node: "n2" }]'), 'wrong', 7, 'n2'],
-    ['unknown', 'it throws', returns('missing'), 'missing'],
-    ['pass', 'it holds', undecided(decides('n3'))],
-    ['fail', 'one node breaks it', undecided()],
-    ['pass', 'that node is dead', undecided(dies('n3'))],
-    ['pass', 'that node lies', { ...undecided(), ...N3_LIES }],
-    ['unknown', 'that node is paused for good', undecided(...faultOf('pause', 'n3', 1))],
-    ['fail', 'its pause has ended', undecided(...faultOf('pause', 'n3', 1, 2))],
-    ['fail', 'another node is paused for good', undecided(...faultOf('pause', 'n2', 1))],
-    ['unknown', 'a handler threw', undecided(throwsAt('n1', 1))],
-    ['unknown', 'it holds, but cut short', undecided(decides('n3'), INTERRUPTED)],
+    ['pass', 'the check returns undefined', returns('undefined')],
+    ['pass', 'the check returns an empty array', returns('[]')],
+    ['fail', 'the check returns a string', returns('"wrong"'), 'wrong'],
+    [
+      'fail',
+      'the check returns an array with one violation',
+      returns('[{ text: "wrong", at: 7, node: "n2" }]'),
+      'wrong',
+      7,
+      'n2',
+    ],
+    ['unknown', 'the check throws', returns('missing'), 'missing'],
+    ['pass', 'every node satisfies the check', undecided(decides('n3'))],
+    ['fail', 'one node violates the check', undecided()],
+    ['pass', 'the violating node has crashed', undecided(dies('n3'))],
+    ['pass', 'the violating node is Byzantine', { ...undecided(), ...N3_LIES }],
+    [
+      'unknown',
+      'the violating node is paused permanently',
+      undecided(...faultOf('pause', 'n3', 1)),
+    ],
+    [
+      'fail',
+      'the violating node has resumed after a pause',
+      undecided(...faultOf('pause', 'n3', 1, 2)),
+    ],
+    [
+      'fail',
+      'one node violates the check while another is paused permanently',
+      undecided(...faultOf('pause', 'n2', 1)),
+    ],
+    ['unknown', 'the check is violated after a handler throws', undecided(throwsAt('n1', 1))],
+    [
+      'unknown',
+      'the check holds but the run is interrupted',
+      undecided(decides('n3'), INTERRUPTED),
+    ],
   ]);
 });
 
-describe('the invariants of a user', () => {
+describe('custom invariants', () => {
   protocolTable('mine', [
-    ['pass', 'one leader after the other', overlap(-0.001)],
-    ['fail', 'two for a moment', overlap(0.001), 'n3'],
-    ['pass', 'the second is a liar', { ...overlap(1), ...N3_LIES }],
-    ['unknown', 'two for as long as clocks may differ', overlap(4 - 0.001, ...CLOCKS)],
-    ['fail', 'for just longer', overlap(4 + 0.001, ...CLOCKS)],
-    ['fail', 'two in the last state, and cut short', oneLeader(leads('n2', 1), INTERRUPTED)],
-    ['unknown', 'one, but cut short', oneLeader(INTERRUPTED)],
-    ['unknown', 'no state', own('invariants', '() => true')],
+    ['pass', 'one leader steps down just before the next takes over', overlap(-0.001)],
+    ['fail', 'two leaders overlap briefly', overlap(0.001), 'n3'],
+    ['pass', 'one of two overlapping leaders is Byzantine', { ...overlap(1), ...N3_LIES }],
+    [
+      'unknown',
+      'two leaders overlap by just under the clock uncertainty',
+      overlap(4 - 0.001, ...CLOCKS),
+    ],
+    [
+      'fail',
+      'two leaders overlap by just over the clock uncertainty',
+      overlap(4 + 0.001, ...CLOCKS),
+    ],
+    ['fail', 'an interrupted run ends with two leaders', oneLeader(leads('n2', 1), INTERRUPTED)],
+    ['unknown', 'the invariant holds but the run is interrupted', oneLeader(INTERRUPTED)],
+    ['unknown', 'no state is recorded', own('invariants', '() => true')],
     [
       'pass',
-      'it reads a watched field',
+      'the invariant reads a watched field',
       { ...own('invariants', '({ nodes }) => nodes[0].state.x', [leads('n1', 0)]), watch: ['x'] },
     ],
     [
       'unknown',
-      'one that is not recorded',
+      "the invariant reads a field that isn't in protocol.watch",
       { ...own('invariants', '({ nodes }) => nodes[0].state.y', [leads('n1', 0)]), watch: ['x'] },
       'protocol.watch',
     ],

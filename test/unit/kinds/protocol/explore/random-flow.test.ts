@@ -5,7 +5,7 @@ import { currentCalls, RandomFlow } from '../../../../../pkg/kinds/protocol/expl
 import { Syntax } from '../../../../../pkg/syntax/syntax.ts';
 import { BUNDLE_NAME } from '../../../../../pkg/user-code/source-positions.ts';
 
-/** Runs a handler, and returns whether every float that it draws is only jitter. */
+/** Runs a handler and returns whether every random float that it generates is used only as timer jitter. */
 function isJitter(handler: string, helpers = ''): boolean {
   const code = `// The bundle's header\nconst mark = () => 1; ${helpers}\n((node) => { ${handler} })(NODE);`;
   const stacks: string[] = [];
@@ -60,15 +60,15 @@ const MORE_THAN_JITTER = [
   [`node.after(+node.peers.some(() => Math.floor(100 * Math.random())), 'a')`],
 ]; // prettier-ignore
 
-describe('the flow of random floats', () => {
+describe('RandomFlow', () => {
   for (const [handler = '', helpers] of JITTER) {
-    it(`ends in a timer's length in: ${handler}`, () => {
+    it(`finds that randomness affects only a timer's delay in: ${handler}`, () => {
       expect(isJitter(handler, helpers)).to.equal(true);
     });
   }
 
   for (const [handler = '', helpers] of MORE_THAN_JITTER) {
-    it(`may go further in: ${handler}`, () => {
+    it(`finds that randomness may be more than timer jitter in: ${handler}`, () => {
       expect(isJitter(handler, helpers)).to.equal(false);
     });
   }

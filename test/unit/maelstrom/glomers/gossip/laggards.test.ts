@@ -6,7 +6,7 @@ import { LaggardDetector } from '../../../../../pkg/maelstrom/glomers/gossip/lag
 
 const N1 = nodeId('n1');
 
-/** The times at which a node with the ids 1 to 10 sends its digest to n1, whose batches report `hasOf(now)` ids. */
+/** Returns the times at which a node with IDs 1 to 10 sends its digest to n1, whose batches report `hasOf(now)` IDs. */
 function digestTimes(forMs: number, everyMs: number, hasOf: (now: number) => number): number[] {
   const clock = { now: millis(0) };
   const digest: IdSpan[] = [{ origin: 'n2', runs: [1, 10] }];
@@ -23,19 +23,19 @@ function digestTimes(forMs: number, everyMs: number, hasOf: (now: number) => num
   return times;
 }
 
-describe('laggards', () => {
-  it('get the digest when they lack what this node has had for a second', () => {
+describe('LaggardDetector', () => {
+  it('sends a digest when a peer lacks a value that this node has had for a second', () => {
     expect(digestTimes(2000, 500, () => 9)).to.deep.equal([1000, 2000]);
     expect(digestTimes(5000, 500, () => 10)).to.deep.equal([]);
   });
 
-  it('that never catch up get the digest less and less often', () => {
+  it('backs off exponentially when a peer never catches up', () => {
     expect(digestTimes(40_000, 500, () => 9)).to.deep.equal([
       1000, 2000, 4000, 8000, 16_000, 32_000,
     ]);
   });
 
-  it('start a new backoff after they have caught up', () => {
+  it('resets the backoff after a peer catches up', () => {
     expect(digestTimes(8000, 500, (now) => (now === 5000 ? 10 : 9))).to.deep.equal([
       1000, 2000, 4000, 5500, 6500,
     ]);

@@ -5,7 +5,7 @@ import { LoneNode, type Sent } from '../../../../support/maelstrom/maelstrom.ts'
 
 const direct = glomer('broadcast', 'direct');
 
-/** Tells a node a value, and waits until it has told the others. */
+/** Sends a broadcast request to a node, and returns the messages that it then sends to its peers. */
 function tell(node: LoneNode, message: number | bigint): Sent[] {
   node.hear('c1', { type: 'broadcast', message, msg_id: 1 });
   return node.wait(60);
@@ -15,27 +15,27 @@ function read(node: LoneNode): unknown {
   return node.hear('c1', { type: 'read', msg_id: 1 })[0]?.body['messages'];
 }
 
-/** Brings what was sent to a node there. @returns what that sends at once. */
+/** Delivers the messages addressed to `to`, and returns what it sends immediately in response. */
 function bring(sent: readonly Sent[], from: string, to: LoneNode): Sent[] {
   return sent.flatMap(({ to: dest, body }) => (dest === to.node.id ? to.hear(from, body) : []));
 }
 
 describe('a rumor', () => {
-  it('may be an integer of any size', () => {
+  it('can carry an integer of any size', () => {
     const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
     bring(tell(a, 2n ** 64n), 'n0', b);
     expect(read(b)).to.deep.equal([2n ** 64n]);
   });
 });
 
-describe('a loss', () => {
-  it('is noticed with the next batch, and mended with one request and one answer', () => {
+describe('rumor loss recovery', () => {
+  it('detects a gap from the next batch and repairs it with one request and one response', () => {
     const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
-    // Three batches are lost, and then one comes.
+    // Three batches are lost, and the fourth arrives.
     for (const value of [1, 2, 3]) tell(a, value);
     bring(tell(a, 4), 'n0', b);
     expect(read(b)).to.deep.equal([4]);
-    // It waits for what may be on its way still, and not longer.
+    // The node waits briefly in case the missing batches are still in flight.
     expect(b.wait(190)).to.deep.equal([]);
     const request = b.wait(20);
     expect(request.map(({ to }) => to)).to.deep.equal(['n0']);
@@ -45,7 +45,7 @@ describe('a loss', () => {
     expect(read(b)).to.have.members([1, 2, 3, 4]);
   });
 
-  it('is none when a batch is merely late', () => {
+  it("doesn't request a batch that's only delayed", () => {
     const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
     const late = tell(a, 1);
     bring(tell(a, 2), 'n0', b);
@@ -55,20 +55,20 @@ describe('a loss', () => {
     expect(read(b)).to.have.members([1, 2]);
   });
 
-  it('of a batch that another has got is mended by that one', () => {
+  it('fetches a lost batch from another peer that received it', () => {
     const ids = ['n0', 'n1', 'n2'];
     const [a, b, c] = ids.map((id) => new LoneNode(direct, [id, ...ids.filter((o) => o !== id)]));
     if (a === undefined || b === undefined || c === undefined) throw new Error('three nodes');
     bring(tell(a, 1), 'n0', b);
-    // n0 is gone; n2 hears of it from n1.
+    // n0 is unreachable, so n2 learns about the missing value from n1.
     bring(tell(b, 2), 'n1', c);
     bring(bring(c.wait(250), 'n2', b), 'n1', c);
     expect(read(c)).to.have.members([1, 2]);
   });
 });
 
-describe('a batch of another shape', () => {
-  it('is refused, and harms nobody', () => {
+describe('a malformed gossip batch', () => {
+  it("is rejected without changing the node's state", () => {
     const node = new LoneNode(direct, ['n0', 'n1']);
     for (const messages of [undefined, 'x', [{ kind: 'rumor' }], [{ kind: 'graft', ids: [1] }]]) {
       const body = { type: 'gossip', msg_id: 5, ...(messages === undefined ? {} : { messages }) };

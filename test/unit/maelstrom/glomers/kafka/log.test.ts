@@ -16,9 +16,9 @@ const cost = (variant: string): number =>
     latency: { mean: 0, distribution: 'constant' },
   }).messagesPerOp;
 
-describe('logs @slow', () => {
+describe('Kafka-style logs @slow', () => {
   for (const variant of ['single', 'multi', 'efficient']) {
-    it(`${variant}: lose nothing, and offsets rise`, () => {
+    it(`lose no messages and keep offsets increasing with the ${variant} variant`, () => {
       for (const seed of [1, 2]) {
         const run = runGlomer(glomer('kafka', variant), {
           workload: 'kafka',
@@ -36,14 +36,14 @@ describe('logs @slow', () => {
     });
   }
 
-  it('cost less without the service', () => {
+  it('use fewer messages per operation without the key-value service', () => {
     expect(cost('efficient')).to.be.below(0.5);
     expect(cost('multi')).to.be.above(2);
   });
 });
 
-describe('a log', () => {
-  it('is read up to the first gap, whatever comes first', () => {
+describe('a Kafka-style log', () => {
+  it('returns entries up to the first gap, regardless of insertion order', () => {
     fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6, 7]), (offsets) => {
         const log = new KafkaLog();
@@ -57,7 +57,7 @@ describe('a log', () => {
     );
   });
 
-  it('belongs to the same node for everybody, and not all to one', () => {
+  it('is assigned a deterministic owner, with keys spread across all nodes', () => {
     const ids = ['n0', 'n1', 'n2'].map(nodeId);
     const owners = Array.from({ length: 60 }, (_, key) => ownerOf(String(key), ids));
     for (const id of ids) expect(owners.filter((owner) => owner === id).length).to.be.above(8);
@@ -66,7 +66,7 @@ describe('a log', () => {
 });
 
 describe('committed offsets', () => {
-  it('only rise', () => {
+  it('never decrease', () => {
     const commits = new CommittedOffsets();
     expect(commits.commit(new Map([['a', 5]]))).to.equal(true);
     expect(commits.commit(new Map([['a', 3]]))).to.equal(false);

@@ -13,7 +13,7 @@ function finalRead(value: number): Step {
   return { process: 1, type: 'ok', f: 'read', value, final: true };
 }
 
-describe('counter', () => {
+describe('checkCounter', () => {
   const cases: readonly {
     readonly name: string;
     readonly steps: readonly Step[];
@@ -21,25 +21,25 @@ describe('counter', () => {
     readonly acceptable: readonly (readonly [number, number])[];
   }[] = [
     {
-      name: 'takes the sum',
+      name: 'accepts a final read that equals the sum of the additions',
       steps: [add(2, 'ok'), add(-5, 'ok'), finalRead(-3)],
       valid: true,
       acceptable: [[-3, -3]],
     },
     {
-      name: 'sees an add that is missing',
+      name: 'rejects a final read that misses an acknowledged addition',
       steps: [add(2, 'ok'), add(3, 'ok'), finalRead(2)],
       valid: false,
       acceptable: [[5, 5]],
     },
     {
-      name: 'takes a doubtful add either way',
+      name: 'accepts final reads with or without an indeterminate addition',
       steps: [add(1, 'info'), finalRead(0), finalRead(1)],
       valid: true,
       acceptable: [[0, 1]],
     },
     {
-      name: 'leaves the gap between two doubtful adds',
+      name: 'rejects a final read that includes only part of an indeterminate addition',
       steps: [add(3, 'info'), finalRead(2)],
       valid: false,
       acceptable: [
@@ -48,19 +48,19 @@ describe('counter', () => {
       ],
     },
     {
-      name: 'does not count an add that failed',
+      name: 'rejects a final read that includes a failed addition',
       steps: [add(3, 'fail'), finalRead(3)],
       valid: false,
       acceptable: [[0, 0]],
     },
     {
-      name: 'sees a fraction',
+      name: "rejects a final read that isn't an integer",
       steps: [add(1, 'info'), finalRead(0.5)],
       valid: false,
       acceptable: [[0, 1]],
     },
     {
-      name: 'looks at final reads only',
+      name: 'ignores operations other than additions and reads',
       steps: [{ ...finalRead(7), process: 2, f: 'noise' }],
       valid: true,
       acceptable: [[0, 0]],
@@ -74,7 +74,7 @@ describe('counter', () => {
     });
   }
 
-  it('accepts exactly the sums of certain adds and some doubtful ones', () => {
+  it('accepts exactly the sums of all acknowledged additions and any subset of indeterminate ones', () => {
     const adds = array(
       record({ delta: integer({ min: -5, max: 4 }), type: constantFrom('ok', 'info', 'fail') }),
       { maxLength: 8 },
