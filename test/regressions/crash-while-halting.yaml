@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Found by the swarm (seed 100167), shrunk in 186 tries. n4 crashes while it says HALTED: it had told
-# n1 its final value, but had not yet recorded its decision, so that n1 used in round 2 a value that
-# nobody had reported. The decision now comes before the messages that rest on it.
+# A node must record its decision before announcing it. Here, n4 crashes while broadcasting HALTED, after
+# sending its final value to n1. If that decision isn't recorded, n1 uses a value in round 2 that no node
+# reported. Found by swarm testing (seed 100167) and shrunk in 186 attempts.
 name: crash-while-halting
 experiment: agreement
 seed: 7

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Found by the swarm (seed 2), shrunk in 30 tries. A node that need not wait for others goes through
-# all its rounds at once, and gave up at the last one before the oracle's word could reach it; the run
-# then ended without waiting for the decision that this word still brings about.
+# A single node has no peers to wait for, so it reaches maxRounds before the master's stop message arrives.
+# That message still makes the node decide, so the run must wait for the decision.
+# Found by swarm testing (seed 2) and shrunk in 30 attempts.
 name: lone-node
 experiment: agreement
 seed: 1

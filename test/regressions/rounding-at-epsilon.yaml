@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../docs/config.schema.json
 #
-# Found by the swarm (seeds 1003545, 2000649 and 3000433), shrunk in 530 tries. Theory needs exactly one
-# round from a spread of 1 to epsilon = 1/10 by the factor 1/10; in doubles the decisions 0.4 and
-# 0.3 lie a little more than 0.1 apart. Rounds are now counted for a goal a millionth below epsilon.
+# In theory, one round with a convergence factor of 1/10 reduces a spread of 1 to exactly epsilon. In floating point,
+# the decisions 0.4 and 0.3 are just over 0.1 apart, so the round count must aim for one part in a million below epsilon.
+# Found by swarm testing (seeds 1003545, 2000649, and 3000433) and shrunk in 530 attempts.
 name: rounding-at-epsilon
 experiment: agreement
 seed: 1

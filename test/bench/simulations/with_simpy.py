@@ -1,4 +1,4 @@
-"""The same work as a student would write it with SimPy and NetworkX: a process for each node, an event for each message.
+"""The benchmark workloads as a student would write them in SimPy and NetworkX: a process per node, an event per message.
 
 usage: with_simpy.py average|rumor|agree NODES [RUNS]
 """
