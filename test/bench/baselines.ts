@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 import { alternate, comparison, type Benchmark } from './measure.ts';
 
 const PAIRS = 3;
@@ -26,7 +26,7 @@ export function measure(args: readonly string[]): Usage {
     process.execPath,
     ['--import', REPORTER, ...args],
     {
-      cwd: TOP,
+      cwd: REPO_ROOT,
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     },

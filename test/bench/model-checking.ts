@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 import { measure } from './baselines.ts';
 import { alternate, comparison, type Benchmark, type Row } from './measure.ts';
 
@@ -38,7 +38,7 @@ function explore(name: string, ...sets: string[]): Figures {
 function spinIn(folder: string): (() => Figures) | undefined {
   const call = (file: string, ...args: string[]) =>
     spawnSync(file, args, { cwd: folder, encoding: 'utf8' });
-  copyFileSync(join(TOP, 'test/bench/two-phase.pml'), join(folder, 'two-phase.pml'));
+  copyFileSync(join(REPO_ROOT, 'test/bench/two-phase.pml'), join(folder, 'two-phase.pml'));
   if (call('spin', `-DN=${NODES}`, '-a', 'two-phase.pml').status !== 0) return undefined;
   if (call('cc', '-O2', '-DSAFETY', '-o', 'pan', 'pan.c').status !== 0) return undefined;
   return () => {

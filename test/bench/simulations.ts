@@ -4,7 +4,7 @@
  * except in `elapsed time`. The SimPy scripts need `python3-simpy3` and `python3-networkx` on Debian.
  */
 import { spawnSync } from 'node:child_process';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 import { measureLab } from './baselines.ts';
 import { alternate, comparison, median, type Benchmark } from './measure.ts';
 
@@ -66,7 +66,7 @@ function besideSimPy(what: string, atMost: number, file: string, work: string): 
   const simpy = (): number => {
     const args = ['-c', TIMED, `${FOLDER}/with_simpy.py`, ...work.split(' ')];
     const { status, stdout, stderr } = spawnSync(python() ?? '', args, {
-      cwd: TOP,
+      cwd: REPO_ROOT,
       encoding: 'utf8',
     });
     if (status !== 0) throw new Error(stderr);

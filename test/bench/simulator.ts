@@ -15,7 +15,7 @@ import { Host } from '../../pkg/host/host.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import { SimNetwork } from '../../pkg/sim/sim-network.ts';
 import { gossipConfig } from '../support/experiments/config.ts';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 import { experimentOf, simulate } from '../support/experiments/simulate.ts';
 import { planRun } from '../../pkg/lab/planner.ts';
 
@@ -117,7 +117,7 @@ async function examples(name: string, sizes: readonly number[]): Promise<readonl
   const rows: BenchRow[] = [];
   for (const size of sizes) {
     const overrides = { sets: [`nodes.count=${size}`] };
-    const config = gossipConfig({ file: join(TOP, 'examples', `${name}.yaml`), overrides });
+    const config = gossipConfig({ file: join(REPO_ROOT, 'examples', `${name}.yaml`), overrides });
     let sent = 0;
     const [before, busy] = [performance.now(), process.cpuUsage()];
     await simEngine({ fast: false })(planRun(config, 1), {

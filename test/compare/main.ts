@@ -21,7 +21,7 @@ import { join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { readReport } from '../../pkg/lab/report-file.ts';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 import { COMMANDS, type Command } from './commands.ts';
 import { differences, parseOutput, TERMINAL } from './outputs.ts';
 import { EXIT } from '../../pkg/cli/exit-codes.ts';
@@ -35,11 +35,11 @@ const { values, positionals } = parseArgs({
 const [commit = 'HEAD', ...filters] = positionals;
 const work = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-compare-')));
 const base = join(work, 'base');
-const git = (...args: string[]): void => void execFileSync('git', args, { cwd: TOP });
+const git = (...args: string[]): void => void execFileSync('git', args, { cwd: REPO_ROOT });
 
 git('worktree', 'add', '--quiet', '--detach', base, commit);
 try {
-  symlinkSync(join(TOP, 'node_modules'), join(base, 'node_modules'));
+  symlinkSync(join(REPO_ROOT, 'node_modules'), join(base, 'node_modules'));
   execFileSync(process.execPath, ['cmd/build.js'], { cwd: base, stdio: 'inherit' });
 
   const waiting = COMMANDS.filter((command) =>
@@ -49,7 +49,7 @@ try {
   let differing = 0;
   const worker = async (): Promise<void> => {
     for (let command = waiting.shift(); command !== undefined; command = waiting.shift()) {
-      const [before, after] = [await outputsOf(base, command), await outputsOf(TOP, command)];
+      const [before, after] = [await outputsOf(base, command), await outputsOf(REPO_ROOT, command)];
       const found = differences(before, after, '');
       if (found.length > 0) differing += 1;
       console.log(
@@ -76,7 +76,7 @@ async function outputsOf(
   const parent = mkdtempSync(join(work, 'run-'));
   const out = join(parent, 'out');
   const child = spawn(process.execPath, [join(checkout, 'cmd', script), ...args, '--out', out], {
-    cwd: TOP,
+    cwd: REPO_ROOT,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const [stdout, stderr, [exitCode]] = await Promise.all([
@@ -88,9 +88,9 @@ async function outputsOf(
   if (exitCode === EXIT.usage) throw new Error(`${script} ${args.join(' ')}\n${stderr}`);
   const withoutPaths = (content: string): string =>
     content
-      .replaceAll(relative(TOP, out), 'OUT')
+      .replaceAll(relative(REPO_ROOT, out), 'OUT')
       .replaceAll(out, 'OUT')
-      .replaceAll(`${relative(TOP, base)}/`, '')
+      .replaceAll(`${relative(REPO_ROOT, base)}/`, '')
       .replaceAll(`${base}/`, '');
   const parse = (name: string, content: string): [string, unknown] => [
     name,

@@ -13,11 +13,11 @@ import { infectAndDieReach } from '../../pkg/algorithms/gossip/theory/infect-and
 import { pushMongeringReach } from '../../pkg/algorithms/gossip/theory/residue.ts';
 import { roundsToInformAll } from '../../pkg/algorithms/gossip/theory/rounds.ts';
 import {
-  mongered,
-  reached,
-  reachedByHand,
-  roundsByHand,
-  roundsToAllKnow,
+  mongeringReachDistribution,
+  exactReachDistribution,
+  bruteForceReach,
+  bruteForceRounds,
+  exactRoundsDistribution,
 } from '../support/gossip/theory.ts';
 import { binomialTest, chiSquare } from '../support/statistics.ts';
 import { roundsFormula } from '../support/rounds-formula.ts';
@@ -47,11 +47,11 @@ describe('infectAndDieReach', () => {
     for (let n = 2; n <= 5; n++) {
       for (let fanOut = 0; fanOut <= n; fanOut++) {
         const given = `n ${n} fan-out ${fanOut}`;
-        const byHand = reachedByHand(n, fanOut);
+        const byHand = bruteForceReach(n, fanOut);
         expect(difference(infectAndDieReach({ n, fanOut, loss: 0 }).nodes, byHand), given).below(
           1e-12,
         );
-        expect(difference(reached(n, fanOut), byHand), given).below(1e-12);
+        expect(difference(exactReachDistribution(n, fanOut), byHand), given).below(1e-12);
       }
     }
   });
@@ -59,9 +59,9 @@ describe('infectAndDieReach', () => {
   it('matches brute-force enumeration for up to four nodes under message loss', () => {
     for (let n = 2; n <= 4; n++) {
       for (let fanOut = 1; fanOut < n; fanOut++) {
-        const byHand = reachedByHand(n, fanOut, 0.3);
+        const byHand = bruteForceReach(n, fanOut, 0.3);
         expect(difference(infectAndDieReach({ n, fanOut, loss: 0.3 }).nodes, byHand)).below(1e-12);
-        expect(difference(reached(n, fanOut, 3), byHand)).below(1e-12);
+        expect(difference(exactReachDistribution(n, fanOut, 3), byHand)).below(1e-12);
       }
     }
   });
@@ -71,7 +71,7 @@ describe('infectAndDieReach', () => {
       for (let fanOut = 1; fanOut <= 7; fanOut++) {
         for (const lost of [0, 1, 3]) {
           const { nodes, all, coverage } = infectAndDieReach({ n, fanOut, loss: lost / 10 });
-          const want = reached(n, fanOut, lost);
+          const want = exactReachDistribution(n, fanOut, lost);
           const given = `n ${n} fan-out ${fanOut} loss ${lost / 10}`;
           expect(difference(nodes, want), given).below(1e-11);
           expect(all, given).closeTo(want[n]!, 1e-11);
@@ -101,19 +101,22 @@ describe('roundsToInformAll', () => {
   for (const mode of MODES) {
     it(`matches brute-force enumeration for ${mode} with up to five nodes`, () => {
       for (let n = 2; n <= 5; n++) {
-        const byHand = roundsByHand(mode, n, 30);
+        const byHand = bruteForceRounds(mode, n, 30);
         const chain = roundsToInformAll({ mode, n, loss: 0 }).slice(0, 31);
         expect(difference(chain, byHand), `n ${n}`).below(1e-12);
-        expect(difference(roundsToAllKnow(mode, n, 30), byHand), `n ${n}`).below(1e-12);
+        expect(difference(exactRoundsDistribution(mode, n, 30), byHand), `n ${n}`).below(1e-12);
         const lossy = roundsToInformAll({ mode, n, loss: 0.2 }).slice(0, 31);
-        expect(difference(lossy, roundsByHand(mode, n, 30, 0.2)), `n ${n}`).below(1e-12);
+        expect(difference(lossy, bruteForceRounds(mode, n, 30, 0.2)), `n ${n}`).below(1e-12);
       }
     });
 
     it(`matches an exact inclusion-exclusion calculation for ${mode} with up to 100 nodes`, () => {
       for (const n of [10, 20, 50, 100]) {
         const chain = roundsToInformAll({ mode, n, loss: 0 });
-        expect(difference(chain.slice(0, 41), roundsToAllKnow(mode, n, 40)), `n ${n}`).below(1e-11);
+        expect(
+          difference(chain.slice(0, 41), exactRoundsDistribution(mode, n, 40)),
+          `n ${n}`,
+        ).below(1e-11);
         expect(sum(chain)).closeTo(1, 1e-10);
       }
     });
@@ -153,7 +156,7 @@ describe('pushMongeringReach', () => {
         for (const loss of [0, 0.2]) {
           const given = `${JSON.stringify(stop)} n ${n} loss ${loss}`;
           const { nodes } = pushMongeringReach({ n, stop, loss });
-          expect(difference(nodes, mongered(n, stop, loss)), given).below(1e-10);
+          expect(difference(nodes, mongeringReachDistribution(n, stop, loss)), given).below(1e-10);
           expect(sum(nodes), given).closeTo(1, 1e-10);
         }
       }

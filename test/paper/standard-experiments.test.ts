@@ -4,7 +4,7 @@ import { readFileSync, readdirSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect } from 'chai';
 import { parseSweepJson } from '../../pkg/lab/sweep/report.ts';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 import { temporaryFolders } from '../support/temporary.ts';
 
 /** For each metric, the expected mean of each combination, and the tolerance as a fraction of that mean. */
@@ -29,14 +29,15 @@ const EXPECTED: Readonly<
 describe('a standard experiment', () => {
   const folder = temporaryFolders();
   const files = ['examples/papers', 'test/fixtures/papers'].flatMap((base) =>
-    readdirSync(join(TOP, base)).map((name) => join(TOP, base, name)),
+    readdirSync(join(REPO_ROOT, base)).map((name) => join(REPO_ROOT, base, name)),
   );
 
   for (const file of files) {
     const name = basename(file, '.yaml');
     it(`runs and plots ${name}.yaml with the two commands in its header`, () => {
       const cwd = folder();
-      for (const part of ['cmd', 'examples', 'test']) symlinkSync(join(TOP, part), join(cwd, part));
+      for (const part of ['cmd', 'examples', 'test'])
+        symlinkSync(join(REPO_ROOT, part), join(cwd, part));
       const commands = readFileSync(file, 'utf8').match(/(?<=^# {3})node .*/gm)!;
       const codes = commands.map((command) => spawnSync(command, { cwd, shell: true }).status);
       // Plain averaging is meant to fail against the attacker.

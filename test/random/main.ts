@@ -17,7 +17,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 import { drawExperiment, kindsOn, type Kind } from './draw.ts';
 import { runDrawn, type Ran } from './run-drawn.ts';
 import { drawPair, runPair } from './pairs.ts';
@@ -47,7 +47,7 @@ if (kinds.length + smallKinds.length === 0 && !hasProtocols) {
   throw new Error(`--kind ${values.kind}: ${engine} carries ${kindsOn(engine).join(', ')}`);
 }
 const first = Number(values.first);
-const folder = join(TOP, 'runs', 'random');
+const folder = join(REPO_ROOT, 'runs', 'random');
 mkdirSync(folder, { recursive: true });
 
 const counts = new Map<Kind, Map<string, number>>(kinds.map((kind) => [kind, new Map()]));

@@ -1,7 +1,7 @@
 /** Runs one generated experiment as a user would, and reports any problems. */
 import { existsSync, readFileSync } from 'node:fs';
 import { EXIT } from '../../pkg/cli/exit-codes.ts';
-import { Bench, running } from '../support/processes/lab-process.ts';
+import { ProcessWorkspace, running } from '../support/processes/lab-process.ts';
 
 /** Far longer than any generated experiment takes, even on a busy machine. */
 const HANG_MS = 180_000;
@@ -19,7 +19,7 @@ export interface Ran {
 }
 
 export async function runDrawn(fields: object, engine: 'tcp' | 'sim'): Promise<Ran> {
-  const bench = new Bench();
+  const bench = new ProcessWorkspace();
   const found: Fault[] = [];
   const fault = (name: Fault['name'], detail: string): void => void found.push({ name, detail });
   try {

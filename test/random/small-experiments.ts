@@ -1,7 +1,7 @@
 /** Generates small experiments of every kind, with overlapping faults and with settings that make some of them fail. */
 import { pick, Random } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
-import { TOP } from '../support/repository.ts';
+import { REPO_ROOT } from '../support/repository.ts';
 
 export interface Entry {
   fault: string;
@@ -232,7 +232,7 @@ const DRAWS = {
       experiment: 'protocol',
       network: { delayMs: { min: 1, max: d.oneOf(5, 40) }, ordered: true },
     };
-    const folder = `${TOP}/examples/protocol`;
+    const folder = `${REPO_ROOT}/examples/protocol`;
     if (d.random.chance(0.3)) {
       const protocol = { file: `${folder}/start.mjs`, f: 1, settings: { rounds: 4, within: 0.3 } };
       return {

@@ -11,7 +11,7 @@ import type { Effect, Event, Fact } from '../../pkg/core/process.ts';
 export type Step = Effect<AgreementMessage>;
 
 /** Drives a single agreement node, n1, and returns the effects of each event. */
-export class Bench {
+export class AgreementDriver {
   readonly #node;
   #now = 0;
 

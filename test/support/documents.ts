@@ -11,7 +11,7 @@ export const DOCUMENTS: readonly string[] = [
 ];
 
 /** A command that appears in a document. */
-export interface Printed {
+export interface DocumentedCommand {
   readonly document: string;
   /** The command as written, joined into one line. */
   readonly text: string;
@@ -20,7 +20,7 @@ export interface Printed {
 }
 
 /** Returns every command for the given program (`node`, `npm`) in shell blocks and inline code. */
-export function printedCommands(document: string, program: string): Printed[] {
+export function printedCommands(document: string, program: string): DocumentedCommand[] {
   const text = read(document);
   const blocks = [...text.matchAll(/^ *```sh\n([^]*?)^ *```/gm)].map((match) => match[1] ?? '');
   const spans = [...text.replace(/^ *```[^]*?^ *```/gm, '').matchAll(/`([^`\n]+)`/g)];

@@ -10,13 +10,13 @@ const isLong = process.env['TEST_LONG'] !== undefined;
 /**
  * Chooses between the default and the `test:long` value of a parameter, such as the number of seeds, runs, or nodes.
  */
-export function tries<T>(usual: T, long: T): T {
+export function quickOrLong<T>(usual: T, long: T): T {
   return isLong ? long : usual;
 }
 
 /** Runs a scenario with `count` seeds under `test:long`. Otherwise, it uses a fifth of them, but at least four. */
 export function forSeeds(count: number, run: (seed: number, random: Random) => void): void {
-  const seeds = tries(Math.min(count, Math.max(4, Math.ceil(count / 5))), count);
+  const seeds = quickOrLong(Math.min(count, Math.max(4, Math.ceil(count / 5))), count);
   for (let seed = 1; seed <= seeds; seed++) {
     try {
       run(seed, Random.fromSeed(seed).fork('scenario'));

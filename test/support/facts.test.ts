@@ -1,20 +1,20 @@
 /** Tests the helper that other tests use to match messages, to make sure that it can fail. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { tells } from './facts.ts';
+import { textMentions } from './facts.ts';
 
 const SENTENCE = 'n12 noticed after 2.6 s that n3 had stopped (agreement.f = 4, 19 % of 1,000)';
 
 describe('the message matcher', () => {
   it('matches names as whole words, and numbers in any unit', () => {
     for (const fact of ['n12', 'n3', 'agreement.f', 2600, 2.6, 4, 0.19, 1000]) {
-      expect(tells(SENTENCE, fact), String(fact)).to.equal(true);
+      expect(textMentions(SENTENCE, fact), String(fact)).to.equal(true);
     }
   });
 
   it("doesn't match partial names or different numbers", () => {
     for (const fact of ['n1', 'agreement.fan', 'n', 12, 3, 26, 2620, 0.2, 100]) {
-      expect(tells(SENTENCE, fact), String(fact)).to.equal(false);
+      expect(textMentions(SENTENCE, fact), String(fact)).to.equal(false);
     }
   });
 });

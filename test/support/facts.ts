@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import type { Finding } from '../../pkg/checkers/check.ts';
 
 /** Something that a message must mention: a literal name, setting, code, or quoted value, or a number in any unit. */
-export type Fact = string | number;
+export type Mention = string | number;
 
 /** Matches standalone numbers, but not digits in names such as `n2`. */
 const NUMBERS = /(?<![\w.])([-+]?\d[\d,]*(?:\.\d+)?(?:e[-+]?\d+)?)\s?(%|ms\b|s\b|min\b)?/gi;
@@ -21,9 +21,9 @@ const ROUNDING = 0.005;
  * Asserts that the text mentions every item in `facts`, which must not be empty. To test only a verdict or code, omit
  * this call.
  */
-export function expectTold(sentence: string, ...facts: readonly Fact[]): void {
+export function expectMentions(sentence: string, ...facts: readonly Mention[]): void {
   expect(facts, 'facts to look for').to.not.have.length(0);
-  const missing = facts.filter((fact) => !tells(sentence, fact));
+  const missing = facts.filter((fact) => !textMentions(sentence, fact));
   expect(missing, `not told: ${sentence}`).to.deep.equal([]);
 }
 
@@ -32,7 +32,7 @@ export function detailsOf({ detail, more = '' }: Pick<Finding, 'detail' | 'more'
   return `${detail} ${more}`;
 }
 
-export function tells(sentence: string, fact: Fact): boolean {
+export function textMentions(sentence: string, fact: Mention): boolean {
   return typeof fact === 'string' ? names(sentence, fact) : numbersIn(sentence).some(isAbout(fact));
 }
 

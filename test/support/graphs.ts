@@ -9,7 +9,7 @@ import { idsOf } from './agreement/plans.ts';
  * Returns the outgoing neighbors of each of n nodes. Given f, it also returns the rounds needed to propagate across the
  * graph, which must tolerate f Byzantine nodes.
  */
-export function wiring(
+export function topologyPlanFields(
   spec: TopologySpec,
   n: number,
   f?: number,

@@ -4,7 +4,7 @@
  * The significance level, which is the probability of rejecting a correct program. Seeds are fixed, so a test that
  * passes once always passes. The level only determines how far off a result must be to fail.
  */
-export const LEVEL = 1e-4;
+export const TEST_SIGNIFICANCE_LEVEL = 1e-4;
 
 /** Bins with a lower expected count are pooled with their neighbors, as the chi-square test requires. */
 const EXPECTED_MIN = 5;

@@ -12,7 +12,7 @@ export const VERDICT_LINES = {
 } as const;
 
 /** How checks describe an incomplete run. The `cause` field gives the reason. */
-export const CUT_SHORT = "didn't finish";
+export const INCOMPLETE_RUN_TEXT = "didn't finish";
 
 /** The conventional wording for a spelling suggestion. */
 export const didYouMean = (name: string): string => `you mean ${name}?`;

@@ -65,20 +65,20 @@ function typed(config: DistributionConfig): void {
   const place = mygroup.agreement.ask<number[]>([], { service: 'gps', method: 'read' }, options);
   same<Awaited<typeof place>, number[]>(true);
 
-  // @ts-expect-error A group that nobody has said will be made.
+  // @ts-expect-error The group wasn't declared.
   void distribution.yourgroup;
   // @ts-expect-error Groups have no method of that name.
   mygroup.status.stopp();
-  // @ts-expect-error A node has a port.
+  // @ts-expect-error The node's port is missing.
   void local.groups.add('all', { ip: '127.0.0.1' });
-  // @ts-expect-error It says which node.
+  // @ts-expect-error The target node is missing.
   void local.comm.send([], { service: 'status', method: 'get' });
 
   const any = createDistribution(config);
   const own = any.local.status.get('nid');
   same<typeof own, Promise<string>>(true);
   same<typeof any.node, Distribution['node']>(true);
-  // @ts-expect-error It may not be there.
+  // @ts-expect-error The value may be undefined.
   void any['mygroup'].status;
 }
 

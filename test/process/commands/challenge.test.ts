@@ -5,14 +5,14 @@ import { expect } from 'chai';
 import { zipSync } from 'fflate';
 import { describe, it } from 'mocha';
 import type { Grade } from '../../../pkg/challenge/grader.ts';
-import { command, type Ended } from '../../support/processes/command.ts';
-import { expectTold } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { command, type CommandExit } from '../../support/processes/command.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const lab = (cwd: string, ...args: string[]): Promise<Ended> =>
+const lab = (cwd: string, ...args: string[]): Promise<CommandExit> =>
   command('murmuration', args, undefined, cwd);
-const submission = (name: string): string => join(TOP, 'test/fixtures/submissions', name);
+const submission = (name: string): string => join(REPO_ROOT, 'test/fixtures/submissions', name);
 
 function edit(file: string, from: string, to: string): void {
   writeFileSync(file, readFileSync(file, 'utf8').replace(from, to));
@@ -29,7 +29,7 @@ describe('the challenge and grade commands', () => {
   function withCopy(change = 'runs: 3,'): string {
     const cwd = folder();
     mkdirSync(cwd, { recursive: true });
-    cpSync(join(TOP, 'examples/challenges/3-rounds'), join(cwd, 'own'), { recursive: true });
+    cpSync(join(REPO_ROOT, 'examples/challenges/3-rounds'), join(cwd, 'own'), { recursive: true });
     edit(join(cwd, 'own/challenge.mjs'), 'runs: 40,', change);
     return cwd;
   }
@@ -39,7 +39,7 @@ describe('the challenge and grade commands', () => {
     expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(0);
     const failed = await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1');
     expect(failed.code, failed.stderr).to.equal(1);
-    expectTold(failed.stdout, '5 nodes', 'dies', 'Hint', '--hint 2');
+    expectMentions(failed.stdout, '5 nodes', 'dies', 'Hint', '--hint 2');
     const [, shrunk = ''] = /--config (\S+)/.exec(failed.stdout) ?? [];
     expect((await lab(cwd, 'run', '--config', shrunk, '--quiet')).code).to.equal(1);
     edit(join(cwd, 'mine.ts'), 'node.ids.length', 'node.ids.length - node.f');
@@ -64,14 +64,14 @@ describe('the challenge and grade commands', () => {
     const grades = gradesIn(cwd);
     expect(grades.map((grade) => basename(grade.submission))).to.deep.equal(names);
     expect(grades.map(({ points }) => points)).to.deep.equal([0, 0, 0, 0, 0, 3]);
-    expectTold(grades[2]!.reason, 'crashes.py', 'KeyError');
+    expectMentions(grades[2]!.reason, 'crashes.py', 'KeyError');
     expect(readFileSync(join(cwd, 'out/grades.csv'), 'utf8').trim().split('\n')).to.have.length(7);
   });
 
   it("accept any file name, folders, and zip files, and mark submissions that can't run as inconclusive", async () => {
     const cwd = folder();
     const [js, py] = ['mjs', 'py'].map((ending) =>
-      readFileSync(join(TOP, `examples/challenges/1-hello/solution.${ending}`)),
+      readFileSync(join(REPO_ROOT, `examples/challenges/1-hello/solution.${ending}`)),
     );
     const files = {
       'UPPER.MJS': js!,
@@ -98,7 +98,7 @@ describe('the challenge and grade commands', () => {
       ...Array(7).fill('pass'),
       ...Array(3).fill('unknown'),
     ]);
-    expectTold(gradesIn(cwd)[9]!.reason, 'typo.py:1', 'SyntaxError');
+    expectMentions(gradesIn(cwd)[9]!.reason, 'typo.py:1', 'SyntaxError');
   });
 
   it("write one row per student in a course platform's export, naming the file that was graded", async () => {
@@ -150,7 +150,7 @@ describe('the challenge and grade commands', () => {
       'fail hw_1_1001_alice.mjs',
       'pass hw_1_1002_bob.mjs',
     ]);
-    expectTold(gradesIn(cwd)[2]!.reason, 'hw1.tar.gz');
+    expectMentions(gradesIn(cwd)[2]!.reason, 'hw1.tar.gz');
   });
 
   it('mark a submission that exceeds the time limit as inconclusive instead of failing it', async () => {
@@ -173,16 +173,16 @@ describe('the challenge and grade commands', () => {
     edit(join(cwd, 'own/checks.mjs'), 'export default', 'export defaults');
     const { code, stderr } = await lab(cwd, 'grade', './own', submission('right.mjs'));
     expect(code).to.equal(65);
-    expectTold(stderr, 'checks.mjs');
+    expectMentions(stderr, 'checks.mjs');
   });
 
   it('suggest a correction for a misspelled challenge name, and report an unknown key in challenge.mjs', async () => {
     const cwd = withCopy('rnus: 3,');
-    expectTold((await lab(cwd, 'challenge', 'rouns')).stderr, 'did you mean rounds');
-    expectTold((await lab(cwd, 'challenge', './own')).stderr, 'challenge.mjs', 'rnus');
+    expectMentions((await lab(cwd, 'challenge', 'rouns')).stderr, 'did you mean rounds');
+    expectMentions((await lab(cwd, 'challenge', './own')).stderr, 'challenge.mjs', 'rnus');
   });
 });
 
 function fileOfHello(name: string): Buffer {
-  return readFileSync(join(TOP, 'examples/challenges/1-hello', name));
+  return readFileSync(join(REPO_ROOT, 'examples/challenges/1-hello', name));
 }

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { read } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -48,7 +48,7 @@ describe('stored runs', () => {
       writeFileSync(join(cwd, file), text);
       const { code, stderr } = await commands.sweep(cwd, '--out', 'same');
       expect(code).to.equal(65);
-      expectTold(stderr, named, '--out');
+      expectMentions(stderr, named, '--out');
     });
   }
 
@@ -62,7 +62,7 @@ describe('stored runs', () => {
       writeFileSync(join(one, 'part.mjs'), BROKEN);
       const { code, stderr } = await command(one, ...merge, '--out', 'again');
       expect(code).to.equal(2);
-      expectTold(stderr, 'ERR_PARTS', 'part.mjs');
+      expectMentions(stderr, 'ERR_PARTS', 'part.mjs');
     });
   }
 

@@ -3,19 +3,20 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
-import { Bench } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
-const example = (name: string): string => join(TOP, 'examples/model-checking', `${name}.yaml`);
+const example = (name: string): string =>
+  join(REPO_ROOT, 'examples/model-checking', `${name}.yaml`);
 
 describe('the explore command', () => {
-  let bench: Bench;
-  beforeEach(() => void (bench = new Bench()));
+  let bench: ProcessWorkspace;
+  beforeEach(() => void (bench = new ProcessWorkspace()));
   afterEach(() => bench.clear());
 
   const start = (...args: string[]) =>
-    bench.start(process.execPath, [join(TOP, 'cmd/murmuration.js'), 'explore', ...args]);
+    bench.start(process.execPath, [join(REPO_ROOT, 'cmd/murmuration.js'), 'explore', ...args]);
 
   it("prints a command that replays the counterexample, even if it's saved with a BOM and CRLF line endings", async () => {
     const args = ['--config', example('two-phase'), '--set', 'protocol.settings.bug=impatient'];
@@ -51,6 +52,6 @@ describe('the explore command', () => {
     await command.said(/states/);
     command.kill('SIGINT');
     expect((await command.end()).code).to.equal(2);
-    expectTold(command.stdout, 'UNKNOWN', 'interrupted');
+    expectMentions(command.stdout, 'UNKNOWN', 'interrupted');
   });
 });

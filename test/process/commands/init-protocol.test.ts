@@ -2,11 +2,12 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { call, type Said } from '../../support/processes/tcp-run-command.ts';
-import { expectTold } from '../../support/facts.ts';
+import { call, type InProcessOutput } from '../../support/processes/tcp-run-command.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const init = (file: string): Promise<Said> => call('murmuration', ['init', '--protocol', file]);
+const init = (file: string): Promise<InProcessOutput> =>
+  call('murmuration', ['init', '--protocol', file]);
 
 describe('init --protocol', () => {
   const folder = temporaryFolders();
@@ -23,7 +24,7 @@ describe('init --protocol', () => {
       const { code, stdout, stderr } = await init(file);
       expect({ code, stderr }).to.deep.equal({ code: 0, stderr: '' });
       expect(stdout).to.match(/\brun(?:\.js)? --config .*\.yaml'?$/m);
-      expectTold(readFileSync(experiment, 'utf8'), name);
+      expectMentions(readFileSync(experiment, 'utf8'), name);
 
       for (const engine of engines) {
         const run = await call('run', [
@@ -58,7 +59,7 @@ describe('init --protocol', () => {
       const here = folder();
       writeFileSync(join(here, taken), 'mine');
       const { code, stderr } = await init(join(here, 'averaging.mjs'));
-      expectTold(stderr, taken);
+      expectMentions(stderr, taken);
       expect(code).to.equal(2);
       expect(readdirSync(here)).to.deep.equal([taken]);
       expect(readFileSync(join(here, taken), 'utf8')).to.equal('mine');
@@ -68,7 +69,7 @@ describe('init --protocol', () => {
   it('rejects an unsupported file extension and lists the supported ones', async () => {
     const here = folder();
     const { code, stderr } = await init(join(here, 'averaging.rb'));
-    expectTold(stderr, '.mjs', '.js', '.ts', '.mts', '.py');
+    expectMentions(stderr, '.mjs', '.js', '.ts', '.mts', '.py');
     expect(code).to.equal(64);
     expect(readdirSync(here)).to.deep.equal([]);
   });

@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
-import { Bench } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 describe('the murmuration command', () => {
-  let bench: Bench;
-  beforeEach(() => void (bench = new Bench()));
+  let bench: ProcessWorkspace;
+  beforeEach(() => void (bench = new ProcessWorkspace()));
   afterEach(() => bench.clear());
 
   async function lab(code: number, ...args: string[]): Promise<string> {
@@ -24,16 +24,16 @@ describe('the murmuration command', () => {
       nodes: { inputs: [0, 0.5, 1] },
       agreement: { f: 1, epsilon: 0.5, stop: 'rounds' },
     });
-    expectTold(await lab(0, 'explore', '--config', file), 'PASS');
+    expectMentions(await lab(0, 'explore', '--config', file), 'PASS');
   });
 
   it('creates a starter file with `challenge`, and gives a hint when that file fails', async () => {
     await lab(0, 'challenge', 'crash', '--start', 'mine.mjs');
-    expectTold(await lab(1, 'challenge', 'crash', 'mine.mjs', '--seed', '1'), 'Hint');
+    expectMentions(await lab(1, 'challenge', 'crash', 'mine.mjs', '--seed', '1'), 'Hint');
   });
 
   it('gives an incorrect solution no points with `grade`', async () => {
-    const wrong = join(TOP, 'test/fixtures/submissions/wrong.mjs');
+    const wrong = join(REPO_ROOT, 'test/fixtures/submissions/wrong.mjs');
     await lab(0, 'grade', 'rounds', wrong, '--seed', '1', '--out', 'out');
     const { grades } = JSON.parse(readFileSync(bench.path('out/grades.json'), 'utf8'));
     expect(grades[0]).to.include({ points: 0 });

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
-import { tries } from '../../support/effort.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
-import { call, type Said } from '../../support/processes/tcp-run-command.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
+import { call, type InProcessOutput } from '../../support/processes/tcp-run-command.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
 /** Some of these runs fail, because one or two rounds aren't always enough. */
@@ -20,7 +20,7 @@ network: { delayMs: { min: 1, max: 5 } }
 sweep: { repeat: 5, agreement.maxRounds: [1, 2, 30] }
 `;
 
-const SPLIT = join(TOP, 'examples/controls/async-crash-split.yaml');
+const SPLIT = join(REPO_ROOT, 'examples/controls/async-crash-split.yaml');
 /** This search finds a failure after several seeds. */
 const SEARCH = ['--config', SPLIT, '--check', 'epsilon-agreement', '--seed', '2', '--runs', '60'];
 
@@ -36,9 +36,9 @@ describe('sharding', () => {
   after(() => rmSync(folder, { recursive: true }));
 
   const text = (...path: readonly string[]): string => readFileSync(join(folder, ...path), 'utf8');
-  const here = (name: 'run' | 'sim', args: readonly string[]): Promise<Said> =>
+  const here = (name: 'run' | 'sim', args: readonly string[]): Promise<InProcessOutput> =>
     call(name, args, { cwd: folder });
-  const run = (...args: readonly string[]): Promise<Said> =>
+  const run = (...args: readonly string[]): Promise<InProcessOutput> =>
     here('run', ['--config', 'sweep.yaml', '--seed', '7', ...args]);
 
   /** Reads `search.json`, leaving out the elapsed time and the folder name. */
@@ -63,7 +63,7 @@ describe('sharding', () => {
   }
 
   it('resumes a killed sim shard from its checkpoint, unless the options have changed', async () => {
-    const args = ['--config', join(TOP, 'config.yaml'), '--seed', '1', ...ALONE];
+    const args = ['--config', join(REPO_ROOT, 'config.yaml'), '--seed', '1', ...ALONE];
     const part = (runs: number, out: string) =>
       here('sim', [...args, '--runs', `${runs}`, '--shard', '1/2', '--out', out]);
     await part(120, 'unbroken');
@@ -76,9 +76,9 @@ describe('sharding', () => {
     );
     rmSync(join(folder, 'killed/search.json'));
     writeFileSync(join(folder, 'killed/search.lock'), `${process.ppid} ${crypto.randomUUID()}\n`);
-    expectTold((await part(120, 'killed')).stderr, process.ppid);
+    expectMentions((await part(120, 'killed')).stderr, process.ppid);
     rmSync(join(folder, 'killed/search.lock'));
-    expectTold((await part(120, 'killed')).stdout.split('\n')[0]!, 60, 20);
+    expectMentions((await part(120, 'killed')).stdout.split('\n')[0]!, 60, 20);
     expect(found('killed')).to.deep.equal(found('unbroken'));
     expect(JSON.parse(text('killed', 'search.json')).seconds).to.be.above(500);
     await part(80, 'killed');
@@ -88,7 +88,7 @@ describe('sharding', () => {
   it('produces the same files after merging as an unsharded sweep does', async () => {
     const whole = await run('--out', 'whole');
     expect(whole.code, whole.stderr).to.equal(1);
-    for (const of of tries([2], [2, 4])) {
+    for (const of of quickOrLong([2], [2, 4])) {
       const parts = await inParts('run', ['--config', 'sweep.yaml', '--seed', '7'], of);
       const merged = await run('--merge', ...parts, '--out', `all-${of}`);
       expect(merged.code, merged.stderr).to.equal(1);
@@ -115,12 +115,12 @@ describe('sharding', () => {
       heard: once(() => process.emit('SIGHUP', 'SIGHUP')),
     });
     expect(first.code, first.stderr).to.equal(2);
-    expectTold(first.stdout, 'node', 'sweep.yaml', '--shard 1/2');
+    expectMentions(first.stdout, 'node', 'sweep.yaml', '--shard 1/2');
     for (const of of ['1', '2']) {
       const { code, stdout, stderr } = await run(...part(of));
       expect(code, stderr).to.equal(0);
       expect(stdout).to.match(VERDICT_LINES.pass);
-      expectTold(stdout, `${of}/2`);
+      expectMentions(stdout, `${of}/2`);
     }
     // Simulate an interruption after three of the shard's eight runs.
     const lines = text('i1', 'runs.jsonl').trimEnd().split('\n');
@@ -129,16 +129,16 @@ describe('sharding', () => {
     writeFileSync(join(folder, 'i1', 'runs.jsonl'), known);
     const early = await run(...sets, '--merge', 'i1', 'i2', '--out', 'i');
     expect([early.code, early.stdout]).to.deep.equal([2, '']);
-    expectTold(early.stderr, 'ERR_PARTS', 'i1', '1/2', 8 - 3);
+    expectMentions(early.stderr, 'ERR_PARTS', 'i1', '1/2', 8 - 3);
     const other = await run(...sets, '--shard', '2/2', '--out', 'i1');
     expect(other.code).to.equal(65);
-    expectTold(other.stderr, '1/2', '2/2');
+    expectMentions(other.stderr, '1/2', '2/2');
     const again = await run(...part('1'));
     expect(again.code, again.stderr).to.equal(0);
     expect(text('i1', 'runs.jsonl').startsWith(known)).to.equal(true);
     const foreign = await run('--merge', 'i1', 'i2', 'nothing', '--out', 'i');
     expect(foreign.code).to.equal(2);
-    expectTold(foreign.stderr, 'ERR_PARTS', 'i1', 'i2', 'nothing');
+    expectMentions(foreign.stderr, 'ERR_PARTS', 'i1', 'i2', 'nothing');
     const merged = await run(...sets, '--merge', 'i1', 'i2', '--out', 'i');
     expect(merged.code, merged.stderr).to.equal(0);
     expect(merged.stdout).to.match(VERDICT_LINES.pass);
@@ -147,7 +147,7 @@ describe('sharding', () => {
   it('finds the same shrunk test case after merging as an unsharded sim command does', async () => {
     const whole = await here('sim', [...SEARCH, '--out', 'searched']);
     expect(whole.code, whole.stderr).to.equal(1);
-    for (const of of tries([2], [2, 3])) {
+    for (const of of quickOrLong([2], [2, 3])) {
       const parts = await inParts('sim', SEARCH, of);
       const merged = await here('sim', [...SEARCH, '--merge', ...parts, '--out', `found-${of}`]);
       expect(merged.code, merged.stderr).to.equal(1);
@@ -158,27 +158,27 @@ describe('sharding', () => {
     }
     const few = await here('sim', [...SEARCH, '--merge', 'sim-1-of-2', '--out', 'no']);
     expect(few.code).to.equal(2);
-    expectTold(few.stderr, 'ERR_PARTS', 2);
+    expectMentions(few.stderr, 'ERR_PARTS', 2);
     const other = await here('sim', [...SEARCH, '--fast', '--merge', 'sim-1-of-2', '--out', 'no']);
     expect(other.code).to.equal(2);
-    expectTold(other.stderr, 'ERR_PARTS', 'sim-1-of-2');
+    expectMentions(other.stderr, 'ERR_PARTS', 'sim-1-of-2');
   });
 
   it('rejects invalid or conflicting --shard and --jobs options', async () => {
     const seeded = ['--config', 'sweep.yaml', '--seed', '7'];
-    const refused: readonly (readonly [args: readonly string[], ...tells: Fact[]])[] = [
+    const refused: readonly (readonly [args: readonly string[], ...tells: Mention[]])[] = [
       [['--config', 'sweep.yaml', '--shard', '1/2'], '--seed'],
       [[...seeded, '--shard', '0/2'], '--shard 0/2'],
       [[...seeded, '--shard', '1/16'], '--shard 1/16', 15],
       [[...seeded, '--shard', '1/2', '--merge', 'a'], '--shard 1/2', '--merge'],
       [[...seeded, '--shard', '1/2', '--open'], '--shard 1/2', '--open'],
       [[...seeded, '--jobs', '0'], '--jobs', 1],
-      [['--config', join(TOP, 'config.yaml'), '--jobs', '2'], '--jobs', 'sweep'],
+      [['--config', join(REPO_ROOT, 'config.yaml'), '--jobs', '2'], '--jobs', 'sweep'],
     ];
     for (const [args, ...tells] of refused) {
       const { code, stderr } = await here('run', [...args, '--out', 'no']);
       expect(code, stderr).to.equal(64);
-      expectTold(stderr, ...tells);
+      expectMentions(stderr, ...tells);
     }
   });
 });

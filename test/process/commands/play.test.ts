@@ -7,8 +7,8 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { PlayLaunch } from '../../../pkg/lab/play/scene.ts';
-import { expectTold } from '../../support/facts.ts';
-import { read, TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { read, REPO_ROOT } from '../../support/repository.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -47,7 +47,7 @@ describe('murmuration play', () => {
 
   it('serves an experiment file, along with the command to run it, until Ctrl-C', async () => {
     const args = ['cmd/murmuration.js', 'play', 'config.yaml'];
-    const child = spawn(process.execPath, args, { cwd: TOP });
+    const child = spawn(process.execPath, args, { cwd: REPO_ROOT });
     let said = '';
     while (!said.includes('\n')) said += String(await once(child.stdout, 'data'));
     const [url = ''] = said.split('\n');
@@ -98,7 +98,7 @@ describe('murmuration play', () => {
       },
     });
     expect(code).to.equal(0);
-    expectTold(asked, 'node -e', 'gift.yaml');
+    expectMentions(asked, 'node -e', 'gift.yaml');
     expect(existsSync(mark)).to.equal(false);
   });
 
@@ -106,7 +106,7 @@ describe('murmuration play', () => {
     it(`rejects "${path}", which is neither a run folder nor an experiment file`, async () => {
       const { code, stderr } = await call('murmuration', ['play', path!]);
       expect(code).to.equal(65);
-      expectTold(stderr, path!, ...tells);
+      expectMentions(stderr, path!, ...tells);
     });
   }
 });

@@ -3,17 +3,17 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { expect } from 'chai';
 import { after, afterEach, before, describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
-import { Bench, fiveNodes } from '../../support/processes/lab-process.ts';
-import { call, type Said } from '../../support/processes/tcp-run-command.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { ProcessWorkspace, fiveNodes } from '../../support/processes/lab-process.ts';
+import { call, type InProcessOutput } from '../../support/processes/tcp-run-command.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
 describe('report.html', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   let file: string;
   const path = process.env['PATH'];
   before(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
     file = bench.experiment('five.yaml', fiveNodes());
   });
   afterEach(() => {
@@ -21,7 +21,7 @@ describe('report.html', () => {
   });
   after(() => bench.clear());
 
-  async function run(out: string, ...more: readonly string[]): Promise<Said> {
+  async function run(out: string, ...more: readonly string[]): Promise<InProcessOutput> {
     const args = ['--config', file, '--engine', 'sim', '--out', out, ...more];
     const said = await call('run', args, { cwd: bench.folder });
     expect(said.code, said.stderr).to.equal(0);
@@ -30,7 +30,7 @@ describe('report.html', () => {
 
   it("is listed in the terminal output, and uses the run's summary as its title", async () => {
     const { stdout } = await run('named');
-    expectTold(/^ +Report:.*/m.exec(stdout)?.[0] ?? '', 'named/report.html');
+    expectMentions(/^ +Report:.*/m.exec(stdout)?.[0] ?? '', 'named/report.html');
     const { summary }: { summary: string } = JSON.parse(
       readFileSync(bench.path('named', 'result.json'), 'utf8'),
     );
@@ -45,7 +45,7 @@ describe('report.html', () => {
     writeFileSync(result, JSON.stringify(rest));
     const { code, stderr } = await call('report', ['changed'], { cwd: bench.folder });
     expect(code).to.equal(2);
-    expectTold(stderr, 'ERR_NO_RUN', 'changed');
+    expectMentions(stderr, 'ERR_NO_RUN', 'changed');
   });
 
   it("opens in the system's default browser with --open", async () => {
@@ -65,7 +65,7 @@ describe('report.html', () => {
     process.env['PATH'] = bench.path('nothing');
     const { stderr } = await run('alone', '--open', '--quiet');
     expect(stderr.trimEnd().split('\n')).to.have.length(1);
-    expectTold(stderr, bench.path('alone', 'report.html'));
+    expectMentions(stderr, bench.path('alone', 'report.html'));
   });
 
   it("causes a one-line warning, but doesn't change the verdict, when it can't be written", async () => {
@@ -73,6 +73,6 @@ describe('report.html', () => {
     const { stdout, stderr } = await run('full', '--quiet');
     expect(stdout).to.match(VERDICT_LINES.pass);
     expect(stderr.trimEnd().split('\n')).to.have.length(1);
-    expectTold(stderr, 'report.html');
+    expectMentions(stderr, 'report.html');
   });
 });

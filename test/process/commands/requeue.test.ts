@@ -3,12 +3,17 @@ import { readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
-import { Bench, running, until, type Command } from '../../support/processes/lab-process.ts';
+import { expectMentions } from '../../support/facts.ts';
+import {
+  ProcessWorkspace,
+  running,
+  until,
+  type Command,
+} from '../../support/processes/lab-process.ts';
 
 describe('the folder of an interrupted run', () => {
-  let bench: Bench;
-  beforeEach(() => void (bench = new Bench()));
+  let bench: ProcessWorkspace;
+  beforeEach(() => void (bench = new ProcessWorkspace()));
   afterEach(() => bench.clear());
 
   function run(engine: string, delayMs: number): Command {
@@ -24,7 +29,7 @@ describe('the folder of an interrupted run', () => {
   async function expectRefusal(fact: string): Promise<void> {
     const command = run('sim', 0);
     expect((await command.end()).code).to.equal(2);
-    expectTold(command.stderr, 'ERR_RUN_FOLDER', fact);
+    expectMentions(command.stderr, 'ERR_RUN_FOLDER', fact);
   }
 
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
@@ -46,7 +51,7 @@ describe('the folder of an interrupted run', () => {
       await second.said(/nodes joined/);
       process.kill(second.pid, 'SIGTERM');
       await second.end();
-      expectTold(second.stderr, 'out/interrupted');
+      expectMentions(second.stderr, 'out/interrupted');
       expect(readFileSync(join(out, 'interrupted/trace.jsonl'), 'utf8')).to.equal(trace);
       expect(readdirSync(out)).to.have.members([
         'config.yaml',

@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
-import { crowding } from '../../support/processes/crowding.ts';
-import { expectTold, tells } from '../../support/facts.ts';
-import { Bench } from '../../support/processes/lab-process.ts';
+import { cpuSlowdownFactor } from '../../support/processes/crowding.ts';
+import { expectMentions, textMentions } from '../../support/facts.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { readPage } from '../../support/pages/pages.ts';
-import { call, type Said } from '../../support/processes/tcp-run-command.ts';
+import { call, type InProcessOutput } from '../../support/processes/tcp-run-command.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
 const SWEEP = `
@@ -20,31 +20,31 @@ sweep: { repeat: 3, nodes.count: [4, 7] }
 `;
 
 describe('a sweep on the command line', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   /** The output of a finished sweep. */
-  let done: Said;
+  let done: InProcessOutput;
   before(async () => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
     writeFileSync(bench.path('small.yaml'), SWEEP);
     done = await sweep('--out', 'a');
   });
   after(() => bench.clear());
 
   /** Uses one worker, because these few runs finish before more workers could start. */
-  const sweep = (...args: readonly string[]): Promise<Said> =>
+  const sweep = (...args: readonly string[]): Promise<InProcessOutput> =>
     call('run', ['--config', 'small.yaml', '--jobs', '1', ...args], { cwd: bench.folder });
 
   it('prints a table and writes CSV and JSON', () => {
     expect(done.code, done.stderr).to.equal(0);
     expect(done.stdout).to.match(VERDICT_LINES.pass);
-    expectTold(done.stdout, 'nodes.count', 4, 7);
+    expectMentions(done.stdout, 'nodes.count', 4, 7);
     expect(readFileSync(bench.path('a', 'sweep.csv'), 'utf8').split('\r\n')).to.have.length(4);
     const report: unknown = JSON.parse(readFileSync(bench.path('a', 'sweep.json'), 'utf8'));
     expect(report).to.deep.include({ version: 1, verdict: 'pass', repeat: 3, seed: 3 });
     const { summary, figures } = readPage(bench.path('a'));
-    expectTold(summary, 2);
+    expectMentions(summary, 2);
     const lines = figures.filter(({ kind }) => kind === 'lines');
-    expect(lines.some(({ title }) => tells(title, 'n'))).to.equal(true);
+    expect(lines.some(({ title }) => textMentions(title, 'n'))).to.equal(true);
     const table = figures.find(({ kind }) => kind === 'table');
     expect(table).to.have.nested.property('rows.length', 2);
   });
@@ -75,9 +75,9 @@ describe('a sweep on the command line', () => {
     const start = performance.now();
     first.kill('SIGINT');
     expect(await first.end(), first.transcript()).to.deep.equal({ code: 2, signal: null });
-    expect(performance.now() - start).to.be.below(1000 * crowding());
+    expect(performance.now() - start).to.be.below(1000 * cpuSlowdownFactor());
     expect(first.stdout, 'in a pipe').to.match(VERDICT_LINES.unknown).and.to.not.include('\u001B');
-    expectTold(first.stdout, '--out b');
+    expectMentions(first.stdout, '--out b');
     const second = await sweep('--out', 'b', '--set', 'sweep.repeat=20', '--json');
     expect(second.code, second.stderr).to.equal(0);
     const report: unknown = JSON.parse(second.stdout);
@@ -90,7 +90,7 @@ describe('a sweep on the command line', () => {
     expect(stdout.trimEnd().split('\n')).to.have.length(1);
     const { code, stderr } = await sweep('--out', 'a', '--set', 'agreement.f=0');
     expect(code).to.equal(65);
-    expectTold(stderr, 'runs.jsonl');
+    expectMentions(stderr, 'runs.jsonl');
   });
 
   it('exits with 1 when a run fails, and prints a command that reproduces the failure', async () => {
@@ -114,7 +114,7 @@ describe('a sweep on the command line', () => {
     const more = ['--out', 'a', '--set', 'sweep.repeat=4'];
     const refused = await sweep(...more);
     expect([refused.code, refused.stdout]).to.deep.equal([2, '']);
-    expectTold(refused.stderr, process.ppid);
+    expectMentions(refused.stderr, process.ppid);
     rmSync(lock);
     const runs = (): readonly string[] =>
       readFileSync(bench.path('a', 'runs.jsonl'), 'utf8').trimEnd().split('\n');
@@ -129,7 +129,7 @@ describe('a sweep on the command line', () => {
     for (const name of ['sim', 'master'] as const) {
       const { code, stderr } = await call(name, ['--config', bench.path('small.yaml')]);
       expect(code, name).to.equal(65);
-      expectTold(stderr, 'sweep', 'node cmd/run.js');
+      expectMentions(stderr, 'sweep', 'node cmd/run.js');
     }
   });
 });

@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'n
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { PROGRAM } from '../../../pkg/cli/invocation.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const USER_TEXT = '# My own notes\n';
@@ -83,7 +83,7 @@ describe("a folder with the user's files", () => {
         const folder = folderWith([name]);
         const { code, stderr } = await type(command, folder);
         expect(code, name).to.not.equal(0);
-        expectTold(stderr, name);
+        expectMentions(stderr, name);
         expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
       }
 
@@ -106,18 +106,18 @@ describe("a folder with the user's files", () => {
     ['master mine.yaml --set master.port=1 --out', 'protocol.js'],
     [`${SWEEP} --out`, 'sweep.lock'],
     ['sim mine.yaml --shard 1/2 --out', 'search.lock'],
-    [`maelstrom test -w echo --bin ${join(TOP, 'cmd/glomers/echo.js')} --out`, 'results.edn'],
+    [`maelstrom test -w echo --bin ${join(REPO_ROOT, 'cmd/glomers/echo.js')} --out`, 'results.edn'],
   ] as const) {
     it(`keeps the user's ${name} when the ${command.split(' ', 1).join('')} command needs that file name`, async () => {
       const folder = folderWith([name]);
-      expectTold((await type(command, folder)).stderr, name);
+      expectMentions((await type(command, folder)).stderr, name);
       expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
     });
   }
 
   it('keeps a report.html that the user put in a run folder', async () => {
     writeFileSync(join(cwd, 'run/report.html'), USER_TEXT);
-    expectTold((await type('report run')).stderr, 'report.html');
+    expectMentions((await type('report run')).stderr, 'report.html');
     expect(contentsOf(join(cwd, 'run'))).to.include({ 'report.html': USER_TEXT });
   });
 

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { DOCUMENTS, blocksOf } from '../../support/documents.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { Reader } from '../../support/manual/reader.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -22,7 +22,7 @@ describe('the manual', () => {
 
   for (const page of OTHERS) {
     it(`has working commands and current output in ${page}`, async () => {
-      const problems = await new Reader(folder()).follow(page, tries(false, true));
+      const problems = await new Reader(folder()).follow(page, quickOrLong(false, true));
       expect(problems.join('\n')).to.equal('');
     });
   }

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Reader } from '../../support/manual/reader.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const block = (language: string, ...lines: string[]): string =>
@@ -55,7 +55,7 @@ describe("the checker for the manual's examples", () => {
     it(`${problems === 0 ? 'accepts' : 'reports'} ${name}`, async () => {
       const page = join(folder(), 'page.md');
       writeFileSync(page, blocks.join('\n'));
-      expect(await new Reader(folder()).follow(relative(TOP, page), true)).to.have.length(problems);
+      expect(await new Reader(folder()).follow(relative(REPO_ROOT, page), true)).to.have.length(problems);
     });
   }
 });

@@ -4,18 +4,23 @@ import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { drawPair, runPair } from '../../random/pairs.ts';
 import { SMALL_KINDS } from '../../random/small-experiments.ts';
-import { expectTold } from '../../support/facts.ts';
-import { Bench, readResult, readTrace, running } from '../../support/processes/lab-process.ts';
+import { expectMentions } from '../../support/facts.ts';
+import {
+  ProcessWorkspace,
+  readResult,
+  readTrace,
+  running,
+} from '../../support/processes/lab-process.ts';
 import { freePorts } from '../../support/network/ports.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 describe('a run over TCP', () => {
-  let bench: Bench;
-  beforeEach(() => void (bench = new Bench()));
+  let bench: ProcessWorkspace;
+  beforeEach(() => void (bench = new ProcessWorkspace()));
   afterEach(() => bench.clear());
 
   async function run(name: string, ...sets: string[]) {
-    const file = join(TOP, 'test/fixtures/engines', `${name}.yaml`);
+    const file = join(REPO_ROOT, 'test/fixtures/engines', `${name}.yaml`);
     const out = bench.path('run');
     const command = bench.lab('run', [
       '--config',
@@ -67,13 +72,13 @@ describe('a run over TCP', () => {
     );
     const { verdict, cause } = readResult(out);
     expect(verdict).to.equal('unknown');
-    expectTold(cause, 'n1', 'n3', 'network.queueBytesMax');
+    expectMentions(cause, 'n1', 'n3', 'network.queueBytesMax');
   });
 
   it('is rejected when protocol.forMs exceeds master.runMs', async () => {
     const { code, said } = await run('longer-than-run');
     expect(code).to.equal(65);
-    expectTold(said, 'protocol.forMs', 'master.runMs');
+    expectMentions(said, 'protocol.forMs', 'master.runMs');
   });
 
   for (const kind of SMALL_KINDS.filter((each) => each !== 'clocks')) {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
-import { demandLinked } from '../../support/network/links.ts';
+import { expectReceivesMatchSends } from '../../support/network/links.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -27,6 +27,6 @@ describe('message IDs over TCP', () => {
     const records = readTrace(out);
     const back = records.filter(({ kind }) => kind === 'back').map(({ id }) => id);
     expect(back).to.have.members(['n1', 'n2']);
-    expect(demandLinked(records).received).to.be.above(100);
+    expect(expectReceivesMatchSends(records).received).to.be.above(100);
   });
 });

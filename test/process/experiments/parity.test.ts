@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
 import { MASTER } from '../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { readTrace } from '../../support/processes/lab-process.ts';
 import { factsByNode, replay } from '../../support/experiments/replay.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
@@ -64,7 +64,7 @@ function planOf(records: readonly TraceRecord[]): AgreementPlan {
   return header?.['plan'] as unknown as AgreementPlan;
 }
 
-const SEEDS = tries([1], [1, 2]);
+const SEEDS = quickOrLong([1], [1, 2]);
 
 describe('replaying a TCP run in delivery order', () => {
   const folder = temporaryFolders();

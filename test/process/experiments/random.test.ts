@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { drawExperiment, KINDS, kindsOn } from '../../random/draw.ts';
 import { runDrawn } from '../../random/run-drawn.ts';
-import { expectSameAgain, keptRun } from '../../support/experiments/kept-runs.ts';
+import { expectReproducible, simulateAndSave } from '../../support/experiments/kept-runs.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 describe('randomly generated experiments', () => {
@@ -14,9 +14,9 @@ describe('randomly generated experiments', () => {
   for (const kind of KINDS) {
     it(`don't fail any checks, and are reproducible from the run folder (${kind})`, async () => {
       const config = configOf(drawExperiment(kind, 1, 'sim'), { folder: '.' });
-      const run = await keptRun(config, 1, join(folder(), 'run'));
+      const run = await simulateAndSave(config, 1, join(folder(), 'run'));
       expect(run.result.verdict, JSON.stringify(run.result.checks)).to.not.equal('fail');
-      await expectSameAgain(run);
+      await expectReproducible(run);
     });
   }
 

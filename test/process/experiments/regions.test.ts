@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
-import { Bench, readTrace } from '../../support/processes/lab-process.ts';
+import { ProcessWorkspace, readTrace } from '../../support/processes/lab-process.ts';
 
 const TABLE = `from;a;b;c
 a;900;300;600
@@ -22,9 +22,9 @@ const LINKS = [
 ] as const;
 
 describe('messages between regions', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 

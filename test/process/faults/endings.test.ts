@@ -9,13 +9,13 @@ import { afterEach, beforeEach, describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
 import { verdictLine } from '../../../pkg/cli/view/summary.ts';
 import { niceness } from '../../../pkg/lab/node/yield-to-master.ts';
-import { crowding } from '../../support/processes/crowding.ts';
+import { cpuSlowdownFactor } from '../../support/processes/crowding.ts';
 import { processEntry } from '../../support/processes/process-table.ts';
-import { tries } from '../../support/effort.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
 import {
-  Bench,
-  PATIENCE_MS,
+  ProcessWorkspace,
+  HANG_TIMEOUT_MS,
   fiveNodes,
   pidOf,
   readResult,
@@ -40,9 +40,9 @@ const ENDLESS = {
 };
 
 describe("a TCP run that's interrupted or hits an error", () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -52,11 +52,11 @@ describe("a TCP run that's interrupted or hits an error", () => {
   };
 
   /** Asserts exit code 2, an `unknown` verdict, the given cause, and no leftover processes or listening port. */
-  async function expectUnknown(run: Command, ...cause: readonly Fact[]): Promise<Result> {
+  async function expectUnknown(run: Command, ...cause: readonly Mention[]): Promise<Result> {
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
     const result = readResult(bench.path('out'));
     expect(result.verdict).to.equal('unknown');
-    expectTold(result.cause, ...cause);
+    expectMentions(result.cause, ...cause);
     expect(result.timing.runMs).to.be.at.least(0);
     expect(result.timing.startupMs).to.be.at.least(0);
     expect(run.stdout).to.include(result.cause);
@@ -73,7 +73,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     const pressedAt = performance.now();
     run.kill(signal);
     await expectUnknown(run, signal);
-    expect(performance.now() - pressedAt).to.be.below(INTERRUPTED_MS * crowding());
+    expect(performance.now() - pressedAt).to.be.below(INTERRUPTED_MS * cpuSlowdownFactor());
   }
 
   it('exits promptly on Ctrl-C while the nodes are starting', async () => {
@@ -84,7 +84,10 @@ describe("a TCP run that's interrupted or hits an error", () => {
   });
 
   // One signal is usually enough, because a separate test checks that `listenForInterrupt` handles them all.
-  for (const signal of tries(['SIGTERM'] as const, ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)) {
+  for (const signal of quickOrLong(
+    ['SIGTERM'] as const,
+    ['SIGINT', 'SIGTERM', 'SIGHUP'] as const,
+  )) {
     it(`exits promptly on ${signal} and keeps the partial trace`, async () => {
       const run = start(ENDLESS);
       await run.said(PROGRESS.round(1));
@@ -103,7 +106,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     const result = await run.result();
     expect(await run.ended).to.deep.equal({ code: 2, signal: null });
     expect(result.verdict).to.equal('unknown');
-    expectTold(result.cause, 'SIGINT');
+    expectMentions(result.cause, 'SIGINT');
   });
 
   it('exits and kills its nodes on a second Ctrl-C', async () => {
@@ -136,7 +139,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     const result = await expectUnknown(run, 500, 'n1', 'n2', 'n3', 'n4', 'n5');
     // Each node appears twice: once in the list of pending nodes, and once with its last known status.
     expect(result.cause.match(/\bn[1-5]\b/g)).to.have.length(10);
-    expect(result.timing.runMs).to.be.within(490, 490 + PATIENCE_MS);
+    expect(result.timing.runMs).to.be.within(490, 490 + HANG_TIMEOUT_MS);
   });
 
   it("reports the address when the master's port is already in use", async () => {
@@ -144,7 +147,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     const run = start({ master: { ip: '127.0.0.1', port: taken.port } });
     const address = `127.0.0.1:${taken.port}`;
     const result = await expectUnknown(run, address);
-    expectTold(verdictLine(result), address);
+    expectMentions(verdictLine(result), address);
     await taken.close();
   });
 
@@ -183,7 +186,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     const result = await run.result();
     expect(await run.ended, run.transcript()).to.deep.equal({ code: 2, signal: null });
     expect(result.verdict).to.equal('pass');
-    expectTold(run.stderr, 'ERR_RUN_FOLDER', 'result.json');
+    expectMentions(run.stderr, 'ERR_RUN_FOLDER', 'result.json');
     expect(running(run)).to.deep.equal([]);
   });
 
@@ -194,7 +197,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     const env = { NODE_OPTIONS: `--require ${bomb}` };
     const run = bench.lab('run', ['--config', file, '--out', 'out'], { env });
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 70, signal: null });
-    expectTold(run.stderr, 'a bug');
+    expectMentions(run.stderr, 'a bug');
     await until('all nodes are dead', () => running(run).length === 0);
     expect(readResult(bench.path('out')).verdict).to.equal('unknown');
   });
@@ -211,12 +214,12 @@ if (process.argv[1].endsWith('run.js')) {
 }`;
 
 /** Nodes wait 2 s for a lost master, and then 1 s for their peer links to close. */
-const orphansMs = (): number => 5000 * crowding();
+const orphansMs = (): number => 5000 * cpuSlowdownFactor();
 
 describe('a master that is killed', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -233,7 +236,7 @@ describe('a master that is killed', () => {
     expect(await isFree(ip, Number(port))).to.equal(true);
     const result = readResult(bench.path('out'));
     expect(result.verdict).to.equal('unknown');
-    expectTold(result.cause, 'master');
+    expectMentions(result.cause, 'master');
     const trace = readTrace(bench.path('out'));
     expect(trace[0]).to.include({ kind: 'run', version: 1 });
     expect(trace.filter(({ kind }) => kind === 'round')).to.have.length.above(5);

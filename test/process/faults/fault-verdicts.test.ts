@@ -4,10 +4,10 @@ import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
 import { readReport } from '../../../pkg/lab/report-file.ts';
-import { Bench } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
-const fixture = (name: string): string => join(TOP, 'test/fixtures/verdicts', `${name}.yaml`);
+const fixture = (name: string): string => join(REPO_ROOT, 'test/fixtures/verdicts', `${name}.yaml`);
 
 describe('verdicts under faults over TCP', () => {
   const cases = [
@@ -30,8 +30,8 @@ describe('verdicts under faults over TCP', () => {
 });
 
 describe("a sweep's table and plots", () => {
-  let bench: Bench;
-  beforeEach(() => void (bench = new Bench()));
+  let bench: ProcessWorkspace;
+  beforeEach(() => void (bench = new ProcessWorkspace()));
   afterEach(() => bench.clear());
 
   async function sweep(name: string) {

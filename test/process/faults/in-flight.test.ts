@@ -1,12 +1,17 @@
 /** Over TCP, messages sent before a crash must still arrive, even if the receiver is paused at the time. */
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { Bench, PATIENCE_MS, fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
+import {
+  ProcessWorkspace,
+  HANG_TIMEOUT_MS,
+  fiveNodes,
+  readTrace,
+} from '../../support/processes/lab-process.ts';
 
 describe('messages in flight', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -23,7 +28,7 @@ describe('messages in flight', () => {
     };
     const file = bench.experiment('test.yaml', fiveNodes(changes));
     const run = bench.lab('run', ['--config', file, '--json', '--quiet', '--out', 'out']);
-    const result = await run.result(2 * PATIENCE_MS);
+    const result = await run.result(2 * HANG_TIMEOUT_MS);
     expect(result.verdict, run.transcript()).to.equal('pass');
     const trace = readTrace(bench.path('out'));
     const sent = trace.filter(

@@ -2,10 +2,10 @@
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
-import { expectTold, tells } from '../../support/facts.ts';
+import { expectMentions, textMentions } from '../../support/facts.ts';
 import {
-  Bench,
-  PATIENCE_MS,
+  ProcessWorkspace,
+  HANG_TIMEOUT_MS,
   fiveNodes,
   pidOf,
   readResult,
@@ -21,9 +21,9 @@ import { PROGRESS } from '../../support/texts.ts';
 const SLOW = { network: { delayMs: 250 } };
 
 describe('a killed node', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -53,13 +53,13 @@ describe('a killed node', () => {
     expect(fates).to.deep.equal(['correct', 'correct', 'crashed', 'correct', 'correct']);
     expect(result.faults).to.have.length(1);
     expect(result.faults[0]).to.include({ kind: 'killed', node: 'n3' });
-    const died = run.stdout.split('\n').filter((line) => tells(line, 'SIGKILL'));
+    const died = run.stdout.split('\n').filter((line) => textMentions(line, 'SIGKILL'));
     expect(died).to.have.length(1);
-    expectTold(died[0] ?? '', 'n3');
+    expectMentions(died[0] ?? '', 'n3');
     const gone = readTrace(bench.path('out')).filter(({ kind }) => kind === 'gone');
     expect(gone).to.have.length(1);
     expect(gone[0]).to.include({ id: 'n3', planned: false });
-    expectTold(JSON.stringify(gone[0]?.['cause']), 'SIGKILL');
+    expectMentions(JSON.stringify(gone[0]?.['cause']), 'SIGKILL');
   });
 
   it('is tolerated with stop: master, because the master stops waiting for it', async () => {
@@ -119,7 +119,7 @@ describe('a killed node', () => {
     const result = await ending(run, 2);
 
     expect(result.verdict).to.equal('unknown');
-    expectTold(result.cause, 'n1', 'n2', 'n3', 3, 'limit: 2', 'SIGKILL');
+    expectMentions(result.cause, 'n1', 'n2', 'n3', 3, 'limit: 2', 'SIGKILL');
     expect(result.faults.map(({ kind }) => kind)).to.deep.equal(['killed', 'killed', 'killed']);
   });
 
@@ -135,16 +135,16 @@ describe('a killed node', () => {
     // master.runMs (two minutes).
     const result = await ending(run, 2);
 
-    expectTold(result.cause, 'n3', 3, 'limit: 2');
+    expectMentions(result.cause, 'n3', 3, 'limit: 2');
     const kinds = result.faults.map(({ kind, node }) => `${node} ${kind}`);
     expect(kinds).to.deep.equal(['n1 crash', 'n2 crash', 'n3 killed']);
   });
 });
 
 describe("a node that's frozen by an external SIGSTOP", () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -154,7 +154,7 @@ describe("a node that's frozen by an external SIGSTOP", () => {
     const run = bench.lab('run', ['--config', file, '--out', 'silent']);
     await run.said(PROGRESS.round(0));
     process.kill(pidOf(run, 'n3'), 'SIGSTOP');
-    expect(await run.end(2 * PATIENCE_MS), run.transcript()).to.deep.equal({
+    expect(await run.end(2 * HANG_TIMEOUT_MS), run.transcript()).to.deep.equal({
       code: 0,
       signal: null,
     });

@@ -1,15 +1,15 @@
 /** TCP runs whose nodes fall behind. `busy.cjs` injects the lag, so these tests don't depend on the machine's load. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Bench } from '../../support/processes/lab-process.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
-const fixture = (name: string) => join(TOP, 'test/fixtures/lag', name);
+const fixture = (name: string) => join(REPO_ROOT, 'test/fixtures/lag', name);
 
 describe('a TCP run on a slow machine', () => {
-  const bench = new Bench();
+  const bench = new ProcessWorkspace();
   after(() => bench.clear());
 
   async function runWith(delays: Record<string, string>, file: string, ...settings: string[]) {

@@ -2,7 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { Bench, pidOf, readResult, readTrace } from '../../support/processes/lab-process.ts';
+import {
+  ProcessWorkspace,
+  pidOf,
+  readResult,
+  readTrace,
+} from '../../support/processes/lab-process.ts';
 import { PROGRESS } from '../../support/texts.ts';
 
 /** Preloaded into every process. After SIGUSR2, a node's sockets neither send nor receive for 5 s. */
@@ -28,7 +33,7 @@ if ((process.argv[1] ?? '').endsWith('node.cjs')) process.on('SIGUSR2', () => {
 
 describe('a node whose host loses its network for a while', () => {
   it('is declared dead during the outage without failing any check', async () => {
-    const bench = new Bench();
+    const bench = new ProcessWorkspace();
     try {
       writeFileSync(bench.path('outage.cjs'), OUTAGE);
       const experiment = { experiment: 'gossip', nodes: { count: 5 }, membership: {} };

@@ -9,7 +9,7 @@ import {
   experimentsWith,
   twice,
 } from '../../support/experiments/repeated-faults.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -69,5 +69,5 @@ describe('a node that fails more than once over TCP', () => {
 function faultsFor(experiment: number): readonly (typeof COMMON_FAULTS)[number][] {
   const [crash = 'crash', ...others] = COMMON_FAULTS;
   const some = others.filter((_, index) => index % 3 === experiment - 1);
-  return [crash, ...(experiment === 0 ? others : tries(some, others))];
+  return [crash, ...(experiment === 0 ? others : quickOrLong(some, others))];
 }

@@ -5,9 +5,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { readResult, until } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { PROGRESS } from '../../support/texts.ts';
 
@@ -18,7 +18,7 @@ describe('a run over TCP', () => {
   async function resultOf(args: readonly string[], act: (group: number) => unknown) {
     const out = join(folder(), 'out');
     const child = spawn(process.execPath, ['cmd/run.js', '--out', out, '--config', ...args], {
-      cwd: TOP,
+      cwd: REPO_ROOT,
       detached: true,
       stdio: ['ignore', 'pipe', 'inherit'],
     });
@@ -36,7 +36,7 @@ describe('a run over TCP', () => {
       const args = ['examples/protocol/maximum.yaml', '--set', 'protocol.forMs=20000'];
       const { verdict, cause } = await resultOf(args, (group) => process.kill(group, signal));
       expect(verdict).to.equal('unknown');
-      expectTold(cause, signal);
+      expectMentions(cause, signal);
     });
   }
 
@@ -49,7 +49,7 @@ describe('a run over TCP', () => {
       process.kill(group, 'SIGCONT');
     });
     expect(verdict).to.equal('unknown');
-    expectTold(summary, 'suspended');
+    expectMentions(summary, 'suspended');
   });
 
   it('is inconclusive when one node ignores a request while another node is slow', async () => {
@@ -77,6 +77,11 @@ describe('a run over TCP', () => {
     writeFileSync(file, JSON.stringify({ experiment: 'protocol', protocol, nodes: { count: 2 } }));
     const { verdict, checks } = await resultOf([file], () => undefined);
     expect(verdict).to.equal('unknown');
-    expectTold(checks.find(({ name }) => name === 'termination')!.detail, 'n2', 'respond', 'late');
+    expectMentions(
+      checks.find(({ name }) => name === 'termination')!.detail,
+      'n2',
+      'respond',
+      'late',
+    );
   });
 });

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import {
-  Bench,
-  PATIENCE_MS,
+  ProcessWorkspace,
+  HANG_TIMEOUT_MS,
   fiveNodes,
   until,
   type Command,
 } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
 /** The line in which the launcher says that it's building, or waiting for another process to build. */
@@ -21,7 +21,7 @@ const NOTICE = /^.*\bbuilding\b.*\n/i;
 
 /** Asserts that a run passes and prints only its verdict, plus a build notice that's required if `builds` is set. */
 async function expectRun(command: Command, { builds }: { builds: boolean }): Promise<void> {
-  const { code } = await command.end(3 * PATIENCE_MS);
+  const { code } = await command.end(3 * HANG_TIMEOUT_MS);
   expect(code, command.transcript()).to.equal(0);
   expect(command.stdout)
     .to.match(VERDICT_LINES.pass)
@@ -31,18 +31,18 @@ async function expectRun(command: Command, { builds }: { builds: boolean }): Pro
 }
 
 describe('a source tree without dist/', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
   function unbuiltTree(): string {
     const top = bench.path('tree');
     for (const name of ['cmd', 'pkg', 'package.json', 'tsconfig.json']) {
-      cpSync(join(TOP, name), join(top, name), { recursive: true });
+      cpSync(join(REPO_ROOT, name), join(top, name), { recursive: true });
     }
-    symlinkSync(join(TOP, 'node_modules'), join(top, 'node_modules'));
+    symlinkSync(join(REPO_ROOT, 'node_modules'), join(top, 'node_modules'));
     return top;
   }
 
@@ -54,7 +54,8 @@ describe('a source tree without dist/', () => {
   function freshClone(): string {
     const top = unbuiltTree();
     unlinkSync(join(top, 'node_modules'));
-    for (const name of ['package-lock.json', '.npmrc']) cpSync(join(TOP, name), join(top, name));
+    for (const name of ['package-lock.json', '.npmrc'])
+      cpSync(join(REPO_ROOT, name), join(top, name));
     return top;
   }
 
@@ -64,7 +65,7 @@ describe('a source tree without dist/', () => {
     const forTests = bench.lab('install', [], { top });
     const commands = [...runs, forTests];
     for (const one of commands)
-      expect((await one.end(6 * PATIENCE_MS)).code, one.transcript()).to.equal(0);
+      expect((await one.end(6 * HANG_TIMEOUT_MS)).code, one.transcript()).to.equal(0);
     expect(commands.filter(({ stderr }) => stderr.includes('npm ci'))).to.have.length(1);
     for (const { stdout } of runs)
       expect(stdout)
@@ -80,8 +81,8 @@ describe('a source tree without dist/', () => {
     const top = freshClone();
     const env = { npm_config_offline: 'true', npm_config_cache: bench.path('empty') };
     const command = bench.lab('run', ['--help'], { top, env });
-    expect(await command.end(3 * PATIENCE_MS)).to.deep.equal({ code: 2, signal: null });
-    expectTold(command.stderr, "Couldn't install", 'ENOTCACHED', 'Run npm ci');
+    expect(await command.end(3 * HANG_TIMEOUT_MS)).to.deep.equal({ code: 2, signal: null });
+    expectMentions(command.stderr, "Couldn't install", 'ENOTCACHED', 'Run npm ci');
     expect(command.stderr, 'no stack').to.not.match(/^\s+at /m);
     expect(readdirSync(top)).to.not.include('node_modules');
   });
@@ -92,7 +93,7 @@ describe('a source tree without dist/', () => {
       unlinkSync(join(top, 'cmd', name));
     const command = run(top, 'a');
     expect((await command.end()).code).to.equal(70);
-    expectTold(command.stderr, 'Reinstall the package');
+    expectMentions(command.stderr, 'Reinstall the package');
     expect(readdirSync(top)).to.not.include('node_modules');
   });
 
@@ -106,7 +107,7 @@ describe('a source tree without dist/', () => {
     const top = unbuiltTree();
     const runs = [run(top, 'a'), run(top, 'b')];
     const lib = join(top, 'dist', 'lib');
-    await until('it is built', () => existsSync(lib), 3 * PATIENCE_MS);
+    await until('it is built', () => existsSync(lib), 3 * HANG_TIMEOUT_MS);
     expect(readdirSync(lib)).to.include.members(['cli.js', 'index.js', 'node.cjs']);
     for (const one of runs) await expectRun(one, { builds: true });
     expect(readdirSync(join(top, 'dist'))).to.deep.equal(['lib']);
@@ -116,7 +117,11 @@ describe('a source tree without dist/', () => {
 /** Starts the program with Node.js reporting the given version. */
 function start(version: string): SpawnSyncReturns<string> {
   const pretend = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } })`;
-  const args = ['--import', `data:text/javascript,${pretend}`, join(TOP, 'cmd', 'murmuration.js')];
+  const args = [
+    '--import',
+    `data:text/javascript,${pretend}`,
+    join(REPO_ROOT, 'cmd', 'murmuration.js'),
+  ];
   return spawnSync(process.execPath, args, { encoding: 'utf8' });
 }
 
@@ -127,7 +132,7 @@ describe('the Node.js version check', () => {
   ];
 
   it('distinguishes supported versions from unsupported ones', async () => {
-    const launch = new URL('cmd/launch.js', pathToFileURL(`${TOP}/`)).href;
+    const launch = new URL('cmd/launch.js', pathToFileURL(`${REPO_ROOT}/`)).href;
     const { isSupported }: { isSupported: (version: string) => boolean } = await import(launch);
     expect(old.filter(isSupported)).to.deep.equal([]);
     expect(fine.filter(isSupported)).to.deep.equal(fine);
@@ -136,7 +141,7 @@ describe('the Node.js version check', () => {
   it('exits with 70 and names the required versions when Node.js is too old', () => {
     const { status, stdout, stderr } = start(old[0]!);
     expect([status, stdout]).to.deep.equal([70, '']);
-    expectTold(stderr, '20.19', '22.12', '20.18.3');
+    expectMentions(stderr, '20.19', '22.12', '20.18.3');
     expect(stderr).to.match(/^.*\n$/);
   });
 

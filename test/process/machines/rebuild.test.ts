@@ -14,20 +14,25 @@ import {
 import { delimiter, join } from 'node:path';
 import { expect } from 'chai';
 import { after, before, beforeEach, describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
-import { Bench, PATIENCE_MS, until, type Command } from '../../support/processes/lab-process.ts';
-import { TOP, read } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import {
+  ProcessWorkspace,
+  HANG_TIMEOUT_MS,
+  until,
+  type Command,
+} from '../../support/processes/lab-process.ts';
+import { REPO_ROOT, read } from '../../support/repository.ts';
 
 const SOURCES = ['cmd', 'pkg', 'package.json', 'package-lock.json', 'tsconfig.json'];
 const BUILDING = 'npm run build';
 
 async function succeeded(command: Command): Promise<Command> {
-  expect((await command.end(3 * PATIENCE_MS)).code, command.transcript()).to.equal(0);
+  expect((await command.end(3 * HANG_TIMEOUT_MS)).code, command.transcript()).to.equal(0);
   return command;
 }
 
 describe('a clone with a build', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   let top: string;
   let clones = 0;
 
@@ -45,19 +50,19 @@ describe('a clone with a build', () => {
   }
 
   const run = (file: string): Command =>
-    start('run', ['--config', join(TOP, file), '--engine', 'sim', '--seed', '1']);
+    start('run', ['--config', join(REPO_ROOT, file), '--engine', 'sim', '--seed', '1']);
 
   const isBundling = (): boolean =>
     readdirSync(join(top, 'dist')).some((name) => /^lib\.\d+$/.test(name));
 
   before(async () => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
     mkdirSync(bench.path('bin'));
-    const npm = `#!/bin/sh\n[ -e ../../offline ] && exit 1\necho ran >> ../../installs\nln -s '${TOP}node_modules' node_modules\n`;
+    const npm = `#!/bin/sh\n[ -e ../../offline ] && exit 1\necho ran >> ../../installs\nln -s '${REPO_ROOT}node_modules' node_modules\n`;
     writeFileSync(bench.path('bin', 'npm'), npm, { mode: 0o755 });
     top = bench.path('built');
-    for (const name of SOURCES) cpSync(join(TOP, name), join(top, name), { recursive: true });
-    symlinkSync(join(TOP, 'node_modules'), join(top, 'node_modules'));
+    for (const name of SOURCES) cpSync(join(REPO_ROOT, name), join(top, name), { recursive: true });
+    symlinkSync(join(REPO_ROOT, 'node_modules'), join(top, 'node_modules'));
     edit('one');
     await succeeded(start());
   });
@@ -85,7 +90,7 @@ describe('a clone with a build', () => {
 
   it('rebuilds after a file is added', async () => {
     writeFileSync(join(top, 'pkg/core/new.ts'), '');
-    expectTold((await succeeded(start())).stderr, BUILDING);
+    expectMentions((await succeeded(start())).stderr, BUILDING);
   });
 
   it('exits with 2 instead of running the old program if the build fails', async () => {
@@ -93,7 +98,7 @@ describe('a clone with a build', () => {
     for (const name of ['murmuration', 'glomers/echo']) {
       const command = start(name);
       expect([(await command.end()).code, command.stdout]).to.deep.equal([2, '']);
-      expectTold(command.stderr, 'ids.ts', 'build failed');
+      expectMentions(command.stderr, 'ids.ts', 'build failed');
       expect(command.stderr, 'no stack').to.not.match(/^\s+at /m);
     }
     const course = bench.start(process.execPath, [join(top, 'cmd/distribution.cjs')]);
@@ -131,7 +136,7 @@ describe('a clone with a build', () => {
     const lock = JSON.parse(readFileSync(file, 'utf8'));
     lock.packages['node_modules/yaml'].version = '99.0.0';
     writeFileSync(file, JSON.stringify(lock));
-    expectTold((await succeeded(start())).stderr, 'npm ci', BUILDING);
+    expectMentions((await succeeded(start())).stderr, 'npm ci', BUILDING);
     await succeeded(start());
     expect(readFileSync(join(top, 'installs'), 'utf8')).to.equal('ran\n');
   });
@@ -142,7 +147,7 @@ describe('a clone with a build', () => {
 
     it('installs the dependencies once, and keeps the build', async () => {
       const { stderr } = await succeeded(run(CUSTOM));
-      expectTold(stderr, 'npm ci');
+      expectMentions(stderr, 'npm ci');
       expect(stderr).to.not.include(BUILDING);
       await succeeded(run(CUSTOM));
       expect(readFileSync(join(top, 'installs'), 'utf8')).to.equal('ran\n');
@@ -153,7 +158,7 @@ describe('a clone with a build', () => {
       await succeeded(run('config.yaml'));
       const custom = run(CUSTOM);
       expect((await custom.end()).code, custom.transcript()).to.equal(2);
-      expectTold(custom.stderr.trim().split('\n').at(-1) ?? '', 'npm ci');
+      expectMentions(custom.stderr.trim().split('\n').at(-1) ?? '', 'npm ci');
       expect(custom.stderr, 'no stack').to.not.match(/^\s+at /m);
     });
   });

@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import {
-  Bench,
+  ProcessWorkspace,
   fiveNodes,
   pidOf,
   readResult,
@@ -57,9 +57,9 @@ function agentOf(run: Command, host: string): number {
 const withoutCommand = (cause: string): string => cause.replace(/`.*`/, '');
 
 describe('--launch', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
     mkdirSync(bench.path('tmp'));
   });
   afterEach(() => bench.clear());
@@ -130,7 +130,7 @@ describe('--launch', () => {
     const killed = faults.map(({ kind, node }) => `${kind} ${node}`);
     expect(killed).to.have.members(['killed n2', 'killed n4']);
     const causes = readTrace(bench.path('out')).filter(({ kind }) => kind === 'gone');
-    expectTold(JSON.stringify(causes[0]?.['cause']), 'beta', 'SIGKILL');
+    expectMentions(JSON.stringify(causes[0]?.['cause']), 'beta', 'SIGKILL');
     // The log holds exactly one complete line.
     expect(JSON.parse(written())).to.have.property('source', 'n2');
     expect(written()).to.match(/\n$/);
@@ -176,7 +176,7 @@ describe('--launch', () => {
     );
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
     const { cause } = readResult(bench.path('out'));
-    expectTold(cause, 'beta', 'no way');
+    expectMentions(cause, 'beta', 'no way');
     expect(withoutCommand(cause)).to.not.include('alpha');
     await expectNothingLeft(run);
   });
@@ -190,7 +190,7 @@ describe('--launch', () => {
 
   it('reports an error only once when it occurs on several hosts', async () => {
     const cause = await causeOf(fiveNodes(THREE), `sh -c 'echo no way to {host} >&2; exit 1'`);
-    expectTold(cause, 'no way to alpha', 'beta');
+    expectMentions(cause, 'no way to alpha', 'beta');
     expect(withoutCommand(cause).match(/no way/g)).to.have.length(1);
   });
 
@@ -205,7 +205,7 @@ describe('--launch', () => {
     writeFileSync(bench.path('alpha.cjs'), '');
     const options = `NODE_OPTIONS=--require ${bench.path('{host}.cjs')}`;
     const cause = await causeOf(fiveNodes(THREE), `env "${options}"`);
-    expectTold(cause, 'beta', '127.0.0.1', 'ECONNREFUSED', 'master.ip');
+    expectMentions(cause, 'beta', '127.0.0.1', 'ECONNREFUSED', 'master.ip');
     expect(cause).to.not.include('alpha');
   });
 
@@ -214,7 +214,7 @@ describe('--launch', () => {
     const nodes = { count: 2, hosts: ['alpha'] };
     const experiment = { experiment: 'protocol', nodes, protocol: { program } };
     const cause = await causeOf(experiment, 'env HOST_NAME={host}');
-    expectTold(cause, 'alpha', 'murmuration-no-such-program');
+    expectMentions(cause, 'alpha', 'murmuration-no-such-program');
   });
 
   it('runs every combination of a sweep on the remote hosts', async () => {
@@ -243,16 +243,16 @@ describe('--launch', () => {
       [fiveNodes(TWO_HOSTS), fiveNodes(), 'nodes.hosts'],
       [listed({ host: 'alpha' }), listed({}), 'nodes[0].host'],
     ] as const) {
-      expectTold(await refusal(64, here, 'env HOST_NAME={host}'), remedy);
-      expectTold(await refusal(64, far), '--launch');
+      expectMentions(await refusal(64, here, 'env HOST_NAME={host}'), remedy);
+      expectMentions(await refusal(64, far), '--launch');
     }
   });
 
   it('rejects host names that could be read as options or shell syntax', async () => {
     for (const host of ['-oProxyCommand=id', 'a;id', 'a b']) {
       const hosted = fiveNodes({ nodes: { ...TWO_HOSTS.nodes, hosts: [host] } });
-      expectTold(await refusal(65, hosted, 'env HOST_NAME={host}'), 'nodes.hosts[0]');
-      expectTold(await refusal(65, listed({ host }), 'env HOST_NAME={host}'), 'nodes[0].host');
+      expectMentions(await refusal(65, hosted, 'env HOST_NAME={host}'), 'nodes.hosts[0]');
+      expectMentions(await refusal(65, listed({ host }), 'env HOST_NAME={host}'), 'nodes[0].host');
     }
   });
 });

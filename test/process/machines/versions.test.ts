@@ -6,9 +6,9 @@ import { afterEach, beforeEach, describe, it } from 'mocha';
 import { MASTER, millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { runName } from '../../../pkg/runtime/secret.ts';
 import { writeServiceMessage } from '../../../pkg/services/message.ts';
-import { expectTold, tells } from '../../support/facts.ts';
-import { Bench, readResult, type Command } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions, textMentions } from '../../support/facts.ts';
+import { ProcessWorkspace, readResult, type Command } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { TestNode, closeNodes } from '../../support/network/test-node.ts';
 import { PROGRESS } from '../../support/texts.ts';
 import { freePort } from '../../support/network/ports.ts';
@@ -21,7 +21,7 @@ const TWO = {
   agreement: { model: 'async-crash', rule: 'mean', f: 0, stop: 'rounds' },
 };
 
-const OWN = readFileSync(join(TOP, 'dist/lib/version.txt'), 'utf8').trim();
+const OWN = readFileSync(join(REPO_ROOT, 'dist/lib/version.txt'), 'utf8').trim();
 const OTHER = '0.0.9+000000000000';
 
 /** Installs another version as soon as the first node starts. */
@@ -63,9 +63,9 @@ function say(from: TestNode, to: NodeId, method: string, text: unknown): void {
 }
 
 describe('the version check between master and nodes', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
     writeFileSync(bench.path('secret'), SECRET);
   });
   afterEach(async () => {
@@ -77,13 +77,13 @@ describe('the version check between master and nodes', () => {
   function installed(version: string): string {
     const top = bench.path('other');
     for (const name of ['cmd', 'dist/lib', 'package.json']) {
-      cpSync(join(TOP, name), join(top, name), { recursive: true });
+      cpSync(join(REPO_ROOT, name), join(top, name), { recursive: true });
     }
     writeFileSync(join(top, 'dist/lib/version.txt'), `${version}\n`);
     return top;
   }
 
-  function start(what: 'master' | 'node', port: number, args: string[], top = TOP): Command {
+  function start(what: 'master' | 'node', port: number, args: string[], top = REPO_ROOT): Command {
     const file = bench.experiment('two.yaml', { ...TWO, master: { ip: '127.0.0.1', port } });
     return bench.lab(what, ['--config', file, '--secret-file', 'secret', ...args], { top });
   }
@@ -96,11 +96,11 @@ describe('the version check between master and nodes', () => {
       const other = start('node', port, ['--id', 'n2', ...options], installed(OTHER));
 
       expect(await other.end(), other.transcript()).to.deep.equal({ code: 2, signal: null });
-      expectTold(lastWords(other, 'n2'), OTHER, OWN);
+      expectMentions(lastWords(other, 'n2'), OTHER, OWN);
       expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
       const { verdict, cause } = readResult(bench.path('out'));
       expect(verdict).to.equal('unknown');
-      expectTold(cause, 'n2', OTHER, OWN);
+      expectMentions(cause, 'n2', OTHER, OWN);
       expect(master.stdout).to.include(cause);
     });
   }
@@ -109,7 +109,7 @@ describe('the version check between master and nodes', () => {
     const port = await freePort();
     const master = start('master', port, ['--out', 'out']);
     const nodes = ['n1', 'n2'].map((id, i) =>
-      start('node', port, ['--id', id], i === 0 ? TOP : installed(OWN)),
+      start('node', port, ['--id', id], i === 0 ? REPO_ROOT : installed(OWN)),
     );
     for (const each of [master, ...nodes]) {
       expect(await each.end(), each.transcript()).to.deep.equal({ code: 0, signal: null });
@@ -127,7 +127,7 @@ describe('the version check between master and nodes', () => {
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
     const { cause } = readResult(bench.path('out'));
     expect(cause).to.match(/^n[12]\b/);
-    expectTold(cause, OTHER, OWN);
+    expectMentions(cause, OTHER, OWN);
   });
 
   for (const [setup, isOther] of [
@@ -148,7 +148,7 @@ describe('the version check between master and nodes', () => {
 
       expect(await node.end(), node.transcript()).to.deep.equal({ code: 2, signal: null });
       // The message should mention the version only when a mismatch is the cause.
-      expect(tells(lastWords(node, 'n1'), OWN)).to.equal(isOther);
+      expect(textMentions(lastWords(node, 'n1'), OWN)).to.equal(isOther);
       expect(node.stderr).to.not.match(STACK);
     });
   }
@@ -166,7 +166,7 @@ describe('the version check between master and nodes', () => {
     say(n1, MASTER, 'join', JSON.stringify({ from: 'n1', ...n1.mesh.address }));
 
     expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
-    expectTold(readResult(bench.path('out')).cause, 'n1', OWN);
+    expectMentions(readResult(bench.path('out')).cause, 'n1', OWN);
     expect(master.stderr).to.not.match(STACK);
   });
 });

@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { shellWords } from '../../support/documents.ts';
 import { long } from '../../support/effort.ts';
 import { maelstromIn } from '../../support/maelstrom/command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const maelstrom = maelstromIn(temporaryFolders());
@@ -34,7 +34,7 @@ const NODES: readonly (readonly [string, string, RegExp?])[] = [
 describe('a node that uses async and await', () => {
   for (const [file, options, explanation] of NODES) {
     const expectVerdict = async (...engine: readonly string[]): Promise<void> => {
-      const bin = join(TOP, 'test/fixtures/glomers', file);
+      const bin = join(REPO_ROOT, 'test/fixtures/glomers', file);
       const args = ['test', '--seed', '1', '--bin', bin, ...engine, ...shellWords(options)];
       const { code, stdout, stderr } = await maelstrom(args);
       expect(code, stdout + stderr).to.equal(explanation === undefined ? 0 : 1);

@@ -3,16 +3,16 @@ import { chmodSync, cpSync, readFileSync, readdirSync, symlinkSync, writeFileSyn
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
-import { Bench } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 describe('a downloaded copy', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   before(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
     for (const part of ['package.json', 'cmd', 'dist/lib', 'examples/glomers'])
-      cpSync(join(TOP, part), bench.path(part), { recursive: true });
-    symlinkSync(join(TOP, 'node_modules'), bench.path('node_modules'));
+      cpSync(join(REPO_ROOT, part), bench.path(part), { recursive: true });
+    symlinkSync(join(REPO_ROOT, 'node_modules'), bench.path('node_modules'));
     for (const folder of ['cmd/glomers', 'examples/glomers']) {
       for (const name of readdirSync(bench.path(folder))) {
         const file = bench.path(folder, name);

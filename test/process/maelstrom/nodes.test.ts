@@ -3,9 +3,9 @@ import { describe, it } from 'mocha';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { writeNode } from '../../support/maelstrom/node.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -39,14 +39,14 @@ describe('a command line written for Maelstrom', () => {
     const cwd = folder();
     writeNode(cwd, `console.error(process.argv.slice(2).join()); reply(echo);`);
     // Invoke the command through a symlink named `maelstrom`.
-    symlinkSync(join(TOP, 'cmd/maelstrom.js'), join(cwd, 'maelstrom'));
+    symlinkSync(join(REPO_ROOT, 'cmd/maelstrom.js'), join(cwd, 'maelstrom'));
     const line =
       './maelstrom test -w echo --bin node.js --node-count 1 --rate 1 --rate 50 --no-ssh ' +
       '--time-limit 0.5 \u2013-nemesis partition --log-stderr own -- --more';
     const { stdout, status } = spawnSync('/bin/sh', ['-c', line], { cwd, encoding: 'utf8' });
     expect(status, stdout).to.equal(0);
     expect(stdout).to.contain('n0 \u2013-nemesis,partition,own,--more');
-    expectTold(stdout, '--nemesis', '--no-ssh');
+    expectMentions(stdout, '--nemesis', '--no-ssh');
     // Existing scripts look for this exact Maelstrom message.
     expect(stdout.trim().split('\n').at(-1)).to.match(/^Everything looks good!/);
     const log = readFileSync(join(cwd, 'store/latest/jepsen.log'), 'utf8').trim().split('\n');
@@ -58,7 +58,7 @@ describe('a command line written for Maelstrom', () => {
     const cwd = realpathSync(folder());
     const { code, stdout } = await call('maelstrom', ['serve', '-p', '8080'], { cwd });
     expect(code).to.equal(0);
-    expectTold(stdout, join(cwd, 'store'));
+    expectMentions(stdout, join(cwd, 'store'));
   });
 });
 

@@ -8,7 +8,7 @@ import { describe, it } from 'mocha';
 import { shellWords } from '../../support/documents.ts';
 import { long } from '../../support/effort.ts';
 import { maelstromIn } from '../../support/maelstrom/command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const folder = temporaryFolders();
@@ -16,7 +16,7 @@ const INIT = { src: 'c0', dest: 'n0', body: { type: 'init', node_id: 'n0', node_
 
 function writeProgram(code: string): string {
   const path = join(folder(), 'node.mjs');
-  const library = pathToFileURL(join(TOP, 'dist/lib/maelstrom.js')).href;
+  const library = pathToFileURL(join(REPO_ROOT, 'dist/lib/maelstrom.js')).href;
   const source = `#!/usr/bin/env node\nimport { runNode } from '${library}';\n${code}`;
   writeFileSync(path, source, { mode: 0o755 });
   return path;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { shellWords } from '../../support/documents.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -79,7 +79,7 @@ describe('maelstrom test --engine sim', () => {
       `${PARTITIONS} -- 100000`,
     );
     expect(code, stdout).to.equal(0);
-    expectTold(stdout.trim().split('\n').at(-1) ?? '', 20);
+    expectMentions(stdout.trim().split('\n').at(-1) ?? '', 20);
   });
 
   it('fails a node with an unhandled promise rejection, which would crash a real process', async () => {
@@ -89,7 +89,7 @@ describe('maelstrom test --engine sim', () => {
       '-w echo --node-count 1 --runs 3',
     );
     expect(code).to.equal(1);
-    expectTold(problem, 'n0', 'boom');
+    expectMentions(problem, 'n0', 'boom');
   });
 
   it('passes plain objects to the program and provides the Buffer global', async () => {
@@ -122,7 +122,7 @@ describe('maelstrom test --engine sim', () => {
         '-w echo',
       );
       expect(code).to.equal(2);
-      expectTold(stderr, 'node.mjs', ...told);
+      expectMentions(stderr, 'node.mjs', ...told);
     });
   }
 });
@@ -293,7 +293,7 @@ describe('the explanation of a typical mistake', () => {
         node.call('lin-kv', { type: 'write', key: 'sum', value: sum + delta }, () => node.reply(asked, { type: 'add_ok' }))));`,
       COUNTER,
     );
-    expectTold(problem, 'lin-kv', '"sum"', 'cas');
+    expectMentions(problem, 'lin-kv', '"sum"', 'cas');
   });
 
   it('identifies a stale read from seq-kv', async () => {
@@ -326,7 +326,7 @@ describe('the explanation of a typical mistake', () => {
         node.call('seq-kv', { type: 'write', key: node.id, value: (own += delta) }, () => node.reply(asked, { type: 'add_ok' })));`,
       COUNTER,
     );
-    expectTold(problem, 'cas that changes nothing');
+    expectMentions(problem, 'cas that changes nothing');
   });
 
   it('blames neither a harmless write nor a stale read for adds that were dropped', async () => {
@@ -383,7 +383,7 @@ describe('the explanation of a typical mistake', () => {
       '-w echo --node-count 1 --time-limit 2',
     );
     const { net, stats } = JSON.parse(readFileSync(join(cwd, 'out/results.json'), 'utf8'));
-    expectTold(problem, 'n0', 'lin-kv', stats.count);
+    expectMentions(problem, 'n0', 'lin-kv', stats.count);
     expect(net.servers['msg-count']).to.equal(stats.count);
   });
 });

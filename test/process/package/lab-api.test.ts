@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { Bench, PATIENCE_MS, until } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { ProcessWorkspace, HANG_TIMEOUT_MS, until } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 /** Starts enough concurrent runs to trigger Node's listener leak warning if each one added a listener. */
 const PROGRAM = `
 import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { run } from '${pathToFileURL(join(TOP, 'dist/lib/lab.js')).href}';
+import { run } from '${pathToFileURL(join(REPO_ROOT, 'dist/lib/lab.js')).href}';
 
 const listeners = () => process.eventNames().map((name) => [name, process.listenerCount(name)]);
 const before = listeners();
@@ -30,7 +30,7 @@ console.log(JSON.stringify(end));
 
 /** A program that the test interrupts with Ctrl-C in the middle of a run. */
 const INTERRUPTED = `
-import { run } from '${pathToFileURL(join(TOP, 'dist/lib/lab.js')).href}';
+import { run } from '${pathToFileURL(join(REPO_ROOT, 'dist/lib/lab.js')).href}';
 const two = { experiment: 'agreement', nodes: { inputs: [0, 1] }, agreement: { f: 0 } };
 const slow = { ...two, network: { delayMs: 60_000 }, master: { runMs: 600_000 } };
 console.log('running');
@@ -38,9 +38,9 @@ await run(slow);
 `;
 
 describe('the run() API over TCP', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -54,7 +54,7 @@ describe('the run() API over TCP', () => {
       cwd: home,
       env: { TMPDIR: temporary },
     });
-    const ending = await program.end(3 * PATIENCE_MS);
+    const ending = await program.end(3 * HANG_TIMEOUT_MS);
     expect(ending, program.transcript()).to.deep.equal({ code: 0, signal: null });
     expect(program.stderr).to.equal('');
     expect(JSON.parse(program.stdout)).to.deep.equal({

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
 import { createDistribution, type Distribution, type NodeInfo } from '../../../pkg/index.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const HERE = { ip: '127.0.0.1', port: 0, log: () => undefined };
 
@@ -44,7 +44,7 @@ describe('a node that is misused', () => {
 
   it("reports a child's exit code and last output when that output only resembles a JSON log line", async () => {
     const child = { ip: '127.0.0.1', port: 0, onStart: dieWithABrace };
-    expectTold(String(await errorOf(here.local.status.spawn(child))), 3, '{ a: 1 }');
+    expectMentions(String(await errorOf(here.local.status.spawn(child))), 3, '{ a: 1 }');
   });
 
   it('rejects status.stop and gossip.at on an empty group, and keeps running', async () => {
@@ -70,7 +70,7 @@ describe('a node that is misused', () => {
       ...HERE,
       onStart: () => Promise.reject(new Error('not today')),
     });
-    expectTold(String(await errorOf(failing.node.start())), 'not today');
+    expectMentions(String(await errorOf(failing.node.start())), 'not today');
     await failing.node.ended;
   });
 });
@@ -84,8 +84,12 @@ function warningsFor(config: object): unknown[] {
 
 describe('createDistribution', () => {
   it('warns about a misspelled option, but accepts other unknown fields as user data', () => {
-    expectTold(JSON.stringify(warningsFor({ timeoutMS: 9 })), 'timeoutMS', 'timeoutMs');
-    expectTold(JSON.stringify(warningsFor({ limits: { stallMs: 1 } })), 'stallMs', 'queueBytesMax');
+    expectMentions(JSON.stringify(warningsFor({ timeoutMS: 9 })), 'timeoutMS', 'timeoutMs');
+    expectMentions(
+      JSON.stringify(warningsFor({ limits: { stallMs: 1 } })),
+      'stallMs',
+      'queueBytesMax',
+    );
     expect(warningsFor({ rack: 7, listen: '127.0.0.1', timeoutMs: 9 })).to.deep.equal([]);
   });
 
@@ -173,7 +177,7 @@ describe('node configuration validation', () => {
   for (const [path, bad] of BAD) {
     it(`rejects an invalid ${path} and names it in the error`, async () => {
       const refusal = errorOf((async () => createDistribution({ ...HERE, ...bad }))());
-      expectTold(String(await refusal), `${path}:`);
+      expectMentions(String(await refusal), `${path}:`);
     });
   }
 

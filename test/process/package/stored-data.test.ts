@@ -12,19 +12,19 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { StableStorage, memoryOf } from '../../../pkg/lab/node/node-recorder.ts';
-import { Bench, readResult } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { ProcessWorkspace, readResult } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { freePort } from '../../support/network/ports.ts';
 
-const RELEASED = join(TOP, 'test/fixtures/released');
+const RELEASED = join(REPO_ROOT, 'test/fixtures/released');
 /** Run folders from the simulator. Rerunning their experiments must give the same verdict. */
 const SIMULATED = ['agreement', 'averaging', 'broadcast', 'clocks', 'gossip', 'vectors'];
 
 describe('compatibility with data from the first release', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -88,7 +88,7 @@ describe('compatibility with data from the first release', () => {
     const file = join(folder, 'config.yaml');
     const text = readFileSync(file, 'utf8');
     writeFileSync(file, text.replace(/port: \d{4,5}/, `port: ${await freePort()}`));
-    const env = { MURMURATION: TOP };
+    const env = { MURMURATION: REPO_ROOT };
     const scripts = readdirSync(folder).filter((name) => name.endsWith('.sh'));
     const [master, ...nodes] = scripts.map((name) => {
       const more = name === 'master.sh' ? ['--out', bench.path('out')] : [];

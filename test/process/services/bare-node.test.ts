@@ -3,24 +3,24 @@ import { writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
 import { createDistribution } from '../../../pkg/index.ts';
-import { expectTold } from '../../support/facts.ts';
-import { commandsHere, interruptHere } from '../../support/processes/in-process.ts';
-import { Bench } from '../../support/processes/lab-process.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { inProcessCommands, interruptInProcess } from '../../support/processes/in-process.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 
 const HERE = { ip: '127.0.0.1', port: 0 };
 const ADDRESS = /127\.0\.0\.1:\d{2,}/;
 
 describe('a standalone node', () => {
-  const bench = new Bench();
+  const bench = new ProcessWorkspace();
   after(() => bench.clear());
-  const here = commandsHere();
+  const here = inProcessCommands();
 
   it('listens on the address given in --config', async () => {
     const secret = bench.path('secret');
     writeFileSync(secret, 'known to nobody else\n');
     const node = here('node', ['--config', JSON.stringify(HERE), '--secret-file', secret]);
     await node.said(ADDRESS);
-    interruptHere();
+    interruptInProcess();
     expect(await node.end(), node.transcript()).to.include({ code: 0 });
   });
 
@@ -43,6 +43,6 @@ describe('a standalone node', () => {
   it('exits with 64 and suggests --port when no port is given', async () => {
     const node = here('node', ['--config', '{"ip":"127.0.0.1"}']);
     expect(await node.end()).to.include({ code: 64 });
-    expectTold(node.stderr, '--port');
+    expectMentions(node.stderr, '--port');
   });
 });

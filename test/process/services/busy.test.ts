@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { PATIENCE_MS } from '../../support/processes/lab-process.ts';
-import { ask, valueOf } from '../../support/services/cluster.ts';
+import { HANG_TIMEOUT_MS } from '../../support/processes/lab-process.ts';
+import { awaitResponse, valueOf } from '../../support/services/cluster.ts';
 import { RealCluster } from '../../support/services/real.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -26,17 +26,17 @@ describe('a caller that blocks its event loop', () => {
   it('receives a response that arrived while it was blocked, even though the timeout has passed', async () => {
     const cluster = new RealCluster();
     const { local, node } = await cluster.start();
-    const child = await local.status.spawn({ ip: node.ip, port: 0, bootMs: PATIENCE_MS });
+    const child = await local.status.spawn({ ip: node.ip, port: 0, bootMs: HANG_TIMEOUT_MS });
     const put = { node: child, service: 'routes', method: 'put' };
     await valueOf(cluster, (take) => local.comm.send([witness, 'witness'], put, take));
     const mark = join(folder(), 'answered');
     const remote = { node: child, service: 'witness', method: 'answer', timeoutMs: 50 };
-    const answer = ask(cluster, (take) => local.comm.send([mark], remote, take));
+    const answer = awaitResponse(cluster, (take) => local.comm.send([mark], remote, take));
     // After 10 ms, the request has been sent but the response hasn't arrived.
     setTimeout(() => {
       const begun = performance.now();
       const isOver = (): boolean => existsSync(mark) && performance.now() - begun > 100;
-      while (!isOver() && performance.now() - begun < PATIENCE_MS);
+      while (!isOver() && performance.now() - begun < HANG_TIMEOUT_MS);
     }, 10);
     try {
       expect(await answer).to.deep.include({ error: null, value: 'in time' });

@@ -2,9 +2,19 @@
 import { expect } from 'chai';
 import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
 import { long } from '../../support/effort.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { Bench, PATIENCE_MS, until, type Command } from '../../support/processes/lab-process.ts';
-import { childrenOf, commandLine, program, saidBy } from '../../support/services/script.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import {
+  ProcessWorkspace,
+  HANG_TIMEOUT_MS,
+  until,
+  type Command,
+} from '../../support/processes/lab-process.ts';
+import {
+  childrenOf,
+  commandLine,
+  program,
+  printedValuesOf,
+} from '../../support/services/script.ts';
 import { isFree, occupyPort } from '../../support/network/ports.ts';
 
 const SECRET = 'known to the nodes of this test alone';
@@ -19,7 +29,7 @@ const SPAWNING = `
   const d = createDistribution(own);
   const server = await d.node.start();
   const spawn = (name, more, then = () => {}) => {
-    const config = { ip: '127.0.0.1', port: 0, bootMs: ${PATIENCE_MS}, ...more };
+    const config = { ip: '127.0.0.1', port: 0, bootMs: ${HANG_TIMEOUT_MS}, ...more };
     d.local.status.spawn(config, (error, node) => {
       say('answer', name, told(error), node);
       then();
@@ -40,7 +50,7 @@ interface Answer {
 
 /** Returns the `spawn` results printed so far, keyed by name. */
 function answers(command: Command): ReadonlyMap<unknown, Answer> {
-  const said = saidBy(command).filter(([kind]) => kind === 'answer');
+  const said = printedValuesOf(command).filter(([kind]) => kind === 'answer');
   const byName = new Map(
     said.map(([, name, error, node]) => [name, { error, node } as Answer] as const),
   );
@@ -58,7 +68,7 @@ function nobody(command: Command): Promise<number> {
 
 describe("status.spawn with a child that can't start", () => {
   /** Failing `onStart` functions, each with the details that the error must mention. */
-  const FAILING: Readonly<Record<string, readonly [onStart: string, ...tells: Fact[]]>> = {
+  const FAILING: Readonly<Record<string, readonly [onStart: string, ...tells: Mention[]]>> = {
     throws: ["() => { throw new Error('not in this weather'); }", 'not in this weather'],
     'throws a text': ["() => { throw 'a mere text'; }", 'a mere text'],
     rejects: ["async () => { throw new Error('broken promise'); }", 'broken promise'],
@@ -73,11 +83,11 @@ describe("status.spawn with a child that can't start", () => {
     'is busy for ever': '() => { for (;;); }',
   };
 
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   let parent: Command;
   let port = 0;
   before(async () => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
     const taken = await occupyPort();
     ({ port } = taken);
     const spawns = [
@@ -97,10 +107,10 @@ describe("status.spawn with a child that can't start", () => {
   after(() => bench.clear());
 
   /** Asserts that the named spawn failed with an error that mentions these details. */
-  function expectFailure(name: string, ...tells: readonly Fact[]): void {
+  function expectFailure(name: string, ...tells: readonly Mention[]): void {
     const { code, message = '' } = answers(parent).get(name)?.error ?? {};
     expect(code, message).to.equal('ERR_SPAWN');
-    if (tells.length > 0) expectTold(message, ...tells);
+    if (tells.length > 0) expectMentions(message, ...tells);
   }
 
   for (const [name, [, ...tells]] of Object.entries(FAILING)) {
@@ -129,7 +139,7 @@ describe("status.spawn with a child that can't start", () => {
     await answered(limited, 1);
     const { code, message = '' } = answers(limited).get('large')?.error ?? {};
     expect(code).to.equal('ERR_SPAWN');
-    expectTold(message, 'configuration', 'environment', 'onStart');
+    expectMentions(message, 'configuration', 'environment', 'onStart');
   });
 
   it('leaves no child processes running', async () => {
@@ -141,9 +151,9 @@ describe("status.spawn with a child that can't start", () => {
 });
 
 describe('spawned node processes', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   beforeEach(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   afterEach(() => bench.clear());
 
@@ -182,7 +192,7 @@ describe('spawned node processes', () => {
     await answered(parent, 1);
     const { code, message = '' } = answers(parent).get('first')?.error ?? {};
     expect(code).to.equal('ERR_SPAWN');
-    expectTold(message, 'SIGKILL', '127.0.0.1');
+    expectMentions(message, 'SIGKILL', '127.0.0.1');
     await until('two children', () => childrenOf(parent).length === 2);
     parent.kill('SIGKILL');
     await parent.end();
@@ -225,7 +235,7 @@ describe('spawned node processes', () => {
     `;
     const parent = program(bench, text);
     expect((await parent.end()).code, parent.transcript()).to.equal(0);
-    const ports = saidBy(parent)[0]?.slice(1) ?? [];
+    const ports = printedValuesOf(parent)[0]?.slice(1) ?? [];
     const sources = parent.stderr
       .trim()
       .split('\n')
@@ -243,9 +253,9 @@ describe('spawned node processes', () => {
       await d.all.status.stop();
     `;
     const parent = program(bench, text);
-    const { code } = await parent.end(2 * PATIENCE_MS);
+    const { code } = await parent.end(2 * HANG_TIMEOUT_MS);
     expect(code, parent.transcript()).to.equal(0);
-    const said = Object.fromEntries(saidBy(parent) as [string, unknown[]][]);
+    const said = Object.fromEntries(printedValuesOf(parent) as [string, unknown[]][]);
     const nodes = said['nodes'] as { number: number; port: number }[];
     expect(nodes.map(({ number }) => number)).to.deep.equal(
       Array.from({ length: 50 }, (_, i) => i),
@@ -266,10 +276,10 @@ describe('spawned node processes', () => {
     const { code } = await parent.end();
     expect(code, parent.transcript()).to.equal(0);
     expect(childrenOf(parent)).to.deep.equal([]);
-    const kinds = saidBy(parent).map(([kind]) => kind);
+    const kinds = printedValuesOf(parent).map(([kind]) => kind);
     expect(kinds.filter((kind) => kind === 'closed')).to.have.length(1);
     expect(answers(parent).get('under way')?.error).to.have.property('code');
-    const port = Number(saidBy(parent).find(([kind]) => kind === 'port')?.[1]);
+    const port = Number(printedValuesOf(parent).find(([kind]) => kind === 'port')?.[1]);
     expect(await isFree('127.0.0.1', port)).to.equal(true);
   });
 });

@@ -2,12 +2,15 @@
 import { describe } from 'mocha';
 import type { MemberChange } from '../../../pkg/services/api.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import { PATIENCE_MS } from '../../support/processes/lab-process.ts';
+import { HANG_TIMEOUT_MS } from '../../support/processes/lab-process.ts';
 import { valueOf } from '../../support/services/cluster.ts';
-import { membershipSuite, type LargeScale } from '../../support/services/membership-suite.ts';
+import {
+  membershipSuite,
+  type MembershipFixture,
+} from '../../support/services/membership-suite.ts';
 import { RealCluster } from '../../support/services/real.ts';
 
-async function crowd(count: number): Promise<LargeScale> {
+async function crowd(count: number): Promise<MembershipFixture> {
   const changes: MemberChange[] = [];
   let observed = '';
   const cluster: RealCluster = new RealCluster({
@@ -17,7 +20,7 @@ async function crowd(count: number): Promise<LargeScale> {
   });
   const first = await cluster.start();
   observed = first.sid;
-  const config = { ip: first.node.ip, port: 0, bootMs: PATIENCE_MS };
+  const config = { ip: first.node.ip, port: 0, bootMs: HANG_TIMEOUT_MS };
   const others = await Promise.all(
     Array.from({ length: count - 1 }, () => first.local.status.spawn(config)),
   );
@@ -49,5 +52,5 @@ async function crowd(count: number): Promise<LargeScale> {
 
 describe('services library membership over TCP', () => {
   // Failures are detected within 3 s unless the machine is busy with other tests.
-  membershipSuite(crowd, PATIENCE_MS);
+  membershipSuite(crowd, HANG_TIMEOUT_MS);
 });

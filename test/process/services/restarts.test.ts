@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { afterEach, describe, it } from 'mocha';
-import { tries } from '../../support/effort.ts';
-import { TOP } from '../../support/repository.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { SECRET } from '../../support/services/real.ts';
 
 /** Each method responds with its PID, its argument, and how many times it has seen that argument. */
@@ -57,7 +57,7 @@ describe('a process that restarts on the same port', () => {
 
   async function start(port = 0): Promise<Peer> {
     const child = spawn(process.execPath, ['--input-type=module', '-e', PROGRAM, String(port)], {
-      cwd: TOP,
+      cwd: REPO_ROOT,
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
     children.push(child);
@@ -100,7 +100,7 @@ describe('a process that restarts on the same port', () => {
     });
     for (const { restarted, how, callers } of fc.sample(step, {
       seed: 1,
-      numRuns: tries(15, 300),
+      numRuns: quickOrLong(15, 300),
     })) {
       await Promise.all(restarted.map(async (i) => (peers[i] = await restart(peers[i]!, how))));
       await Promise.all(callers.map((i) => expectResponses(peers[i]!, peers)));

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
-import { Bench } from '../../support/processes/lab-process.ts';
-import { TOP } from '../../support/repository.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const PROGRAM = `
 const run = async () => {
@@ -20,13 +20,13 @@ run();
 `;
 
 describe('code sent to other nodes', () => {
-  let bench: Bench;
+  let bench: ProcessWorkspace;
   before(() => {
-    bench = new Bench();
+    bench = new ProcessWorkspace();
   });
   after(() => bench.clear());
 
-  const from = JSON.stringify(`${TOP}/dist/lib/index.js`);
+  const from = JSON.stringify(`${REPO_ROOT}/dist/lib/index.js`);
   for (const [file, load, expected] of [
     ['program.mjs', `import { createDistribution } from ${from};`, 'strict: undeclared is not'],
     ['program.cjs', `const { createDistribution } = require(${from});`, 'sloppy'],

@@ -9,12 +9,12 @@ import { errorCode } from '../../../pkg/core/errors.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { createDistribution, type DistributionConfig } from '../../../pkg/index.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import { expectTold } from '../../support/facts.ts';
-import { PATIENCE_MS } from '../../support/processes/lab-process.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { HANG_TIMEOUT_MS } from '../../support/processes/lab-process.ts';
 import { SECRET } from '../../support/services/real.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const OPTIONS = { f: 1, epsilon: 0.01, timeoutMs: PATIENCE_MS };
+const OPTIONS = { f: 1, epsilon: 0.01, timeoutMs: HANG_TIMEOUT_MS };
 const STATUS = { service: 'status', method: 'get' };
 
 describe('nodes in real processes', () => {
@@ -39,7 +39,7 @@ describe('nodes in real processes', () => {
   }
 
   const spawn = ({ api }: Awaited<ReturnType<typeof start>>, config: object = {}) =>
-    api.local.status.spawn({ ip: '127.0.0.1', port: 0, bootMs: PATIENCE_MS, ...config });
+    api.local.status.spawn({ ip: '127.0.0.1', port: 0, bootMs: HANG_TIMEOUT_MS, ...config });
 
   /** Starts a TCP relay to a node. Its connections can be frozen without being closed. */
   async function relayTo({ port }: NodeInfo) {
@@ -86,7 +86,9 @@ describe('nodes in real processes', () => {
         ? (is: boolean) => process.kill(pid, is ? 'SIGSTOP' : 'SIGCONT')
         : relay.setSilent;
       const ran = async () =>
-        Number(await api.local.comm.send(['counts'], { node, ...STATUS, timeoutMs: PATIENCE_MS }));
+        Number(
+          await api.local.comm.send(['counts'], { node, ...STATUS, timeoutMs: HANG_TIMEOUT_MS }),
+        );
       const before = await ran();
 
       setSilent(true);
@@ -140,7 +142,7 @@ describe('nodes in real processes', () => {
     const here = await start({
       launch: `sh -c 'mkdir ${mark} 2>/dev/null && exit 255; exec "$@"' {host}`,
     });
-    expectTold(await spawn(here, { host: 'beta' }).then(String, String), 'beta', 255);
+    expectMentions(await spawn(here, { host: 'beta' }).then(String, String), 'beta', 255);
     expect(await spawn(here, { host: 'beta' })).to.include({ host: 'beta' });
   });
 
@@ -148,7 +150,7 @@ describe('nodes in real processes', () => {
     const old = join(folder(), 'old.cjs');
     writeFileSync(old, 'delete process.getBuiltinModule;');
     const here = await start({ launch: `env HOST={host} NODE_OPTIONS=--require=${old}` });
-    expectTold(
+    expectMentions(
       await spawn(here, { host: 'beta' }).then(String, String),
       'beta',
       process.versions.node,

@@ -4,9 +4,9 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
 import { run as runExperiment } from '../../../pkg/lab/index.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const EXPERIMENT = {
@@ -37,7 +37,7 @@ describe('custom averaging rules over TCP', () => {
         'export default middle;\n',
     );
     expect(result.verdict).to.equal('pass');
-    expectTold(detailOf(result, 'contraction'), 0.5);
+    expectMentions(detailOf(result, 'contraction'), 0.5);
     // These are the possible midpoints of any three inputs.
     const values = Object.values(result.rounds[1]?.values ?? {});
     expect(values).to.have.length(4);
@@ -45,7 +45,7 @@ describe('custom averaging rules over TCP', () => {
   });
 
   it('give the same values as in the simulator if they keep state between rounds', async () => {
-    const file = join(TOP, 'test/fixtures/verdicts/distrust.yaml');
+    const file = join(REPO_ROOT, 'test/fixtures/verdicts/distrust.yaml');
     const simulated = await runExperiment<'agreement'>(file, { engine: 'sim' });
     const result = await tcpRun(file, join(folder(), 'run'));
     expect([result.verdict, simulated.verdict]).to.deep.equal(['fail', 'fail']);
@@ -53,7 +53,7 @@ describe('custom averaging rules over TCP', () => {
   });
 
   it('give the same values as in the simulator if they use settings and random numbers', async () => {
-    const file = join(TOP, 'examples/own-rule/failing-links.yaml');
+    const file = join(REPO_ROOT, 'examples/own-rule/failing-links.yaml');
     const options = { set: { sweep: null, 'agreement.rule.settings.failure': 0.5 } };
     const simulated = await runExperiment<'agreement'>(file, { engine: 'sim', ...options });
     const result = await tcpRun(file, join(folder(), 'run'), options);
@@ -69,7 +69,7 @@ describe('custom averaging rules over TCP', () => {
     );
     expect(result.verdict).to.equal('fail');
     const detail = detailOf(result, 'integrity');
-    expectTold(detail, 'mine.ts:2', 'Error: too large');
+    expectMentions(detail, 'mine.ts:2', 'Error: too large');
     expect(detail).to.match(/\bn\d\b/);
   });
 });

@@ -2,12 +2,14 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const fixture = (name: string): object => ({ file: join(TOP, 'test/fixtures/protocol', name) });
+const fixture = (name: string): object => ({
+  file: join(REPO_ROOT, 'test/fixtures/protocol', name),
+});
 
 describe('protocol error reports over TCP', () => {
   const folder = temporaryFolders();
@@ -18,7 +20,7 @@ describe('protocol error reports over TCP', () => {
     return tcpRun(experiment, join(folder(), 'run'));
   };
 
-  const cases: Readonly<Record<string, readonly Fact[]>> = {
+  const cases: Readonly<Record<string, readonly Mention[]>> = {
     'type-error.mjs': ['type-error.mjs:6', 'TypeError', 'hi'],
     'lost-rejection.mjs': ['lost-rejection.mjs:3', 'start', 'Error: lost'],
   };
@@ -27,7 +29,7 @@ describe('protocol error reports over TCP', () => {
       const { verdict, checks } = await run(fixture(name));
       expect(verdict).to.equal('fail');
       const { detail = '' } = checks.find((check) => check.name === 'no-errors') ?? {};
-      expectTold(detail, ...tells);
+      expectMentions(detail, ...tells);
       expect(detail).to.match(/\bn[12]\b/);
     });
   }
@@ -36,13 +38,13 @@ describe('protocol error reports over TCP', () => {
     const { verdict, cause } = await run({ program: ['./none'] });
     expect(verdict).to.equal('unknown');
     expect(cause).to.match(/^n[12]\b/);
-    expectTold(cause, './none');
+    expectMentions(cause, './none');
   });
 
   it('say that undecided nodes are still alive when the run times out', async () => {
     // This limit is too short to rule out a slow machine.
     const { verdict, cause } = await run(fixture('never-decides.mjs'), { master: { runMs: 200 } });
     expect(verdict).to.equal('unknown');
-    expectTold(cause, 200, 'n1', 'n2', 'alive');
+    expectMentions(cause, 200, 'n1', 'n2', 'alive');
   });
 });

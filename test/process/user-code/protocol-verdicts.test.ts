@@ -2,13 +2,13 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const fixture = (name: string): string =>
-  join(TOP, 'test/fixtures/protocol-verdicts', `${name}.yaml`);
+  join(REPO_ROOT, 'test/fixtures/protocol-verdicts', `${name}.yaml`);
 
 describe('a custom protocol run', () => {
   const folder = temporaryFolders();
@@ -27,7 +27,7 @@ describe('a custom protocol run', () => {
   it("reproduces a sweep's failure from the printed command, which includes the chosen Byzantine strategy", async () => {
     const { code, stdout } = await run('--config', fixture('sweep-strategy'), '--out', 'sweep');
     expect(code).to.equal(1);
-    expectTold(stdout, 'faults.liars.strategy');
+    expectMentions(stdout, 'faults.liars.strategy');
     const printed = /cmd\/run\.js (--config .*)/.exec(stdout)?.[1] ?? '';
     expect((await run(...printed.split(' '), '--out', 'again')).code).to.equal(1);
   });

@@ -8,8 +8,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { settingMismatch, settingsForMaster } from '../../../pkg/lab/control/settings.ts';
 import { command } from '../../support/processes/command.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
-import { TOP, read } from '../../support/repository.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
+import { REPO_ROOT, read } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const files = { 'murmuration.py': read('examples/protocol/murmuration.py') };
@@ -26,7 +26,7 @@ describe('a Python program', () => {
     const result = await simulate(
       python('m = {7: 1}; self.broadcast(m); m[7] = 2', 'assert message == {7: 1}; self.decide()'),
     );
-    expect(result.verdict, saidBy(result, 'no-errors')).to.equal('pass');
+    expect(result.verdict, checkVerdictText(result, 'no-errors')).to.equal('pass');
   });
 
   it("can store values that JSON can't represent in its attributes", async () => {
@@ -45,7 +45,7 @@ describe('a Python program', () => {
     ['an error in a library', 'statistics.mean([])', 'mine.py:5'],
   ] as const) {
     it(`fails on ${what}`, async () => {
-      expect(saidBy(await simulate(python(start)), 'no-errors'))
+      expect(checkVerdictText(await simulate(python(start)), 'no-errors'))
         .to.match(/^fail/)
         .and.to.include(said);
     });
@@ -110,7 +110,7 @@ describe('user code', () => {
     await once(server, 'listening');
     const program = `import net from 'node:net'; net.connect(${Object(server.address()).port}, '127.0.0.1');`;
     const cwd = experimentWith(program, 'program: [node, ./mine.mjs], twice: false');
-    const run = spawn(process.execPath, [join(TOP, 'cmd/run.js'), '--config', 'x.yaml'], {
+    const run = spawn(process.execPath, [join(REPO_ROOT, 'cmd/run.js'), '--config', 'x.yaml'], {
       cwd,
       stdio: 'ignore',
     });

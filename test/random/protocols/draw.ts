@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { validate } from '../../../pkg/config/validate.ts';
 import { pick, Random } from '../../../pkg/core/random.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const NAMES = ['synod', 'register', 'tally', 'leader', 'primary', 'vouch'] as const;
 
@@ -81,7 +81,7 @@ function draw(name: (typeof NAMES)[number], seed: number, random: Random): Drawn
     engine: 'sim',
     seed,
     protocol: {
-      file: join(TOP, 'test/fixtures/random-protocols', `${name}.mjs`),
+      file: join(REPO_ROOT, 'test/fixtures/random-protocols', `${name}.mjs`),
       f: (count - 1) / 2,
       settings: { retryMs: 40 + 4 * slowest, bug: random.chance(0.4) },
       ...own,

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { experimentOf } from '../../../pkg/lab/search/job.ts';
-import { keptRun } from '../../support/experiments/kept-runs.ts';
+import { simulateAndSave } from '../../support/experiments/kept-runs.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import type { Drawn } from './draw.ts';
 import { judgeMany, judgeRun, type Data } from './judge.ts';
@@ -37,7 +37,7 @@ function withoutAdvice(result: object): unknown {
  */
 export async function tryRun(drawn: Drawn, folder: string): Promise<Tried> {
   const file = write(folder, 'drawn.yaml', { ...drawn, trace: { level: 'full' } });
-  const { result, records, page } = await keptRun(
+  const { result, records, page } = await simulateAndSave(
     loadConfig({ file }),
     drawn.seed,
     join(folder, 'run'),
@@ -47,7 +47,7 @@ export async function tryRun(drawn: Drawn, folder: string): Promise<Tried> {
   if (/NaN|undefined|Infinity/.test(titles.join())) found.push('sentence: a gap in a title');
   try {
     const config = loadConfig({ file: join(folder, 'run/config.yaml') });
-    const again = await keptRun(config, drawn.seed, join(folder, 'again'));
+    const again = await simulateAndSave(config, drawn.seed, join(folder, 'again'));
     if (
       !isDeepStrictEqual(
         [again.records, withoutAdvice(again.result)],
@@ -72,7 +72,7 @@ export async function tryMany(drawn: Drawn, folder: string): Promise<Tried> {
   const singles: Data[] = [];
   for (let seed = drawn.seed; seed < drawn.seed + RUNS; seed++) {
     const config = experimentOf({ config: loadConfig({ file }), swarm: false }, seed);
-    const { result, records } = await keptRun(config, seed, join(folder, `seed-${seed}`));
+    const { result, records } = await simulateAndSave(config, seed, join(folder, `seed-${seed}`));
     singles.push({ ...result, answers: records.filter(({ kind }) => kind === 'answer').length });
   }
   const lab = (name: 'run' | 'sim', out: string, ...args: string[]) =>

@@ -4,7 +4,7 @@ import { before, describe, it } from 'mocha';
 import { runSummary } from '../../../pkg/cli/view/summary.ts';
 import { configOf } from '../../../pkg/config/load.ts';
 import { play, type PlayedRun } from '../../../pkg/lab/play/play.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const CASES = {
   timestamps: {
@@ -47,7 +47,7 @@ for (const [name, { inputs, agreed, fields }] of Object.entries(CASES)) {
         columns: undefined,
         details: true,
       });
-      expectTold(text, ...inputs);
+      expectMentions(text, ...inputs);
     });
 
     it('shows the agreed value with the precision that epsilon requires', () => {
@@ -57,7 +57,7 @@ for (const [name, { inputs, agreed, fields }] of Object.entries(CASES)) {
     it('shows enough digits to distinguish the inputs in the report', () => {
       const messages = run.page.figures.find((figure) => figure.kind === 'messages');
       const begun = messages?.events.filter(({ text }) => text.includes('round 0')) ?? [];
-      expectTold(begun.map(({ text }) => text).join('\n'), ...inputs);
+      expectMentions(begun.map(({ text }) => text).join('\n'), ...inputs);
     });
 
     it('shows enough digits to distinguish the inputs in the playground', () => {

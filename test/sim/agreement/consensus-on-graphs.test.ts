@@ -10,7 +10,7 @@ import { roundsToAgreement } from '../../../pkg/kinds/agreement/checks/rounds-ta
 import { differenceOf } from '../../../pkg/lab/same-experiment.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { judgeAgreement } from '../../support/judge-agreement.ts';
@@ -107,7 +107,7 @@ describe('mixing weights', () => {
   }
 
   it('are rejected as ambiguous if the first row and column could be headers', () => {
-    expectRefused(
+    expectThrowsLabError(
       () => withMatrix('0,1,2,3\n1,2,1,0\n2,1,1,1\n3,0,1,2'),
       'ERR_CONFIG',
       'header: true',
@@ -130,7 +130,12 @@ describe('mixing weights', () => {
 
   it("require stop: master, and don't allow Byzantine nodes when f = 0", () => {
     const rounds = fieldsOf([0, 1, 2], { weights: 'metropolis', stop: 'rounds' });
-    expectRefused(() => experimentOf(rounds), 'ERR_CONFIG', 'no round count', 'stop: master');
+    expectThrowsLabError(
+      () => experimentOf(rounds),
+      'ERR_CONFIG',
+      'no round count',
+      'stop: master',
+    );
     const matrix = [
       [1, 1, 0],
       [1, 1, 0],
@@ -138,7 +143,7 @@ describe('mixing weights', () => {
     ];
     const faults = { liars: { nodes: ['n3'], strategy: 'constant', value: 9 } };
     const lying = fieldsOf([1, 2, 30], { fPer: 'neighbourhood', weights: { matrix } }, { faults });
-    expectRefused(() => experimentOf(lying), 'ERR_CONFIG', "doesn't allow Byzantine nodes");
+    expectThrowsLabError(() => experimentOf(lying), 'ERR_CONFIG', "doesn't allow Byzantine nodes");
   });
 
   it('fail the limit and contraction checks if the nodes use different weights than planned', async () => {
@@ -200,7 +205,7 @@ describe('mixing weights', () => {
   ] as const) {
     it(`are rejected with ${what}`, () => {
       const fields = fieldsOf([...inputs], agreement);
-      expectRefused(() => experimentOf(fields), 'ERR_CONFIG', 'agreement.weights', ...told);
+      expectThrowsLabError(() => experimentOf(fields), 'ERR_CONFIG', 'agreement.weights', ...told);
     });
   }
 });
@@ -242,7 +247,7 @@ describe('W-MSR against Byzantine nodes that always send 100', () => {
   }
 
   it('is rejected in the 1-local model if a node has two Byzantine neighbors', () => {
-    expectRefused(
+    expectThrowsLabError(
       () => attacked(15, LOCAL, [1, 2]),
       'ERR_CONFIG',
       'faults.liars',
@@ -253,7 +258,7 @@ describe('W-MSR against Byzantine nodes that always send 100', () => {
   });
 
   it('requires n > 3f if the Byzantine nodes equivocate instead', () => {
-    expectRefused(
+    expectThrowsLabError(
       () => attacked(7, { f: 3 }, [5, 6, 7], 'split-brain'),
       'ERR_CONFIG',
       'agreement.f',

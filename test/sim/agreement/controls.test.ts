@@ -5,9 +5,9 @@ import { outsideModel } from '../../../pkg/kinds/agreement/rules/registry.ts';
 import { nodeCount } from '../../../pkg/experiment/schema/nodes.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { long, tries } from '../../support/effort.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { hunt } from '../../support/experiments/search.ts';
+import { long, quickOrLong } from '../../support/effort.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { findShrunkFailure } from '../../support/experiments/search.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
 
 interface Control {
@@ -18,7 +18,7 @@ interface Control {
   /** The expected shrunk case, which is the minimal counterexample from theory. */
   readonly want: { readonly n: number; readonly f: number; readonly inputs: readonly number[] };
   /** Details that the explanation must mention: the nodes, their values or decisions, and the round. */
-  readonly tells: readonly Fact[];
+  readonly tells: readonly Mention[];
 }
 
 const CONTROLS: readonly Control[] = [
@@ -69,10 +69,10 @@ describe('negative controls', () => {
       `fail, shrink to the minimal counterexample, and come with an explanation (${file})`,
       async () => {
         const config = agreementConfig({ file: `examples/controls/${file}.yaml` });
-        const counterexample = await hunt({ config, check });
+        const counterexample = await findShrunkFailure({ config, check });
         expect(counterexample?.check).to.equal(check);
         if (counterexample === undefined) return;
-        expectTold(counterexample.sentence, ...tells);
+        expectMentions(counterexample.sentence, ...tells);
         const text = shrunkFile(counterexample, 'shrunk.yaml');
         const shrunk = agreementConfig({ file: 'shrunk.yaml', text });
         expect({
@@ -91,7 +91,7 @@ describe('negative controls', () => {
   }
 
   it('name the resilience bound that they violate', () => {
-    const bounds: readonly (readonly [string, ...Fact[]])[] = [
+    const bounds: readonly (readonly [string, ...Mention[]])[] = [
       ['chord', 'agreement.topology', 2, '{n1, n2}'],
       ['two-cliques', 'agreement.topology', 1, '{n1}'],
       ['async-crash-half', 'agreement.f', 'n > 2f', 'async-crash'],
@@ -99,7 +99,7 @@ describe('negative controls', () => {
     ];
     for (const [file, ...facts] of bounds) {
       const config = agreementConfig({ file: `examples/controls/${file}.yaml` });
-      expectTold(outsideModel(config) ?? '', ...facts);
+      expectMentions(outsideModel(config) ?? '', ...facts);
     }
   });
 
@@ -121,7 +121,9 @@ describe('negative controls', () => {
     for (const [file, sets] of mended) {
       const path = `examples/controls/${file}.yaml`;
       const config = agreementConfig({ file: path, overrides: { sets } });
-      expect(await hunt({ config, runs: tries(10, 100) }), file).to.equal(undefined);
+      expect(await findShrunkFailure({ config, runs: quickOrLong(10, 100) }), file).to.equal(
+        undefined,
+      );
     }
   });
 });

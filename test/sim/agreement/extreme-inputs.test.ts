@@ -8,12 +8,12 @@ import { Random, pick } from '../../../pkg/core/random.ts';
 import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { validate } from '../../../pkg/config/validate.ts';
 import { guaranteedRounds } from '../../../pkg/kinds/agreement/rounds.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { extremeNumbers } from '../../support/agreement/extreme-numbers.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import type { Experiment } from '../../../pkg/experiment/experiment.ts';
 
-const RUNS = tries(10, 25);
+const RUNS = quickOrLong(10, 25);
 
 /** The spread of the values, capped at the largest double. It's used to choose an epsilon of similar magnitude. */
 const widthOf = (values: readonly number[]): number =>

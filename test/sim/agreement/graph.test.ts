@@ -9,8 +9,8 @@ import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { reportAgreement } from '../../../pkg/kinds/agreement/result.ts';
 import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
-import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { experimentOf, simulate, type Simulated } from '../../support/experiments/simulate.ts';
 
 const NEIGHBOUR_RULES: readonly NeighbourRuleName[] = ['w-msr', 'iabc'];
@@ -53,7 +53,7 @@ describe('a graph that Byzantine nodes can split', () => {
     const path = `examples/controls/${file}.yaml`;
 
     it(`is rejected with an error that names the Byzantine nodes and both groups (${file})`, () => {
-      expectRefused(() => refusing(path), 'ERR_CONFIG', 'agreement.topology', ...named);
+      expectThrowsLabError(() => refusing(path), 'ERR_CONFIG', 'agreement.topology', ...named);
     });
 
     for (const rule of NEIGHBOUR_RULES) {
@@ -61,7 +61,7 @@ describe('a graph that Byzantine nodes can split', () => {
         const sets = [`agreement.rule=${rule}`];
         const config = agreementConfig({ file: path, overrides: { sets } });
         const run = await simulate(config, 1);
-        expectTold(outsideModel(config) ?? '', 'agreement.topology', named[0]);
+        expectMentions(outsideModel(config) ?? '', 'agreement.topology', named[0]);
         for (const id of low) expect(new Set(heldBy(run, id)), id).to.deep.equal(new Set([0]));
         for (const id of high) expect(new Set(heldBy(run, id)), id).to.deep.equal(new Set([1]));
         expect(heldBy(run, low[0]!)).to.have.length(config.agreement.maxRounds + 1);
@@ -109,8 +109,8 @@ describe("graph agreement with a Byzantine node that doesn't equivocate", () => 
 
   it('is rejected on a wheel if that node equivocates instead, or if the rule is iabc', () => {
     const named = ['agreement.topology', '{n1}', '{n6, n7}', '{n2, n3, n4, n5}'];
-    expectRefused(() => wheel('split-brain', 'n1'), 'ERR_CONFIG', ...named);
-    expectRefused(() => wheel('extreme', 'n1', 'iabc'), 'ERR_CONFIG', ...named);
+    expectThrowsLabError(() => wheel('split-brain', 'n1'), 'ERR_CONFIG', ...named);
+    expectThrowsLabError(() => wheel('extreme', 'n1', 'iabc'), 'ERR_CONFIG', ...named);
   });
 
   it("is rejected on a ring, which isn't (2, 2)-robust", () => {
@@ -120,7 +120,7 @@ describe("graph agreement with a Byzantine node that doesn't equivocate", () => 
       faults: { liars: { nodes: ['n1'], strategy: 'extreme' } },
     };
     const named = ['agreement.topology', '(2, 2)', '{n1}', '{n6, n7}'];
-    expectRefused(() => experimentOf(ring), 'ERR_CONFIG', ...named);
+    expectThrowsLabError(() => experimentOf(ring), 'ERR_CONFIG', ...named);
   });
 });
 

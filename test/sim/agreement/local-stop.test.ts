@@ -10,8 +10,8 @@ import { exactReader } from '../../../pkg/algorithms/agreement/spread.ts';
 import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
 import { roundsTable } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
 import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
-import { detailsOf, expectTold, tells } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { detailsOf, expectMentions, textMentions } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { experimentOf, simulate, type Simulated } from '../../support/experiments/simulate.ts';
 
 const SEEDS = 5;
@@ -51,8 +51,9 @@ describe('stop: local', () => {
           expect(wrong, `${strategy}, seed ${seed}`).to.deep.equal([]);
           // The check reports the rounds needed without Byzantine faults, but must not claim a worst-case bound.
           const { used, enough } = roundsOf(run);
-          expectTold(contractionOf(run), used, enough);
-          if (used !== enough + 1) expect(tells(contractionOf(run), enough + 1)).to.equal(false);
+          expectMentions(contractionOf(run), used, enough);
+          if (used !== enough + 1)
+            expect(textMentions(contractionOf(run), enough + 1)).to.equal(false);
         }
       }
     });
@@ -67,7 +68,7 @@ describe('stop: local', () => {
         const { used, enough } = roundsOf(run);
         // The estimate takes one extra round.
         expect(used, `${model}, seed ${seed}`).to.be.at.most(enough + 1);
-        expectTold(contractionOf(run), used, enough + 1);
+        expectMentions(contractionOf(run), used, enough + 1);
       }
     }
   });
@@ -75,14 +76,14 @@ describe('stop: local', () => {
   it('is rejected for a rule with no proven contraction factor, even if the inputs are within epsilon', () => {
     const agreement = { model: 'sync-byzantine', rule: 'median', epsilon: 2 };
     const facts = ['agreement.stop', 'median', 7, 2, 'sync-byzantine'];
-    expectRefused(() => experiment(agreement, TENTHS), 'ERR_CONFIG', ...facts);
+    expectThrowsLabError(() => experiment(agreement, TENTHS), 'ERR_CONFIG', ...facts);
   });
 
   it('is rejected when maxRounds leaves no room for the estimation round', () => {
     // Reducing the spread from 0.6 to 0.1 takes 3 rounds at a factor of 1/2.
     const agreement = { model: 'sync-byzantine', epsilon: 0.1 };
     const refused = () => experiment({ ...agreement, maxRounds: 3 }, TENTHS);
-    expectRefused(refused, 'ERR_CONFIG', 'agreement.maxRounds', '3 rounds');
+    expectThrowsLabError(refused, 'ERR_CONFIG', 'agreement.maxRounds', '3 rounds');
     expect(() => experiment({ ...agreement, maxRounds: 4 }, TENTHS)).not.to.throw();
   });
 });

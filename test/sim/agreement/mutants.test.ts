@@ -13,8 +13,8 @@ import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import { runnerOn, type Runner } from '../../../pkg/lab/search/trial.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { experiment, hunt, mutated } from '../../support/experiments/search.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { experiment, findShrunkFailure, mutated } from '../../support/experiments/search.ts';
 
 /** The private engine method that decides when a round is complete. The mutants replace it. */
 interface Gathering {
@@ -55,7 +55,7 @@ interface Mutant {
   readonly run: Runner;
   readonly check: string;
   readonly nodesMax: number;
-  readonly tells: readonly Fact[];
+  readonly tells: readonly Mention[];
 }
 
 const without =
@@ -113,9 +113,9 @@ const MUTANTS: readonly Mutant[] = [
 describe('simulation testing of agreement mutants', () => {
   for (const { name, config, run, check, nodesMax, tells } of MUTANTS) {
     it(`catches a mutant that ${name}, and shrinks the failure to at most ${nodesMax} nodes`, async () => {
-      const counterexample = await hunt({ config, run });
+      const counterexample = await findShrunkFailure({ config, run });
       expect(counterexample?.check).to.equal(check);
-      expectTold(counterexample?.sentence ?? '', ...tells);
+      expectMentions(counterexample?.sentence ?? '', ...tells);
       expect(
         counterexample === undefined ? 0 : nodeAddresses(counterexample.config).length,
       ).to.be.within(1, nodesMax);
@@ -123,6 +123,7 @@ describe('simulation testing of agreement mutants', () => {
   }
 
   it('finds no failure in the unmodified algorithms', async () => {
-    for (const config of [ASYNC, BYZANTINE]) expect(await hunt({ config })).to.equal(undefined);
+    for (const config of [ASYNC, BYZANTINE])
+      expect(await findShrunkFailure({ config })).to.equal(undefined);
   });
 });

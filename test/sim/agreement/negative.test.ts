@@ -11,8 +11,8 @@ import { describe, it } from 'mocha';
 import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
 import type { Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { outsideModelOf } from '../../../pkg/kinds/kind-lookup.ts';
-import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { mutated } from '../../support/experiments/search.ts';
 import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 
@@ -111,20 +111,20 @@ describe('agreement with one node fewer than its resilience bound requires', () 
   for (const { name, inputs, agreement, faults, condition, ends, mended } of LIMITS) {
     it(name, async () => {
       const facts = ['agreement.f', condition, agreement.model];
-      expectRefused(() => experiment(inputs, agreement, faults), 'ERR_CONFIG', ...facts);
+      expectThrowsLabError(() => experiment(inputs, agreement, faults), 'ERR_CONFIG', ...facts);
 
       const labelled = experiment(inputs, agreement, faults, { outsideModel: 'label' });
       const { judgement, outcome } = await simulate(labelled, 1, { fast: true });
-      expectTold(outsideModelOf(labelled) ?? '', ...facts);
+      expectMentions(outsideModelOf(labelled) ?? '', ...facts);
       const termination = judgement.checks.find((check) => check.name === 'termination');
       if (ends === 'apart') {
         expect(judgement.verdict).to.equal('fail');
         expect(termination?.verdict).to.equal('fail');
-        expectTold(termination?.detail ?? '', 30);
+        expectMentions(termination?.detail ?? '', 30);
       } else {
         // The run is deadlocked, so no node could have decided later.
         expect(termination?.verdict).to.equal('fail');
-        expectTold(outcome.cause ?? '', 'n1', 'n2', 'n3', 'n4');
+        expectMentions(outcome.cause ?? '', 'n1', 'n2', 'n3', 'n4');
       }
 
       const within = experiment(mended, agreement, faults);
@@ -140,11 +140,11 @@ describe('sync-byzantine with n > 3f under equivocation', () => {
 
   it("doesn't converge with the median rule, which has no proven round count", async () => {
     const counted = () => experiment(inputs, agreement, faults, { stop: 'rounds' });
-    expectRefused(counted, 'ERR_CONFIG', 'agreement.stop', 'median', 9, 2);
+    expectThrowsLabError(counted, 'ERR_CONFIG', 'agreement.stop', 'median', 9, 2);
     const { judgement } = await simulate(experiment(inputs, agreement, faults), 1, { fast: true });
     expect(judgement.verdict).to.equal('fail');
     const proof = judgement.checks.find(({ name }) => name === 'contraction');
-    expectTold(proof?.detail ?? '', 'median');
+    expectMentions(proof?.detail ?? '', 'median');
     expect(proof?.skipped).to.equal(true);
   });
 
@@ -169,7 +169,7 @@ describe('async-byzantine with stop: local', () => {
     const { checks } = (await run(config, 1)).judgement;
     const found = checks.find(({ name }) => name === 'contraction');
     expect(found?.verdict).to.equal('fail');
-    expectTold(found?.detail ?? '', '[1, 1]');
+    expectMentions(found?.detail ?? '', '[1, 1]');
   });
 
   it('passes against withhold-and-split when it trims 2t values in round 0', async () => {

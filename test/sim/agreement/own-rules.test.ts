@@ -14,10 +14,10 @@ import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
-import { detailsOf, expectTold, tells, type Fact } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
-import { hunt } from '../../support/experiments/search.ts';
-import { losePatienceSoon } from '../../support/sim-patience.ts';
+import { detailsOf, expectMentions, textMentions, type Mention } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
+import { findShrunkFailure } from '../../support/experiments/search.ts';
+import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { store } from '../../support/experiments/stored-runs.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -30,7 +30,7 @@ const MIDPOINT = 'export default (values) => (values[0] + values.at(-1)) / 2;';
 const MEAN = 'export default (values) => values.reduce((a, b) => a + b) / values.length;';
 
 /** Mistakes that are detected before the run starts. */
-const REFUSED: Readonly<Record<string, readonly [code: string, ...facts: readonly Fact[]]>> = {
+const REFUSED: Readonly<Record<string, readonly [code: string, ...facts: readonly Mention[]]>> = {
   'has a syntax error': ['export default (values) => values[0;', 'mine.mjs:1:36'],
   'imports a Node.js module': [
     "import { cpus } from 'node:os';\nexport default () => cpus().length;",
@@ -161,22 +161,25 @@ describe('a custom averaging rule', () => {
         const { termination, contraction } = await findings(config);
         expect(termination).to.match(/^pass/);
         expect(contraction).to.match(/^pass/);
-        expectTold(contraction, 0.5);
+        expectMentions(contraction, 0.5);
       }
     });
 
     it('fails the contraction check with a counterexample round when the claim is false', async () => {
       const { contraction } = await findings(load(MIDPOINT, claiming(0.25)));
       expect(contraction).to.match(/^fail/);
-      expectTold(contraction, 0.25, 0.5);
+      expectMentions(contraction, 0.25, 0.5);
       // The honest nodes' values, followed by the values that two of them receive.
-      expectTold(contraction, '0, 0, 0, 1', '0, 0, 0, 0, 1', '0, 0, 0, 1, 1');
+      expectMentions(contraction, '0, 0, 0, 1', '0, 0, 0, 0, 1', '0, 0, 0, 1, 1');
     });
 
     it('fails simulation testing with a reproducible shrunk case when the claim is false', async () => {
-      const found = await hunt({ config: load(MIDPOINT, claiming(0.25)), check: 'contraction' });
+      const found = await findShrunkFailure({
+        config: load(MIDPOINT, claiming(0.25)),
+        check: 'contraction',
+      });
       if (found === undefined) throw new Error('nothing was found');
-      expectTold(found.sentence, 0.25, 0.5);
+      expectMentions(found.sentence, 0.25, 0.5);
       const again = loadConfig({ file: 'x.yaml', text: shrunkFile(found, 'x.yaml') });
       expect((await findings(again))['contraction']).to.match(/^fail/);
     });
@@ -192,35 +195,35 @@ describe('a custom averaging rule', () => {
       const nodes = { nodes: { count: 40, inputs: { uniform: { min: 0, max: 1 } } } };
       const { contraction } = await findings(load(MIDPOINT, claiming(0.5), nodes));
       expect(contraction).to.match(/^pass/);
-      expectTold(contraction, 0.5, SEARCHED_NODES_MAX);
+      expectMentions(contraction, 0.5, SEARCHED_NODES_MAX);
     });
   });
 
   it('passes with stop: master but rejects stop: rounds if it claims no contraction factor', async () => {
     const { contraction } = await findings(load(MIDPOINT));
     expect(contraction).to.match(/^pass/);
-    expectTold(contraction, 0.5);
+    expectMentions(contraction, 0.5);
     const counted = () => load(MIDPOINT, { stop: 'rounds' });
-    expectRefused(counted, 'ERR_CONFIG', 'agreement.stop', 'factor');
+    expectThrowsLabError(counted, 'ERR_CONFIG', 'agreement.stop', 'factor');
   });
 
   it('fails validity when it leaves the range of the honest values', async () => {
     const { validity } = await findings(load('export default (values) => values.at(-1) + 1;'));
     expect(validity).to.match(/^fail: .*\bn\d\b/);
-    expectTold(validity, 5, 0, 4);
+    expectMentions(validity, 5, 0, 4);
   });
 
   it('requires float arithmetic, a supported model, and a factor between 0 and 1', () => {
-    expectRefused(
+    expectThrowsLabError(
       () => load(MIDPOINT, { arithmetic: 'rational' }),
       'ERR_CONFIG',
       'agreement.arithmetic',
       'float',
     );
     for (const model of ['async-witness', 'async-binary', 'sync-fca', 'async-delphi']) {
-      expectRefused(() => load(MIDPOINT, { model }), 'ERR_CONFIG', 'agreement.rule', model);
+      expectThrowsLabError(() => load(MIDPOINT, { model }), 'ERR_CONFIG', 'agreement.rule', model);
     }
-    expectRefused(
+    expectThrowsLabError(
       () => load(MIDPOINT, claiming('3/2')),
       'ERR_CONFIG',
       'agreement.rule.factor',
@@ -233,29 +236,29 @@ describe('a custom averaging rule', () => {
   for (const [what, [code, ...facts]] of Object.entries(REFUSED)) {
     it(`is rejected before the run if it ${what}`, async () => {
       const refusal = await findings(load(code)).then(() => 'nothing', errorText);
-      expectTold(refusal, ...facts);
+      expectMentions(refusal, ...facts);
     });
   }
 
   /** Asserts that the rule's failure on a node ends the run, and that integrity and termination both name that node. */
-  async function expectEnded(code: string, ...facts: readonly Fact[]): Promise<void> {
+  async function expectEnded(code: string, ...facts: readonly Mention[]): Promise<void> {
     const { integrity, termination } = await findings(load(code));
     const [, node = 'none'] = /^fail: .*?\b(n\d)\b/.exec(integrity) ?? [];
-    expectTold(integrity, node, ...facts);
+    expectMentions(integrity, node, ...facts);
     expect(termination).to.match(/^unknown/);
-    expectTold(termination, node);
+    expectMentions(termination, node);
   }
 
   it('ends the run with the node and source line if it throws mid-run', () =>
     expectEnded(LATE, 'mine.mjs:2:30', 'Error: too late'));
 
   describe('that never returns', () => {
-    losePatienceSoon();
+    useShortUserCodeTimeouts();
 
     it('is rejected before the run if it hangs on sample values', async () => {
       const refusal = await findings(load(ENDLESS)).then(() => 'nothing', errorText);
       expect(refusal).to.match(/\bmine\.mjs:[34]\b/);
-      expectTold(refusal, userCodeTimeouts.stepMs, '[1, 2, 3]');
+      expectMentions(refusal, userCodeTimeouts.stepMs, '[1, 2, 3]');
     });
 
     it('ends the run with the node and source line if it hangs mid-run', () =>
@@ -289,7 +292,7 @@ describe('a custom averaging rule', () => {
     // Round-trip through JSON to drop undefined fields.
     expect(JSON.parse(JSON.stringify(recheckStored(first)))).to.deep.equal(first.result);
     writeFileSync(join(first.folder, 'rule.js'), 'changed');
-    expectRefused(() => recheckStored(first), 'ERR_TRACE', 'rule.js');
+    expectThrowsLabError(() => recheckStored(first), 'ERR_TRACE', 'rule.js');
   });
 
   it('is copied alongside the launch scripts', async () => {
@@ -314,9 +317,9 @@ describe('a custom averaging rule', () => {
     for (const cell of cells) details.push((await findings(cell.config))['contraction']);
     // The proven factor guarantees agreement in 12 rounds, and the claimed factor in 8. Without a factor, there's no
     // bound.
-    expectTold(details[0]!, 0.5, 12);
-    expect(tells(details[1]!, 12)).to.equal(false);
-    expectTold(details[2]!, '1/3', 8);
+    expectMentions(details[0]!, 0.5, 12);
+    expect(textMentions(details[1]!, 12)).to.equal(false);
+    expectMentions(details[2]!, '1/3', 8);
   });
 
   it('has its claimed contraction factor verified by the model checker', () => {
@@ -328,6 +331,6 @@ describe('a custom averaging rule', () => {
     };
     expect(explored('1/2')).to.equal(undefined);
     expect(explored('1/4')).to.match(/^contraction: /);
-    expectTold(explored('1/4')!, 0.25, 0.5);
+    expectMentions(explored('1/4')!, 0.25, 0.5);
   });
 });

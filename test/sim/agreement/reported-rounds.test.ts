@@ -5,12 +5,12 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import Papa from 'papaparse';
 import { explore, run } from '../../../pkg/lab/index.ts';
-import { expectRefusal } from '../../support/experiments/refusal.ts';
+import { expectLabError } from '../../support/experiments/refusal.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const FAILING_LINKS = join(TOP, 'examples/own-rule/failing-links.mjs');
+const FAILING_LINKS = join(REPO_ROOT, 'examples/own-rule/failing-links.mjs');
 const INPUTS = [0, 10, 20, 30, 40, 50];
 
 const simulate = (agreement: object, seed: number, out?: string) =>
@@ -85,14 +85,14 @@ describe('an averaging rule with settings and random numbers', () => {
   });
 
   it("is rejected by the model checker, which can't try every random number", async () => {
-    const file = join(TOP, 'test/fixtures/verdicts/noisy-rule.mjs');
+    const file = join(REPO_ROOT, 'test/fixtures/verdicts/noisy-rule.mjs');
     const agreement = { f: 1, epsilon: 0.5, stop: 'rounds', rule: { file, factor: '1/2' } };
     const error = await errorOf(
       Promise.resolve().then(() =>
         explore({ experiment: 'agreement', nodes: { inputs: [0, 0, 1] }, agreement } as never),
       ),
     );
-    expectRefusal(error, 'ERR_EXPLORE', 'random');
+    expectLabError(error, 'ERR_EXPLORE', 'random');
   });
 });
 
@@ -123,7 +123,7 @@ describe('a random graph in an agreement experiment', () => {
       expect(outsideModel !== undefined).to.equal(graph?.diameter === null);
       if (outsideModel === undefined) continue;
       disconnected += 1;
-      expectRefusal(await errorOf(simulate(agreement, seed)), 'ERR_CONFIG', seed, 'outsideModel');
+      expectLabError(await errorOf(simulate(agreement, seed)), 'ERR_CONFIG', seed, 'outsideModel');
     }
     expect(disconnected).to.be.above(0);
   });

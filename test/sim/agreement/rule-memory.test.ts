@@ -5,12 +5,12 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import Papa from 'papaparse';
 import { explore, run } from '../../../pkg/lab/index.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const DISTRUST = join(TOP, 'test/fixtures/verdicts/distrust');
+const DISTRUST = join(REPO_ROOT, 'test/fixtures/verdicts/distrust');
 
 const exploreRule = (file: string) =>
   explore({
@@ -100,7 +100,7 @@ describe('a custom averaging rule', () => {
       exploreRule(saved('rule.mjs', `export default (values) => ${midpoint};`)).verdict,
     ).to.equal('pass');
     const remembering = `const past = []; export default (values) => (past.push(values), ${midpoint});`;
-    expectRefused(
+    expectThrowsLabError(
       () => exploreRule(saved('rule.mjs', remembering)),
       'ERR_EXPLORE',
       'agreement.rule',

@@ -6,8 +6,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { POINT_LIAR_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { tries } from '../../support/effort.ts';
-import { expectTold } from '../../support/facts.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { simulateVectors } from '../../support/agreement/simulate-vectors.ts';
 
 const CONTROL = 'examples/controls/vectors-liar.yaml';
@@ -52,12 +52,12 @@ function control(...sets: string[]): ReturnType<typeof simulateVectors> {
 describe('vector agreement with a Byzantine node', () => {
   for (const strategy of POINT_LIAR_NAMES) {
     it(`passes every check against the ${strategy} strategy`, async () => {
-      const epsilon = tries(1, 0.25);
+      const epsilon = quickOrLong(1, 0.25);
       for (const vectors of [
         { rule: 'safe-area', epsilon },
         { rule: 'trimmed-midpoint', validity: 'box', epsilon },
       ]) {
-        for (let seed = 1; seed <= tries(1, 3); seed++) {
+        for (let seed = 1; seed <= quickOrLong(1, 3); seed++) {
           const found = await failing(experiment({ n: 7, vectors, strategy }), seed);
           expect(found, `${vectors.rule}, seed ${seed}`).to.deep.equal([]);
         }
@@ -84,7 +84,7 @@ describe('vector agreement with a Byzantine node', () => {
     const failed = broken.checks.filter(({ verdict }) => verdict === 'fail');
     expect(failed.map(({ name }) => name)).to.deep.equal(['validity']);
     // All honest inputs have x + y + z = 1.
-    expectTold(failed[0]?.detail ?? '', '(1, 1, 1)', 1);
+    expectMentions(failed[0]?.detail ?? '', '(1, 1, 1)', 1);
     const inModel = 'vectors.outsideModel=refuse';
     const safe = await control('vectors.rule=safe-area', inModel);
     expect(safe.verdict).to.equal('pass');
@@ -108,7 +108,7 @@ describe('vector agreement with a Byzantine node', () => {
 
     it('can contract more slowly than the proven bound with safe-area and n = d + 4', async () => {
       const found = new Set<string>();
-      for (let seed = 1; seed <= tries(5, 40); seed++) {
+      for (let seed = 1; seed <= quickOrLong(5, 40); seed++) {
         const text = experiment({ n: 6, vectors: safeArea, strategy: 'equivocate' });
         for (const name of await failing(text, seed)) found.add(name);
       }
@@ -124,7 +124,7 @@ describe('vector agreement with a Byzantine node', () => {
     it('can violate contraction but not validity with trimmed-midpoint and n = 5f', async () => {
       const found = new Set<string>();
       const vectors = { rule: 'trimmed-midpoint', validity: 'box', outsideModel: 'label' };
-      for (let seed = 1; seed <= tries(10, 40); seed++) {
+      for (let seed = 1; seed <= quickOrLong(10, 40); seed++) {
         const text = experiment({ n: 5, vectors, strategy: 'split-brain' });
         for (const name of await failing(text, seed)) found.add(name);
       }

@@ -12,7 +12,7 @@ import {
 } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt, type ScenarioResult } from '../../../pkg/challenge/judge.ts';
 import { teachingMarkdown } from '../../docs/challenges.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { read } from '../../support/repository.ts';
 
 async function lastWorld(folder: string, program: string, runs: number): Promise<ScenarioResult> {
@@ -25,8 +25,8 @@ async function lastWorld(folder: string, program: string, runs: number): Promise
 for (const [name, folder] of builtInChallengeFolders()) {
   describe(`the ${name} challenge`, () => {
     for (const [ending, runs] of [
-      ['.mjs', tries(8, 200)],
-      ['.py', tries(8, 120)],
+      ['.mjs', quickOrLong(8, 200)],
+      ['.py', quickOrLong(8, 120)],
     ] as const) {
       it(`is solved by solution${ending}`, async () => {
         const { verdict, reason } = await lastWorld(

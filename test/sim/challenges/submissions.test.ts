@@ -11,10 +11,10 @@ import {
 import { summarizeFailure } from '../../../pkg/challenge/failure-summary.ts';
 import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
 import { itemAt } from '../../../pkg/core/item-at.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const FOLDER = join(TOP, 'test/fixtures/submissions');
+const FOLDER = join(REPO_ROOT, 'test/fixtures/submissions');
 
 async function submit(name: string, program: string, seed = 1) {
   const challenge = await loadChallenge(builtInChallengeFolders().get(name)!);

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { builtInChallengeFolders, loadChallenge } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** A description, and the replacements that turn the reference solution into the mistake. */
@@ -81,7 +81,7 @@ for (const [name, source] of builtInChallengeFolders()) {
         const program = join(folder(), 'mine.mjs');
         writeFileSync(program, code);
         const challenge = await loadChallenge(source);
-        for (let i = 0; i < tries(1, 5); i++) {
+        for (let i = 0; i < quickOrLong(1, 5); i++) {
           let last;
           for await (last of judgeAttempt({ challenge, program, seed: 1 + 1000 * i }));
           expect(last?.verdict, last?.reason).to.equal('fail');

@@ -7,9 +7,9 @@ import { nodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { randomCrashPlan } from '../../../pkg/faults/crash-plan.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { tries } from '../../support/effort.ts';
-import { keptRun } from '../../support/experiments/kept-runs.ts';
-import { TOP } from '../../support/repository.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { simulateAndSave } from '../../support/experiments/kept-runs.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
@@ -21,12 +21,12 @@ describe('a simulated run', () => {
 
   it('produces the same trace whether or not messages are serialized', async () => {
     const config = loadConfig({
-      file: join(TOP, 'config.yaml'),
+      file: join(REPO_ROOT, 'config.yaml'),
       overrides: { engine: 'sim', sets: ['trace.level=full'] },
     });
     const [coded, fast] = await Promise.all(
       [false, true].map(async (isFast) => {
-        const run = await keptRun(config, 3, join(folder(), 'run'), { fast: isFast });
+        const run = await simulateAndSave(config, 3, join(folder(), 'run'), { fast: isFast });
         return readFileSync(join(run.folder, 'trace.jsonl'), 'utf8');
       }),
     );
@@ -101,7 +101,7 @@ const SIZES: readonly Size[] = [
 const RULES: readonly RuleName[] = ['mean', 'midpoint', 'select'];
 const STOPS: readonly StopKind[] = ['master', 'rounds', 'local'];
 const STRATEGIES = ['split-brain', 'extreme', 'random', 'silent'];
-const SEEDS = tries(8, 25);
+const SEEDS = quickOrLong(8, 25);
 
 describe('simulated agreement runs', () => {
   for (const { model, n, f, liars } of SIZES) {

@@ -6,7 +6,7 @@ import { describe, it } from 'mocha';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { ConfigError, LabError, run, type ExperimentInput } from '../../../pkg/lab/index.ts';
-import { expectRefusal } from '../../support/experiments/refusal.ts';
+import { expectLabError } from '../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const FIVE = {
@@ -77,7 +77,7 @@ describe('the run() API in the simulator', () => {
     ];
     const result = await run({ experiment: 'vectors', vectors: { inputs, f: 0 } }, FIVE);
     expect(result.nodes).to.have.length(3);
-    // @ts-expect-error: agreement needs inputs, which stand in nodes.
+    // @ts-expect-error: agreement needs nodes.inputs.
     const error = await rejection(run({ experiment: 'agreement', agreement: { f: 0 } }));
     expect(errorText(error)).to.match(/^experiment: nodes is missing/);
   });
@@ -117,7 +117,7 @@ describe('the run() API in the simulator', () => {
     expect(errorText(strange)).to.match(/^experiment: agreement\.f: .*\bbigint\b/m);
     expect(errorText(strange)).to.match(/^experiment: trace: /m);
     const options = await rejection(run(FIVE, { seed: -1 }));
-    expectRefusal(options, 'ERR_CONFIG', 'seed', -1, 0);
+    expectLabError(options, 'ERR_CONFIG', 'seed', -1, 0);
   });
 
   it('rejects an experiment that defines a sweep', async () => {

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { demandLinked } from '../../support/network/links.ts';
+import { expectReceivesMatchSends } from '../../support/network/links.ts';
 import { faultOf } from '../../support/experiments/repeated-faults.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 
@@ -55,14 +55,14 @@ describe('message IDs', () => {
     it(`link each receive to its send when messages are ${name}`, async () => {
       for (const seed of [1, 2, 3]) {
         const records = await recordsOf(fields, seed);
-        expect(demandLinked(records).received).to.be.above(100);
+        expect(expectReceivesMatchSends(records).received).to.be.above(100);
       }
     });
   }
 
   it('account for every counted message, including those that arrive after the run ends', async () => {
     const records = await recordsOf(CASES['lost, doubled, held back and overtaken'] ?? {}, 4);
-    const { sent, received } = demandLinked(records);
+    const { sent, received } = expectReceivesMatchSends(records);
     expect(received).to.equal(total(records, 'received'));
     expect(sent).to.equal(total(records, 'sent') - total(records, 'droppedByFault'));
     const runMs = records.find(({ kind }) => kind === 'end')?.['runMs'];

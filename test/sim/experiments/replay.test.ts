@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { expectSameAgain, keptRun } from '../../support/experiments/kept-runs.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectReproducible, simulateAndSave } from '../../support/experiments/kept-runs.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { experimentOf } from '../../support/experiments/simulate.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
@@ -15,13 +15,13 @@ describe('a run replayed from its folder', () => {
 
   /** Asserts that a run replays exactly, and returns the original run's folder. */
   async function expectSame(config: ExperimentConfig, seed: number): Promise<string> {
-    const run = await keptRun(config, seed, join(folder(), 'run'));
-    await expectSameAgain(run);
+    const run = await simulateAndSave(config, seed, join(folder(), 'run'));
+    await expectReproducible(run);
     return run.folder;
   }
 
   it("uses the folder's copy of the user's code instead of the original file", async () => {
-    const file = join(TOP, 'test/fixtures/gossip-mode/spec.mjs');
+    const file = join(REPO_ROOT, 'test/fixtures/gossip-mode/spec.mjs');
     const text = JSON.stringify({
       experiment: 'gossip',
       nodes: { count: 5 },

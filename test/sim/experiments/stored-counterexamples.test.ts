@@ -18,11 +18,11 @@ import { GossipProcess } from '../../../pkg/algorithms/gossip/node/gossip-node.t
 import type { Process } from '../../../pkg/core/process.ts';
 import type { Explored } from '../../../pkg/lab/index.ts';
 import { LoadedNode } from '../../../pkg/maelstrom/glomers/load/loaded-node.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
-const FOLDER = join(TOP, 'test/fixtures/stored/counterexamples');
+const FOLDER = join(REPO_ROOT, 'test/fixtures/stored/counterexamples');
 
 /** The check that each counterexample violates. */
 const CHECKS: Readonly<Record<string, string>> = {
@@ -56,7 +56,7 @@ async function expectSameFailure(name: string, check: string): Promise<void> {
   expect(code, stdout + stderr).to.equal(1);
   const { verdict, violation }: Explored = JSON.parse(stdout);
   expect({ verdict, path: violation?.path }).to.deep.equal({ verdict: 'fail', path });
-  expectTold(violation?.text ?? '', check);
+  expectMentions(violation?.text ?? '', check);
 }
 
 /** Runs a task while nodes with this prototype ignore all messages from n1. */

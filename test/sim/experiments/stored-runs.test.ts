@@ -11,15 +11,15 @@ import { exportShiviz, exportTables, exportTraceEvents } from '../../../pkg/lab/
 import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { drawnExperiment } from '../../support/experiments/drawn-experiments.ts';
-import { expectTold } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { randomExperimentOfKind } from '../../support/experiments/drawn-experiments.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { AGREEMENT, configOf, GOSSIP, store } from '../../support/experiments/stored-runs.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 type Row = Readonly<Record<string, string>>;
 
-const RELEASED = join(TOP, 'test/fixtures/released');
+const RELEASED = join(REPO_ROOT, 'test/fixtures/released');
 
 const total = (records: readonly TraceRecord[], field: string): number =>
   records
@@ -32,7 +32,7 @@ describe('a stored run', () => {
   for (const kind of KIND_NAMES) {
     it(`gives the same result when rechecked, and exports valid CSV, ShiViz, and trace event files (${kind})`, async () => {
       for (const seed of [1, 2, 3]) {
-        const run = await store(drawnExperiment(kind, seed), seed, folder());
+        const run = await store(randomExperimentOfKind(kind, seed), seed, folder());
         expect(JSON.parse(JSON.stringify(recheckStored(run)))).to.deep.equal(run.result);
         for (const file of exportTables(run)) expect(rowsIn(file), file).not.to.deep.equal([]);
         demandVectorClocks(exportShiviz(run)[0] ?? '');
@@ -106,7 +106,7 @@ describe('a stored run', () => {
     const comparison = compareRuns(a, b);
     expect(comparison).to.deep.include({ settings: [], code: ['protocol.js'] });
     const files = [a, b].map((run) => `${run.folder}/protocol.js`);
-    expectTold(comparisonText(comparison), ...files);
+    expectMentions(comparisonText(comparison), ...files);
   });
 });
 

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { Random, pick } from '../../../pkg/core/random.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 
 const CUT = { schedule: [{ fault: 'cut', edges: ['n4 <> n5'], atMs: 0 }] };
 
@@ -18,7 +18,7 @@ function estimate(values: readonly number[]): readonly [number, number] {
 async function coverageAt(fields: object, level: string) {
   const config = configOf({ ...fields, trace: { level } }, { folder: '.' });
   const coverages: number[] = [];
-  for (let seed = 1; seed <= tries(40, 400); seed++)
+  for (let seed = 1; seed <= quickOrLong(40, 400); seed++)
     coverages.push(measure(await simRunner(true)(config, seed)).figures['coverage'] ?? 0);
   return estimate(coverages);
 }

@@ -9,7 +9,7 @@ import { forSeeds } from '../../support/effort.ts';
 import {
   copiesPerDelivery,
   expectComplete,
-  expectHeard,
+  expectDeliveredOnce,
   pick,
   publishMany,
   publishSome,
@@ -45,7 +45,7 @@ function mendedAfter(rig: Rig, random: Random): number {
   rig.runFor(15);
   rig.switch.set([]);
   rig.runFor(3000);
-  expectHeard(rig, rumor, rig.ids);
+  expectDeliveredOnce(rig, rumor, rig.ids);
   expectComplete(rig, rumor, rig.ids);
   return Math.max(...rig.of('deliver', rumor).map((heard) => heard.at)) - at;
 }
@@ -84,7 +84,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
         const rumors = publishSome(rig, random);
         rig.runOut();
         for (const rumor of rumors) {
-          expectHeard(rig, rumor, rig.ids);
+          expectDeliveredOnce(rig, rumor, rig.ids);
           expectComplete(rig, rumor, rig.ids);
         }
       });
@@ -131,7 +131,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
       rig.switch.set([]);
       publishInTurn(rig, 20);
       const last = Math.max(...rig.of('deliver', rumor).map((heard) => heard.at));
-      expectHeard(rig, rumor, rig.ids);
+      expectDeliveredOnce(rig, rumor, rig.ids);
       // Up to eight rumors are batched together before they're announced.
       expect(last - at).to.be.at.most(8 * 20 + graftMs);
     });
@@ -149,7 +149,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
       rig.tellPeers(rig.living());
       rig.runOut();
       const heard = rig.whoDelivered(rumor);
-      if (heard.length > 0) expectHeard(rig, rumor, rig.living());
+      if (heard.length > 0) expectDeliveredOnce(rig, rumor, rig.living());
       reached.add(heard.length);
     });
     expect(reached).to.include(11);
@@ -163,7 +163,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
       const rumors = publishSome(rig, random, pair);
       rig.tellPeers(rig.ids);
       rig.runFor(10_000);
-      for (const rumor of rumors) expectHeard(rig, rumor, rig.ids);
+      for (const rumor of rumors) expectDeliveredOnce(rig, rumor, rig.ids);
     });
   });
 

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { reportGossip } from '../../../pkg/kinds/gossip/result.ts';
-import { complaints, gossipConfig } from '../../support/experiments/config.ts';
-import { tries } from '../../support/effort.ts';
-import { expectTold } from '../../support/facts.ts';
+import { configErrorLines, gossipConfig } from '../../support/experiments/config.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { simulateGossip } from '../../support/gossip/simulate-gossip.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 
@@ -45,7 +45,7 @@ for (const level of ['facts', 'sums']) {
     ] as const) {
       it(`takes ${exact} rounds on average with ${mode} on a ${topology} of ${n} nodes`, async () => {
         const rounds: number[] = [];
-        for (let seed = 1; seed <= tries(50, 1000); seed++) {
+        for (let seed = 1; seed <= quickOrLong(50, 1000); seed++) {
           const report = await reportOf(
             [trace, nodes(n), rumor(`mode: ${mode}, topology: ${topology}`)],
             seed,
@@ -84,7 +84,7 @@ for (const level of ['facts', 'sums']) {
         );
         expect(report.verdict, said(report)).to.equal('pass');
         expect(report.measures.rumors?.graph).to.include({ missed: 7, cutOff: 7 });
-        expectTold(said(report), 5, 12, 7);
+        expectMentions(said(report), 5, 12, 7);
       });
     }
 
@@ -135,7 +135,7 @@ for (const level of ['facts', 'sums']) {
       expect(early.verdict).to.equal('unknown');
       expect(largest).to.be.above(0.01);
       expect(decided + undecided!).to.equal(30);
-      expectTold(said(early), decided, undecided!);
+      expectMentions(said(early), decided, undecided!);
       expect((await run(nodes(16), pushSum('topology: grid, stop: {}'))).verdict).to.equal('pass');
     });
 
@@ -165,7 +165,7 @@ for (const level of ['facts', 'sums']) {
 
     it('reports the number of disconnected components when decisions are far from the mean', async () => {
       const report = await run(nodes(4), pushSum('topology: ["n1 <> n2", "n3 <> n4"], stop: {}'));
-      expectTold(said(report), '2 disconnected components');
+      expectMentions(said(report), '2 disconnected components');
     });
 
     it('passes when all inputs are equal', async () => {
@@ -182,7 +182,8 @@ const graphOf = async (topology: string, seed: number): Promise<unknown> =>
   (await simulateGossip(textOf([nodes(9), rumor(`mode: push, topology: ${topology}`)]), seed)).plan
     .rumors?.topology;
 
-const refusal = (...lines: string[]): string => complaints(textOf([nodes(5), ...lines])).join(' ');
+const refusal = (...lines: string[]): string =>
+  configErrorLines(textOf([nodes(5), ...lines])).join(' ');
 
 describe('gossip on a graph', () => {
   it("counts redundant messages even though it doesn't simulate them", async () => {
@@ -250,8 +251,8 @@ describe('gossip on a graph', () => {
   });
 
   it('rejects reliable gossip, membership, and cuts to unknown nodes, with an explanation', () => {
-    expectTold(refusal(rumor('topology: line')), 'reliable', 'push');
-    expectTold(refusal(rumor('mode: push, topology: line'), 'membership: {}'), 'membership');
-    expectTold(refusal(rumor('mode: push'), cut('edges: ["n1 <> n9"]')), 'n9');
+    expectMentions(refusal(rumor('topology: line')), 'reliable', 'push');
+    expectMentions(refusal(rumor('mode: push, topology: line'), 'membership: {}'), 'membership');
+    expectMentions(refusal(rumor('mode: push'), cut('edges: ["n1 <> n9"]')), 'n9');
   });
 });

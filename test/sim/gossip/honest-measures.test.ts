@@ -8,7 +8,7 @@ import { GossipHistory } from '../../../pkg/kinds/gossip/checks/history.ts';
 import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { gossipCurve } from '../../../pkg/kinds/gossip/sweep-curve.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { simulatePage } from '../../support/pages/run-pages.ts';
 
 async function resultOf(sections: object, seed = 1) {
@@ -89,7 +89,7 @@ describe('averaging measurements', () => {
 
   it('report that a run stopped before its configured number of cycles', async () => {
     const result = await resultOf({ nodes, averaging: { topology: 'complete', cycles: 40 } });
-    expectTold(checkOf(result, 'average').detail, 'stopped', 40);
+    expectMentions(checkOf(result, 'average').detail, 'stopped', 40);
   });
 });
 
@@ -178,7 +178,7 @@ describe('membership measurements', () => {
           { folder: '.' },
         ),
       );
-    expectTold(notes({}).join(), 'faults.random.forMs');
+    expectMentions(notes({}).join(), 'faults.random.forMs');
     expect(notes({ forMs: 1000 })).to.deep.equal([]);
   });
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const N = 30;
 const SUMS = { trace: { level: 'sums' } };
@@ -76,7 +76,7 @@ describe('the total cost of a rumor', () => {
     it(`includes copies that a custom protocol sends after every node has the rumor, with ${level}`, async () => {
       // Each node sends the rumor to its successor right away, and again after the rumor has gone around the ring.
       const mode = {
-        file: join(TOP, 'test/fixtures/gossip-mode/twice.mjs'),
+        file: join(REPO_ROOT, 'test/fixtures/gossip-mode/twice.mjs'),
         settings: { againMs: 900 },
       };
       const { payloadsPerDelivery, coverage } = await rumorsOf({ mode }, more);

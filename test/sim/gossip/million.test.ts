@@ -8,17 +8,17 @@ import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import type { GossipConfig } from '../../../pkg/kinds/gossip/schema.ts';
 import { reportGossip } from '../../../pkg/kinds/gossip/result.ts';
 import type { Page } from '../../../pkg/report/page.ts';
-import { complaints, gossipConfig } from '../../support/experiments/config.ts';
-import { tries } from '../../support/effort.ts';
-import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
-import { TOP } from '../../support/repository.ts';
-import { expectSound, simulatePage } from '../../support/pages/run-pages.ts';
+import { configErrorLines, gossipConfig } from '../../support/experiments/config.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
+import { expectValidPage, simulatePage } from '../../support/pages/run-pages.ts';
 import { simulateGossip } from '../../support/gossip/simulate-gossip.ts';
 
-const FILE = join(TOP, 'examples/million.yaml');
-const AVERAGE_FILE = join(TOP, 'examples/million-average.yaml');
-const NODES = tries(2500, 10_000);
+const FILE = join(REPO_ROOT, 'examples/million.yaml');
+const AVERAGE_FILE = join(REPO_ROOT, 'examples/million-average.yaml');
+const NODES = quickOrLong(2500, 10_000);
 const LIVING = 0.9 * NODES;
 
 function load(file: string, ...sets: string[]): GossipConfig {
@@ -58,9 +58,9 @@ describe('a large-scale gossip simulation', () => {
     const [rumor] = crowd?.rumors ?? [];
     expect(crowd).to.include({ nodes: NODES, crashed: NODES / 10 });
     expect(1 + rumor!.delivered + rumor!.missed).to.equal(LIVING);
-    expectTold(result.summary ?? '', (1 + rumor!.delivered) / LIVING, LIVING);
+    expectMentions(result.summary ?? '', (1 + rumor!.delivered) / LIVING, LIVING);
     expect(traffic.droppedByFault / traffic.sent).to.be.closeTo(0.1, 0.01);
-    expectSound(page);
+    expectValidPage(page);
   });
 
   for (const mode of ['push', 'pull', 'push-pull']) {
@@ -83,7 +83,7 @@ describe('a large-scale gossip simulation', () => {
     const { result, page } = await run(load(AVERAGE_FILE, 'network.loss=0.1'));
     expect(result.verdict, JSON.stringify(result.checks)).to.equal('pass');
     expect(Math.abs(result.measures.averaging?.bias ?? 0)).to.be.above(1e-9);
-    expectSound(page);
+    expectValidPage(page);
   });
 
   it("fails when the nodes' behavior doesn't match the theoretical model", async () => {
@@ -108,12 +108,21 @@ describe('a large-scale gossip simulation', () => {
 
   it('explains the 1,000-node limit for TCP, reliable gossip, and agreement', () => {
     const text = readFileSync(FILE, 'utf8');
-    const of = (...sets: string[]): string => complaints(text, { sets }).join('\n');
+    const of = (...sets: string[]): string => configErrorLines(text, { sets }).join('\n');
     expect(of()).to.equal('');
-    expectTold(of('engine=tcp'), 1000, 'engine to sim');
-    expectTold(of('gossip.mode=reliable'), 1000, 'spec', 'push', 'pull', 'push-pull');
+    expectMentions(of('engine=tcp'), 1000, 'engine to sim');
+    expectMentions(of('gossip.mode=reliable'), 1000, 'spec', 'push', 'pull', 'push-pull');
     expect(of('nodes.count=1000', 'gossip.mode=reliable')).to.equal('');
-    const agreement = { file: join(TOP, 'config.yaml'), overrides: { sets: ['nodes.count=1001'] } };
-    expectRefused(() => loadConfig(agreement), 'ERR_CONFIG', 'nodes.count', 'got 1001', 1000);
+    const agreement = {
+      file: join(REPO_ROOT, 'config.yaml'),
+      overrides: { sets: ['nodes.count=1001'] },
+    };
+    expectThrowsLabError(
+      () => loadConfig(agreement),
+      'ERR_CONFIG',
+      'nodes.count',
+      'got 1001',
+      1000,
+    );
   });
 });

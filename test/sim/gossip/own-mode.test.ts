@@ -11,14 +11,14 @@ import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { gossipConfig } from '../../support/experiments/config.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
-import { hunt } from '../../support/experiments/search.ts';
-import { losePatienceSoon } from '../../support/sim-patience.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
+import { findShrunkFailure } from '../../support/experiments/search.ts';
+import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { didYouMean } from '../../support/texts.ts';
 
-const FOLDER = join(TOP, 'test/fixtures/gossip-mode');
+const FOLDER = join(REPO_ROOT, 'test/fixtures/gossip-mode');
 
 interface Run {
   readonly result: GossipResult;
@@ -131,9 +131,9 @@ describe('a rare failure in a custom gossip protocol', () => {
     const mode = { file: './mistakes/rare.mjs' };
     const text = JSON.stringify({ experiment: 'gossip', nodes: { count: 6 }, gossip: { mode } });
     const config = gossipConfig({ file: join(FOLDER, 'x.yaml'), text });
-    const found = await hunt({ config, runs: 100, check: 'no-errors' });
+    const found = await findShrunkFailure({ config, runs: 100, check: 'no-errors' });
     if (found === undefined) throw new Error('nothing was found');
-    expectTold(found.sentence, 'rare.mjs:3');
+    expectMentions(found.sentence, 'rare.mjs:3');
     const shrunk = gossipConfig({ file: 'y.yaml', text: shrunkFile(found, 'y.yaml') });
     expect(shrunk.gossip?.mode).to.deep.include({ file: join(FOLDER, 'mistakes/rare.mjs') });
     expect(nodeAddresses(shrunk)).to.have.length.within(2, 5);
@@ -143,7 +143,7 @@ describe('a rare failure in a custom gossip protocol', () => {
 });
 
 /** Mistakes that are detected when the file is loaded. */
-const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
+const REFUSED: Readonly<Record<string, readonly Mention[]>> = {
   'handler-name.mjs': ['handler-name.mjs', 'onLearned', didYouMean('"learned"')],
   'a-protocol.mjs': ['a-protocol.mjs', 'export default', 'learned', 'start'],
   // The error lists the valid handler names.
@@ -152,7 +152,7 @@ const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
 };
 
 /** Mistakes that are detected at run time, and reported with the node, line, and event. */
-const FAILED: Readonly<Record<string, readonly Fact[]>> = {
+const FAILED: Readonly<Record<string, readonly Mention[]>> = {
   'rare.mjs': ['rare.mjs:3', 'learned', 'Error: rare'],
   'type-error.mjs': ['type-error.mjs:4', 'learned(n1:1, n1)', 'TypeError', 'name'],
   'unknown-rumor.mjs': ['n1', 'unknown-rumor.mjs:3', 'learned(n1:1)', 'node.tell', 'n2'],
@@ -184,23 +184,23 @@ describe('faulty custom gossip protocols', () => {
 
   for (const [name, tells] of Object.entries(REFUSED)) {
     it(`are rejected at load time: ${name}`, async () => {
-      expectTold(await mistake(name).then(() => 'nothing', errorText), ...tells);
+      expectMentions(await mistake(name).then(() => 'nothing', errorText), ...tells);
     });
   }
 
   for (const [name, tells] of Object.entries(FAILED)) {
     it(`fail with an error that names the node, event, and line: ${name}`, async () => {
-      expectTold(await failure(name), ...tells);
+      expectMentions(await failure(name), ...tells);
     });
   }
 
   describe('with an infinite loop', () => {
-    losePatienceSoon();
+    useShortUserCodeTimeouts();
 
     it('time out with an error that names the node, event, and line', async () => {
       const detail = await failure(HANGING);
       expect(detail).to.match(/\bendless\.mjs:[45]\b/);
-      expectTold(detail, 'n1', 'learned(n1:1)', userCodeTimeouts.stepMs);
+      expectMentions(detail, 'n1', 'learned(n1:1)', userCodeTimeouts.stepMs);
     });
   });
 });

@@ -6,11 +6,11 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../pkg/core/random.ts';
 import { type ReliableMessage } from '../../../pkg/algorithms/gossip/reliable/reliable.ts';
-import { forSeeds, tries } from '../../support/effort.ts';
+import { forSeeds, quickOrLong } from '../../support/effort.ts';
 import {
   copiesPerDelivery,
   expectComplete,
-  expectHeard,
+  expectDeliveredOnce,
   pick,
   publishMany,
   reliableRig,
@@ -21,7 +21,7 @@ describe('reliable gossip', () => {
   describe('in a steady state', () => {
     for (const n of [10, 20, 100]) {
       it(`sends at most 1.05 payloads per delivery with ${n} nodes`, () => {
-        forSeeds(n === 100 ? tries(1, 3) : 15, (seed) => {
+        forSeeds(n === 100 ? quickOrLong(1, 3) : 15, (seed) => {
           const rig = reliableRig(seed, { n });
           const [origin] = rig.ids;
           if (origin === undefined) throw new Error('unreachable');
@@ -48,7 +48,7 @@ describe('reliable gossip', () => {
     });
 
     it('sends at most 1.05 payloads per delivery at 1,000 rumors per second', () => {
-      forSeeds(tries(1, 5), (seed) => {
+      forSeeds(quickOrLong(1, 5), (seed) => {
         const rig = reliableRig(seed, { n: 20 });
         const [origin] = rig.ids;
         if (origin === undefined) throw new Error('unreachable');
@@ -79,7 +79,7 @@ describe('reliable gossip', () => {
         const copies = copiesPerDelivery(rig);
         const rumor = rig.publish(pick(Random.fromSeed(seed), rig.ids), 'x'.repeat(65_536));
         rig.runFor(2000);
-        expectHeard(rig, rumor, rig.ids);
+        expectDeliveredOnce(rig, rumor, rig.ids);
         expectComplete(rig, rumor, rig.ids);
         expect(copies()).to.be.within(1, 1.05);
       });
@@ -101,7 +101,7 @@ describe('reliable gossip', () => {
 
   describe('in scenarios that caused bugs in other systems', () => {
     it('repairs a lost final rumor within 250 ms (go-pubsub-256)', () => {
-      forSeeds(tries(25, 100), (seed, random) => {
+      forSeeds(quickOrLong(25, 100), (seed, random) => {
         const rig = reliableRig(seed, { n: 20, settings: { syncMs: 1e9 } });
         const [origin = pick(random, rig.ids), ...others] = rig.ids;
         publishMany(rig, origin, 5);
@@ -112,7 +112,7 @@ describe('reliable gossip', () => {
         rig.runFor(15);
         rig.switch.set([]);
         rig.runFor(1000);
-        expectHeard(rig, rumor, rig.ids);
+        expectDeliveredOnce(rig, rumor, rig.ids);
         expectComplete(rig, rumor, rig.ids);
         // The straggler gets an announcement after 20 ms, and requests the payload 50 ms later. If no announcement
         // reaches it, the origin requests its ack after 100 ms. Add 25 ms for the polling interval, 25 ms for the quiet
@@ -123,7 +123,7 @@ describe('reliable gossip', () => {
     });
 
     it('limits redundant requests and adapts its timeouts when a burst of payloads is delayed (riak-371)', () => {
-      forSeeds(tries(1, 5), (seed, random) => {
+      forSeeds(quickOrLong(1, 5), (seed, random) => {
         // Payloads take 300 ms longer than their announcements.
         let slowMs = 0;
         const slow = ({ kind }: ReliableMessage) => (kind === 'rumor' ? slowMs : 0);
@@ -132,10 +132,10 @@ describe('reliable gossip', () => {
         publishMany(rig, origin, 10);
         slowMs = 300;
         const copies = copiesPerDelivery(rig);
-        const counts = tries([1, 2], [1, 2, 3]).map(() => {
+        const counts = quickOrLong([1, 2], [1, 2, 3]).map(() => {
           const burst = Array.from({ length: 200 }, (_, i) => rig.publish(origin, i));
           rig.runFor(10_000);
-          for (const rumor of burst) expectHeard(rig, rumor, rig.ids);
+          for (const rumor of burst) expectDeliveredOnce(rig, rumor, rig.ids);
           return copies();
         });
         // Without limits on requests and responses, the first burst would cost 6 copies per delivery. With fixed
@@ -147,7 +147,7 @@ describe('reliable gossip', () => {
     });
 
     it('sends at most 2.5 payloads per delivery for a burst when half of the nodes are slow', () => {
-      forSeeds(tries(1, 5), (seed, random) => {
+      forSeeds(quickOrLong(1, 5), (seed, random) => {
         const rig = reliableRig(seed, { n: 30 });
         const origin = pick(random, rig.ids);
         publishMany(rig, origin, 10);
@@ -156,7 +156,7 @@ describe('reliable gossip', () => {
         const copies = copiesPerDelivery(rig);
         const burst = Array.from({ length: 200 }, (_, i) => rig.publish(origin, i));
         rig.runFor(10_000);
-        for (const rumor of burst) expectHeard(rig, rumor, rig.ids);
+        for (const rumor of burst) expectDeliveredOnce(rig, rumor, rig.ids);
         expect(copies()).to.be.at.most(2.5);
       });
     });

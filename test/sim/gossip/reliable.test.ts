@@ -10,8 +10,8 @@ import { forSeeds } from '../../support/effort.ts';
 import {
   copiesPerDelivery,
   expectComplete,
-  expectHeard,
-  expectNotTooSoon,
+  expectDeliveredOnce,
+  expectNoEarlyCompletion,
   pick,
   publishMany,
   publishSome,
@@ -30,7 +30,7 @@ describe('reliable gossip', () => {
           const rumors = publishSome(rig, random);
           rig.runOut();
           for (const rumor of rumors) {
-            expectHeard(rig, rumor, rig.ids);
+            expectDeliveredOnce(rig, rumor, rig.ids);
             expectComplete(rig, rumor, rig.ids);
           }
         });
@@ -44,7 +44,7 @@ describe('reliable gossip', () => {
         rig.switch.set([{ action: { kind: 'partition', direction: 'in' }, nodes: [origin] }]);
         const rumor = rig.publish(origin);
         rig.runFor(5000);
-        expectHeard(rig, rumor, others);
+        expectDeliveredOnce(rig, rumor, others);
         expect(rig.of('complete')).to.deep.equal([]);
         rig.switch.set([]);
         rig.runOut();
@@ -66,7 +66,7 @@ describe('reliable gossip', () => {
         rig.tellPeers(rig.living());
         rig.runOut();
         const heard = rig.whoDelivered(rumor);
-        if (heard.length > 0) expectHeard(rig, rumor, rig.living());
+        if (heard.length > 0) expectDeliveredOnce(rig, rumor, rig.living());
         reached.push(heard.length);
       });
       // Both outcomes must occur: some runs reach no nodes, and others reach all of them.
@@ -93,7 +93,7 @@ describe('reliable gossip', () => {
         const others = rig.living();
         // With a fan-out of 4 among 9 peers, the witness gets the initial push in some runs, and an ack request in the
         // others.
-        expectHeard(rig, rumor, others);
+        expectDeliveredOnce(rig, rumor, others);
       });
     });
   });
@@ -117,7 +117,7 @@ describe('reliable gossip', () => {
           rig.tellPeers(rig.living());
           rig.runOut();
           for (const rumor of rumors) {
-            if (rig.whoDelivered(rumor).length > 0) expectHeard(rig, rumor, rig.living());
+            if (rig.whoDelivered(rumor).length > 0) expectDeliveredOnce(rig, rumor, rig.living());
           }
           expect(rig.of('deliver').length).to.be.at.least(5 * 38);
         });
@@ -134,12 +134,12 @@ describe('reliable gossip', () => {
         rig.switch.set([{ action: { kind: 'partition', direction: 'both' }, nodes: half }]);
         const late = publishSome(rig, random);
         rig.runFor(random.uniform(0, 20_000));
-        for (const rumor of late) expectNotTooSoon(rig, rumor, rig.ids);
+        for (const rumor of late) expectNoEarlyCompletion(rig, rumor, rig.ids);
         rig.switch.set([]);
         // The origin requests acks from silent peers at least every 5 s.
         rig.runFor(6000);
         for (const rumor of [...early, ...late]) {
-          expectHeard(rig, rumor, rig.ids);
+          expectDeliveredOnce(rig, rumor, rig.ids);
           expectComplete(rig, rumor, rig.ids);
         }
       });
@@ -157,13 +157,13 @@ describe('reliable gossip', () => {
         const rumors = publishSome(rig, random, running);
         rig.runFor(2000);
         for (const rumor of rumors) {
-          expectHeard(rig, rumor, running);
+          expectDeliveredOnce(rig, rumor, running);
           expect(rig.of('complete', rumor)).to.deep.equal([]);
         }
         for (const id of paused) rig.get(id).machine.resume();
         rig.runFor(6000);
         for (const rumor of rumors) {
-          expectHeard(rig, rumor, rig.ids);
+          expectDeliveredOnce(rig, rumor, rig.ids);
           expectComplete(rig, rumor, rig.ids);
         }
       });
@@ -190,7 +190,7 @@ describe('reliable gossip', () => {
         expect(rig.of('complete', third)).to.deep.equal([]);
         rig.get(paused).machine.resume();
         rig.runFor(6000);
-        for (const rumor of [first, second, third]) expectHeard(rig, rumor, rig.ids);
+        for (const rumor of [first, second, third]) expectDeliveredOnce(rig, rumor, rig.ids);
         expectComplete(rig, third, rig.ids);
       });
     });
@@ -222,7 +222,7 @@ describe('reliable gossip', () => {
           const heard = rig.whoDelivered(rumor).filter((id) => id === dead);
           expect(heard.length, `${rumor} by both processes`).to.equal(2);
         }
-        expectHeard(rig, late, rig.ids);
+        expectDeliveredOnce(rig, late, rig.ids);
         expectComplete(rig, late, rig.ids);
       });
     });
@@ -241,7 +241,7 @@ describe('reliable gossip', () => {
           const rumor = rig.publish(origin);
           rig.runFor(15);
           // A hop takes at most 2 ms, and no announcement has been sent yet, so the rumor must have followed the tree.
-          expectHeard(rig, rumor, rig.living());
+          expectDeliveredOnce(rig, rumor, rig.living());
           rig.runFor(50);
         }
         expect(copies()).to.be.at.most(1.05);

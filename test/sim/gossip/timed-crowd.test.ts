@@ -12,9 +12,9 @@ import { gossipView } from '../../../pkg/kinds/gossip/view/view.ts';
 import type { GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const TWICE = `
@@ -82,7 +82,7 @@ describe('a large-scale simulation with message timing', () => {
       for (const level of ['facts', 'sums']) {
         const config = largeScaleOf(gossip, { nodes: { count: 100 }, network, trace: { level } });
         const runs = [];
-        for (let seed = 1; seed <= tries(30, 300); seed++) {
+        for (let seed = 1; seed <= quickOrLong(30, 300); seed++) {
           const trial = await simRunner(true)(config, seed);
           expect(trial.judgement.verdict, `${level}, seed ${seed}`).to.equal('pass');
           runs.push(measure(trial).figures);
@@ -125,7 +125,7 @@ describe('a large-scale simulation with message timing', () => {
     expect(first?.numbers).to.include({ count: 2000, least: 1, most: 2000 });
     expect(first?.numbers?.mean).to.be.closeTo(1000.5, 1e-6);
     expect([named.length + others!, logs]).to.deep.equal([2000, 2000]);
-    expectTold(gossipView.outcomeLines(result, 200).join(' '), 'number', 2000, 'node.log');
+    expectMentions(gossipView.outcomeLines(result, 200).join(' '), 'number', 2000, 'node.log');
   });
 
   it('gives each node its own module variables and state', async () => {
@@ -161,7 +161,7 @@ describe('a large-scale simulation with message timing', () => {
     it(`fails when a custom protocol ${what}`, async () => {
       const { verdict, checks } = await resultOf({ mode: ownMode(handlers) });
       expect(verdict).to.equal('fail');
-      expectTold(checks.find(({ name }) => name === 'no-errors')?.detail ?? '', ...told);
+      expectMentions(checks.find(({ name }) => name === 'no-errors')?.detail ?? '', ...told);
     });
   }
 

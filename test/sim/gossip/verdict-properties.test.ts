@@ -9,7 +9,7 @@ import { AVERAGING_PROTOCOLS, GOSSIP_MODES } from '../../../pkg/algorithms/gossi
 import type { Finding } from '../../../pkg/checkers/check.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import type { Result } from '../../../pkg/experiment/experiment.ts';
 
@@ -151,7 +151,7 @@ describe('checks on randomly generated runs', () => {
             expect(EVIDENCE[name]?.(run, finding) ?? true, `${name}: ${detail}`).to.equal(true);
           }
         }),
-        { seed: 7, numRuns: tries(12, 40) },
+        { seed: 7, numRuns: quickOrLong(12, 40) },
       );
     });
   }

@@ -7,7 +7,7 @@ import { describe, it } from 'mocha';
 import type { Verdict } from '../../../pkg/checkers/check.ts';
 import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { gossipConfig } from '../../support/experiments/config.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
 import { simulateBroadcast } from '../../support/gossip/simulate-broadcast.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 
@@ -23,7 +23,7 @@ interface Case {
   readonly fields: object;
   readonly seed?: number;
   readonly verdict: Verdict;
-  readonly tells: readonly Fact[];
+  readonly tells: readonly Mention[];
 }
 
 /** Declares one test per case, which asserts the given check's verdict and message. */
@@ -33,7 +33,7 @@ function itSays(check: string, cases: readonly Case[]): void {
       const { checks } = await judged(fields, seed);
       const found = checks.find((each) => each.name === check);
       expect(found?.verdict, found?.detail).to.equal(verdict);
-      expectTold(found?.detail ?? '', ...tells);
+      expectMentions(found?.detail ?? '', ...tells);
     });
   }
 }
@@ -223,7 +223,7 @@ describe('the verdict on broadcast', () => {
   it('is "unknown" when the final reads happen before lost values are recovered', async () => {
     const [finding] = (await simulateBroadcast(lossyTree(10_000))).result.checks;
     expect(finding?.verdict, finding?.detail).to.equal('unknown');
-    expectTold(finding?.detail ?? '', 11_500);
+    expectMentions(finding?.detail ?? '', 11_500);
   });
 
   it('is "pass" when there\'s enough time to recover lost values', async () => {

@@ -8,10 +8,10 @@ import { explore, run, search } from '../../../pkg/lab/index.ts';
 import { readReport } from '../../../pkg/lab/report-file.ts';
 import { figureFile } from '../../../pkg/report/draw/figure.ts';
 import type { Figure } from '../../../pkg/report/page.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 /** n1 sends the token to n2 but also keeps it. n3 and n4 have no part in the bug, and n2 ignores n4's message. */
 const TOKEN = `export default {
@@ -253,7 +253,7 @@ describe('a failure report', () => {
     ['tombstones', 'grace', 4, /partitioned.*→ removed.*"removedAt":null/],
   ] as const) {
     it(`explains the bug in the ${file} example`, async () => {
-      const config = join(TOP, `examples/protocol/${file}.yaml`);
+      const config = join(REPO_ROOT, `examples/protocol/${file}.yaml`);
       const out = join(folder(), 'search');
       const args = ['--config', config, '--set', `protocol.settings.bug=${bug}`, '--out', out];
       const { stdout } = await call('sim', [...args, '--seed', `${seed}`, '--jobs', '1']);
@@ -290,7 +290,7 @@ describe('a failure report', () => {
       event: 'n2 handles message from n1',
       changes: ['state.has: false → true'],
     });
-    expectTold(caption, '--engine sim');
+    expectMentions(caption, '--engine sim');
   });
 
   it('has a sequence diagram and a state table for a model checker counterexample', () => {
@@ -310,6 +310,6 @@ describe('a failure report', () => {
       swarm: true,
       fast: true,
     });
-    expectTold(failure?.text ?? '', 'decide', 'protocol.forMs');
+    expectMentions(failure?.text ?? '', 'decide', 'protocol.forMs');
   });
 });

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { figureOf, simulatePage } from '../../support/pages/run-pages.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
 function load(file: string, level: 'full' | 'facts'): ExperimentConfig {
   const sets = [`trace.level=${level}`, 'engine=sim'];
-  return loadConfig({ file: join(TOP, file), overrides: { sets } });
+  return loadConfig({ file: join(REPO_ROOT, file), overrides: { sets } });
 }
 
 describe('pageOf', () => {
@@ -43,9 +43,9 @@ describe('pageOf', () => {
     if (result.experiment !== 'agreement') throw new Error('another kind');
     const decisions = result.nodes.flatMap(({ decision }) => decision ?? []).map(Number);
     const apart = Math.max(...decisions) - Math.min(...decisions);
-    expectTold(marked.map(({ text }) => text).join(), 'epsilon-agreement');
+    expectMentions(marked.map(({ text }) => text).join(), 'epsilon-agreement');
     // The summary gives the node count and the spread, but no agreed value.
     expect(page.summary.match(/\d[\d.]*/g)).to.have.length(2);
-    expectTold(page.summary, decisions.length, Number(apart.toPrecision(2)));
+    expectMentions(page.summary, decisions.length, Number(apart.toPrecision(2)));
   });
 });

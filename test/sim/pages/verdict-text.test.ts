@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Page } from '../../../pkg/report/page.ts';
-import { expectTold, tells } from '../../support/facts.ts';
+import { expectMentions, textMentions } from '../../support/facts.ts';
 import { readPage } from '../../support/pages/pages.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const BUG = join(TOP, 'test/fixtures/explore/no-lock.yaml');
+const BUG = join(REPO_ROOT, 'test/fixtures/explore/no-lock.yaml');
 
 /** The run is over long before the crash. */
 const LATE_CRASH = `experiment: agreement
@@ -36,8 +36,8 @@ describe("a report's header", () => {
 
   it('names the seed that failed, rather than the seeds that were planned', async () => {
     const { about } = await pageOf('sim', BUG, '--seed', '70', '--runs', '900', '--jobs', '1');
-    expectTold(about[0] ?? '', 'seed');
-    expect(tells(about[0] ?? '', 969)).to.equal(false);
+    expectMentions(about[0] ?? '', 'seed');
+    expect(textMentions(about[0] ?? '', 969)).to.equal(false);
   });
 
   it("doesn't claim that every run passed if simulation testing is inconclusive", async () => {

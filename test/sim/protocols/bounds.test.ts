@@ -2,11 +2,11 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
 
 const MISTAKES: Readonly<
-  Record<string, { readonly code: string; readonly tells: readonly Fact[] }>
+  Record<string, { readonly code: string; readonly tells: readonly Mention[] }>
 > = {
   'a zero-delay timer that keeps rescheduling itself': {
     code: `export default { start: (node) => node.after(0, 'again'), timer: (node) => node.after(0, 'again') };`,
@@ -46,9 +46,9 @@ describe('error detection for custom protocols', () => {
 
   for (const [what, { code, tells }] of Object.entries(MISTAKES)) {
     it(`reports ${what}`, async () => {
-      const said = saidBy(await simulate(code), 'no-errors');
+      const said = checkVerdictText(await simulate(code), 'no-errors');
       expect(said).to.match(/^fail/);
-      expectTold(said, ...tells);
+      expectMentions(said, ...tells);
     });
   }
 
@@ -68,12 +68,12 @@ describe('error detection for custom protocols', () => {
   it('marks linearizability as inconclusive and gives the request count when no request gets a response', async () => {
     const requests = [{ atMs: 10, node: 'n1', name: 'read', args: { key: 'a' } }];
     const code = 'export default { request() {} };';
-    const said = saidBy(
+    const said = checkVerdictText(
       await simulate(code, { protocol: { forMs: 100, requests } }),
       'linearizable',
     );
     expect(said).to.match(/^unknown/);
-    expectTold(said, 1);
+    expectMentions(said, 1);
   });
 });
 
@@ -94,9 +94,9 @@ describe('a program in another language', () => {
     const code = ECHO(
       `    elif event["kind"] == "start": effects = [{"send": me["peers"][0], "mesage": 1}]`,
     );
-    const said = saidBy(await simulate(code, { nodes: { count: 2 } }), 'no-errors');
+    const said = checkVerdictText(await simulate(code, { nodes: { count: 2 } }), 'no-errors');
     expect(said).to.match(/^fail/);
-    expectTold(said, 'message', 'mesage');
+    expectMentions(said, 'message', 'mesage');
   });
 
   for (const [what, load, verdict] of [
@@ -111,7 +111,7 @@ describe('a program in another language', () => {
         import time
         time.sleep(60)`);
         const result = await simulate(code, { nodes: { count: 1 }, protocol: { twice: false } });
-        expect(saidBy(result, 'no-errors')).to.match(new RegExp(`^${verdict}`));
+        expect(checkVerdictText(result, 'no-errors')).to.match(new RegExp(`^${verdict}`));
         expect(result.verdict).to.equal(verdict);
       } finally {
         Object.assign(userCodeTimeouts, before);

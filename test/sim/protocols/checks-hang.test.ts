@@ -10,8 +10,8 @@ import { errorText } from '../../../pkg/core/errors.ts';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { findWithTimeLimit } from '../../../pkg/user-code/loop-guard.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
-import { expectTold } from '../../support/facts.ts';
-import { losePatienceSoon } from '../../support/sim-patience.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 describe("a custom protocol's checking code", () => {
@@ -28,29 +28,29 @@ describe("a custom protocol's checking code", () => {
 
   it('aborts simulation testing with the source line when a "sometimes" condition throws', async () => {
     const refusal = await refusalOfSearch('sometimes: { elected: (run) => run.no.leader }');
-    expectTold(refusal, 'mine.mjs:1', 'sometimes', 'elected', 'TypeError');
+    expectMentions(refusal, 'mine.mjs:1', 'sometimes', 'elected', 'TypeError');
   });
 
   describe('under a time limit', () => {
-    losePatienceSoon();
+    useShortUserCodeTimeouts();
 
     it('makes the check inconclusive when an invariant hangs', async () => {
       const endless = experiment('invariants: { endless() { for (;;); } }');
       const { checks } = await run(endless, { engine: 'sim', seed: 1 });
       const found = checks.find(({ name }) => name === 'endless');
       expect(found?.verdict).to.equal('unknown');
-      expectTold(found?.detail ?? '', userCodeTimeouts.stepMs);
+      expectMentions(found?.detail ?? '', userCodeTimeouts.stepMs);
     });
 
     it('aborts simulation testing when a "sometimes" condition hangs', async () => {
       const refusal = await refusalOfSearch('sometimes: { endless() { for (;;); } }');
       // Simulation workers use the default time limit.
-      expectTold(refusal, 'sometimes', 'endless', 3000);
+      expectMentions(refusal, 'sometimes', 'endless', 3000);
     });
 
     it('causes the experiment to be rejected when needs() hangs', async () => {
       const refusal = await refusalOfSearch('needs() { for (;;); }');
-      expectTold(refusal, 'mine.mjs', 'needs', userCodeTimeouts.stepMs);
+      expectMentions(refusal, 'mine.mjs', 'needs', userCodeTimeouts.stepMs);
     });
 
     it("doesn't time out when many short calls add up to more than the limit", () => {

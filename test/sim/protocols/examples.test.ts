@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { read, TOP } from '../../support/repository.ts';
+import { read, REPO_ROOT } from '../../support/repository.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
 interface Bug {
@@ -88,7 +88,7 @@ describe('an example protocol', () => {
       });
 
     it(`passes every check: ${file}`, async () => {
-      const config = load(join(TOP, 'examples/protocol'));
+      const config = load(join(REPO_ROOT, 'examples/protocol'));
       const idle: number[] = [];
       for (let seed = 1; seed <= PASSING; seed++) {
         const { judgement } = await simRunner(true)(config, seed);

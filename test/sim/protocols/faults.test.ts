@@ -6,9 +6,9 @@ import { describe, it } from 'mocha';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
-import { expectTold } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
-import { hunt } from '../../support/experiments/search.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
+import { findShrunkFailure } from '../../support/experiments/search.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** n1 broadcasts an order, and the other nodes obey the first order they receive. */
@@ -44,7 +44,7 @@ describe('a custom Byzantine strategy', () => {
     const result = await withLiar(`export default {
       send: (node, message, to) => node.send(to, to === 'n2' ? { order: 'retreat' } : message),
     };`);
-    expect(saidBy(result, 'same')).to.match(/^fail/);
+    expect(checkVerdictText(result, 'same')).to.match(/^fail/);
     expect(result.faults[0]).to.include({ kind: 'liar', node: 'n1', strategy: 'own', lies: 1 });
   });
 
@@ -52,7 +52,7 @@ describe('a custom Byzantine strategy', () => {
     const result = await withLiar(`export default {
       send: (node, message, to) => node.sendLater(30, to, message),
     };`);
-    expect(saidBy(result, 'same')).to.match(/^pass/);
+    expect(checkVerdictText(result, 'same')).to.match(/^pass/);
     expect(result.faults[0]?.lies).to.equal(0);
   });
 
@@ -68,9 +68,9 @@ describe('a custom Byzantine strategy', () => {
   ] as const) {
     it(`can't use sendLater ${what}`, async () => {
       const liar = `export default { send: (node, message, to) => node.sendLater(${args}) };`;
-      const said = saidBy(await withLiar(liar, { topology: 'line' }), 'no-errors');
+      const said = checkVerdictText(await withLiar(liar, { topology: 'line' }), 'no-errors');
       expect(said).to.match(/^fail/);
-      expectTold(said, 'liar.mjs:1', ...tells);
+      expectMentions(said, 'liar.mjs:1', ...tells);
     });
   }
 
@@ -87,8 +87,8 @@ describe('a custom Byzantine strategy', () => {
         node.send(to, message.order.missing.length);
       },
     };`);
-    expect(saidBy(result, 'no-errors')).to.match(/^fail/);
-    expectTold(saidBy(result, 'no-errors'), 'n1', 'liar.mjs:3');
+    expect(checkVerdictText(result, 'no-errors')).to.match(/^fail/);
+    expectMentions(checkVerdictText(result, 'no-errors'), 'n1', 'liar.mjs:3');
   });
 
   it('is rejected if it has no send handler', async () => {
@@ -96,7 +96,7 @@ describe('a custom Byzantine strategy', () => {
       () => 'nothing',
       errorText,
     );
-    expectTold(refused, 'liar.mjs', 'send');
+    expectMentions(refused, 'liar.mjs', 'send');
   });
 });
 
@@ -115,9 +115,9 @@ describe('checks in a separate file', () => {
       },
       protocol: { checks: './judge.mjs' },
     });
-    expect(saidBy(result, 'cheap')).to.match(/^pass/);
-    expect(saidBy(result, 'never')).to.match(/^fail/);
-    expectTold(saidBy(result, 'never'), 12, 'n2', 'too late');
+    expect(checkVerdictText(result, 'cheap')).to.match(/^pass/);
+    expect(checkVerdictText(result, 'never')).to.match(/^fail/);
+    expectMentions(checkVerdictText(result, 'never'), 12, 'n2', 'too late');
   });
 
   it('are evaluated on every state that an external program reports', async () => {
@@ -144,8 +144,8 @@ for line in sys.stdin:
         },
       },
     );
-    expect(saidBy(result, 'few')).to.match(/^fail/);
-    expectTold(saidBy(result, 'few'), 'timer tick');
+    expect(checkVerdictText(result, 'few')).to.match(/^fail/);
+    expectMentions(checkVerdictText(result, 'few'), 'timer tick');
   });
 });
 
@@ -182,9 +182,9 @@ describe('faults at random times', () => {
 
   it("break a protocol that doesn't save its state, but not one that does", async () => {
     for (let seed = 1; seed <= 10; seed++)
-      expect(saidBy(await counting({}, seed), 'no number twice')).to.match(/^pass/);
+      expect(checkVerdictText(await counting({}, seed), 'no number twice')).to.match(/^pass/);
     const forgetful = await counting({ settings: { forgets: true } }, 1);
-    expect(saidBy(forgetful, 'no number twice')).to.match(/^fail/);
+    expect(checkVerdictText(forgetful, 'no number twice')).to.match(/^fail/);
   });
 
   it('are stored in the result as a schedule that reproduces the run', async () => {
@@ -210,15 +210,15 @@ describe('a response deadline', () => {
     );
 
   it('fails the termination check only for a late response, and names the request', async () => {
-    expect(saidBy(await answering(90), 'termination')).to.match(/^pass/);
+    expect(checkVerdictText(await answering(90), 'termination')).to.match(/^pass/);
     const late = await answering(110);
-    expect(saidBy(late, 'termination')).to.match(/^fail/);
-    expectTold(saidBy(late, 'termination'), 'n1', 'ping', 100);
+    expect(checkVerdictText(late, 'termination')).to.match(/^fail/);
+    expectMentions(checkVerdictText(late, 'termination'), 'n1', 'ping', 100);
   });
 
   it('ends the run early when a request gets no response', async () => {
     const never = await answering(1e6);
-    expect(saidBy(never, 'termination')).to.match(/^fail/);
+    expect(checkVerdictText(never, 'termination')).to.match(/^fail/);
     expect(never.timing.runMs).to.be.below(1000);
   });
 });
@@ -242,7 +242,7 @@ describe('a fault in the middle of a step', () => {
     // The restart discards the node's unsent messages, and the message counts reflect that.
     expect(result.faults.map(({ kind }) => kind)).to.include('restart');
     expect(result.traffic.sent).to.equal(0);
-    expect(saidBy(result, 'accounting')).to.match(/^pass/);
+    expect(checkVerdictText(result, 'accounting')).to.match(/^pass/);
   });
 });
 
@@ -267,7 +267,7 @@ describe('ordered links', () => {
       };`,
       { protocol: { forMs: 200 }, network: { delayMs: { min: 1, max: 20 }, ordered } },
     );
-    return saidBy(result, 'ordered').slice(0, 4);
+    return checkVerdictText(result, 'ordered').slice(0, 4);
   };
 
   it('deliver messages in the order they were sent', async () => {
@@ -284,7 +284,7 @@ describe('ordered links', () => {
         network: { delayMs: { min: 1, max: 20 } },
       });
       const config = loadConfig({ file: join(base, 'x.yaml'), text, overrides: { engine: 'sim' } });
-      return (await hunt({ config, check: 'ordered' }))?.needsOvertaking;
+      return (await findShrunkFailure({ config, check: 'ordered' }))?.needsOvertaking;
     };
     const base = folder();
     expect(await needs(counts('i === node.state.last + 1'))).to.equal(true);

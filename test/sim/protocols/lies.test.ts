@@ -4,9 +4,9 @@ import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { evaluateSearch, searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { expectTold } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 /** n1 broadcasts an order, and the other nodes obey any order they receive. */
 const GENERALS = (order: string): string => `export default {
@@ -33,7 +33,7 @@ describe('Byzantine nodes in a custom protocol', () => {
         nodes: { count: 4 },
         faults: lying('alter'),
       });
-      expect(saidBy(result, 'same')).to.match(/^fail/);
+      expect(checkVerdictText(result, 'same')).to.match(/^fail/);
       const [fault] = result.faults;
       expect(fault).to.include({ kind: 'liar', node: 'n1' });
       expect(fault?.lies).to.be.above(0);
@@ -48,14 +48,14 @@ describe('Byzantine nodes in a custom protocol', () => {
       faults: lying('equivocate'),
     });
     expect(result.verdict).to.equal('unknown');
-    expect(saidBy(result, 'lies')).to.match(/^unknown/);
-    expectTold(saidBy(result, 'lies'), 'n1', 'equivocate', 'faults.liars.strategy');
+    expect(checkVerdictText(result, 'lies')).to.match(/^unknown/);
+    expectMentions(checkVerdictText(result, 'lies'), 'n1', 'equivocate', 'faults.liars.strategy');
     expect(result.faults[0]?.lies).to.equal(0);
-    expect(saidBy(result, 'crash-budget')).to.match(/^pass/);
+    expect(checkVerdictText(result, 'crash-budget')).to.match(/^pass/);
   });
 
   it('only need to forge a message in one run for simulation testing to pass', async () => {
-    const file = `${TOP}/examples/protocol/ben-or.yaml`;
+    const file = `${REPO_ROOT}/examples/protocol/ben-or.yaml`;
     const config = loadConfig({ file, overrides: { engine: 'sim' } });
     const options = {
       config,

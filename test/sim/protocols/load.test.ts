@@ -7,14 +7,14 @@ import { after, before, describe, it } from 'mocha';
 import type { Finding } from '../../../pkg/checkers/check.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
-const STORE = join(TOP, 'examples/protocol/store.mjs');
+const STORE = join(REPO_ROOT, 'examples/protocol/store.mjs');
 
 function experiment(file: string, load: object): ExperimentConfig {
   const text = JSON.stringify({
@@ -74,7 +74,7 @@ describe('a client workload', () => {
     expect(mutant).to.not.equal(code);
     const failed = (await linearizable(mutant, 40)).filter((found) => found?.verdict === 'fail');
     expect(failed).to.not.deep.equal([]);
-    expectTold(failed[0]?.detail ?? '', 'k1', 'read');
+    expectMentions(failed[0]?.detail ?? '', 'k1', 'read');
   });
 
   for (const answers of [true, false]) {
@@ -101,7 +101,7 @@ describe('a client workload', () => {
   }
 
   it('is rejected when it would generate too many requests', () => {
-    expectRefused(
+    expectThrowsLabError(
       () => experiment(STORE, { rate: 50_000, forMs: 1000 }),
       'ERR_CONFIG',
       'protocol.load.rate',

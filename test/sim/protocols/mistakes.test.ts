@@ -6,9 +6,9 @@ import { describe, it } from 'mocha';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
-import { losePatienceSoon } from '../../support/sim-patience.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
+import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { didYouMean } from '../../support/texts.ts';
@@ -16,7 +16,7 @@ import { didYouMean } from '../../support/texts.ts';
 const FOLDER = 'test/fixtures/protocol';
 
 /** Mistakes that are detected at load time, with the location and details that each error must mention. */
-const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
+const REFUSED: Readonly<Record<string, readonly Mention[]>> = {
   'syntax.mjs': ['syntax.mjs:3:18'],
   'node-module.mjs': ['node-module.mjs:1', 'node:fs'],
   'at-load.mjs': ['at-load.mjs:1', 'TypeError', 'first'],
@@ -28,7 +28,7 @@ const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
  * Mistakes that are detected at run time. Each entry gives the check, followed by what its message must mention besides
  * the node: the line, the event, and the cause.
  */
-const FAILED: Readonly<Record<string, readonly [check: string, ...tells: readonly Fact[]]>> = {
+const FAILED: Readonly<Record<string, readonly [check: string, ...tells: readonly Mention[]]>> = {
   'type-error.mjs': ['no-errors', 'type-error.mjs:6', 'hi', 'TypeError', 'length'],
   'later-error.mjs': ['no-errors', 'later-error.mjs:3', 'later', 'start', 'value'],
   'waits-forever.mjs': ['no-errors', 'waits-forever.mjs:2', 'start', 'node.after'],
@@ -55,7 +55,7 @@ const HANGING = ['endless.mjs', 'hangs.py'];
 function run(name: string): Promise<readonly { name: string; detail: string }[]> {
   return name.endsWith('.py')
     ? runWith({ program: ['python3', `${FOLDER}/${name}`] }, 1)
-    : runWith({ file: join(TOP, FOLDER, name) }, 3);
+    : runWith({ file: join(REPO_ROOT, FOLDER, name) }, 3);
 }
 
 /**
@@ -71,7 +71,7 @@ async function runWith(
     nodes: { count, inputs: { uniform: { min: 0, max: 1 } } },
     protocol,
   });
-  const { result } = await simulateResult(loadConfig({ file: join(TOP, 'x.yaml'), text }), 1);
+  const { result } = await simulateResult(loadConfig({ file: join(REPO_ROOT, 'x.yaml'), text }), 1);
   expect(result.verdict).to.not.equal('pass');
   return result.checks;
 }
@@ -86,38 +86,38 @@ describe('faulty custom protocols', () => {
 
   it('have a test case for every fixture file', () => {
     const listed = [...Object.keys(REFUSED), ...Object.keys(FAILED), ...HANGING];
-    expect(readdirSync(join(TOP, FOLDER))).to.have.members(listed);
+    expect(readdirSync(join(REPO_ROOT, FOLDER))).to.have.members(listed);
   });
 
   for (const [name, tells] of Object.entries(REFUSED)) {
     it(`are rejected at load time with the location of the mistake: ${name}`, async () => {
       const refusal = await run(name).then(() => 'nothing', errorText);
-      expectTold(refusal, ...tells);
+      expectMentions(refusal, ...tells);
     });
   }
 
   for (const [name, [check, ...tells]] of Object.entries(FAILED)) {
     it(`produce an error that says what went wrong and where: ${name}`, async () => {
       const detail = await findingOf(check, name);
-      expectTold(detail, ...tells);
+      expectMentions(detail, ...tells);
       // An error in the check itself isn't attributed to a node.
       if (check !== 'same') expect(detail).to.match(/\bn\d\b/);
     });
   }
 
   describe('that hang', () => {
-    losePatienceSoon();
+    useShortUserCodeTimeouts();
 
     it('time out with an error that names the node, event, and line', async () => {
       const detail = await findingOf('no-errors', 'endless.mjs');
       expect(detail).to.match(/\bn\d\b.*\bendless\.mjs:[45]\b/);
-      expectTold(detail, 'start', userCodeTimeouts.stepMs);
+      expectMentions(detail, 'start', userCodeTimeouts.stepMs);
     });
 
     it('time out with an error that names the node, event, and external program', async () => {
       const detail = await findingOf('no-errors', 'hangs.py');
       expect(detail).to.match(/\bn\d\b/);
-      expectTold(detail, 'start', 'hangs.py', userCodeTimeouts.answerMs);
+      expectMentions(detail, 'start', 'hangs.py', userCodeTimeouts.answerMs);
     });
   });
 
@@ -128,6 +128,6 @@ describe('faulty custom protocols', () => {
       ({ name }) => name === 'no-errors',
     );
     expect(found?.detail).to.match(/\bn\d\b/);
-    expectTold(found?.detail ?? '', 'start', 'strange');
+    expectMentions(found?.detail ?? '', 'start', 'strange');
   });
 });

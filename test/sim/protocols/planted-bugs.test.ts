@@ -5,9 +5,9 @@ import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { experimentOf } from '../../../pkg/lab/search/job.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { TOP } from '../../support/repository.ts';
-import { tries } from '../../support/effort.ts';
-import { expectTold } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
@@ -15,7 +15,7 @@ import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 const SEEDS = 150;
 
 /** The number of seeds that the correct protocol must pass. */
-const PASSING = tries(15, 300);
+const PASSING = quickOrLong(15, 300);
 
 interface Planted {
   readonly bug: string;
@@ -53,7 +53,7 @@ const PLANTED: Readonly<Record<string, readonly Planted[]>> = {
 };
 
 function load(name: string, sets: readonly string[]): ExperimentConfig {
-  const file = join(TOP, `examples/protocol/${name}.yaml`);
+  const file = join(REPO_ROOT, `examples/protocol/${name}.yaml`);
   return loadConfig({ file, overrides: { engine: 'sim', sets } });
 }
 
@@ -120,7 +120,7 @@ describe('protocol.watch', () => {
     const { judgement } = await simRunner(true)(load('pbft', ['protocol.watch=[view]']), 1);
     const { verdict, detail } = judgement.checks.find(({ name }) => name === 'same order')!;
     expect(verdict).to.equal('unknown');
-    expectTold(detail, 'executed', 'protocol.watch');
+    expectMentions(detail, 'executed', 'protocol.watch');
   });
 });
 

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { sandboxOf } from '../../../pkg/cli/maelstrom/sandbox.ts';
 import { takeDescriptor } from '../../../pkg/user-code/program.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 describe('a missing private API', () => {
   it('stops an external program whose pipes have no descriptor', () => {
@@ -13,7 +13,7 @@ describe('a missing private API', () => {
   });
 
   it("stops a Glomers program whose rejections couldn't be detected", () => {
-    const bin = join(TOP, 'examples/glomers/counter.mjs');
+    const bin = join(REPO_ROOT, 'examples/glomers/counter.mjs');
     const original: unknown = Reflect.get(process, '_tickCallback');
     expect(() => sandboxOf(bin, [])).not.to.throw();
     Reflect.set(process, '_tickCallback', undefined);

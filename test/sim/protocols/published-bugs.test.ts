@@ -10,7 +10,7 @@ import { drawsOf, planRun } from '../../../pkg/lab/planner.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
 
 const run = simRunner(false);
 
@@ -86,7 +86,7 @@ describe('a custom protocol run', () => {
     }));
     const result = await runProtocol(code, { protocol: { requests } });
     expect(result.summary).to.match(/^n2 sent an incorrect response: read k returned null/);
-    expect(saidBy(result, 'linearizable').match(/write k = \d/g)).to.have.length(1);
+    expect(checkVerdictText(result, 'linearizable').match(/write k = \d/g)).to.have.length(1);
   });
 });
 

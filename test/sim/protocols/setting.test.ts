@@ -5,9 +5,9 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
-import { hunt } from '../../support/experiments/search.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
+import { findShrunkFailure } from '../../support/experiments/search.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
@@ -61,10 +61,10 @@ describe('a custom protocol', () => {
     expect(told).to.include({ name: 'told', verdict: 'pass' });
     expect(silent).to.include({ name: 'silent', verdict: 'fail' });
     // The message names one of the two violating nodes, and counts the other.
-    expectTold(silent?.detail ?? '', 'n1', 1);
+    expectMentions(silent?.detail ?? '', 'n1', 1);
   });
 
-  const refused: Readonly<Record<string, readonly Fact[]>> = {
+  const refused: Readonly<Record<string, readonly Mention[]>> = {
     'needs: ({ n, f }) => n > 3 * f,': ['n > 3 * f', 'n = 3', 'f = 1'],
     "needs: ({ settings }) => settings.rounds > 0 || 'take some rounds',": ['take some rounds'],
     'needs({ n }) { return n > 3; },': ['n = 3', 'f = 1'],
@@ -73,7 +73,7 @@ describe('a custom protocol', () => {
   for (const [needs, tells] of Object.entries(refused)) {
     it(`rejects an experiment that doesn't satisfy { ${needs} }`, () => {
       const config = experiment('m.mjs', `export default { ${needs} start() {} };`, 3, 1);
-      expectRefused(() => planRun(config, 1), 'ERR_PROTOCOL', 'm.mjs', ...tells);
+      expectThrowsLabError(() => planRun(config, 1), 'ERR_PROTOCOL', 'm.mjs', ...tells);
     });
   }
 
@@ -84,7 +84,7 @@ describe('a custom protocol', () => {
       checks: { zero: ({ nodes }) => nodes.every(({ decision }) => decision === 0) },
     };`;
     const config = experiment('m.mjs', code, 9, 1);
-    const found = await hunt({ config, check: 'zero' });
+    const found = await findShrunkFailure({ config, check: 'zero' });
     expect(found && nodeAddresses(found.config)).to.have.length(4);
   });
 });

@@ -1,8 +1,8 @@
 /** A custom protocol's timers can have any name, even one that the simulated clients use for their own timers. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { expectTold } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
 
 const NAMES = ['request#0', 'request##0', 'request#x'];
 
@@ -54,6 +54,6 @@ describe("a timer whose name looks like an internal request timer's", () => {
 
   it('appears under its original name in error messages', async () => {
     const code = `export default { start: (node) => node.after(1, 'request#x'), timer() { throw 1; } };`;
-    expectTold(saidBy(await simulate(code), 'no-errors'), 'request#x');
+    expectMentions(checkVerdictText(await simulate(code), 'no-errors'), 'request#x');
   });
 });

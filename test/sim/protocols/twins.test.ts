@@ -15,10 +15,10 @@ import { untriedByzantineSettings } from '../../../pkg/kinds/protocol/byzantine-
 import { stepsOf } from '../../../pkg/kinds/protocol/view/run-steps.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import { PROTOCOL_LIARS } from '../../../pkg/user-code/plan.ts';
-import { tries } from '../../support/effort.ts';
-import { expectRefused } from '../../support/experiments/config.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
-import { TOP } from '../../support/repository.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectConfigRejected } from '../../support/experiments/config.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const run = simRunner(true);
 const TWINS = 'faults.liars.strategy=twins';
@@ -27,7 +27,7 @@ const bug = (name: string) => `protocol.settings.bug=${name}`;
 function load(name: string, ...sets: string[]) {
   const isExample = ['ben-or', 'bracha', 'pbft', 'tendermint'].includes(name);
   const other = name === 'echo' ? 'examples/model-checking' : 'test/fixtures/twins';
-  const file = join(TOP, isExample ? 'examples/protocol' : other, `${name}.yaml`);
+  const file = join(REPO_ROOT, isExample ? 'examples/protocol' : other, `${name}.yaml`);
   return loadConfig({
     file,
     overrides: { sets: [...sets, 'protocol.twice=false'], engine: 'sim' },
@@ -69,7 +69,7 @@ describe('simulation testing with twins @slow', () => {
     ['tendermint', TWINS],
   ] as const) {
     it(`passes the correct version of ${name}`, async () => {
-      expect(await firstFailure(load(name, ...sets), tries(100, 10_000))).to.equal(undefined);
+      expect(await firstFailure(load(name, ...sets), quickOrLong(100, 10_000))).to.equal(undefined);
     });
   }
 
@@ -85,7 +85,10 @@ describe('simulation testing with twins @slow', () => {
     it(`passes the ${name} example under every strategy that its model allows`, async () => {
       for (const strategy of strategies)
         expect(
-          await firstFailure(load(name, `faults.liars.strategy=${strategy}`), tries(20, 1000)),
+          await firstFailure(
+            load(name, `faults.liars.strategy=${strategy}`),
+            quickOrLong(20, 1000),
+          ),
           strategy,
         ).to.equal(undefined);
     });
@@ -159,7 +162,7 @@ describe('twins schedules', () => {
     expect(planRun(resolved, 3).setup).to.deep.equal(plan.setup);
     const emptied = configOf(
       { ...resolved, faults: { ...resolved.faults, schedule: [] } },
-      { folder: TOP },
+      { folder: REPO_ROOT },
     );
     expect(planRun(emptied, 3).schedule).to.deep.equal([]);
   });
@@ -189,8 +192,8 @@ describe('twins schedules', () => {
   it('are rejected without the twins strategy, or if they list a Byzantine node', () => {
     const head =
       'experiment: protocol\nprotocol: {file: x.mjs, f: 1}\nnodes: {count: 4}\nfaults:\n  schedule: [{fault: twins, nodes: [n4], atMs: 0, forMs: 5}]\n';
-    expectRefused(head, [['5: faults.schedule[0].fault = "twins"', 'strategy']]);
-    expectRefused(`${head}  liars: {nodes: 1, strategy: twins}\n`, [
+    expectConfigRejected(head, [['5: faults.schedule[0].fault = "twins"', 'strategy']]);
+    expectConfigRejected(`${head}  liars: {nodes: 1, strategy: twins}\n`, [
       ['5: faults.schedule[0].nodes = ["n4"]', 'n4', 'honest'],
     ]);
   });
@@ -223,7 +226,7 @@ describe('a twins split', () => {
     const { of, result } = await heard([SPLIT]);
     expect(of('n2')).to.deep.equal({ n1: ['y', 0], n3: ['y', 1], n4: ['y', 1] });
     expect(of('n3')).to.deep.equal({ n1: ['x', 0], n2: ['y', 1], n4: ['y', 0] });
-    expect(saidBy(result, 'lies')).to.match(/^pass/);
+    expect(checkVerdictText(result, 'lies')).to.match(/^pass/);
   });
 
   it('keeps holding a message while the next split separates the same nodes', async () => {
@@ -295,7 +298,7 @@ describe('the model checker with twins', () => {
   });
 
   it("reports a deadlock when progress depends on a Byzantine node's messages", () => {
-    const file = join(TOP, 'test/fixtures/explore/believe.yaml');
+    const file = join(REPO_ROOT, 'test/fixtures/explore/believe.yaml');
     const { violation } = explore(
       loadConfig({ file, overrides: { sets: ['protocol.forMs=null'] } }),
       { seed: 1 },

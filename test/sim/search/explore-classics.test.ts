@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, type Explored, type ExploreOptions } from '../../../pkg/lab/index.ts';
-import { expectTold } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 /** Each protocol's values for `protocol.settings.bug`, with the check that catches each bug. */
 const BUGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -28,7 +28,7 @@ const BUGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 const NEED_ORDER = { abp: 'prefix', lamport: 'mutex', snapshot: 'conserved' };
 
 function exploreClassic(name: string, options: ExploreOptions = {}): Explored {
-  return explore(join(TOP, 'test/fixtures/explore/classics', `${name}.yaml`), {
+  return explore(join(REPO_ROOT, 'test/fixtures/explore/classics', `${name}.yaml`), {
     seed: 1,
     ...options,
   });
@@ -36,7 +36,7 @@ function exploreClassic(name: string, options: ExploreOptions = {}): Explored {
 
 function expectViolation({ verdict, violation }: Explored, check: string): void {
   expect(verdict).to.equal('fail');
-  expectTold(violation?.text ?? '', check);
+  expectMentions(violation?.text ?? '', check);
 }
 
 describe('model checking classic protocols', () => {

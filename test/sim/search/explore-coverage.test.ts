@@ -3,11 +3,11 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, type ExperimentInput, type Explored } from '../../../pkg/lab/index.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 function expectViolation({ verdict, violation }: Explored, check: string): void {
   expect(verdict).to.equal('fail');
-  expectTold(violation?.text ?? '', check);
+  expectMentions(violation?.text ?? '', check);
 }
 
 async function expectBothToFail(experiment: ExperimentInput, check: string): Promise<void> {
@@ -92,7 +92,7 @@ describe('the model checker', () => {
     expect(found.verdict).to.equal('unknown');
     expect(found.stoppedBy).to.equal(undefined);
     expect(found.covered).to.deep.include({ crashes: 1, checks: ['exactly-once'] });
-    expectTold(found.leftOut.join(' '), 'coverage');
+    expectMentions(found.leftOut.join(' '), 'coverage');
   });
 });
 
@@ -169,7 +169,7 @@ describe('model checker states that differ only in hidden data', () => {
     const increment = '(Math.ticks = (Math.ticks ?? 0) + 1)';
     const { verdict, leftOut } = explore(protocol(counting({ increment }), fields));
     expect(verdict).to.equal('unknown');
-    expectTold(leftOut.join(' '), 'Math.ticks');
+    expectMentions(leftOut.join(' '), 'Math.ticks');
   });
 });
 
@@ -212,7 +212,7 @@ describe('model checking that hits the state limit', () => {
     const found = explore(protocol(HEARTBEAT, { nodes: { count: 3 } }), { states: 20_000 });
     expect(found).to.include({ verdict: 'unknown', stoppedBy: 'states' });
     expect(found.growth).not.to.have.property('field');
-    expectTold(found.growth?.text ?? '', 'beat', 'finale');
+    expectMentions(found.growth?.text ?? '', 'beat', 'finale');
   });
 });
 
@@ -298,7 +298,7 @@ describe('timer jitter', () => {
     it(`isn't inferred from a random number that ${name}`, () => {
       const { verdict, leftOut } = exploreRace(start, forbidden);
       expect(verdict).to.equal('unknown');
-      expectTold(leftOut.join(' '), 'node.pick');
+      expectMentions(leftOut.join(' '), 'node.pick');
     });
   }
 });

@@ -8,11 +8,11 @@ import { configOf, loadConfig } from '../../../pkg/config/load.ts';
 import { exploreExperiment } from '../../../pkg/lab/explore/explore.ts';
 import { finishSearch } from '../../../pkg/sim/explore/search.ts';
 import { CheckModule } from '../../../pkg/user-code/check-module.ts';
-import { tries } from '../../support/effort.ts';
-import { TOP } from '../../support/repository.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const FOLDER = join(TOP, 'test/fixtures/explore');
+const FOLDER = join(REPO_ROOT, 'test/fixtures/explore');
 
 interface FaultClass {
   readonly n: number;
@@ -94,8 +94,8 @@ function viewsDuring(search: () => unknown) {
 describe('grouped model checking of random protocols', () => {
   for (const [name, faults] of Object.entries(CLASSES)) {
     it(`lets checks observe everything that they do without grouping, with ${name}`, function () {
-      this.timeout(tries(120_000, 1_200_000));
-      for (let seed = 1; seed <= tries(4, 20); seed++) {
+      this.timeout(quickOrLong(120_000, 1_200_000));
+      for (let seed = 1; seed <= quickOrLong(4, 20); seed++) {
         for (const [index, view] of Object.keys(ODDS).entries()) {
           const search = searchesOf(faults, { seed: 10 * seed + index, view });
           if (faults.has?.includes('untimed') && search('never').verdict === 'fail') continue;
@@ -110,9 +110,9 @@ describe('grouped model checking of random protocols', () => {
     });
 
     it(`gives the same verdict as ungrouped model checking, with ${name}`, function () {
-      this.timeout(tries(120_000, 1_200_000));
+      this.timeout(quickOrLong(120_000, 1_200_000));
       const reports = [];
-      for (let seed = 1; seed <= tries(4, 60); seed++) {
+      for (let seed = 1; seed <= quickOrLong(4, 60); seed++) {
         for (const [view, odds] of Object.entries(ODDS)) {
           const search = searchesOf(faults, { seed: 100 * seed + reports.length, view, odds });
           const [ordinary, grouped] = [search('never'), search('always')];
@@ -131,7 +131,7 @@ describe('grouped model checking of random protocols', () => {
 });
 
 const load = (file: string, ...sets: string[]) =>
-  loadConfig({ file: join(TOP, file), overrides: { sets, engine: 'sim' } });
+  loadConfig({ file: join(REPO_ROOT, file), overrides: { sets, engine: 'sim' } });
 
 describe('the fallback from grouped model checking', () => {
   const folder = temporaryFolders();
@@ -141,7 +141,7 @@ describe('the fallback from grouped model checking', () => {
     writeFileSync(file, `export default { ${members} };`);
     const config = configOf(
       { experiment: 'protocol', protocol: { file }, nodes: { count: 2 } },
-      { folder: TOP },
+      { folder: REPO_ROOT },
     );
     return finishSearch(exploreExperiment(config, 1, {}, 'always')).violation?.text;
   }

@@ -6,8 +6,8 @@ import { GossipProcess } from '../../../pkg/algorithms/gossip/node/gossip-node.t
 import { LoadedNode } from '../../../pkg/maelstrom/glomers/load/loaded-node.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { exploreExperiment, type ExploreReport } from '../../../pkg/lab/explore/explore.ts';
-import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { finishSearch } from '../../../pkg/sim/explore/search.ts';
 
@@ -100,10 +100,10 @@ describe('model checking of built-in experiment types', () => {
   it('detects a rumor or a broadcast value that never reaches some nodes', () => {
     const lost = deafened(GossipProcess.prototype, () => explored(gossip({})).violation);
     expect(lost?.text).to.match(/^coverage: /);
-    expectTold(lost?.text ?? '', 'n2', 'n3', 'n1:1');
+    expectMentions(lost?.text ?? '', 'n2', 'n3', 'n1:1');
     const lacking = deafened(LoadedNode.prototype, () => explored(broadcast('flood')).violation);
     expect(lacking?.text).to.match(/^nothing-lost: /);
-    expectTold(lacking?.text ?? '', 'n2', 'n3', 0);
+    expectMentions(lacking?.text ?? '', 'n2', 'n3', 0);
   });
 
   it('reports an incomplete result when it hits the state limit', () => {
@@ -120,7 +120,7 @@ describe('model checking of built-in experiment types', () => {
   ];
   for (const [experiment, advice] of refused) {
     it(`rejects an unsupported experiment and suggests ${advice}`, () => {
-      expectRefused(() => explored(experiment), 'ERR_EXPLORE', `--set ${advice}`);
+      expectThrowsLabError(() => explored(experiment), 'ERR_EXPLORE', `--set ${advice}`);
     });
   }
 });

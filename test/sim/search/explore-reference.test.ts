@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, type ExperimentInput } from '../../../pkg/lab/index.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import {
   referenceMoments,
   referenceOutcomes,
   TABLE_FILE,
   type TableSettings,
 } from '../../support/experiments/reference-checker.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const CLASSES: Readonly<Record<string, Omit<TableSettings, 'seed'>>> = {
@@ -106,7 +106,7 @@ describe('the model checker, compared with a reference implementation', () => {
     it(`reaches exactly the same outcomes, including the simulator's: ${name}`, async () => {
       let total = 0;
       // Requests and notices multiply the reference search's states, so these classes get fewer seeds.
-      const seeds = options.requests || options.notices ? tries(3, 30) : tries(6, 100);
+      const seeds = options.requests || options.notices ? quickOrLong(3, 30) : quickOrLong(6, 100);
       for (let seed = 1; seed <= seeds; seed++) {
         const outcomes = referenceOutcomes({ ...options, seed });
         const experiment = experimentOf({ ...options, seed }, outcomes, EXACT_OUTCOMES);
@@ -132,7 +132,7 @@ describe('the model checker, compared with a reference implementation', () => {
 
   for (const name of ['messages', 'a crash', 'a restart', 'a restart and loss']) {
     it(`evaluates invariants on exactly the reachable global states: ${name}`, async () => {
-      for (let seed = 1; seed <= tries(4, 40); seed++) {
+      for (let seed = 1; seed <= quickOrLong(4, 40); seed++) {
         const settings = { ...CLASSES[name]!, seed };
         const moments = referenceMoments(settings);
         const limits = { seed, duplicates: 0, copies: 9 };
@@ -147,7 +147,7 @@ describe('the model checker, compared with a reference implementation', () => {
           const found = explore(experimentOf(settings, others, ONLY_MOMENTS), limits);
           // A state that only occurs in an interrupted handler is seen, but not counted as a violation.
           if (found.violation === undefined)
-            expectTold(found.warnings?.join() ?? '', 'interrupted');
+            expectMentions(found.warnings?.join() ?? '', 'interrupted');
           else expect(found.violation?.text, `seed ${seed}`).to.include(moment.slice(1));
         }
       }

@@ -5,8 +5,8 @@ import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { explore, type Explored, type ExploreOptions } from '../../../pkg/lab/index.ts';
 import { long } from '../../support/effort.ts';
-import { expectTold } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const EXAMPLES = ['paxos', 'two-phase', 'abd'];
 
@@ -16,7 +16,7 @@ function explored(
   options: ExploreOptions = {},
 ): Explored {
   const folder = EXAMPLES.includes(name) ? 'examples/model-checking' : 'test/fixtures/explore';
-  const file = join(TOP, folder, `${name}.yaml`);
+  const file = join(REPO_ROOT, folder, `${name}.yaml`);
   return explore(loadConfig({ file, overrides: { sets } }), { seed: 1, ...options });
 }
 
@@ -83,20 +83,20 @@ describe('the model checker', () => {
     it(`is inconclusive for the "${name}" protocol, and explains why`, () => {
       const { verdict, leftOut } = explored(name);
       expect(verdict).to.equal('unknown');
-      expectTold(leftOut.join(' '), ...facts);
+      expectMentions(leftOut.join(' '), ...facts);
     });
   }
 
   it("is inconclusive for a Byzantine strategy that twins can't model", () => {
     const { verdict, leftOut } = explored('believe', ['faults.liars.strategy=forge']);
     expect(verdict).to.equal('unknown');
-    expectTold(leftOut.join(' '), 'faults.liars');
+    expectMentions(leftOut.join(' '), 'faults.liars');
   });
 
   it('is inconclusive if a protocol hangs only when more than f nodes crash', () => {
     const { verdict, leftOut } = explored('relay', [], { crashes: 1 });
     expect(verdict).to.equal('unknown');
-    expectTold(leftOut.join(' '), 'protocol.f=1');
+    expectMentions(leftOut.join(' '), 'protocol.f=1');
     expect(explored('relay').verdict).to.equal('pass');
     expect(explored('relay', ['protocol.f=1']).violation?.text).to.match(/^termination: /);
   });
@@ -122,7 +122,7 @@ describe('the model checker', () => {
     const { violation } = explored('two-phase', [bug('impatient')]);
     const { verdict, leftOut } = explored('two-phase', [], { replay: violation?.path });
     expect(verdict).to.equal('unknown');
-    expectTold(leftOut.join(' '), 'patience');
+    expectMentions(leftOut.join(' '), 'patience');
   });
 
   for (const [name, ...sets] of [

@@ -16,7 +16,7 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { tableRows } from '../../support/documents.ts';
 import { read } from '../../support/repository.ts';
-import { hunt } from '../../support/experiments/search.ts';
+import { findShrunkFailure } from '../../support/experiments/search.ts';
 import type { ExperimentConfig, KindName, Result } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
@@ -188,7 +188,11 @@ describe('every experiment type', () => {
     const planted = PLANTED[kind];
     it(`supports finding and shrinking a planted violation: ${kind}`, async () => {
       const { check } = planted;
-      const counterexample = await hunt({ config: load(planted.text), runs: 50, check });
+      const counterexample = await findShrunkFailure({
+        config: load(planted.text),
+        runs: 50,
+        check,
+      });
       expect(counterexample?.check).to.equal(check);
       if (counterexample === undefined) return;
       const { sentence, config } = counterexample;

@@ -7,8 +7,8 @@ import { experimentOf } from '../../../pkg/lab/search/job.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { failureOf, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { asRecord } from '../../../pkg/wire/schema.ts';
-import { tries } from '../../support/effort.ts';
-import { TOP } from '../../support/repository.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const run = simRunner(true);
 
@@ -26,7 +26,10 @@ const BUGS = {
 
 async function shrunkCase(path: string, bug: string) {
   const sets = [`protocol.settings.bug=${bug}`, 'protocol.twice=false'];
-  const base = loadConfig({ file: join(TOP, `${path}.yaml`), overrides: { sets, engine: 'sim' } });
+  const base = loadConfig({
+    file: join(REPO_ROOT, `${path}.yaml`),
+    overrides: { sets, engine: 'sim' },
+  });
   for (let seed = 1; seed <= 2000; seed++) {
     const config = experimentOf({ config: base, swarm: false }, seed);
     const [failed] = failureOf(await run(config, seed)).checks;
@@ -41,7 +44,7 @@ describe('shrunk test cases for the example protocols', function () {
   this.timeout(300_000);
 
   for (const [path, bugs] of Object.entries(BUGS)) {
-    for (const bug of tries(bugs.slice(0, 1), bugs)) {
+    for (const bug of quickOrLong(bugs.slice(0, 1), bugs)) {
       it(`no longer fail once the "${bug}" bug in ${basename(path)} is fixed`, async () => {
         const config = await shrunkCase(path, bug);
         const protocol = {

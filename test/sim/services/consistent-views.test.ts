@@ -2,17 +2,23 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { runAgreement } from '../../support/services/agreement.ts';
-import { ask, services, valueOf, type Member, type Take } from '../../support/services/cluster.ts';
+import {
+  awaitResponse,
+  services,
+  valueOf,
+  type Member,
+  type ResponseCallback,
+} from '../../support/services/cluster.ts';
 import { SimulatedCluster } from '../../support/services/simulated.ts';
 
-const SEEDS = Array.from({ length: tries(8, 400) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: quickOrLong(8, 400) }, (_, i) => i + 1);
 
 /** Creates a service whose `read` method returns the given string. */
 const saying = (text: string) => ({
   text,
-  read(take: Take): void {
+  read(take: ResponseCallback): void {
     take(null, Reflect.get(this, 'text'));
   },
 });
@@ -59,9 +65,9 @@ describe('replicated group state in the simulator', () => {
     ];
     for (const [program, text] of told) {
       const { routes, comm } = services(program, 'crew');
-      await ask(cluster, (take) => routes.put(saying(text), 'news', take));
+      await awaitResponse(cluster, (take) => routes.put(saying(text), 'news', take));
       const remote = { service: 'news', method: 'read' };
-      const { value } = await ask(cluster, (take) => comm.send([], remote, take));
+      const { value } = await awaitResponse(cluster, (take) => comm.send([], remote, take));
       expect(Object.values(Object(value)), text).to.deep.equal(nodes.map(() => text));
     }
   });
@@ -76,9 +82,9 @@ describe('replicated group state in the simulator', () => {
       const { routes } = services(program, 'crew');
       const names = ['a', 'b', 'c'];
       for (const name of names)
-        await ask(cluster, (take) => routes.put(saying(name.repeat(bytes)), name, take));
+        await awaitResponse(cluster, (take) => routes.put(saying(name.repeat(bytes)), name, take));
       for (let job = 0; job < jobs; job++)
-        await ask(cluster, (take) => routes.rem(`job ${job}`, take));
+        await awaitResponse(cluster, (take) => routes.rem(`job ${job}`, take));
       const other = await cluster.start();
       const group = await valueOf(cluster, (take) => program.local.groups.get('crew', take));
       await valueOf(cluster, (take) => other.local.groups.put('crew', Object(group), take));
@@ -99,7 +105,7 @@ describe('replicated group state in the simulator', () => {
     const [program, [one, two]] = await crew(cluster, 2);
     if (one === undefined || two === undefined) throw new Error('two were started');
     const { routes } = services(program, 'crew');
-    await ask(cluster, (take) => routes.put(saying('hello'), 'news', take));
+    await awaitResponse(cluster, (take) => routes.put(saying('hello'), 'news', take));
     cluster.sim.kill(one);
     const answers = new Set<unknown>();
     const read = (): void => {

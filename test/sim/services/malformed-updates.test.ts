@@ -3,28 +3,29 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
 import {
-  ask,
+  awaitResponse,
   errorOf,
   groupOf,
   services,
   valueOf,
-  type Answer,
-  type Take,
+  type CallResponse,
+  type ResponseCallback,
 } from '../../support/services/cluster.ts';
 import { SimulatedCluster, memberOf } from '../../support/services/simulated.ts';
 
 const ANYWHERE = { ip: '10.0.0.1', port: 0 };
 
 /** Spawns a node into a group whose other member responds with `updates` when it's asked for newer updates. */
-async function spawnBeside(updates: unknown): Promise<Answer> {
+async function spawnBeside(updates: unknown): Promise<CallResponse> {
   const cluster = new SimulatedCluster();
   const [parent, peer] = [await cluster.start(), cluster.sim.start(ANYWHERE)];
   peer.routes.addBuiltIn(INTERNAL_RPC.service, {
-    newer: (_gids: unknown, _known: unknown, _amount: unknown, done: Take) => done(null, updates),
+    newer: (_gids: unknown, _known: unknown, _amount: unknown, done: ResponseCallback) =>
+      done(null, updates),
   });
   const crew = groupOf([parent, memberOf(peer)]);
   await valueOf(cluster, (take) => parent.local.groups.put('crew', crew, take));
-  const answer = await ask(cluster, (take) =>
+  const answer = await awaitResponse(cluster, (take) =>
     services(parent, 'crew').status.spawn(ANYWHERE, take),
   );
   await cluster.end();

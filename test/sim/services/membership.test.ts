@@ -5,8 +5,11 @@ import { Random } from '../../../pkg/core/random.ts';
 import { linkRules } from '../../../pkg/faults/link-rules.ts';
 import type { SimClusterOptions } from '../../support/services/sim-cluster.ts';
 import type { MemberChange } from '../../../pkg/services/api.ts';
-import { ask, valueOf, type Member } from '../../support/services/cluster.ts';
-import { membershipSuite, type LargeScale } from '../../support/services/membership-suite.ts';
+import { awaitResponse, valueOf, type Member } from '../../support/services/cluster.ts';
+import {
+  membershipSuite,
+  type MembershipFixture,
+} from '../../support/services/membership-suite.ts';
 import { SimulatedCluster } from '../../support/services/simulated.ts';
 
 type Told = readonly [observer: string, change: MemberChange];
@@ -14,7 +17,9 @@ type Told = readonly [observer: string, change: MemberChange];
 async function crowd(
   count: number,
   options: Partial<SimClusterOptions> = {},
-): Promise<LargeScale & { readonly told: readonly Told[]; readonly cluster: SimulatedCluster }> {
+): Promise<
+  MembershipFixture & { readonly told: readonly Told[]; readonly cluster: SimulatedCluster }
+> {
   const told: Told[] = [];
   const cluster = new SimulatedCluster({
     membership: true,
@@ -58,7 +63,9 @@ describe("the services library's membership in the simulator", () => {
       // To its peers, a paused machine looks the same as a busy one.
       await pause(busy);
       cluster.sim.until(() => false, busyMs - 1000);
-      const answer = ask(cluster, (take) => first.group('all')?.comm.send(['port'], remote, take));
+      const answer = awaitResponse(cluster, (take) =>
+        first.group('all')?.comm.send(['port'], remote, take),
+      );
       cluster.sim.until(() => false, 1000);
       await resume(busy);
       const { error, value } = await answer;
@@ -84,7 +91,8 @@ describe("the services library's membership in the simulator", () => {
     ] as const) {
       await pause(busy);
       const remote = { node: busy, service: 'status', method: 'get', timeoutMs };
-      const call = () => ask(cluster, (take) => first.local.comm.send(['port'], remote, take));
+      const call = () =>
+        awaitResponse(cluster, (take) => first.local.comm.send(['port'], remote, take));
       const before = call();
       cluster.sim.until(() => false, 40_000);
       expect(await seen()).to.equal(meanwhile);

@@ -5,7 +5,7 @@ import { errorCode } from '../../../pkg/core/errors.ts';
 import { millis } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { asGroupServices, asLocalServices } from '../../../pkg/runtime/public-types.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { SimCluster } from '../../support/services/sim-cluster.ts';
 
 const ignore = (): void => undefined;
@@ -89,7 +89,7 @@ describe('a silent member in the simulator', () => {
   for (const how of ['pause', 'swallow'] as const) {
     for (const membership of [true, false]) {
       it(`affects only the calls sent to it, and catches up afterward (fault: ${how}, membership: ${membership})`, () => {
-        for (let seed = 1; seed <= tries(2, 30); seed++) runSilence(seed, how, membership);
+        for (let seed = 1; seed <= quickOrLong(2, 30); seed++) runSilence(seed, how, membership);
       });
     }
   }

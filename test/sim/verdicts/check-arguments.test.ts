@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { Random } from '../../../pkg/core/random.ts';
 import { exploreExperiment } from '../../../pkg/lab/explore/explore.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import {
   drawScenario,
   experimentFor,
@@ -41,7 +41,7 @@ describe('the arguments of invariants and checks', () => {
   });
 
   it("match the interpreter's in every state that the model checker reaches", async () => {
-    for (let seed = 1; seed <= tries(25, PROTOCOLS); seed++) {
+    for (let seed = 1; seed <= quickOrLong(25, PROTOCOLS); seed++) {
       const scenario = drawScenario(seed);
       const config = experimentFor(scenario, newFolder());
       const seen = await spyOnChecks(() => [

@@ -7,14 +7,14 @@ import { loadConfig, configOf } from '../../../pkg/config/load.ts';
 import { pageOf } from '../../../pkg/lab/page.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { compareSentences } from '../../random/sentences.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { play } from '../../../pkg/lab/play/play.ts';
 
 const load = (name: string, ...sets: string[]) =>
   loadConfig({
-    file: join(TOP, 'test/fixtures/verdicts', `${name}.yaml`),
+    file: join(REPO_ROOT, 'test/fixtures/verdicts', `${name}.yaml`),
     overrides: { sets: ['engine=sim', ...sets] },
   });
 
@@ -39,7 +39,7 @@ interface Case {
   readonly sets?: readonly string[];
   readonly verdict: Verdict;
   /** Details that the summary or the named check must mention. */
-  readonly tells?: readonly [where: string, ...facts: Fact[]];
+  readonly tells?: readonly [where: string, ...facts: Mention[]];
   /** A pattern that must not appear in any message or caption. */
   readonly never?: RegExp;
 }
@@ -109,7 +109,7 @@ describe("a run's result", () => {
       if (never !== undefined) expect(text).to.not.match(never);
       if (tells === undefined) return;
       const [where, ...facts] = tells;
-      expectTold(where === 'summary' ? (result.summary ?? '') : check(where).detail, ...facts);
+      expectMentions(where === 'summary' ? (result.summary ?? '') : check(where).detail, ...facts);
     });
   }
 

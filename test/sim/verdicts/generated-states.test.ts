@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { generateProtocol, SEEDS_FOR_ALL_SHAPES } from '../../support/states/generate.ts';
 import {
   compareVerdicts,
@@ -20,10 +20,10 @@ describe('predicates on generated states', () => {
   const folder = temporaryFolders();
 
   for (const [name, engine, seedCount] of [
-    ['run', singleRun('sim'), tries(2 * SEEDS_FOR_ALL_SHAPES, 40 * SEEDS_FOR_ALL_SHAPES)],
-    ['search', randomSearch, tries(4, 12 * SEEDS_FOR_ALL_SHAPES)],
-    ['explore', modelChecker, tries(SEEDS_FOR_ALL_SHAPES, 12 * SEEDS_FOR_ALL_SHAPES)],
-    ['report --check', storedRun, tries(5, 12 * SEEDS_FOR_ALL_SHAPES)],
+    ['run', singleRun('sim'), quickOrLong(2 * SEEDS_FOR_ALL_SHAPES, 40 * SEEDS_FOR_ALL_SHAPES)],
+    ['search', randomSearch, quickOrLong(4, 12 * SEEDS_FOR_ALL_SHAPES)],
+    ['explore', modelChecker, quickOrLong(SEEDS_FOR_ALL_SHAPES, 12 * SEEDS_FOR_ALL_SHAPES)],
+    ['report --check', storedRun, quickOrLong(5, 12 * SEEDS_FOR_ALL_SHAPES)],
   ] as const) {
     it(`get the same verdict from ${name} as on the live object`, async () => {
       const seeds = seedsUpTo(seedCount);

@@ -1,7 +1,7 @@
 /** Irrelevant changes to the source code, the experiment, or the faults must not change a known verdict. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { CASES, SOURCE_CASES } from '../../support/metamorphic/cases.ts';
 import { expectSameVerdicts } from '../../support/metamorphic/compare.ts';
 import { nameOf, type Case } from '../../support/metamorphic/subject.ts';
@@ -10,7 +10,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 /** Cases that were written to be sensitive to changes get more variants. */
 function variantsOf(known: Case): number {
   const isSensitive = SOURCE_CASES.includes(known) || known.bystander !== undefined;
-  return isSensitive ? tries(5, 35) : tries(1, 8);
+  return isSensitive ? quickOrLong(5, 35) : quickOrLong(1, 8);
 }
 
 describe('verdicts after irrelevant changes', () => {
@@ -19,7 +19,9 @@ describe('verdicts after irrelevant changes', () => {
   it('are compared for enough variants of distinct cases', () => {
     const cases = Object.values(CASES).flat();
     expect(new Set(cases.map(nameOf)).size).to.equal(cases.length);
-    expect(cases.reduce((sum, known) => sum + variantsOf(known), 0)).to.be.above(tries(250, 2000));
+    expect(cases.reduce((sum, known) => sum + variantsOf(known), 0)).to.be.above(
+      quickOrLong(250, 2000),
+    );
   });
 
   for (const [group, cases] of Object.entries(CASES)) {

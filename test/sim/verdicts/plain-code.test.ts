@@ -8,9 +8,9 @@ import { expect } from 'chai';
 import type { ExperimentInput } from '../../../pkg/config/experiment-input.ts';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
-import { expectTold } from '../../support/facts.ts';
-import { crowding } from '../../support/processes/crowding.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { cpuSlowdownFactor } from '../../support/processes/crowding.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const newFolder = temporaryFolders();
@@ -18,7 +18,7 @@ const newFolder = temporaryFolders();
 /** Saves files to a new folder, and returns a one-second simulation of them. */
 function experimentWith(files: Record<string, string>, fields = {}): ExperimentInput {
   const folder = newFolder();
-  copyFileSync(join(TOP, 'examples/protocol/murmuration.py'), join(folder, 'murmuration.py'));
+  copyFileSync(join(REPO_ROOT, 'examples/protocol/murmuration.py'), join(folder, 'murmuration.py'));
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
@@ -80,7 +80,7 @@ describe('an invariant', () => {
   it("doesn't see a Byzantine node's input in the model checker", () => {
     const code = `export default { start() {}, invariants: { honest: ({ inputs }) => Object.keys(inputs).join() } };`;
     const { violation } = explore(javascript(code, { faults: { liars: { nodes: ['n2'] } } }));
-    expectTold(violation?.text ?? '', 'n1,n3');
+    expectMentions(violation?.text ?? '', 'n1,n3');
   });
 });
 
@@ -102,7 +102,7 @@ describe("a name that isn't part of the protocol API", () => {
         await search(experiment, { runs: 2 }),
         explore(experiment),
       ])
-        expectTold(warnings.join(), ...facts);
+        expectMentions(warnings.join(), ...facts);
     });
   }
 
@@ -195,14 +195,14 @@ describe('a Python protocol', () => {
 
   it("reports the line of an infinite loop, and doesn't wait for the timeout again on a rerun", async () => {
     const usual = { ...userCodeTimeouts };
-    Object.assign(userCodeTimeouts, { answerMs: 1000 * crowding(), load: Infinity });
+    Object.assign(userCodeTimeouts, { answerMs: 1000 * cpuSlowdownFactor(), load: Infinity });
     try {
       const experiment = python(
         'class P(Node):\n  def start(self, saved):\n    while True: pass\nrun(P)',
       );
-      expectTold((await run(experiment)).summary ?? '', 'p.py:4');
+      expectMentions((await run(experiment)).summary ?? '', 'p.py:4');
       userCodeTimeouts.answerMs = Infinity;
-      expectTold((await run(experiment)).summary ?? '', 'p.py:4');
+      expectMentions((await run(experiment)).summary ?? '', 'p.py:4');
     } finally {
       Object.assign(userCodeTimeouts, usual);
     }

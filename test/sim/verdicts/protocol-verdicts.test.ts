@@ -9,12 +9,12 @@ import { loadConfig } from '../../../pkg/config/load.ts';
 import { validate } from '../../../pkg/config/validate.ts';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
-import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
-import { expectTold } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
-const FOLDER = join(TOP, 'test/fixtures/protocol-verdicts');
+const FOLDER = join(REPO_ROOT, 'test/fixtures/protocol-verdicts');
 
 const load = (name: string, ...sets: string[]) =>
   loadConfig({ file: join(FOLDER, `${name}.yaml`), overrides: { sets, engine: 'sim' } });
@@ -38,8 +38,8 @@ describe('the verdict of a run', () => {
     it(`is "${verdict}" for the ${name} fixture`, async () => {
       const result = await run(load(name));
       expect(result.verdict, result.summary).to.equal(verdict);
-      expect(saidBy(result, check)).to.match(new RegExp(`^${verdict}`));
-      if (facts.length > 0) expectTold(saidBy(result, check), ...facts);
+      expect(checkVerdictText(result, check)).to.match(new RegExp(`^${verdict}`));
+      if (facts.length > 0) expectMentions(checkVerdictText(result, check), ...facts);
       expect(validate(result.config).problems).to.deep.equal([]);
     });
   }
@@ -70,8 +70,8 @@ describe('decision and request tracking', () => {
       };`,
       { protocol: { settleMs: 10 }, faults: restart },
     );
-    expect(saidBy(result, 'integrity')).to.match(/^pass/);
-    expect(saidBy(result, 'integrity (built in)')).to.match(/^fail/);
+    expect(checkVerdictText(result, 'integrity')).to.match(/^pass/);
+    expect(checkVerdictText(result, 'integrity (built in)')).to.match(/^fail/);
   });
 
   it('fails linearizability on a stale read, even if the node then sends a correct response', async () => {
@@ -83,7 +83,7 @@ describe('decision and request tracking', () => {
       'export default { request(node, r) { node.answer(r, r.name === "write" || null); node.answer(r, 1); } };',
       { protocol: { requests } },
     );
-    expect(saidBy(result, 'linearizable')).to.match(/^fail/);
+    expect(checkVerdictText(result, 'linearizable')).to.match(/^fail/);
   });
 
   it("lets a client that's behind schedule keep sending requests after a restart", async () => {
@@ -147,7 +147,7 @@ describe('random faults', () => {
   });
 
   it("are rejected if they include a crash that protocol.f doesn't allow", () => {
-    expectRefused(
+    expectThrowsLabError(
       () => load('missing-crash', 'protocol.f=0', 'faults.schedule=[]'),
       'ERR_CONFIG',
       'faults.random.crashes',
@@ -171,7 +171,7 @@ describe('vacuity detection', () => {
   it('marks a run as unknown if its faults never started', async () => {
     const result = await run(load('no-fault-begins', late));
     expect(result.verdict).to.equal('unknown');
-    expectTold(saidBy(result, 'faults'), 'atMs');
+    expectMentions(checkVerdictText(result, 'faults'), 'atMs');
     expect(result.exercised?.missed).to.deep.equal({ 'faults.schedule[0]': 1 });
   });
 
@@ -240,7 +240,7 @@ describe('vacuity detection', () => {
     it(`makes a simulation test unknown and reports ${what}`, async () => {
       const found = await search(load('no-fault-begins', ...sets), { runs: 5, jobs: 1 });
       expect(found.verdict).to.equal('unknown');
-      expectTold(found.gaps.join(' '), ...facts);
+      expectMentions(found.gaps.join(' '), ...facts);
     });
   }
 
@@ -257,17 +257,20 @@ describe('vacuity detection', () => {
 
   it('makes a simulation test unknown if the selected check was skipped in every run', async () => {
     const sets = ['agreement.rule=median', 'agreement.maxRounds=20'];
-    const config = loadConfig({ file: join(TOP, 'examples/byzantine.yaml'), overrides: { sets } });
+    const config = loadConfig({
+      file: join(REPO_ROOT, 'examples/byzantine.yaml'),
+      overrides: { sets },
+    });
     const found = await search(config, { runs: 3, seed: 1, check: 'contraction', jobs: 1 });
     expect(found.verdict).to.equal('unknown');
-    expectTold(found.gaps.join(' '), 'contraction');
+    expectMentions(found.gaps.join(' '), 'contraction');
   });
 
   it('marks the other checks as unknown when an error ends the run', async () => {
     const broken = code('heartbeat').replace("node.after(0, 'beat');", 'node.missing();');
     const result = await simulate(broken, { protocol: { settleMs: 100 } });
     const verdicts = ['no-errors', 'right view', 'termination'].map(
-      (name) => saidBy(result, name).split(':')[0],
+      (name) => checkVerdictText(result, name).split(':')[0],
     );
     expect(verdicts).to.deep.equal(['fail', 'unknown', 'unknown']);
   });

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { drawProtocolExperiment } from '../../random/protocols/draw.ts';
 import { tryMany, tryRun } from '../../random/protocols/try.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 describe('random protocol experiments', () => {
@@ -14,7 +14,7 @@ describe('random protocol experiments', () => {
 
   it('report verdicts and explanations that match an independent checker, in passing and failing runs', async () => {
     const verdicts = new Set<string>();
-    for (let seed = 7; seed <= tries(60, 600); seed++) {
+    for (let seed = 7; seed <= quickOrLong(60, 600); seed++) {
       const { verdict, found } = await tryRun(drawProtocolExperiment(seed), folder());
       expect(found, `seed ${seed}`).to.deep.equal([]);
       verdicts.add(verdict);
@@ -22,7 +22,7 @@ describe('random protocol experiments', () => {
     expect([...verdicts]).to.include.members(['pass', 'fail']);
   });
 
-  for (let seed = 1; seed <= tries(3, 30); seed++) {
+  for (let seed = 1; seed <= quickOrLong(3, 30); seed++) {
     it(`give the same results in single runs, a simulation test, its shards, and a sweep (seed ${seed})`, async () => {
       expect((await tryMany(drawProtocolExperiment(seed), folder())).found).to.deep.equal([]);
     });

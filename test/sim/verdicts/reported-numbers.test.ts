@@ -3,9 +3,9 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { Random, pick } from '../../../pkg/core/random.ts';
-import { tries } from '../../support/effort.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { runSummary } from '../../../pkg/cli/view/summary.ts';
 
 const INPUTS = { uniform: { min: 0, max: 1 } };
@@ -31,7 +31,7 @@ function rumorOf(count: number, gossip: object, more: object = {}): object {
 describe('the message counts of a simulated run', () => {
   it('equal those of its full trace, even if nodes are killed and restarted', async () => {
     let lost = 0;
-    for (let seed = 1; seed <= tries(60, 1000); seed++) {
+    for (let seed = 1; seed <= quickOrLong(60, 1000); seed++) {
       const random = Random.fromSeed(seed);
       const kind = pick(
         [
@@ -130,7 +130,7 @@ describe("the advice in a run's result", () => {
   for (const [check, experimentOf] of Object.entries(CASES)) {
     it(`suggests valid settings that resolve the "${check}" check`, async () => {
       let advised = 0;
-      for (let seed = 1; seed <= tries(12, 200); seed++) {
+      for (let seed = 1; seed <= quickOrLong(12, 200); seed++) {
         const experiment = experimentOf(Random.fromSeed(seed));
         const { result } = await simulate(experiment, seed);
         const isOpen = ({ checks }: typeof result): boolean =>
@@ -168,7 +168,7 @@ describe('a rumor that takes longer than five seconds', () => {
     it(`is marked as truncated if a time limit ends the run (trace level ${level})`, async () => {
       const { result } = await line({ settleMs: 2000 });
       expect(result).to.have.nested.property('measures.rumors.truncated', true);
-      expectTold(result.summary ?? '', 'still spreading');
+      expectMentions(result.summary ?? '', 'still spreading');
     });
   }
 
@@ -269,7 +269,7 @@ describe('averaging with overlapping exchanges', () => {
       averaging: { topology: 'ring' },
       network: { delayMs: 400 },
     });
-    expectTold(JSON.stringify(result.checks), 'averaging.cycleMs=1600');
+    expectMentions(JSON.stringify(result.checks), 'averaging.cycleMs=1600');
   });
 });
 
@@ -315,7 +315,7 @@ describe('the summary of a run', () => {
       },
       2,
     );
-    expectTold(result.summary ?? '', 'validity');
+    expectMentions(result.summary ?? '', 'validity');
   });
 
   it('reports an unknown verdict if no node survives', async () => {
@@ -324,7 +324,7 @@ describe('the summary of a run', () => {
       const more = { faults, network: { delayMs: 10 }, trace: { level } };
       const { result } = await simulate(rumorOf(20, { mode: 'push' }, more));
       expect(result.verdict, level).to.equal('unknown');
-      expectTold(result.summary ?? '', 'No node survived');
+      expectMentions(result.summary ?? '', 'No node survived');
     }
   });
 
@@ -339,7 +339,7 @@ describe('the summary of a run', () => {
       },
     });
     expect(result.checks.find(({ verdict }) => verdict === 'fail')?.name).to.equal('reunion');
-    expectTold(result.summary ?? '', 'live nodes were still considered dead');
+    expectMentions(result.summary ?? '', 'live nodes were still considered dead');
   });
 
   it('says that no random faults were chosen if and only if the seed chose none', async () => {

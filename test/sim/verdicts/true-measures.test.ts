@@ -4,7 +4,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
-import { detailsOf, expectTold } from '../../support/facts.ts';
+import { detailsOf, expectMentions } from '../../support/facts.ts';
 import type { KindName, Result } from '../../../pkg/experiment/experiment.ts';
 
 async function simulated<K extends KindName>(
@@ -102,7 +102,7 @@ describe('verdicts', () => {
       network: { delayMs: 100 },
     });
     expect(result.verdict).to.equal('unknown');
-    expectTold(detailOf(result, 'nothing-lost'), 'broadcast.recoveryMs');
+    expectMentions(detailOf(result, 'nothing-lost'), 'broadcast.recoveryMs');
   });
 
   it("don't enforce a contraction bound that's only proven for fewer Byzantine nodes", async () => {
@@ -112,7 +112,7 @@ describe('verdicts', () => {
       faults: { allowOverBudget: true, liars: { nodes: 2, strategy: 'split-brain' } },
     });
     expect(verdictsOf(result)).to.include({ contraction: 'pass', 'epsilon-agreement': 'pass' });
-    expectTold(detailOf(result, 'contraction'), 2, 1);
+    expectMentions(detailOf(result, 'contraction'), 2, 1);
   });
 
   it('pass integrity when a partition keeps other nodes from confirming a gradecast value', async () => {
@@ -143,7 +143,7 @@ describe('verdicts', () => {
       faults: { liars: { nodes: 1, strategy: 'silent' } },
     });
     expect(verdictsOf(result)['termination']).to.equal('fail');
-    expectTold(detailOf(result, 'termination'), 'n1');
+    expectMentions(detailOf(result, 'termination'), 'n1');
   });
 
   it("ignore a Byzantine node's clock", async () => {

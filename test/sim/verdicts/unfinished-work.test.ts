@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import type { Finding } from '../../../pkg/checkers/check.ts';
 import { run, search, type Result } from '../../../pkg/lab/index.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 function findingOf({ checks }: Result, check: string): Finding {
   const finding = checks.find(({ name }) => name === check);
@@ -56,7 +56,7 @@ describe('linearizability with unanswered requests', () => {
       'linearizable',
     );
     expect(finding.verdict).to.equal('pass');
-    expectTold(finding.detail, 4, 7);
+    expectMentions(finding.detail, 4, 7);
   });
 
   it('passes a correct store whose run timed out, and suggests protocol.forMs', async () => {
@@ -64,7 +64,7 @@ describe('linearizability with unanswered requests', () => {
     expect(findingOf(result, 'linearizable').verdict).to.equal('pass');
     const termination = findingOf(result, 'termination');
     expect(termination).to.include({ verdict: 'fail', code: 'unanswered' });
-    expectTold(termination.advice ?? '', 'protocol.forMs');
+    expectMentions(termination.advice ?? '', 'protocol.forMs');
     expect((await run(protocol(SINGLE_COPY, partitioned({ forMs: 2000 })))).verdict).to.equal(
       'pass',
     );
@@ -123,6 +123,6 @@ describe('the advice to set protocol.forMs', () => {
     const result = await run(
       protocol(`export default { start: (node) => node.broadcast('hi'), message() {} };`),
     );
-    expectTold(findingOf(result, 'termination').advice ?? '', 'protocol.forMs');
+    expectMentions(findingOf(result, 'termination').advice ?? '', 'protocol.forMs');
   });
 });

@@ -41,7 +41,7 @@ export function isRobust(graph: Graph, r: number, s: number): boolean {
 /**
  * Checks the condition in Vaidya, Tseng, and Liang 2012, theorem 1 (threshold f + 1), for every partition F, L, C, R.
  */
-export function bearsByzantine(graph: Graph, f: number, threshold: number): boolean {
+export function meetsByzantineCondition(graph: Graph, f: number, threshold: number): boolean {
   const [L, C, R, F] = [0, 1, 2, 3];
   for (const labels of labellings(graph.length, 4)) {
     const [left, right] = [nodesOf(labels, L), nodesOf(labels, R)];
@@ -58,7 +58,7 @@ export function bearsByzantine(graph: Graph, f: number, threshold: number): bool
  * Returns the worst-case number of rounds for one group of honest nodes to propagate to the other, over all sets of at
  * most f Byzantine nodes and all ways to split the rest.
  */
-export function roundsToCross(graph: Graph, f: number): number {
+export function bruteForcePropagationRounds(graph: Graph, f: number): number {
   const [ONE_PART, OTHER, LIAR] = [0, 1, 2];
   let most = 0;
   for (const labels of labellings(graph.length, 3)) {

@@ -45,10 +45,10 @@ export async function runClocks(
       log: () => {},
     },
   );
-  return { plan, records, ...judged(plan, records) };
+  return { plan, records, ...checkClockTrace(plan, records) };
 }
 
-export function judged(
+export function checkClockTrace(
   plan: ClocksPlan,
   records: readonly TraceRecord[],
 ): Pick<ClockRun, 'history' | 'judgement' | 'failed'> {

@@ -46,7 +46,12 @@ export function interrupt(trace: Trace): TraceRecord[] {
 }
 
 /** Replaces the entry for the sender `from` in a record's list of received values. */
-export function mishear(trace: Trace, match: Match, from: string, pair: Json[]): TraceRecord[] {
+export function replaceReceivedValue(
+  trace: Trace,
+  match: Match,
+  from: string,
+  pair: Json[],
+): TraceRecord[] {
   return edit(trace, match, (record) => {
     const heard = record['heard'] as readonly (readonly Json[])[];
     if (!heard.some(([sender]) => sender === from)) throw new Error(`${from} was not heard`);
@@ -55,7 +60,7 @@ export function mishear(trace: Trace, match: Match, from: string, pair: Json[]):
 }
 
 /** Returns the senders in a record's list of received values. */
-export function heardBy(trace: Trace, match: Match): string[] {
+export function sendersInRecord(trace: Trace, match: Match): string[] {
   return (find(trace, match)['heard'] as readonly (readonly string[])[]).map(([from]) => from!);
 }
 

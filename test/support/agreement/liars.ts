@@ -16,7 +16,7 @@ export type Message = AgreementMessage;
 export const n = (index: number): NodeId => nodeId(`n${index}`);
 
 /** The context that a Byzantine strategy runs in. */
-export interface Stage<V> {
+export interface StrategySetup<V> {
   readonly arithmetic: Arithmetic<V>;
   /** The values that the Byzantine node has observed from n1, n2, and so on. */
   readonly values: readonly V[];
@@ -28,7 +28,10 @@ export interface Stage<V> {
 }
 
 /** Creates the strategy for a Byzantine node, n9, that has observed `stage.values`. */
-export function liar<V>(name: LiarName, stage: Stage<V>): StrategyInstance<Message> {
+export function createByzantineStrategy<V>(
+  name: LiarName,
+  stage: StrategySetup<V>,
+): StrategyInstance<Message> {
   const {
     arithmetic,
     values,
@@ -69,7 +72,15 @@ export const value = (number: number | string, round = 0): Message => ({
 export const init = (round = 0): Message => ({ kind: 'init', origin: n(9), round, value: 0.25 });
 
 /** Returns the value that a strategy sends to one node instead of 0.25, using floating-point arithmetic. */
-export function told(name: LiarName, values: readonly number[], to: NodeId, seed = 1): unknown {
-  const [said] = liar(name, { arithmetic: float, values, seed }).send(to, value(0.25));
+export function forgedValueFor(
+  name: LiarName,
+  values: readonly number[],
+  to: NodeId,
+  seed = 1,
+): unknown {
+  const [said] = createByzantineStrategy(name, { arithmetic: float, values, seed }).send(
+    to,
+    value(0.25),
+  );
   return said !== undefined && 'value' in said ? said.value : undefined;
 }

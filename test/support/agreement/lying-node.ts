@@ -14,7 +14,7 @@ export type Message = ValueMessage;
 export type Effects = readonly Effect<Message>[];
 
 export const CORRECT = ids('n1', 'n2', 'n3');
-export const LIAR = nodeId('n4');
+export const BYZANTINE_ID = nodeId('n4');
 export const NOW = millis(0);
 
 /** Builds a plain value message. */
@@ -24,7 +24,11 @@ export const value = (round: number, number: ValueJson): Message => ({
   value: number,
 });
 /** Builds the event for receiving a value. */
-export const hears = (from: string, round: number, number: ValueJson): Event<Message> => ({
+export const receiveValueEvent = (
+  from: string,
+  round: number,
+  number: ValueJson,
+): Event<Message> => ({
   kind: 'message',
   from: nodeId(from),
   body: value(round, number),
@@ -50,13 +54,16 @@ interface LiarSettings {
  * Wraps a process in a Byzantine node. The casts are safe because, if the process sends only value messages, so does
  * the wrapper.
  */
-export function lyingNode(honest: Process<Message>, settings: LiarSettings = {}): Process<Message> {
+export function wrapAsByzantine(
+  honest: Process<Message>,
+  settings: LiarSettings = {},
+): Process<Message> {
   const { strategy = 'split-brain', rush = 'at-once', arithmetic = 'float', seed = 1 } = settings;
   const rest = {
-    self: LIAR,
+    self: BYZANTINE_ID,
     strategy: LIARS[strategy],
     correct: CORRECT,
-    liars: [LIAR],
+    liars: [BYZANTINE_ID],
     rush,
     random: Random.fromSeed(seed),
   };

@@ -7,8 +7,8 @@ import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Random } from '../../../pkg/core/random.ts';
 import type { LinkRule } from '../../../pkg/faults/link-rules.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { detailsOf, expectTold, type Fact } from '../facts.ts';
-import { wiring } from '../graphs.ts';
+import { detailsOf, expectMentions, type Mention } from '../facts.ts';
+import { topologyPlanFields } from '../graphs.ts';
 import { memoryRun, type Link, type MemoryRunOptions } from '../experiments/memory-run.ts';
 import { planOf } from './plans.ts';
 import { judgeAgreement } from '../judge-agreement.ts';
@@ -89,7 +89,7 @@ export const syncByzantine: Scenario = scenario({
 });
 
 /** sync-byzantine with a silent Byzantine node, so each node substitutes its own value for the missing one. */
-export const silentLiar: Scenario = scenario({
+export const silentByzantine: Scenario = scenario({
   strategy: 'silent',
   plan: planOf({ inputs: INPUTS, model: 'sync-byzantine', rule: 'mean', f: 2, liars: [N7] }),
 });
@@ -99,7 +99,7 @@ export const graphRounds: Scenario = scenario({
   plan: planOf({
     inputs: INPUTS,
     model: 'sync-graph',
-    ...wiring({ kind: 'chord', offsets: [1, 2, 3] }, 7, 1),
+    ...topologyPlanFields({ kind: 'chord', offsets: [1, 2, 3] }, 7, 1),
     rule: 'iabc',
     f: 1,
     arithmetic: 'rational',
@@ -152,13 +152,13 @@ export const delphiRounds: Scenario = scenario({
   }),
 });
 
-export const SOUND: Readonly<Record<string, Scenario>> = {
+export const PASSING_SCENARIOS: Readonly<Record<string, Scenario>> = {
   asyncCrash,
   exactRounds,
   localHalts,
   syncCrash,
   syncByzantine,
-  silentLiar,
+  silentLiar: silentByzantine,
   graphRounds,
   binaryRounds,
   fcaRounds,
@@ -184,7 +184,7 @@ export interface Case {
   readonly doctor?: (records: readonly TraceRecord[]) => readonly TraceRecord[];
   readonly plan?: Partial<AgreementPlan>;
   /** The names and numbers that the finding must mention. Omit this if the verdict is enough. */
-  readonly tells?: readonly Fact[];
+  readonly tells?: readonly Mention[];
 }
 
 /** Declares one test per case, which asserts that the check gives this verdict and mentions the expected evidence. */
@@ -194,7 +194,7 @@ export function itJudges(check: string, verdict: Verdict, cases: readonly Case[]
       const records = doctor?.(from.records) ?? from.records;
       const found = finding(check, { ...from.plan, ...plan }, records);
       expect(found.verdict, found.detail).to.equal(verdict);
-      if (tells !== undefined) expectTold(detailsOf(found), ...tells);
+      if (tells !== undefined) expectMentions(detailsOf(found), ...tells);
     });
   }
 }

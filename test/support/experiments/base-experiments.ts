@@ -1,7 +1,7 @@
 /** Small experiments that cover every kind, and the variants of a kind that read different settings. */
 import { join } from 'node:path';
 import type { ExperimentInput } from '../../../pkg/lab/index.ts';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -52,7 +52,7 @@ function clocks(faults: Sections): Sections {
 }
 
 function store(load: Sections, faults: Sections): Sections {
-  const protocol = { file: join(TOP, 'examples/protocol/store.mjs'), f: 1, load };
+  const protocol = { file: join(REPO_ROOT, 'examples/protocol/store.mjs'), f: 1, load };
   return { experiment: 'protocol', nodes: { count: 3 }, protocol, network: DELAYS, faults };
 }
 
@@ -68,7 +68,9 @@ const SECTIONS: Readonly<Record<string, Sections>> = {
     mode: 'push',
     topology: { kind: 'random-regular', degree: 4 },
   }),
-  'gossip custom': gossip({ mode: { file: join(TOP, 'test/fixtures/gossip-mode/spec.mjs') } }),
+  'gossip custom': gossip({
+    mode: { file: join(REPO_ROOT, 'test/fixtures/gossip-mode/spec.mjs') },
+  }),
   'gossip spec on a graph': gossip({ mode: 'spec', topology: 'grid' }, { network: DELAYS }),
   'gossip spec sums': gossip({ mode: 'spec', fanOut: 2 }, SUMS),
   'gossip spec sums with delays': gossip({ mode: 'spec' }, { network: DELAYS, ...SUMS }),

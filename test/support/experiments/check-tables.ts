@@ -7,7 +7,7 @@ import type { JsonObject } from '../../../pkg/core/json.ts';
 import type { ExperimentPlan, KindName } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { sortRecords, type TraceRecord } from '../../../pkg/trace/record.ts';
-import { detailsOf, expectTold, type Fact } from '../facts.ts';
+import { detailsOf, expectMentions, type Mention } from '../facts.ts';
 import { actionOf, Trace } from './records.ts';
 
 /** A trace record without its sequence number. */
@@ -15,9 +15,9 @@ export type Line = readonly [node: string, kind: string, fields: JsonObject, at?
 
 /** `skipped` means that the check reports that it doesn't apply, and `absent` means that it isn't listed at all. */
 type Expected = Outcome['verdict'] | 'skipped' | 'absent';
-export type LimitRow<R> = readonly [want: Expected, when: string, run: R, ...facts: Fact[]];
+export type LimitRow<R> = readonly [want: Expected, when: string, run: R, ...facts: Mention[]];
 
-export function itGives<R>(
+export function itGivesVerdicts<R>(
   judge: (run: R) => Outcome | undefined,
   rows: readonly LimitRow<R>[],
 ): void {
@@ -28,7 +28,7 @@ export function itGives<R>(
       expect(found?.skipped === true ? 'skipped' : (found?.verdict ?? 'absent'), told).to.equal(
         want,
       );
-      if (facts.length > 0) expectTold(told, ...facts);
+      if (facts.length > 0) expectMentions(told, ...facts);
     });
   }
 }
@@ -44,7 +44,8 @@ export function tablesOf<R, H extends { readonly damage: string | undefined }>(
     expect(history.damage).to.equal(undefined);
     return judge(history).checks.find(({ name }) => name === check);
   };
-  return (check, rows) => describe(check, () => itGives((run) => findingOf(check, run), rows));
+  return (check, rows) =>
+    describe(check, () => itGivesVerdicts((run) => findingOf(check, run), rows));
 }
 
 export function plannedAs<K extends KindName>(experiment: K, fields: object): ExperimentPlan<K> {
@@ -72,7 +73,7 @@ export const endsAfter = (ms: number): Line => [
   ms,
 ];
 
-export const dies = (id: string, at = 0, planned = true): Line => [
+export const crashLine = (id: string, at = 0, planned = true): Line => [
   'master',
   'gone',
   { id, planned },
@@ -91,7 +92,7 @@ export function faultOf(kind: string, id: string, from: number, to?: number): Li
   const fields = { action: actionOf(kind), nodes: [id] };
   const isRestart = kind === 'restart';
   const lines: Line[] = [['master', 'fault', { ...fields, turn: 'begin' }, from]];
-  if (isRestart) lines.push(dies(id, from));
+  if (isRestart) lines.push(crashLine(id, from));
   if (to !== undefined) lines.push(['master', 'fault', { ...fields, turn: 'heal' }, to]);
   if (to !== undefined && isRestart) lines.push(['master', 'back', { id }, to]);
   return lines;

@@ -5,7 +5,7 @@ import { loadConfig, type LoadOptions } from '../../../pkg/config/load.ts';
 import type { Overrides } from '../../../pkg/config/overrides.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import type { GossipConfig } from '../../../pkg/kinds/gossip/schema.ts';
-import { expectTold, type Fact } from '../facts.ts';
+import { expectMentions, type Mention } from '../facts.ts';
 
 /**
  * The smallest valid experiment. `count` is on line 3, `inputs` on line 4, and `f` on line 6. Tests can append more
@@ -40,7 +40,7 @@ export function gossipConfig(options: LoadOptions): GossipConfig {
 }
 
 /** Loads `text` as x.yaml and returns the lines of the error message, or an empty list if it's valid. */
-export function complaints(text: string, overrides: Overrides = {}): readonly string[] {
+export function configErrorLines(text: string, overrides: Overrides = {}): readonly string[] {
   const error = refusalOf(() => loadConfig({ file: 'x.yaml', text, overrides }));
   return error?.message.split('\n') ?? [];
 }
@@ -50,10 +50,10 @@ export function complaints(text: string, overrides: Overrides = {}): readonly st
  * agreement.f = 4` is on line 5, `6:1` is at line 6, column 1, `nodes` has no line number, and '' means the whole file.
  * An issue caused by a command-line option starts with that option, as in `--seed -1: seed = -1`.
  */
-export type Issue = readonly [place: string, ...facts: readonly Fact[]];
+export type Issue = readonly [place: string, ...facts: readonly Mention[]];
 
 /** Asserts that the YAML text is rejected with exactly these issues, in this order. */
-export function expectRefused(
+export function expectConfigRejected(
   text: string,
   want: readonly Issue[],
   overrides: Overrides = {},
@@ -67,7 +67,7 @@ export function expectIssues(load: () => unknown, want: readonly Issue[]): void 
   expect(found.map(placeOf)).to.deep.equal(want.map(([place]) => place));
   for (const [i, { message }] of found.entries()) {
     const [, ...facts] = want[i]!;
-    if (facts.length > 0) expectTold(message, ...facts);
+    if (facts.length > 0) expectMentions(message, ...facts);
   }
 }
 

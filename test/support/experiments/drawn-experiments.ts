@@ -18,7 +18,7 @@ const BASE: AgreementConfig = experimentOf({
 });
 
 /** Generates the experiment for a seed. */
-export function drawnExperiment(kind: Kind, seed: number): ExperimentConfig {
+export function randomExperimentOfKind(kind: Kind, seed: number): ExperimentConfig {
   if (kind === 'agreement') return swarm(BASE, seed);
   const root = Random.fromSeed(seed).fork(kind);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {

@@ -12,19 +12,19 @@ import { resolveRun } from '../../../pkg/lab/resolve.ts';
 
 const LEFT = ['trace.jsonl', 'config.yaml', 'result.json'];
 
-export interface KeptRun extends RunReport {
+export interface SavedSimulation extends RunReport {
   readonly plan: ExperimentPlan;
   readonly records: readonly TraceRecord[];
   readonly folder: string;
 }
 
 /** @param folder Where to save the run. Nothing may exist there yet. */
-export async function keptRun(
+export async function simulateAndSave(
   config: ExperimentConfig,
   seed: number,
   folder: string,
   { fast = false } = {},
-): Promise<KeptRun> {
+): Promise<SavedSimulation> {
   const records: TraceRecord[] = [];
   const report = await runExperiment({
     config,
@@ -41,10 +41,10 @@ export async function keptRun(
 }
 
 /** Asserts that a run folder's config.yaml is enough to reproduce the run byte for byte. */
-export async function expectSameAgain({ folder, result }: KeptRun): Promise<void> {
+export async function expectReproducible({ folder, result }: SavedSimulation): Promise<void> {
   const resolved = loadConfig({ file: join(folder, 'config.yaml') });
   expect(resolved.seed).to.equal(result.seed);
-  const again = await keptRun(resolved, result.seed, `${folder}-again`);
+  const again = await simulateAndSave(resolved, result.seed, `${folder}-again`);
   for (const name of LEFT) {
     const [text, other] = [folder, again.folder].map((of) => readFileSync(join(of, name), 'utf8'));
     if (text === other) continue;

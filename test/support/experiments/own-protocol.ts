@@ -6,7 +6,7 @@ import { run } from '../../../pkg/lab/index.ts';
 import { detailsOf } from '../facts.ts';
 import { temporaryFolders } from '../temporary.ts';
 
-export interface OwnProtocol {
+export interface CustomProtocolOptions {
   /** The `protocol` section, except for `protocol.file`. */
   readonly protocol?: object;
   readonly nodes?: object;
@@ -18,7 +18,10 @@ export interface OwnProtocol {
 }
 
 /** Returns a function that simulates a protocol, given the source of a JavaScript module or a Python program. */
-export function protocolRunner(): (code: string, more?: OwnProtocol) => Promise<ProtocolResult> {
+export function protocolRunner(): (
+  code: string,
+  more?: CustomProtocolOptions,
+) => Promise<ProtocolResult> {
   const folder = temporaryFolders();
   return async (code, { protocol, nodes = { count: 3 }, seed = 1, files = {}, ...more } = {}) => {
     const base = folder();
@@ -44,7 +47,7 @@ export function protocolRunner(): (code: string, more?: OwnProtocol) => Promise<
 }
 
 /** Returns a check's message, prefixed with its verdict. */
-export function saidBy({ checks }: Pick<ProtocolResult, 'checks'>, name: string): string {
+export function checkVerdictText({ checks }: Pick<ProtocolResult, 'checks'>, name: string): string {
   const found = checks.find((check) => check.name === name);
   return found === undefined ? 'nothing' : `${found.verdict}: ${detailsOf(found)}`;
 }

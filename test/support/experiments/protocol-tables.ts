@@ -35,7 +35,7 @@ export const protocolTable = tablesOf(({ lines, clock, ...plan }: ProtocolRun) =
   return ProtocolHistory.of({ ...PLAN, ...plan }, records);
 }, judgeProtocol);
 
-export const N3_LIES = { liars: [nodeId('n3')] };
+export const N3_BYZANTINE = { liars: [nodeId('n3')] };
 
 export const decides = (id: string, value: Json = 1, at = 0): Line => [id, 'decide', { value }, at];
 

@@ -3,9 +3,9 @@
  * code with the real checker. It copies whole states, and tries every event, clock tick, and fault at every point.
  */
 import { join } from 'node:path';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 
-export const TABLE_FILE = join(TOP, 'test/fixtures/explore/table.mjs');
+export const TABLE_FILE = join(REPO_ROOT, 'test/fixtures/explore/table.mjs');
 const { default: protocol, outcomeOf, momentOf } = await import(TABLE_FILE);
 
 export interface TableSettings {

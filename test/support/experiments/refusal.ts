@@ -1,21 +1,25 @@
 /** Assertions for errors, which have a code for scripts and a message for people. */
 import { expect } from 'chai';
 import { LabError } from '../../../pkg/core/errors.ts';
-import { expectTold, type Fact } from '../facts.ts';
+import { expectMentions, type Mention } from '../facts.ts';
 
 /** Asserts that the error has this code and that its message mentions each item in `told`. */
-export function expectRefusal(error: unknown, code: string, ...told: readonly Fact[]): LabError {
+export function expectLabError(
+  error: unknown,
+  code: string,
+  ...told: readonly Mention[]
+): LabError {
   if (!(error instanceof LabError)) throw new Error(`no refusal: ${String(error)}`);
   expect(error.code).to.equal(code);
-  if (told.length > 0) expectTold(error.message, ...told);
+  if (told.length > 0) expectMentions(error.message, ...told);
   return error;
 }
 
 /** Asserts that `body` throws an error with this code, and that its message mentions each item in `told`. */
-export function expectRefused(
+export function expectThrowsLabError(
   body: () => unknown,
   code: string,
-  ...told: readonly Fact[]
+  ...told: readonly Mention[]
 ): LabError {
   let thrown: unknown;
   try {
@@ -23,5 +27,5 @@ export function expectRefused(
   } catch (error) {
     thrown = error;
   }
-  return expectRefusal(thrown, code, ...told);
+  return expectLabError(thrown, code, ...told);
 }

@@ -16,7 +16,12 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 const NO_HOLD = millis(0);
 
 /** Strips the fields of a record that depend on clocks, links, or omitted records. */
-export function bare({ seq: _seq, at: _at, node: _node, ...fact }: TraceRecord): Fact {
+export function stripRecordMetadata({
+  seq: _seq,
+  at: _at,
+  node: _node,
+  ...fact
+}: TraceRecord): Fact {
   const { id: _id, copies: _copies, ...message } = { id: 0, copies: 1, ...fact };
   return message;
 }
@@ -29,7 +34,7 @@ export function factsByNode(
   const facts = new Map<NodeId, Fact[]>(plan.ids.map((id) => [id, []]));
   for (const record of records) {
     if (record.kind !== 'counts' && record['over'] !== true)
-      facts.get(record.node)?.push(bare(record));
+      facts.get(record.node)?.push(stripRecordMetadata(record));
   }
   return facts;
 }

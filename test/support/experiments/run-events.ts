@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import type { Json, JsonObject } from '../../../pkg/core/json.ts';
 import type { RunEvent } from '../../../pkg/experiment/run-event.ts';
-import { expectTold, type Fact } from '../facts.ts';
+import { expectMentions, type Mention } from '../facts.ts';
 import { Trace } from './records.ts';
 
 export const joined = (id: string, count: number, of: number): RunEvent => ({
@@ -53,12 +53,12 @@ export const ending = (cause: string): RunEvent => ({ kind: 'ending', cause });
  */
 export function expectLines(
   lines: readonly string[],
-  ...wanted: readonly (RegExp | readonly Fact[])[]
+  ...wanted: readonly (RegExp | readonly Mention[])[]
 ): void {
   expect(lines, lines.join('\n')).to.have.length(wanted.length);
   for (const [place, line] of lines.entries()) {
     const want = wanted[place] ?? [];
     if (want instanceof RegExp) expect(line).to.match(want);
-    else expectTold(line, ...want);
+    else expectMentions(line, ...want);
   }
 }

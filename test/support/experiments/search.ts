@@ -6,7 +6,7 @@ import { simRunner, type Runner } from '../../../pkg/lab/search/trial.ts';
 import { agreementConfig } from './config.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
-export interface Hunt {
+export interface FailureSearchOptions {
   readonly config: ExperimentConfig;
   readonly runs?: number;
   readonly check?: string;
@@ -14,12 +14,12 @@ export interface Hunt {
 }
 
 /** Finds and shrinks the first failure, or returns undefined if every run passes. */
-export async function hunt({
+export async function findShrunkFailure({
   config,
   runs = 300,
   run,
   check,
-}: Hunt): Promise<Counterexample | undefined> {
+}: FailureSearchOptions): Promise<Counterexample | undefined> {
   const runner = run ?? simRunner(true);
   const only = check === undefined ? {} : { check };
   const options = { config, firstSeed: 1, runs, swarm: false, fast: true, ...only };

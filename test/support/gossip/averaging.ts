@@ -27,7 +27,7 @@ export interface AveragingRun {
 }
 
 /** The mass and weight totals that each node tracks. */
-export type Figure =
+export type AveragingQuantity =
   'mass' | 'weight' | 'sentMass' | 'sentWeight' | 'receivedMass' | 'receivedWeight';
 
 export class AveragingRig {
@@ -82,7 +82,7 @@ export class AveragingRig {
   }
 
   /** Sums a quantity over all nodes, or only over the live ones. */
-  sum(figure: Figure, which: 'all' | 'living' = 'all'): number {
+  sum(figure: AveragingQuantity, which: 'all' | 'living' = 'all'): number {
     return this.processes.reduce(
       (sum, process, index) =>
         which === 'living' && this.crashed.has(index) ? sum : sum + Number(process.view()[figure]),

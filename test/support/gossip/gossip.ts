@@ -53,7 +53,7 @@ export interface GossipNode<M extends HostMessage> {
   readonly process: Gossip<M>;
 }
 
-export interface Seen {
+export interface ObservedGossipEvent {
   readonly node: NodeId;
   readonly at: number;
   readonly fact: Fact;
@@ -64,8 +64,8 @@ export class GossipRig<M extends HostMessage> {
   readonly network: SimNetwork<M>;
   readonly nodes = new Map<NodeId, GossipNode<M>>();
   /** All recorded events, in order. This stays empty if events are only counted. */
-  readonly facts: Seen[] = [];
-  readonly #about = new Map<RumorId, Seen[]>();
+  readonly facts: ObservedGossipEvent[] = [];
+  readonly #about = new Map<RumorId, ObservedGossipEvent[]>();
   /** The number of events of each kind. */
   readonly counted = new Map<string, number>();
   /** How many messages of each kind were sent. */
@@ -168,13 +168,13 @@ export class GossipRig<M extends HostMessage> {
   }
 
   /** Returns the events of one kind, optionally filtered by rumor. */
-  of(kind: string, rumor?: RumorId): Seen[] {
+  of(kind: string, rumor?: RumorId): ObservedGossipEvent[] {
     const facts = rumor === undefined ? this.facts : this.about(rumor);
     return facts.filter(({ fact }) => fact.kind === kind);
   }
 
   /** Returns all events for one rumor, in order. */
-  about(rumor: RumorId): readonly Seen[] {
+  about(rumor: RumorId): readonly ObservedGossipEvent[] {
     return this.#about.get(rumor) ?? [];
   }
 
@@ -196,7 +196,7 @@ export class GossipRig<M extends HostMessage> {
 
   #published: (rumor: RumorId) => void = () => {};
 
-  #keep(seen: Seen): void {
+  #keep(seen: ObservedGossipEvent): void {
     this.facts.push(seen);
     const { id } = seen.fact;
     if (typeof id !== 'string') return;

@@ -71,12 +71,12 @@ export function bit(code: Code): number {
 }
 
 /** Returns an observer's view after it receives a claim. */
-export function heardBy(view: Code, heard: Code): Code {
+export function viewAfterClaim(view: Code, heard: Code): Code {
   return codeOf(applyClaim(view === NOTHING ? undefined : claimOf(view), claimOf(heard)).known);
 }
 
 /** Returns the subject's own claim after it receives a claim about itself. */
-export function heardBySubject(own: Code, heard: Code): Code {
+export function subjectAfterClaim(own: Code, heard: Code): Code {
   return own === NOTHING ? own : codeOf(applyClaimAboutSelf(claimOf(own), claimOf(heard)).known);
 }
 
@@ -104,7 +104,7 @@ function subjectSteps(state: MachineState, incarnationMax: number): readonly Ste
       as('starts anew', codeOf({ state: 'alive', incarnation: index + 1 })),
     );
   }
-  const steps = claimsIn(said).map((code) => as('hears', heardBySubject(own, code)));
+  const steps = claimsIn(said).map((code) => as('hears', subjectAfterClaim(own, code)));
   steps.push(as('crashes', NOTHING));
   const claim = claimOf(own);
   if (claim.state === 'alive') steps.push(as('leaves', codeOf({ ...claim, state: 'left' })));
@@ -119,7 +119,7 @@ function observerSteps(state: MachineState, observer: 0 | 1): readonly Step[] {
     said: state.said | bit(next),
   });
   const steps: Step[] = claimsIn(state.said).map((heard) => {
-    return { name: 'hears', to: to(heardBy(view, heard)), observer, heard };
+    return { name: 'hears', to: to(viewAfterClaim(view, heard)), observer, heard };
   });
   if (view === NOTHING) return steps;
   steps.push({ name: 'starts anew', to: to(NOTHING) });
@@ -136,11 +136,11 @@ export function exchanged(state: MachineState): MachineState {
   let [own, [a, b]] = [state.own, state.views];
   for (;;) {
     const before = [own, a, b].join();
-    for (const told of [a, b]) if (told !== NOTHING) own = heardBySubject(own, told);
+    for (const told of [a, b]) if (told !== NOTHING) own = subjectAfterClaim(own, told);
     for (const told of [own, a, b]) {
       if (told === NOTHING) continue;
-      a = heardBy(a, told);
-      b = heardBy(b, told);
+      a = viewAfterClaim(a, told);
+      b = viewAfterClaim(b, told);
     }
     if ([own, a, b].join() === before) return { ...state, own, views: [a, b] };
   }

@@ -17,10 +17,10 @@ import {
 import { idOf } from './membership.ts';
 
 /** The default status that other nodes report for themselves. */
-export const ME: MemberStatus = { state: 'alive', incarnation: 7, info: { port: 2 } };
+export const PEER_STATUS: MemberStatus = { state: 'alive', incarnation: 7, info: { port: 2 } };
 
 /** Runs node `n1` at incarnation 5, and exposes its messages, events, and timers. */
-export class Alone {
+export class MembershipDriver {
   readonly process: Membership;
   readonly #due = new Map<string, number>();
   now = 0;
@@ -56,7 +56,7 @@ export class Alone {
     from: NodeId,
     purpose: MessageHeader,
     updates: readonly MemberUpdate[] = [],
-    me = ME,
+    me = PEER_STATUS,
   ): this {
     return this.step({ kind: 'message', from, body: { ...purpose, me, updates } });
   }
@@ -110,7 +110,11 @@ export class Alone {
 }
 
 /** Builds a claim about node `id` from a string such as `suspect@5`. */
-export const says = (id: NodeId, words: string, by: readonly NodeId[] = []): MemberUpdate => {
+export const memberClaimAbout = (
+  id: NodeId,
+  words: string,
+  by: readonly NodeId[] = [],
+): MemberUpdate => {
   const [state, incarnation] = words.split('@');
   const info = { of: id };
   return {

@@ -23,7 +23,7 @@ import type { SimNode } from '../../../pkg/sim/sim-node.ts';
 import { BusyMachine } from '../processes/busy-machine.ts';
 
 /** An event from a node, with the simulated time at which it was emitted. */
-export interface Noted {
+export interface ObservedMembershipEvent {
   readonly at: number;
   readonly by: NodeId;
   readonly fact: Fact;
@@ -69,7 +69,7 @@ const addressOf = (id: NodeId): JsonObject => ({
 
 export class MembershipRig {
   readonly ids: readonly NodeId[];
-  readonly noted: Noted[] = [];
+  readonly noted: ObservedMembershipEvent[] = [];
   readonly links = new LinkSwitch();
   readonly network: SimNetwork<MembershipMessage>;
   readonly #machines = new Map<NodeId, Machine>();
@@ -276,7 +276,7 @@ export class MembershipRig {
   states(
     state: string,
     { since = 0, about = this.ids }: { since?: number; about?: readonly NodeId[] } = {},
-  ): readonly Noted[] {
+  ): readonly ObservedMembershipEvent[] {
     return this.noted.filter(
       ({ at, fact }) =>
         fact.kind === 'member' &&

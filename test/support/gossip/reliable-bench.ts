@@ -11,7 +11,7 @@ import {
 export const [A, B, C, D] = ['a', 'b', 'c', 'd'].map(nodeId) as [NodeId, NodeId, NodeId, NodeId];
 
 /** The process of node `a`, which knows `b` and `c`. */
-export class ReliableBench {
+export class ReliableGossipDriver {
   readonly process: ReliableGossip;
   now = 0;
 
@@ -58,7 +58,7 @@ export function rumor(counter: number, more: object = {}): ReliableMessage {
 export const ids = (origin: string, ...runs: readonly number[]) => [{ origin, runs }];
 
 /** Formats each send as `to kind` and each emitted event as `! kind`. */
-export function texts(effects: readonly Effect<ReliableMessage>[]): string[] {
+export function formatGossipEffects(effects: readonly Effect<ReliableMessage>[]): string[] {
   return effects.flatMap((effect) => {
     if (effect.kind === 'send') return [`${effect.to} ${effect.body.kind}`];
     return effect.kind === 'emit' ? [`! ${effect.fact.kind}`] : [];

@@ -52,7 +52,7 @@ export function publishSome(
 }
 
 /** Asserts that every node in `by` has the rumor, and that no node delivered it twice. */
-export function expectHeard(rig: Rig, rumor: RumorId, by: readonly NodeId[]): void {
+export function expectDeliveredOnce(rig: Rig, rumor: RumorId, by: readonly NodeId[]): void {
   const heard = rig.whoDelivered(rumor);
   expect(heard.length, `${rumor}: deliveries`).to.equal(new Set(heard).size);
   const origin = rig.of('publish', rumor)[0]?.node;
@@ -66,10 +66,10 @@ export function expectHeard(rig: Rig, rumor: RumorId, by: readonly NodeId[]): vo
 /** Asserts that the origin reports the rumor as complete exactly once, and only after every node in `by` has it. */
 export function expectComplete(rig: Rig, rumor: RumorId, by: readonly NodeId[]): void {
   expect(rig.of('complete', rumor).length, `${rumor}: complete`).to.equal(1);
-  expectNotTooSoon(rig, rumor, by);
+  expectNoEarlyCompletion(rig, rumor, by);
 }
 
-export function expectNotTooSoon(rig: Rig, rumor: RumorId, by: readonly NodeId[]): void {
+export function expectNoEarlyCompletion(rig: Rig, rumor: RumorId, by: readonly NodeId[]): void {
   const origin = rig.of('publish', rumor)[0]?.node;
   const lacking = new Set(by.filter((id) => id !== origin));
   for (const { node, fact } of rig.about(rumor)) {

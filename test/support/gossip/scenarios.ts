@@ -6,7 +6,7 @@ import { judgeGossip } from '../../../pkg/kinds/gossip/checks/registry.ts';
 import type { Finding, Verdict } from '../../../pkg/checkers/check.ts';
 import type { GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { detailsOf, expectTold, type Fact } from '../facts.ts';
+import { detailsOf, expectMentions, type Mention } from '../facts.ts';
 import { simulateGossip, type SimulatedGossip } from './simulate-gossip.ts';
 
 /** Simulates a run on first use, and caches it. */
@@ -78,7 +78,7 @@ export interface GossipCase {
   readonly doctor?: (records: readonly TraceRecord[]) => readonly TraceRecord[];
   readonly plan?: Partial<GossipPlan>;
   /** The names and numbers that the finding must mention. Omit this if the verdict is enough. */
-  readonly tells?: readonly Fact[];
+  readonly tells?: readonly Mention[];
 }
 
 /** Declares one test per case, which asserts that the check gives this verdict and mentions the expected evidence. */
@@ -93,7 +93,7 @@ export function itJudgesGossip(
       const records = doctor?.(sound.records) ?? sound.records;
       const found = gossipFinding(check, { plan: { ...sound.plan, ...plan }, records });
       expect(found.verdict, found.detail).to.equal(verdict);
-      if (tells !== undefined) expectTold(detailsOf(found), ...tells);
+      if (tells !== undefined) expectMentions(detailsOf(found), ...tells);
     });
   }
 }

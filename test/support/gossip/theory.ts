@@ -39,7 +39,7 @@ function choose(n: number, k: number): bigint {
  * where Q(j) is the probability that a given T is exactly the reached set. We solve for Q(1), Q(2), and so on in turn,
  * and the result is C(n - 1, m - 1) Q(m).
  */
-export function reached(n: number, fanOut: number, lost = 0): number[] {
+export function exactReachDistribution(n: number, fanOut: number, lost = 0): number[] {
   const f = Math.min(fanOut, n - 1);
   // The probabilities for b surviving edges have a common denominator: 10^f times the product of all C(n - 1, b).
   const ways = Array.from({ length: f + 1 }, (_, b) => choose(n - 1, b));
@@ -69,7 +69,7 @@ export function reached(n: number, fanOut: number, lost = 0): number[] {
 /**
  * Computes the infect-and-die distribution by enumerating every choice of targets and every pattern of message loss.
  */
-export function reachedByHand(n: number, fanOut: number, loss = 0): number[] {
+export function bruteForceReach(n: number, fanOut: number, loss = 0): number[] {
   const result = Array.from({ length: n + 1 }, () => 0);
   const speak = (known: number, spoken: number, probability: number): void => {
     const speaker = bits(known & ~spoken)[0];
@@ -101,7 +101,7 @@ export function reachedByHand(n: number, fanOut: number, loss = 0): number[] {
  *
  * The sum is computed in integers, over the common denominator (n - 1)^n.
  */
-export function roundsToAllKnow(mode: Mode, n: number, roundsMax: number): number[] {
+export function exactRoundsDistribution(mode: Mode, n: number, roundsMax: number): number[] {
   const others = BigInt(n - 1);
   const rows = Array.from({ length: n }, (_, c) => {
     const u = n - c;
@@ -137,7 +137,7 @@ export function roundsToAllKnow(mode: Mode, n: number, roundsMax: number): numbe
  * Computes the distribution of rounds by enumerating every node's call in each round. Both requests and rumors can be
  * lost.
  */
-export function roundsByHand(mode: Mode, n: number, roundsMax: number, loss = 0): number[] {
+export function bruteForceRounds(mode: Mode, n: number, roundsMax: number, loss = 0): number[] {
   const all = 2 ** n - 1;
   let known = new Map([[1, 1]]);
   const result = [0];
@@ -189,7 +189,11 @@ export interface Stopping {
  * Returns the distribution of the number of nodes that push rumor mongering reaches with a fan-out of 1, indexed from 0
  * to n. It advances one push at a time until the probability that the rumor is still spreading is negligible.
  */
-export function mongered(n: number, { kind, k, feedback }: Stopping, loss = 0): number[] {
+export function mongeringReachDistribution(
+  n: number,
+  { kind, k, feedback }: Stopping,
+  loss = 0,
+): number[] {
   const result = Array.from({ length: n + 1 }, () => 0);
   const units = kind === 'counter' ? k : 1;
   const strike = kind === 'counter' ? 1 : 1 / k;

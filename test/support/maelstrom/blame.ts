@@ -12,7 +12,7 @@ import { checkUniqueIds } from '../../../pkg/maelstrom/workbench/checkers/unique
 import type { OperationHistory } from '../../../pkg/maelstrom/workbench/history.ts';
 import { blame, explanationLines } from '../../../pkg/maelstrom/workbench/report/blame.ts';
 import type { CheckResult } from '../../../pkg/maelstrom/workbench/verdict.ts';
-import { tells, type Fact } from '../facts.ts';
+import { textMentions, type Mention } from '../facts.ts';
 import type { Step } from './histories.ts';
 import { journalOf, type Sent } from './journals.ts';
 
@@ -51,13 +51,13 @@ export function linesFor(
 }
 
 /** Asserts that at least one line mentions every item in `facts`. */
-export function expectEvidence(lines: readonly string[], ...facts: readonly Fact[]): void {
-  const found = lines.filter((line) => facts.every((fact) => tells(line, fact)));
+export function expectEvidence(lines: readonly string[], ...facts: readonly Mention[]): void {
+  const found = lines.filter((line) => facts.every((fact) => textMentions(line, fact)));
   expect(found, `${facts.join(', ')} in:\n${lines.join('\n')}`).to.not.have.length(0);
 }
 
 /** Returns the text after the first sentence, which explains how the failure happened. */
-export function storyOf(text = ''): string {
+export function afterFirstSentence(text = ''): string {
   const [, ...story] = text.split(/(?<=\.) /);
   return story.join(' ');
 }

@@ -1,9 +1,9 @@
 /** Runs the `maelstrom` command in a child process, as a user would. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 
-export interface Ran {
+export interface MaelstromExit {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -19,7 +19,7 @@ export interface RunOptions {
   readonly signal?: NodeJS.Signals;
 }
 
-type Maelstrom = (args: readonly string[], options?: RunOptions) => Promise<Ran>;
+type Maelstrom = (args: readonly string[], options?: RunOptions) => Promise<MaelstromExit>;
 
 /** Returns a function that runs `maelstrom` to completion in its own folder. */
 export function maelstromIn(folder: () => string): Maelstrom {
@@ -29,9 +29,9 @@ export function maelstromIn(folder: () => string): Maelstrom {
 function run(
   args: readonly string[],
   options: RunOptions & { readonly cwd: string },
-): Promise<Ran> {
+): Promise<MaelstromExit> {
   const { cwd, until, signal = 'SIGINT' } = options;
-  const child = spawn(process.execPath, [join(TOP, 'cmd/maelstrom.js'), ...args], { cwd });
+  const child = spawn(process.execPath, [join(REPO_ROOT, 'cmd/maelstrom.js'), ...args], { cwd });
   let [stdout, stderr, signalledAt] = ['', '', 0];
   const heard = (): void => {
     if (until === undefined || signalledAt > 0 || !until.test(stdout + stderr)) return;

@@ -11,7 +11,7 @@ export interface Sent {
   readonly body: Body;
 }
 
-export class LoneNode {
+export class GlomerDriver {
   readonly node: Node;
   /** The events that the node has logged, as JSON. */
   readonly logged: string[] = [];

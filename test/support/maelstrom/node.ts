@@ -19,12 +19,12 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
 `;
 
 /** The source code that handles a message. It can use `body`, `reply`, `echo`, `write`, `id`, and `requests`. */
-export type Behaviour = string;
+export type NodeHandlerSource = string;
 
-export const ECHO: Behaviour = 'reply(echo);';
+export const ECHO: NodeHandlerSource = 'reply(echo);';
 
 /** Writes a JavaScript node program and returns its path. */
-export function writeNode(folder: string, behaviour: Behaviour = ECHO): string {
+export function writeNode(folder: string, behaviour: NodeHandlerSource = ECHO): string {
   const path = join(folder, 'node.js');
   writeFileSync(path, NODE.replace('BEHAVIOUR', behaviour), { mode: 0o755 });
   return path;

@@ -21,7 +21,7 @@ import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { blocksOf, type Block } from '../documents.ts';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 import { missingLine } from './quotes.ts';
 
 const COPIED = ['cmd', 'config.yaml', 'dist/lib', 'dist/types', 'docs', 'examples', 'package.json'];
@@ -35,8 +35,9 @@ export class Reader {
   /** Turns an empty folder into a built copy of the repository. */
   constructor(folder: string) {
     this.#folder = folder;
-    for (const path of COPIED) cpSync(join(TOP, path), join(folder, path), { recursive: true });
-    symlinkSync(join(TOP, 'node_modules'), join(folder, 'node_modules'));
+    for (const path of COPIED)
+      cpSync(join(REPO_ROOT, path), join(folder, path), { recursive: true });
+    symlinkSync(join(REPO_ROOT, 'node_modules'), join(folder, 'node_modules'));
     // Keep `--open` from starting a real browser.
     mkdirSync(join(folder, '.bin'));
     for (const opener of ['open', 'xdg-open'])

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'chai';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 import { formatOutcome, outcomeOf, saveSubject, type Outcome } from './outcome.ts';
 import { loadSubject, nameOf, type Case, type Subject } from './subject.ts';
 import { applyChanges, chooseChanges, type Variant } from './variant.ts';
@@ -65,7 +65,7 @@ function isKnownVerdict({ verdict, check }: Case, outcome: Outcome): boolean {
 /** Saves a subject in a folder that's kept after the tests, and returns instructions for running it. */
 function keep(known: Case, subject: Subject, label: string): string {
   const folder = join('runs/metamorphic', nameOf(known).replaceAll(/\W+/g, '-'), label);
-  saveSubject(subject, join(TOP, folder));
+  saveSubject(subject, join(REPO_ROOT, folder));
   const command = known.checker === 'sim' ? 'run' : 'explore';
   return `See the files in ${folder}, or run: node cmd/murmuration.js ${command} --config ${folder}/experiment.yaml`;
 }

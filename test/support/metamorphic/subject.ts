@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { parse } from 'yaml';
 import type { Random } from '../../../pkg/core/random.ts';
-import { read, TOP } from '../repository.ts';
+import { read, REPO_ROOT } from '../repository.ts';
 
 export type Checker = 'sim' | 'explore';
 
@@ -112,6 +112,6 @@ export function withSettings(
 function javaScriptOf(file: string): string {
   const text = read(file);
   if (file.endsWith('.mjs') && !/^import /m.test(text)) return text;
-  const options = { absWorkingDir: TOP, bundle: true, write: false, format: 'esm' } as const;
+  const options = { absWorkingDir: REPO_ROOT, bundle: true, write: false, format: 'esm' } as const;
   return buildSync({ entryPoints: [file], ...options }).outputFiles[0]!.text;
 }

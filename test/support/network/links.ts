@@ -8,7 +8,10 @@ const keyOf = (...parts: unknown[]): string => JSON.stringify(parts);
  * Asserts that each receive record matches exactly one copy that was sent to that node, with the same body.
  * @returns The number of copies sent and received.
  */
-export function demandLinked(records: readonly TraceRecord[]): { sent: number; received: number } {
+export function expectReceivesMatchSends(records: readonly TraceRecord[]): {
+  sent: number;
+  received: number;
+} {
   const bodies = new Map<string, unknown>();
   for (const { kind, node, to, id, copies = 1, body } of records) {
     if (kind !== 'send') continue;

@@ -1,7 +1,7 @@
 /** Bundles scripts for the browser. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 
 interface Build {
   browserScript(entry: string, name?: string): Promise<string>;
@@ -9,6 +9,6 @@ interface Build {
 
 /** @param name The global variable that will hold what the file exports. */
 export async function browserScript(entry: string, name: string): Promise<string> {
-  const build = (await import(pathToFileURL(join(TOP, 'cmd/build.js')).href)) as Build;
+  const build = (await import(pathToFileURL(join(REPO_ROOT, 'cmd/build.js')).href)) as Build;
   return await build.browserScript(entry, name);
 }

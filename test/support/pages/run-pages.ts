@@ -11,14 +11,14 @@ import type {
 } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
-export interface Shown {
+export interface SimulatedPage {
   readonly page: Page;
   readonly result: Result;
   readonly plan: ExperimentPlan;
   readonly records: readonly TraceRecord[];
 }
 
-export async function simulatePage(config: ExperimentConfig, seed: number): Promise<Shown> {
+export async function simulatePage(config: ExperimentConfig, seed: number): Promise<SimulatedPage> {
   const { result, records } = await simulateResult(config, seed);
   const { plan } = planRun(config, seed).setup;
   return { page: pageOf(result, plan, records), result, plan, records };
@@ -38,7 +38,7 @@ export function figureOf<K extends Figure['kind']>(
 }
 
 /** Asserts the invariants that the rendering code relies on. */
-export function expectSound(page: Page): void {
+export function expectValidPage(page: Page): void {
   // JSON can't represent NaN or Infinity. We collect the bad fields because one assertion per number would be slow.
   const wrong: string[] = [];
   JSON.stringify(page, (name, value: unknown) => {

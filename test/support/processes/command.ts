@@ -1,9 +1,9 @@
 /** Runs commands in separate processes, as a user would. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 
-export interface Ended {
+export interface CommandExit {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -19,9 +19,9 @@ export function command(
   name: string,
   args: readonly string[],
   interrupt?: RegExp,
-  cwd = TOP,
-): Promise<Ended> {
-  const child = spawn(process.execPath, [join(TOP, `cmd/${name}.js`), ...args], { cwd });
+  cwd = REPO_ROOT,
+): Promise<CommandExit> {
+  const child = spawn(process.execPath, [join(REPO_ROOT, `cmd/${name}.js`), ...args], { cwd });
   let [stdout, stderr, signalled] = ['', '', 0];
   child.stdout.on('data', (data: Buffer) => {
     stdout += data.toString();

@@ -5,7 +5,7 @@ const LOOK_MS = 40;
  * Estimates how many times slower this process is running than it would on an idle machine, due to CPU contention.
  * Tests multiply their deadlines by this factor.
  */
-export function crowding(): number {
+export function cpuSlowdownFactor(): number {
   const before = process.cpuUsage();
   const begun = performance.now();
   while (performance.now() - begun < LOOK_MS);

@@ -9,7 +9,7 @@ import { Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { after, before } from 'mocha';
 import { main } from '../../../pkg/cli/main.ts';
-import { PATIENCE_MS, type Ending } from './lab-process.ts';
+import { HANG_TIMEOUT_MS, type ProcessExitStatus } from './lab-process.ts';
 
 type Name = Parameters<typeof main>[0];
 
@@ -23,8 +23,8 @@ for (const name of ['stdout', 'stderr'] as const) {
   });
 }
 
-export class CommandHere {
-  readonly ended: Promise<Ending>;
+export class InProcessCommand {
+  readonly ended: Promise<ProcessExitStatus>;
   hasEnded = false;
   stdout = '';
   stderr = '';
@@ -55,7 +55,7 @@ export class CommandHere {
   }
 
   /** Waits for the command to exit. */
-  end(): Promise<Ending> {
+  end(): Promise<ProcessExitStatus> {
     return this.#soon(this.ended);
   }
 
@@ -78,9 +78,9 @@ export class CommandHere {
   /** Adds a timeout to a promise. The timeout error includes all output so far. */
   async #soon<T>(promise: Promise<T>): Promise<T> {
     const timer = new AbortController();
-    const late = pause(PATIENCE_MS, undefined, { signal: timer.signal }).then(
+    const late = pause(HANG_TIMEOUT_MS, undefined, { signal: timer.signal }).then(
       () => {
-        throw new Error(`nothing new for ${PATIENCE_MS} ms\n${this.transcript()}`);
+        throw new Error(`nothing new for ${HANG_TIMEOUT_MS} ms\n${this.transcript()}`);
       },
       () => promise,
     );
@@ -96,22 +96,22 @@ export class CommandHere {
  * Returns a function that starts in-process commands. Any that a failed test leaves running are interrupted after the
  * suite.
  */
-export function commandsHere(): (name: Name, args: readonly string[]) => CommandHere {
-  const started: CommandHere[] = [];
+export function inProcessCommands(): (name: Name, args: readonly string[]) => InProcessCommand {
+  const started: InProcessCommand[] = [];
   after(async () => {
     const left = started.filter(({ hasEnded }) => !hasEnded);
-    if (left.length > 0) interruptHere();
+    if (left.length > 0) interruptInProcess();
     await Promise.all(left.map(({ ended }) => ended));
   });
   return (name, args) => {
-    const command = new CommandHere(name, args);
+    const command = new InProcessCommand(name, args);
     started.push(command);
     return command;
   };
 }
 
 /** Simulates Ctrl-C for all in-process commands. A command that's interrupted a second time exits the test process. */
-export function interruptHere(): void {
+export function interruptInProcess(): void {
   process.emit('SIGINT', 'SIGINT');
 }
 
@@ -119,7 +119,7 @@ export function interruptHere(): void {
  * Wraps the body of a test that mostly waits, such as for a 2 s timeout on the master. The body starts before the
  * suite's first test and runs concurrently with the others. Put these tests last.
  */
-export function meanwhile(body: () => Promise<void>): () => Promise<void> {
+export function backgroundTest(body: () => Promise<void>): () => Promise<void> {
   let begun: Promise<void> | undefined;
   before(() => {
     begun = body();

@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ended } from './command.ts';
-import { TOP } from '../repository.ts';
+import type { CommandExit } from './command.ts';
+import { REPO_ROOT } from '../repository.ts';
 
 /** A timeout that's far longer than any of these programs needs, even on a busy machine. */
 const BOUND_MS = 120_000;
@@ -12,9 +12,12 @@ const BOUND_MS = 120_000;
  * Runs a program to completion in a separate process.
  * @param extension `mjs` for an ES module, or `cjs` for CommonJS.
  */
-export async function runModule(text: string, extension: 'mjs' | 'cjs' = 'mjs'): Promise<Ended> {
+export async function runModule(
+  text: string,
+  extension: 'mjs' | 'cjs' = 'mjs',
+): Promise<CommandExit> {
   // The file must be inside the package for the package's name to resolve.
-  const folder = mkdtempSync(join(TOP, 'dist/program-'));
+  const folder = mkdtempSync(join(REPO_ROOT, 'dist/program-'));
   const file = join(folder, `program.${extension}`);
   writeFileSync(file, text);
   const begin = performance.now();

@@ -5,9 +5,9 @@
 import type { CommandName, PROGRAM } from '../../../pkg/cli/invocation.ts';
 import { main } from '../../../pkg/cli/main.ts';
 import { captured } from './capture.ts';
-import { TOP } from '../repository.ts';
+import { REPO_ROOT } from '../repository.ts';
 
-export interface Said {
+export interface InProcessOutput {
   /** The code that the process would have exited with. */
   readonly code: number;
   readonly stdout: string;
@@ -25,8 +25,8 @@ export interface CallOptions {
 export async function call(
   name: CommandName | typeof PROGRAM,
   args: readonly string[],
-  { cwd = TOP, heard }: CallOptions = {},
-): Promise<Said> {
+  { cwd = REPO_ROOT, heard }: CallOptions = {},
+): Promise<InProcessOutput> {
   const before = process.cwd();
   const restore = [process.stdout, process.stderr].map(withoutTerminal);
   process.chdir(cwd);

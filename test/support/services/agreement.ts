@@ -10,7 +10,7 @@ import { errorText, invariant } from '../../../pkg/core/errors.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { Group } from '../../../pkg/services/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import { services, valueOf, ask, type Member, type Take } from './cluster.ts';
+import { services, valueOf, awaitResponse, type Member, type ResponseCallback } from './cluster.ts';
 import type { SimulatedCluster } from './simulated.ts';
 
 const GID = 'crew';
@@ -126,10 +126,10 @@ class Run {
   }
 
   /** Makes a call, and counts how many times its callback runs. */
-  ask(of: string, invoke: (take: Take) => unknown): ReturnType<typeof ask> {
+  ask(of: string, invoke: (take: ResponseCallback) => unknown): ReturnType<typeof awaitResponse> {
     const callback = { of: `${of} at ${Math.round(this.now)}`, calls: 0 };
     this.callbacks.push(callback);
-    return ask(this.cluster, (take) =>
+    return awaitResponse(this.cluster, (take) =>
       invoke((...answer) => {
         callback.calls += 1;
         take(...answer);
@@ -304,7 +304,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
 function serviceOf(version: number) {
   return {
     version,
-    read(callback: Take): void {
+    read(callback: ResponseCallback): void {
       callback(null, Reflect.get(this, 'version'));
     },
   };
@@ -315,7 +315,7 @@ async function compare(run: Run, sid: string, node: NodeInfo): Promise<void> {
   const { cluster, first, tellers, versions, living, team } = run;
   const on = async (service: string, method: string, ...args: unknown[]): Promise<unknown> => {
     const remote = { node, service, method };
-    const { value } = await ask(cluster, (t) => first.local.comm.send(args, remote, t));
+    const { value } = await awaitResponse(cluster, (t) => first.local.comm.send(args, remote, t));
     return value;
   };
   for (const [name, version] of versions) {

@@ -40,7 +40,7 @@ export interface Cluster {
   end(): Promise<void>;
 }
 
-export interface Answer {
+export interface CallResponse {
   readonly error: unknown;
   readonly value: unknown;
   /** The third callback argument, which some group methods use for extra information. */
@@ -48,14 +48,17 @@ export interface Answer {
 }
 
 /** The callback that's passed as a call's last argument. */
-export type Take = (error: unknown, value?: unknown, more?: unknown) => void;
+export type ResponseCallback = (error: unknown, value?: unknown, more?: unknown) => void;
 
 /**
  * Makes a call and returns its response. Asserts that the callback runs exactly once, and only after the method has
  * returned.
  */
-export async function ask(cluster: Cluster, invoke: (take: Take) => unknown): Promise<Answer> {
-  const answers: Answer[] = [];
+export async function awaitResponse(
+  cluster: Cluster,
+  invoke: (take: ResponseCallback) => unknown,
+): Promise<CallResponse> {
+  const answers: CallResponse[] = [];
   let returned = false;
   let early = false;
   const result = invoke((error, value, more) => {
@@ -74,8 +77,11 @@ export async function ask(cluster: Cluster, invoke: (take: Take) => unknown): Pr
 }
 
 /** Asserts that a call succeeds, and returns its value. */
-export async function valueOf(cluster: Cluster, invoke: (take: Take) => unknown): Promise<unknown> {
-  const { error, value } = await ask(cluster, invoke);
+export async function valueOf(
+  cluster: Cluster,
+  invoke: (take: ResponseCallback) => unknown,
+): Promise<unknown> {
+  const { error, value } = await awaitResponse(cluster, invoke);
   if (error instanceof Error) throw error;
   expect(error, 'error').to.be.oneOf([null]);
   return value;
@@ -84,9 +90,9 @@ export async function valueOf(cluster: Cluster, invoke: (take: Take) => unknown)
 /** Asserts that a group call succeeds on every node, and returns the values. */
 export async function valuesOf(
   cluster: Cluster,
-  invoke: (take: Take) => unknown,
+  invoke: (take: ResponseCallback) => unknown,
 ): Promise<Record<string, unknown>> {
-  const { error, value } = await ask(cluster, invoke);
+  const { error, value } = await awaitResponse(cluster, invoke);
   if (error instanceof Error) throw error;
   for (const [sid, failure] of Object.entries(Object(error))) {
     throw new Error(`${sid} has failed`, { cause: failure });
@@ -98,16 +104,16 @@ export async function valuesOf(
 /** Asserts that a call fails with a single `Error`, and returns it. */
 export async function errorOf(
   cluster: Cluster,
-  invoke: (take: Take) => unknown,
+  invoke: (take: ResponseCallback) => unknown,
 ): Promise<Error & { code?: unknown }> {
-  const { error, value } = await ask(cluster, invoke);
+  const { error, value } = await awaitResponse(cluster, invoke);
   expect(error, `error (value ${JSON.stringify(value)})`).to.be.an.instanceOf(Error);
   expect(value, 'value').to.equal(undefined);
   return error as Error;
 }
 
 /** Starts `count` nodes, and registers a group that contains all of them on each node. */
-export async function grouped(
+export async function startGroupedNodes(
   cluster: Cluster,
   count: number,
   gid = 'crew',

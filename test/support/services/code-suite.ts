@@ -4,16 +4,16 @@
  */
 import { expect } from 'chai';
 import { it } from 'mocha';
-import { ask, errorOf, grouped, valueOf, valuesOf } from './cluster.ts';
-import type { Current } from './services-suite.ts';
-import { expectTold } from '../facts.ts';
+import { awaitResponse, errorOf, startGroupedNodes, valueOf, valuesOf } from './cluster.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
+import { expectMentions } from '../facts.ts';
 
 type Done = (error: unknown, value?: unknown) => void;
 
-export function codeSuite(current: Current): void {
+export function codeSuite(current: CurrentClusterGetter): void {
   it('rejects calls that contain code before sending anything, and names security.shippedCode', async () => {
     const cluster = current();
-    const { members, first, crew } = await grouped(cluster, 2);
+    const { members, first, crew } = await startGroupedNodes(cluster, 2);
     const other = members[1] ?? first;
     const counts = () => valueOf(cluster, (take) => other.local.status.get('counts', take));
     const before = await counts();
@@ -31,26 +31,28 @@ export function codeSuite(current: Current): void {
     ];
     for (const error of errors) {
       expect(error.code).to.equal('ERR_CODE_REFUSED');
-      expectTold(error.message, 'security.shippedCode');
+      expectMentions(error.message, 'security.shippedCode');
     }
     expect(await counts()).to.equal(before);
   });
 
   it('rejects a response that contains code', async () => {
     const cluster = current();
-    const { members, first } = await grouped(cluster, 2);
+    const { members, first } = await startGroupedNodes(cluster, 2);
     for (const member of members) {
       const service = { give: (done: Done) => done(null, () => 1) };
       await valueOf(cluster, (take) => member.local.routes.put(service, 'giver', take));
       const remote = { node: member.node, service: 'giver', method: 'give' };
-      const { error } = await ask(cluster, (take) => first.local.comm.send([], remote, take));
+      const { error } = await awaitResponse(cluster, (take) =>
+        first.local.comm.send([], remote, take),
+      );
       expect(error).to.have.property('code', 'ERR_CODE_REFUSED');
     }
   });
 
   it('still allows local services, RPC stubs, and spawning nodes', async () => {
     const cluster = current();
-    const { members, first, crew } = await grouped(cluster, 2);
+    const { members, first, crew } = await startGroupedNodes(cluster, 2);
     for (const { local } of members) {
       const service = { call: (fn: (done: Done) => void, done: Done) => fn(done) };
       await valueOf(cluster, (take) => local.routes.put(service, 'caller', take));

@@ -1,16 +1,24 @@
 /** Tests the gossip service: infect-and-die (`spec`), reliable gossip, and periodic functions. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ask, errorOf, grouped, groupOf, services, valueOf, valuesOf } from './cluster.ts';
-import { listen, tell } from './rumor-ears.ts';
-import type { Current } from './services-suite.ts';
-import { expectTold } from '../facts.ts';
+import {
+  awaitResponse,
+  errorOf,
+  startGroupedNodes,
+  groupOf,
+  services,
+  valueOf,
+  valuesOf,
+} from './cluster.ts';
+import { installRumorListeners, sendRumorAndWait } from './rumor-ears.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
+import { expectMentions } from '../facts.ts';
 
-export function gossipSuite(current: Current): void {
+export function gossipSuite(current: CurrentClusterGetter): void {
   describe('<gid>.gossip.send in spec mode', () => {
     it('sends to as many peers as subset returns, and each peer delivers the rumor once', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 4);
+      const { members, first } = await startGroupedNodes(cluster, 4);
       const asked: unknown[] = [];
       // Every node forwards to all the others, so each node receives the rumor three times.
       const subset = (sids: readonly string[]) => (asked.push(sids), sids.length);
@@ -18,10 +26,10 @@ export function gossipSuite(current: Current): void {
         const config = { gid: 'crew', subset, mode: 'spec' as const };
         await valueOf(cluster, (take) => local.groups.put(config, groupOf(members), take));
       }
-      const heard = await listen(cluster, members);
+      const heard = await installRumorListeners(cluster, members);
       const crew = services(first, 'crew');
       const remote = { service: 'ear', method: 'hear' };
-      const { error, value } = await ask(cluster, (take) =>
+      const { error, value } = await awaitResponse(cluster, (take) =>
         crew.gossip.send(['psst'], remote, take),
       );
       expect(error).to.deep.equal({});
@@ -36,8 +44,8 @@ export function gossipSuite(current: Current): void {
 
     it("uses each group's own subset function, or the default fan-out if it has none", async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 5);
-      const heard = await listen(cluster, members);
+      const { members, first } = await startGroupedNodes(cluster, 5);
+      const heard = await installRumorListeners(cluster, members);
       for (const [gid, count] of [
         ['ones', 1],
         ['twos', 2],
@@ -62,13 +70,15 @@ export function gossipSuite(current: Current): void {
 
     it("rounds down and clamps the result of subset, and rejects a result that isn't a number", async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 4);
+      const { members, first } = await startGroupedNodes(cluster, 4);
       const toldWith = async (count: unknown) => {
         const mode = 'spec' as const;
         const config = { gid: 'some', subset: () => count as number, mode };
         await valueOf(cluster, (take) => first.local.groups.put(config, groupOf(members), take));
         const remote = { service: 'status', method: 'get' };
-        return ask(cluster, (take) => services(first, 'some').gossip.send(['nid'], remote, take));
+        return awaitResponse(cluster, (take) =>
+          services(first, 'some').gossip.send(['nid'], remote, take),
+        );
       };
       for (const [count, told] of [
         [-1, 0],
@@ -88,14 +98,14 @@ export function gossipSuite(current: Current): void {
 
     it('chooses new random peers for each rumor', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 5);
+      const { members, first } = await startGroupedNodes(cluster, 5);
       const config = { gid: 'ones', subset: () => 1, mode: 'spec' as const };
       await valueOf(cluster, (take) => first.local.groups.put(config, groupOf(members), take));
       const remote = { service: 'status', method: 'get' };
       const told = new Set<string>();
       // The chance that all 40 rumors go to the same two of the four peers is about 1 in 10^11.
       for (let i = 0; i < 40; i++) {
-        const { value } = await ask(cluster, (take) => {
+        const { value } = await awaitResponse(cluster, (take) => {
           services(first, 'ones').gossip.send(['nid'], remote, take);
         });
         for (const sid of Object.keys(Object(value))) told.add(sid);
@@ -106,7 +116,7 @@ export function gossipSuite(current: Current): void {
     it("responds to a duplicate rumor with fresh: false, and doesn't deliver it again", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
-      const heard = await listen(cluster, [b]);
+      const heard = await installRumorListeners(cluster, [b]);
       const rumor = {
         id: 'x:1:1',
         gid: 'all',
@@ -125,11 +135,11 @@ export function gossipSuite(current: Current): void {
 
     it('fails with ERR_NO_RECEIPTS when asked to confirm delivery', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 3);
+      const { members, first } = await startGroupedNodes(cluster, 3);
       await valueOf(cluster, (take) => {
         first.local.groups.put({ gid: 'crew', mode: 'spec' }, groupOf(members), take);
       });
-      const { delivered } = await tell(cluster, first, ['x']);
+      const { delivered } = await sendRumorAndWait(cluster, first, ['x']);
       expect(delivered.error).to.have.property('code', 'ERR_NO_RECEIPTS');
     });
   });
@@ -137,15 +147,15 @@ export function gossipSuite(current: Current): void {
   describe('<gid>.gossip.send', () => {
     it('delivers two rumors separately even if they have the same content', async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 2);
-      const heard = await listen(cluster, members);
+      const { members, crew } = await startGroupedNodes(cluster, 2);
+      const heard = await installRumorListeners(cluster, members);
       for (const _ of [1, 2]) void crew.gossip.send(['same'], { service: 'ear', method: 'hear' });
       await cluster.until(() => heard.length === 2);
     });
 
     it('can gossip a comm.send call that makes every other node call the sender once', async () => {
       const cluster = current();
-      const { members, first, crew } = await grouped(cluster, 4);
+      const { members, first, crew } = await startGroupedNodes(cluster, 4);
       let count = 0;
       const counter = { count: () => (count += 1) };
       await valueOf(cluster, (take) => first.local.routes.put(counter, 'counter', take));
@@ -162,7 +172,7 @@ export function gossipSuite(current: Current): void {
   describe('<gid>.gossip.at', () => {
     it('runs a function periodically until another node cancels it by passing its ID to del', async () => {
       const cluster = current();
-      const { members, first, crew } = await grouped(cluster, 2);
+      const { members, first, crew } = await startGroupedNodes(cluster, 2);
       const other = members[1] ?? first;
       let ran = 0;
       const fn = first.createRPC(() => (ran += 1));
@@ -183,7 +193,7 @@ export function gossipSuite(current: Current): void {
 
     it('reports the error that a function threw when the function is canceled', async () => {
       const cluster = current();
-      const { first, crew } = await grouped(cluster, 1);
+      const { first, crew } = await startGroupedNodes(cluster, 1);
       let ran = 0;
       const fn = first.createRPC(() => {
         ran += 1;
@@ -198,7 +208,7 @@ export function gossipSuite(current: Current): void {
 
     it('runs and cancels functions independently, including one scheduled without a callback', async () => {
       const cluster = current();
-      const { crew } = await grouped(cluster, 1);
+      const { crew } = await startGroupedNodes(cluster, 1);
       const ran = [0, 0];
       const count = (i: number) => () => void (ran[i] = (ran[i] ?? 0) + 1);
       const id = await valueOf(cluster, (take) => crew.gossip.at(5, count(0), take));
@@ -214,24 +224,24 @@ export function gossipSuite(current: Current): void {
 
     it("rejects an invalid period or a task that isn't a function", async () => {
       const cluster = current();
-      const { crew } = await grouped(cluster, 1);
+      const { crew } = await startGroupedNodes(cluster, 1);
       // Node.js fires a timer immediately if its delay is 2^31 ms or more.
       for (const ms of [0, -1, NaN, Infinity, 2 ** 31, '5', undefined]) {
         const error = await errorOf(cluster, (take) => crew.gossip.at(ms as number, () => 0, take));
         expect(error.code, String(ms)).to.equal('ERR_BAD_SHAPE');
-        expectTold(error.message, 'ms');
+        expectMentions(error.message, 'ms');
       }
       const error = await errorOf(cluster, (take) => crew.gossip.at(5, 'f' as never, take));
-      expectTold(error.message, 'rpc');
+      expectMentions(error.message, 'rpc');
     });
 
     it('fails with ERR_NO_NODE when del gets an ID that belongs to no node in the group', async () => {
       const cluster = current();
-      const { crew } = await grouped(cluster, 1);
+      const { crew } = await startGroupedNodes(cluster, 1);
       for (const id of ['zzzzz:1:1', '', 'constructor:1:1', '__proto__']) {
         const error = await errorOf(cluster, (take) => crew.gossip.del(id, take));
         expect(error.code, id).to.equal('ERR_NO_NODE');
-        expectTold(error.message, 'crew', `"${id}"`);
+        expectMentions(error.message, 'crew', `"${id}"`);
       }
     });
   });

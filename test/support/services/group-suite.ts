@@ -2,19 +2,30 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { GroupServices } from '../../../pkg/services/api.ts';
-import { ask, bySid, errorOf, grouped, groupOf, services, valueOf, valuesOf } from './cluster.ts';
-import type { Current } from './services-suite.ts';
+import {
+  awaitResponse,
+  bySid,
+  errorOf,
+  startGroupedNodes,
+  groupOf,
+  services,
+  valueOf,
+  valuesOf,
+} from './cluster.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
 
 type Done = (error: unknown, value?: unknown) => void;
 
-export function groupSuite(current: Current): void {
+export function groupSuite(current: CurrentClusterGetter): void {
   describe('<gid>.groups', () => {
     it("returns each node's view of a group, or an error per node for an unknown group", async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 3);
+      const { members, crew } = await startGroupedNodes(cluster, 3);
       const views = await valuesOf(cluster, (take) => crew.groups.get('crew', take));
       expect(views).to.deep.equal(bySid(members, () => groupOf(members)));
-      const { error, value } = await ask(cluster, (take) => crew.groups.get('nobody', take));
+      const { error, value } = await awaitResponse(cluster, (take) =>
+        crew.groups.get('nobody', take),
+      );
       expect(value).to.deep.equal({});
       const codes = Object.values(error as Record<string, unknown>);
       expect(codes).to.have.length(3);
@@ -23,7 +34,7 @@ export function groupSuite(current: Current): void {
 
     it('creates, changes, and deletes a group on every node', async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 3);
+      const { members, crew } = await startGroupedNodes(cluster, 3);
       const [a, b] = members;
       if (!a || !b) throw new Error('three nodes were started');
       const put = await valuesOf(cluster, (take) => crew.groups.put('duo', groupOf([a]), take));
@@ -44,7 +55,7 @@ export function groupSuite(current: Current): void {
   describe('<gid>.status.get', () => {
     it("returns each node's ID and address, keyed by short ID", async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 3);
+      const { members, crew } = await startGroupedNodes(cluster, 3);
       for (const key of ['sid', 'ip', 'port', 'nid']) {
         const values = await valuesOf(cluster, (take) => crew.status.get(key, take));
         const own = members.map(async (member) => {
@@ -56,9 +67,11 @@ export function groupSuite(current: Current): void {
 
     it('sums call counts and heap sizes, and also returns the per-node values', async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 3);
+      const { members, crew } = await startGroupedNodes(cluster, 3);
       for (const key of ['counts', 'heapTotal', 'heapUsed']) {
-        const { error, value, more } = await ask(cluster, (take) => crew.status.get(key, take));
+        const { error, value, more } = await awaitResponse(cluster, (take) =>
+          crew.status.get(key, take),
+        );
         expect(error).to.deep.equal({});
         const map = more as Record<string, number>;
         expect(Object.keys(map)).to.have.members(members.map(({ sid }) => sid));
@@ -70,11 +83,13 @@ export function groupSuite(current: Current): void {
 
     it('sums the values from the surviving nodes when one node has crashed', async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 3);
+      const { members, crew } = await startGroupedNodes(cluster, 3);
       const [, , last] = members;
       if (!last) throw new Error('three nodes were started');
       await cluster.kill(last);
-      const { error, value, more } = await ask(cluster, (take) => crew.status.get('counts', take));
+      const { error, value, more } = await awaitResponse(cluster, (take) =>
+        crew.status.get('counts', take),
+      );
       expect(Object.keys(Object(error))).to.deep.equal([last.sid]);
       expect(Object.keys(Object(more))).to.have.members(members.slice(0, 2).map(({ sid }) => sid));
       expect(value).to.be.a('number');
@@ -82,8 +97,10 @@ export function groupSuite(current: Current): void {
 
     it('returns an error from every node for an unknown key', async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 2);
-      const { error, value } = await ask(cluster, (take) => crew.status.get('nonsense', take));
+      const { members, crew } = await startGroupedNodes(cluster, 2);
+      const { error, value } = await awaitResponse(cluster, (take) =>
+        crew.status.get('nonsense', take),
+      );
       expect(value).to.deep.equal({});
       const errors = error as Record<string, unknown>;
       for (const { sid } of members)
@@ -94,7 +111,7 @@ export function groupSuite(current: Current): void {
   describe('<gid>.routes', () => {
     it('installs a callable service on every node and removes it again', async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 3);
+      const { members, crew } = await startGroupedNodes(cluster, 3);
       const service = { double: (x: number, done: Done) => done(null, 2 * x), seven: () => 7 };
       const put = await valuesOf(cluster, (take) => crew.routes.put(service, 'sums', take));
       expect(put).to.deep.equal(bySid(members, () => 'sums'));
@@ -110,7 +127,7 @@ export function groupSuite(current: Current): void {
 
   it('returns a single error from every group method when the group is empty or deleted', async () => {
     const cluster = current();
-    const { first, crew, members } = await grouped(cluster, 2);
+    const { first, crew, members } = await startGroupedNodes(cluster, 2);
     const methods: ((group: GroupServices, take: Done) => unknown)[] = [
       (group, take) => group.comm.send([], { service: 'status', method: 'get' }, take),
       (group, take) => group.groups.get('all', take),
@@ -147,7 +164,7 @@ export function groupSuite(current: Current): void {
   describe('templates', () => {
     it('create separate service instances for each group', async () => {
       const cluster = current();
-      const { first } = await grouped(cluster, 1, 'one');
+      const { first } = await startGroupedNodes(cluster, 1, 'one');
       await valueOf(cluster, (take) => first.local.groups.put('two', groupOf([first]), take));
       const [one, two] = [services(first, 'one'), services(first, 'two')];
       for (const name of ['comm', 'groups', 'routes', 'status', 'gossip'] as const) {
@@ -160,7 +177,7 @@ export function groupSuite(current: Current): void {
 
     it("add a custom service to every group created later, passing it the group's configuration", async () => {
       const cluster = current();
-      const { first, members } = await grouped(cluster, 2, 'before');
+      const { first, members } = await startGroupedNodes(cluster, 2, 'before');
       first.templates['size'] = ({ gid }) => ({
         gid: (done: Done) => done(null, gid),
         count: (done: Done) => {
@@ -180,7 +197,7 @@ export function groupSuite(current: Current): void {
 
     it('abort the creation of a group if they throw', async () => {
       const cluster = current();
-      const { first } = await grouped(cluster, 1);
+      const { first } = await startGroupedNodes(cluster, 1);
       first.templates['broken'] = () => {
         throw new Error('no such thing');
       };
@@ -211,12 +228,12 @@ export function groupSuite(current: Current): void {
 
   it('stops every node in a group, including the caller, and reports which nodes stopped', async () => {
     const cluster = current();
-    const { members, crew } = await grouped(cluster, 3);
+    const { members, crew } = await startGroupedNodes(cluster, 3);
     const outsider = await cluster.start();
     const stopped = await valuesOf(cluster, (take) => crew.status.stop(take));
     expect(Object.keys(stopped)).to.have.members(members.map(({ sid }) => sid));
     for (const { node } of members) {
-      const { error } = await ask(cluster, (take) => {
+      const { error } = await awaitResponse(cluster, (take) => {
         outsider.local.comm.send(['nid'], { node, service: 'status', method: 'get' }, take);
       });
       expect(error).to.have.property('code').that.is.oneOf(['ERR_UNREACHABLE', 'ERR_STOPPED']);

@@ -1,15 +1,15 @@
 /** Tests that invalid arguments produce an error and have no side effects. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ask, errorOf, groupOf, valueOf } from './cluster.ts';
-import type { Current } from './services-suite.ts';
-import { expectTold } from '../facts.ts';
+import { awaitResponse, errorOf, groupOf, valueOf } from './cluster.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
+import { expectMentions } from '../facts.ts';
 import { addressText } from '../../../pkg/core/ip.ts';
 
 /** Values that aren't a valid name, node, argument list, or call target. */
 const ODD: readonly unknown[] = [undefined, null, 0, NaN, true, '', [], {}, new Map(), () => 0, 7n];
 
-export function hostileSuite(current: Current): void {
+export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
   describe('invalid arguments', () => {
     it("are rejected by the built-in service methods and leave the node's groups unchanged", async () => {
       const cluster = current();
@@ -34,7 +34,7 @@ export function hostileSuite(current: Current): void {
       for (const [service, method] of methods) {
         for (const odd of ODD) {
           const remote = { node: b.node, service, method, timeoutMs: 20_000 };
-          const { error } = await ask(cluster, (take) =>
+          const { error } = await awaitResponse(cluster, (take) =>
             a.local.comm.send([odd, odd], remote, take),
           );
           // The empty string is a valid string, and removing something that doesn't exist isn't an error.
@@ -58,7 +58,7 @@ export function hostileSuite(current: Current): void {
       for (const name of inherited) {
         const send = (service: string, method: string, args: unknown[], gid?: string) => {
           const remote = { node: b.node, service, method, ...(gid === undefined ? {} : { gid }) };
-          return ask(cluster, (take) => a.local.comm.send(args, remote, take));
+          return awaitResponse(cluster, (take) => a.local.comm.send(args, remote, take));
         };
         expect((await send(name, 'x', [])).error).to.have.property('code', 'ERR_NO_SERVICE');
         expect((await send('status', name, [])).error).to.have.property('code', 'ERR_NO_METHOD');
@@ -100,7 +100,7 @@ export function hostileSuite(current: Current): void {
           a.local.comm.send([gid, groupOf([b])], remote, take);
         });
         expect(error.code, gid).to.equal('ERR_RESERVED');
-        expectTold(error.message, gid);
+        expectMentions(error.message, gid);
       }
     });
 
@@ -128,7 +128,7 @@ export function hostileSuite(current: Current): void {
           local.comm.send(args as [], remote as typeof good, take),
         );
         expect(error.code, path).to.equal('ERR_BAD_SHAPE');
-        expectTold(error.message, path);
+        expectMentions(error.message, path);
       }
     });
 
@@ -144,7 +144,7 @@ export function hostileSuite(current: Current): void {
         a.local.comm.send([{ x: Symbol('s') }], remote, take),
       );
       expect(sent.code).to.equal('ERR_UNENCODABLE');
-      expectTold(sent.message, 'value[0].x');
+      expectMentions(sent.message, 'value[0].x');
       const answered = await errorOf(cluster, (take) => a.local.comm.send([], remote, take));
       expect(answered).to.have.property('code', 'ERR_UNENCODABLE');
     });
@@ -165,7 +165,7 @@ export function hostileSuite(current: Current): void {
       ];
       for (const error of errors) {
         expect(error.code).to.equal('ERR_SID_COLLISION');
-        expectTold(error.message, addressText(one), addressText(two), sid);
+        expectMentions(error.message, addressText(one), addressText(two), sid);
       }
       expect(a.group('duo')).to.equal(undefined);
       expect(await valueOf(cluster, (take) => local.groups.get('crew', take))).to.deep.equal({

@@ -4,11 +4,11 @@ import { describe, it } from 'mocha';
 import type { MemberChange } from '../../../pkg/services/api.ts';
 import type { Group } from '../../../pkg/services/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import { ask, services, valueOf, type Cluster, type Member } from './cluster.ts';
-import { begin } from './rumor-ears.ts';
+import { awaitResponse, services, valueOf, type Cluster, type Member } from './cluster.ts';
+import { startTestRumor } from './rumor-ears.ts';
 
 /** A group of nodes, with ways to inject faults into any node except the first. */
-export interface LargeScale {
+export interface MembershipFixture {
   readonly cluster: Cluster;
   readonly first: Member;
   readonly others: readonly NodeInfo[];
@@ -26,13 +26,13 @@ export interface LargeScale {
 
 /** @param detectMs The time limit for every node to detect an unresponsive node. */
 export function membershipSuite(
-  open: (count: number) => Promise<LargeScale>,
+  open: (count: number) => Promise<MembershipFixture>,
   detectMs: number,
 ): void {
   const largeScaleTest = (
     title: string,
     count: number,
-    run: (crowd: LargeScale) => Promise<void>,
+    run: (crowd: MembershipFixture) => Promise<void>,
   ): void => {
     it(title, async () => {
       const crowd = await open(count);
@@ -103,16 +103,16 @@ export function membershipSuite(
         const { cluster, first } = crowd;
         const crew = services(first, 'crew');
         const put = (name: string) =>
-          ask(cluster, (take) => crew.routes.put({ three }, name, take));
+          awaitResponse(cluster, (take) => crew.routes.put({ three }, name, take));
         for (const name of ['kept', 'gone']) expect((await put(name)).error).to.deep.equal({});
-        await ask(cluster, (take) => crew.routes.rem('gone', take));
+        await awaitResponse(cluster, (take) => crew.routes.rem('gone', take));
         const [dead, ...living] = crowd.others;
         await crowd.kill(the(dead));
         await untilSeen(crowd, 'crew', [first.node, ...living], living);
         await crowd.revive(the(dead));
         await untilSeen(crowd, 'crew', everybody(crowd));
         const call = (service: string) =>
-          ask(cluster, (take) => crew.comm.send([], { service, method: 'three' }, take));
+          awaitResponse(cluster, (take) => crew.comm.send([], { service, method: 'three' }, take));
         const { error, value } = await call('kept');
         expect(error).to.deep.equal({});
         expect(Object.values(Object(value))).to.deep.equal([3, 3, 3, 3]);
@@ -204,9 +204,9 @@ export function membershipSuite(
       const { cluster, first } = crowd;
       const [paused, ...rest] = crowd.others;
       const ear = { hear: three };
-      await ask(cluster, (take) => services(first, 'crew').routes.put(ear, 'ear', take));
+      await awaitResponse(cluster, (take) => services(first, 'crew').routes.put(ear, 'ear', take));
       await crowd.pause(the(paused));
-      const answers = begin(first, ['psst']);
+      const answers = startTestRumor(first, ['psst']);
       await cluster.until(() => answers.delivered.length > 0);
       const [delivered] = answers.delivered;
       const sid = cluster.sidOf(the(paused));
@@ -235,7 +235,7 @@ function the(node: NodeInfo | undefined): NodeInfo {
   return node;
 }
 
-function everybody({ first, others }: LargeScale): NodeInfo[] {
+function everybody({ first, others }: MembershipFixture): NodeInfo[] {
   return [first.node, ...others];
 }
 
@@ -243,18 +243,18 @@ function groupOf(cluster: Cluster, nodes: readonly NodeInfo[]): Group {
   return Object.fromEntries(nodes.map((node) => [cluster.sidOf(node), node]));
 }
 
-function statesOf({ changes, cluster }: LargeScale, node: NodeInfo): string[] {
+function statesOf({ changes, cluster }: MembershipFixture, node: NodeInfo): string[] {
   const sid = cluster.sidOf(node);
   return changes.filter((change) => change.sid === sid).map(({ state }) => state);
 }
 
 /** Waits until all nodes know each other, then gives each one a `crew` group that contains them all. */
-async function together(crowd: LargeScale): Promise<void> {
+async function together(crowd: MembershipFixture): Promise<void> {
   const { cluster, first } = crowd;
   await untilSeen(crowd, 'all', everybody(crowd));
   const group = groupOf(cluster, everybody(crowd));
   await valueOf(cluster, (take) => first.local.groups.put('crew', group, take));
-  const { error } = await ask(cluster, (take) => {
+  const { error } = await awaitResponse(cluster, (take) => {
     services(first, 'crew').groups.put('crew', group, take);
   });
   expect(error).to.deep.equal({});
@@ -265,7 +265,7 @@ async function together(crowd: LargeScale): Promise<void> {
  * @param own Whether to check the first node's view.
  */
 async function untilSeen(
-  crowd: LargeScale,
+  crowd: MembershipFixture,
   gid: string,
   nodes: readonly NodeInfo[],
   by: readonly NodeInfo[] = crowd.others,
@@ -286,12 +286,14 @@ async function untilSeen(
 
 /** Returns the short IDs in a node's view of a group, or an empty list if the node doesn't respond. */
 async function viewOf(
-  { cluster, first }: LargeScale,
+  { cluster, first }: MembershipFixture,
   node: NodeInfo,
   gid: string,
 ): Promise<string[]> {
   const remote = { node, service: 'groups', method: 'get', timeoutMs: 1000 };
-  const { value } = await ask(cluster, (take) => first.local.comm.send([gid], remote, take));
+  const { value } = await awaitResponse(cluster, (take) =>
+    first.local.comm.send([gid], remote, take),
+  );
   return Object.keys(Object(value)).toSorted();
 }
 

@@ -8,13 +8,13 @@ import { Random } from '../../../pkg/core/random.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { Service } from '../../../pkg/services/routes.ts';
 import {
-  ask,
+  awaitResponse,
   services,
   valueOf,
   valuesOf,
   type Cluster,
   type Member,
-  type Take,
+  type ResponseCallback,
 } from './cluster.ts';
 
 /** The maximum number of nodes, not counting the first. */
@@ -149,7 +149,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     const wanted = Object.fromEntries(members.map((sid) => [sid, told.get(sid) ?? 'nothing']));
     await demandSoon(cluster, wanted, async () => {
       const remote = { service: 'news', method: 'read', timeoutMs: PATIENCE_MS };
-      const { value } = await ask(cluster, (take) =>
+      const { value } = await awaitResponse(cluster, (take) =>
         services(first, GID).comm.send([], remote, take),
       );
       const heard = Object(value) as Record<string, unknown>;
@@ -175,7 +175,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
 function newsOf(number: number): Service {
   return {
     number,
-    read(callback: Take): void {
+    read(callback: ResponseCallback): void {
       callback(null, Reflect.get(this, 'number'));
     },
   };
@@ -196,10 +196,13 @@ async function demandSoon(
 }
 
 /** Expects a value from every live member. A node that has just stopped may produce an error or be omitted. */
-async function demandValues(model: Model, call: (take: Take) => void): Promise<string | undefined> {
+async function demandValues(
+  model: Model,
+  call: (take: ResponseCallback) => void,
+): Promise<string | undefined> {
   const { members } = model;
   if (members.length === 0) return undefined;
-  const { error, value } = await ask(model.cluster, call);
+  const { error, value } = await awaitResponse(model.cluster, call);
   expect(Object.keys(Object(value)).toSorted(), String(error)).to.deep.equal(members);
   return members.join(' ');
 }

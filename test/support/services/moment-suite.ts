@@ -6,8 +6,15 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import type { Group } from '../../../pkg/services/groups.ts';
-import type { Current } from './services-suite.ts';
-import { grouped, groupOf, services, valueOf, type Cluster, type Member } from './cluster.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
+import {
+  startGroupedNodes,
+  groupOf,
+  services,
+  valueOf,
+  type Cluster,
+  type Member,
+} from './cluster.ts';
 
 type Done = (error: unknown, value?: unknown) => void;
 
@@ -93,7 +100,7 @@ const VALUES = fc.record({
 
 const SEED = 743;
 
-export function momentSuite(current: Current): void {
+export function copyOnSendSuite(current: CurrentClusterGetter): void {
   describe('mutating a value after sending it', () => {
     for (const [name, way] of Object.entries(WAYS)) {
       it(`doesn't affect what's received through ${name}`, async () => {
@@ -151,7 +158,7 @@ export function momentSuite(current: Current): void {
 }
 
 async function rigOf(cluster: Cluster): Promise<Rig> {
-  const { members } = await grouped(cluster, 2);
+  const { members } = await startGroupedNodes(cluster, 2);
   const [from, to] = members;
   if (!from || !to) throw new Error('two nodes were started');
   const script: Rig['script'] = { answer: () => undefined, heard: [] };

@@ -3,14 +3,21 @@ import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
-import { ask, errorOf, groupOf, services, valueOf, type Take } from './cluster.ts';
-import type { Current } from './services-suite.ts';
-import { expectTold } from '../facts.ts';
+import {
+  awaitResponse,
+  errorOf,
+  groupOf,
+  services,
+  valueOf,
+  type ResponseCallback,
+} from './cluster.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
+import { expectMentions } from '../facts.ts';
 
 /** Discards the results of calls. */
 function leave(..._calls: unknown[]): void {}
 
-export function nodeSuite(current: Current): void {
+export function nodeSuite(current: CurrentClusterGetter): void {
   describe('local.status', () => {
     it("reports the node's IDs, address, and custom properties", async () => {
       const cluster = current();
@@ -53,7 +60,7 @@ export function nodeSuite(current: Current): void {
       for (const key of ['heapFree', 'constructor', '__proto__', '']) {
         const error = await errorOf(cluster, (take) => local.status.get(key, take));
         expect(error.code).to.equal('ERR_UNKNOWN_KEY');
-        expectTold(error.message, `"${key}"`, 'nid', 'counts');
+        expectMentions(error.message, `"${key}"`, 'nid', 'counts');
       }
     });
   });
@@ -166,7 +173,7 @@ export function nodeSuite(current: Current): void {
           method === 'get' ? local.groups.get('crew', take) : local.groups.del('crew', take),
         );
         expect(error.code).to.equal('ERR_NO_GROUP');
-        expectTold(error.message, 'crew', 'local', 'all');
+        expectMentions(error.message, 'crew', 'local', 'all');
       }
     });
 
@@ -241,8 +248,8 @@ export function nodeSuite(current: Current): void {
       const cluster = current();
       const { local } = await cluster.start();
       for (const act of [
-        (take: Take) => local.routes.put({}, INTERNAL_RPC.service, take),
-        (take: Take) => local.routes.rem(INTERNAL_RPC.service, take),
+        (take: ResponseCallback) => local.routes.put({}, INTERNAL_RPC.service, take),
+        (take: ResponseCallback) => local.routes.rem(INTERNAL_RPC.service, take),
       ]) {
         expect(await errorOf(cluster, act)).to.have.property('code', 'ERR_RESERVED');
       }
@@ -257,7 +264,7 @@ export function nodeSuite(current: Current): void {
       expect(await rem()).to.deep.equal({ changed: false });
       const error = await errorOf(cluster, (take) => local.routes.get('mine', take));
       expect(error.code).to.equal('ERR_NO_SERVICE');
-      expectTold(error.message, 'mine', 'status', 'groups');
+      expectMentions(error.message, 'mine', 'status', 'groups');
     });
   });
 
@@ -273,14 +280,14 @@ export function nodeSuite(current: Current): void {
       a.local.routes.rem('nothing'),
     );
     leave(a.local.comm.send([], { node: b.node, service: 'nothing', method: 'at all' }));
-    const { value } = await ask(cluster, (take) => a.local.groups.get('crew', take));
+    const { value } = await awaitResponse(cluster, (take) => a.local.groups.get('crew', take));
     expect(value).to.deep.equal(groupOf([a, b]));
     leave(services(a, 'crew').comm.send([{}, 'mine'], { service: 'routes', method: 'put' }));
     leave(services(a, 'crew').routes.put({}, 'too'));
     await cluster.settle();
-    const { error } = await ask(cluster, (take) => a.local.groups.get('gone', take));
+    const { error } = await awaitResponse(cluster, (take) => a.local.groups.get('gone', take));
     expect(error).to.have.property('code', 'ERR_NO_GROUP');
-    const mine = await ask(cluster, (take) => a.local.routes.get('mine', take));
+    const mine = await awaitResponse(cluster, (take) => a.local.routes.get('mine', take));
     expect(mine.error).to.equal(null);
   });
 }

@@ -75,7 +75,7 @@ export class RealCluster implements Cluster {
   }
 }
 
-export function closed(server: Server): Promise<void> {
+export function closeNodeServer(server: Server): Promise<void> {
   return new Promise((resolve) => {
     server.close(resolve);
   });

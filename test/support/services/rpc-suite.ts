@@ -1,9 +1,9 @@
 /** Tests RPC functions, which can be called from any node and run on the node that created them. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { errorOf, grouped, valueOf } from './cluster.ts';
-import type { Current } from './services-suite.ts';
-import { expectTold } from '../facts.ts';
+import { errorOf, startGroupedNodes, valueOf } from './cluster.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
+import { expectMentions } from '../facts.ts';
 
 type Done = (error: unknown, value?: unknown) => void;
 
@@ -13,11 +13,11 @@ const CALLER = {
   give: (fn: unknown, done: Done) => done(null, fn),
 };
 
-export function rpcSuite(current: Current): void {
+export function rpcSuite(current: CurrentClusterGetter): void {
   describe('createRPC', () => {
     it('runs the function on the node that created it, with access to its closure', async () => {
       const cluster = current();
-      const { first, members } = await grouped(cluster, 2);
+      const { first, members } = await startGroupedNodes(cluster, 2);
       const other = members[1] ?? first;
       await valueOf(cluster, (take) => other.local.routes.put(CALLER, 'caller', take));
       let sum = 0;
@@ -36,7 +36,7 @@ export function rpcSuite(current: Current): void {
 
     it('distinguishes closures that have the same source code', async () => {
       const cluster = current();
-      const { first, members } = await grouped(cluster, 2);
+      const { first, members } = await startGroupedNodes(cluster, 2);
       const other = members[1] ?? first;
       await valueOf(cluster, (take) => other.local.routes.put(CALLER, 'caller', take));
       const make = (name: string) => first.createRPC((done) => (done as Done)(null, name));
@@ -53,7 +53,7 @@ export function rpcSuite(current: Current): void {
 
     it('creates a stub that works across several hops and keeps its identity after a round trip', async () => {
       const cluster = current();
-      const { members } = await grouped(cluster, 3);
+      const { members } = await startGroupedNodes(cluster, 3);
       const [a, b, c] = members;
       if (!a || !b || !c) throw new Error('three nodes were started');
       await valueOf(cluster, (take) => c.local.routes.put(CALLER, 'caller', take));
@@ -78,7 +78,7 @@ export function rpcSuite(current: Current): void {
 
     it('responds exactly once, whether the function calls back twice, returns a value, or throws', async () => {
       const cluster = current();
-      const { first, members } = await grouped(cluster, 2);
+      const { first, members } = await startGroupedNodes(cluster, 2);
       const other = members[1] ?? first;
       await valueOf(cluster, (take) => other.local.routes.put(CALLER, 'caller', take));
       const remote = { node: other.node, service: 'caller', method: 'call' };
@@ -109,7 +109,7 @@ export function rpcSuite(current: Current): void {
 
     it('fails a call when the function ID is unknown or the node that created it has crashed', async () => {
       const cluster = current();
-      const { first, members } = await grouped(cluster, 2);
+      const { first, members } = await startGroupedNodes(cluster, 2);
       const other = members[1] ?? first;
       let got: ((...args: unknown[]) => void) | undefined;
       const keep = { keep: (fn: typeof got) => void (got = fn), take: () => 0 };
@@ -124,7 +124,7 @@ export function rpcSuite(current: Current): void {
         other.local.comm.send([999_999, []], call, take);
       });
       expect(unknown.code).to.equal('ERR_NO_RPC');
-      expectTold(unknown.message, '999999');
+      expectMentions(unknown.message, '999999');
       await cluster.kill(first);
       const gone = await errorOf(cluster, (take) => got?.(take));
       expect(gone.code).to.equal('ERR_UNREACHABLE');

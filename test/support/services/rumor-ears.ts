@@ -1,17 +1,20 @@
 /** Helpers for recording the rumors that nodes receive and waiting for both callbacks of `gossip.send`. */
 import { expect } from 'chai';
-import { services, valueOf, type Answer, type Cluster, type Member } from './cluster.ts';
+import { services, valueOf, type CallResponse, type Cluster, type Member } from './cluster.ts';
 
 type Done = (error: unknown) => void;
 
-export interface Heard {
+export interface ReceivedTestRumor {
   readonly sid: string;
   readonly text: unknown;
 }
 
 /** Installs an `ear` service on each node, and returns a shared log of the rumors they receive. */
-export async function listen(cluster: Cluster, members: readonly Member[]): Promise<Heard[]> {
-  const heard: Heard[] = [];
+export async function installRumorListeners(
+  cluster: Cluster,
+  members: readonly Member[],
+): Promise<ReceivedTestRumor[]> {
+  const heard: ReceivedTestRumor[] = [];
   for (const { local, sid } of members) {
     const ear = {
       hear: (text: unknown, done: Done) => {
@@ -25,12 +28,12 @@ export async function listen(cluster: Cluster, members: readonly Member[]): Prom
 }
 
 /** Sends a rumor to a group's `ear` services. Returns arrays that collect the results of both callbacks. */
-export function begin(
+export function startTestRumor(
   from: Member,
   args: readonly unknown[],
   gid = 'crew',
-): { readonly first: Answer[]; readonly delivered: Answer[] } {
-  const [first, delivered]: [Answer[], Answer[]] = [[], []];
+): { readonly first: CallResponse[]; readonly delivered: CallResponse[] } {
+  const [first, delivered]: [CallResponse[], CallResponse[]] = [[], []];
   services(from, gid).gossip.send(
     args,
     { service: 'ear', method: 'hear' },
@@ -41,13 +44,13 @@ export function begin(
 }
 
 /** Sends a rumor and returns the results of both callbacks, asserting that each is called exactly once. */
-export async function tell(
+export async function sendRumorAndWait(
   cluster: Cluster,
   from: Member,
   args: readonly unknown[],
   gid = 'crew',
-): Promise<{ readonly first: Answer; readonly delivered: Answer }> {
-  const answers = begin(from, args, gid);
+): Promise<{ readonly first: CallResponse; readonly delivered: CallResponse }> {
+  const answers = startTestRumor(from, args, gid);
   await cluster.until(() => answers.first.length > 0 && answers.delivered.length > 0);
   await cluster.settle();
   const [first, delivered] = [answers.first[0], answers.delivered[0]];

@@ -4,32 +4,32 @@ import { describe, it } from 'mocha';
 import {
   bySid,
   errorOf,
-  grouped,
+  startGroupedNodes,
   groupOf,
   services,
   valueOf,
   valuesOf,
   type Member,
 } from './cluster.ts';
-import { begin, listen, tell } from './rumor-ears.ts';
-import type { Current } from './services-suite.ts';
+import { startTestRumor, installRumorListeners, sendRumorAndWait } from './rumor-ears.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
 
 function deaf(): never {
   throw new Error('deaf');
 }
 
-export function rumorSuite(current: Current): void {
+export function rumorSuite(current: CurrentClusterGetter): void {
   describe('<gid>.gossip.send in reliable mode', () => {
     it('delivers to every node exactly once with a fan-out of 1, and then confirms delivery', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 7);
+      const { members, first } = await startGroupedNodes(cluster, 7);
       for (const { local } of members) {
         const config = { gid: 'crew', subset: () => 1 };
         await valueOf(cluster, (take) => local.groups.put(config, groupOf(members), take));
       }
-      const heard = await listen(cluster, members);
+      const heard = await installRumorListeners(cluster, members);
       const others = members.slice(1);
-      const answers = begin(first, ['psst']);
+      const answers = startTestRumor(first, ['psst']);
       await cluster.until(() => answers.delivered.length > 0);
       expect(
         heard.map(({ sid }) => sid),
@@ -53,23 +53,23 @@ export function rumorSuite(current: Current): void {
       if (first === undefined) throw new Error('five nodes were started');
       const config = { gid: 'mine', fanOut: 1 };
       await valueOf(cluster, (take) => first.local.groups.put(config, groupOf(members), take));
-      const heard = await listen(cluster, members);
-      const { delivered } = await tell(cluster, first, ['psst'], 'mine');
+      const heard = await installRumorListeners(cluster, members);
+      const { delivered } = await sendRumorAndWait(cluster, first, ['psst'], 'mine');
       expect(delivered.error).to.deep.equal({});
       expect(heard.map(({ sid }) => sid)).to.have.members(members.slice(1).map(({ sid }) => sid));
     });
 
     it("reaches every member when the sender is outside the group, and no one when it's the only member", async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 4);
-      const heard = await listen(cluster, members);
+      const { members, first } = await startGroupedNodes(cluster, 4);
+      const heard = await installRumorListeners(cluster, members);
       const others = members.slice(1);
       await valueOf(cluster, (take) => first.local.groups.put('rest', groupOf(others), take));
-      const { delivered } = await tell(cluster, first, ['psst'], 'rest');
+      const { delivered } = await sendRumorAndWait(cluster, first, ['psst'], 'rest');
       expect(delivered.value).to.deep.equal(bySid(others, () => true));
       expect(heard).to.have.length(3);
       await valueOf(cluster, (take) => first.local.groups.put('me', groupOf([first]), take));
-      expect((await tell(cluster, first, ['hm'], 'me')).delivered).to.deep.include({
+      expect((await sendRumorAndWait(cluster, first, ['hm'], 'me')).delivered).to.deep.include({
         error: {},
         value: {},
       });
@@ -78,14 +78,14 @@ export function rumorSuite(current: Current): void {
 
     it('delivers large rumors and non-JSON values, but rejects a rumor over the size limit', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 4);
-      const heard = await listen(cluster, members);
+      const { members, first } = await startGroupedNodes(cluster, 4);
+      const heard = await installRumorListeners(cluster, members);
       const large = 'x'.repeat(100_000);
       const rich = new Map<unknown, unknown>([
         [1n, new Date(2)],
         ['large', large],
       ]);
-      const { delivered } = await tell(cluster, first, [rich]);
+      const { delivered } = await sendRumorAndWait(cluster, first, [rich]);
       expect(delivered.error).to.deep.equal({});
       for (const { text } of heard) expect(text).to.deep.equal(rich);
       expect(heard).to.have.length(3);
@@ -98,13 +98,13 @@ export function rumorSuite(current: Current): void {
 
     it('reports an error for a crashed node and delivers to the others', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 5);
-      const heard = await listen(cluster, members);
+      const { members, first } = await startGroupedNodes(cluster, 5);
+      const heard = await installRumorListeners(cluster, members);
       const [, dead, ...living] = members;
       if (dead === undefined) throw new Error('five nodes were started');
-      await tell(cluster, first, ['all are well']);
+      await sendRumorAndWait(cluster, first, ['all are well']);
       await cluster.kill(dead);
-      const { delivered } = await tell(cluster, first, ['one is not']);
+      const { delivered } = await sendRumorAndWait(cluster, first, ['one is not']);
       expect(Object.keys(Object(delivered.error))).to.deep.equal([dead.sid]);
       expect(Object(delivered.error)[dead.sid]).to.be.an.instanceOf(Error);
       expect(delivered.value).to.deep.equal(bySid(living, () => true));
@@ -113,12 +113,12 @@ export function rumorSuite(current: Current): void {
 
     it('reports an error for a node that lacks the service or whose method throws', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 4);
+      const { members, first } = await startGroupedNodes(cluster, 4);
       const [, well, ill, without] = members;
       if (well === undefined || ill === undefined || without === undefined) throw new Error('four');
-      await listen(cluster, [well]);
+      await installRumorListeners(cluster, [well]);
       await valueOf(cluster, (take) => ill.local.routes.put({ hear: deaf }, 'ear', take));
-      const answers = await tell(cluster, first, ['psst']);
+      const answers = await sendRumorAndWait(cluster, first, ['psst']);
       for (const { error, value } of [answers.first, answers.delivered]) {
         expect(Object.keys(Object(value))).to.deep.equal([well.sid]);
         expect(Object(error)[ill.sid]).to.have.property('message', 'deaf');
@@ -128,13 +128,13 @@ export function rumorSuite(current: Current): void {
 
     it('stops waiting for a node that leaves the group, and delivers to a node that joins', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 3);
+      const { members, first } = await startGroupedNodes(cluster, 3);
       const late = await cluster.start();
-      const heard = await listen(cluster, [...members, late]);
+      const heard = await installRumorListeners(cluster, [...members, late]);
       const gone = await cluster.nowhere();
       const sid = cluster.sidOf(gone);
       await valueOf(cluster, (take) => first.local.groups.add('crew', gone, take));
-      const answers = begin(first, ['psst']);
+      const answers = startTestRumor(first, ['psst']);
       await valueOf(cluster, (take) => first.local.groups.add('crew', late.node, take));
       await valueOf(cluster, (take) => first.local.groups.rem('crew', sid, take));
       await cluster.until(() => answers.delivered.length > 0);
@@ -148,8 +148,8 @@ export function rumorSuite(current: Current): void {
 
     it('calls the delivery callback even when the first callback is omitted', async () => {
       const cluster = current();
-      const { members, first, crew } = await grouped(cluster, 3);
-      await listen(cluster, members);
+      const { members, first, crew } = await startGroupedNodes(cluster, 3);
+      await installRumorListeners(cluster, members);
       const values: unknown[] = [];
       crew.gossip.send(['x'], { service: 'ear', method: 'hear' }, undefined, (errors, value) => {
         values.push(errors, value);
@@ -166,18 +166,18 @@ export function rumorSuite(current: Current): void {
 
     it('fails both callbacks and sends nothing when subset returns NaN', async () => {
       const cluster = current();
-      const { first, members } = await grouped(cluster, 2);
-      const heard = await listen(cluster, members);
+      const { first, members } = await startGroupedNodes(cluster, 2);
+      const heard = await installRumorListeners(cluster, members);
       const wrong = { gid: 'crew', subset: () => NaN };
       await valueOf(cluster, (take) => first.local.groups.put(wrong, groupOf(members), take));
-      const { first: answer, delivered } = await tell(cluster, first, ['x']);
+      const { first: answer, delivered } = await sendRumorAndWait(cluster, first, ['x']);
       for (const { error, value } of [answer, delivered]) {
         expect(error).to.have.property('code', 'ERR_BAD_SHAPE');
         expect(value).to.equal(undefined);
       }
       const right = { gid: 'crew', subset: () => 1 };
       await valueOf(cluster, (take) => first.local.groups.put(right, groupOf(members), take));
-      await tell(cluster, first, ['y']);
+      await sendRumorAndWait(cluster, first, ['y']);
       expect(
         heard.map(({ text }) => text),
         'the first one was never begun',
@@ -186,7 +186,7 @@ export function rumorSuite(current: Current): void {
 
     it("derives its fan-out from the group's policy", async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 5);
+      const { members, first } = await startGroupedNodes(cluster, 5);
       for (const [config, fanOut] of [
         [{}, 4],
         [{ mode: 'spec' }, 3],
@@ -207,7 +207,7 @@ export function rumorSuite(current: Current): void {
 
     it('rejects a group with an invalid or conflicting gossip policy', async () => {
       const cluster = current();
-      const { first } = await grouped(cluster, 2);
+      const { first } = await startGroupedNodes(cluster, 2);
       for (const bad of [
         { mode: 'fast' },
         { fanOut: -1 },
@@ -228,8 +228,8 @@ export function rumorSuite(current: Current): void {
 
     it('can be called remotely, and delivers concurrent rumors in different groups', async () => {
       const cluster = current();
-      const { members, first } = await grouped(cluster, 3);
-      const heard = await listen(cluster, members);
+      const { members, first } = await startGroupedNodes(cluster, 3);
+      const heard = await installRumorListeners(cluster, members);
       const [, second] = members;
       if (second === undefined) throw new Error('three nodes were started');
       const remote = { node: second.node, gid: 'crew', service: 'gossip', method: 'send' };
@@ -237,7 +237,7 @@ export function rumorSuite(current: Current): void {
       const told = await valuesOf(cluster, (take) => first.local.comm.send(args, remote, take));
       expect(Object.keys(told).length).to.be.at.least(1);
       await cluster.until(() => heard.length === 2);
-      const [one, other] = [begin(first, ['a']), begin(first, ['b'], 'all')];
+      const [one, other] = [startTestRumor(first, ['a']), startTestRumor(first, ['b'], 'all')];
       await cluster.until(() => one.delivered.length + other.delivered.length === 2);
       expect(heard.filter(({ text }) => text === 'a')).to.have.length(2);
       expect(heard.filter(({ text }) => text === 'b')).to.have.length(2);

@@ -8,16 +8,16 @@ import type { Cluster, ClusterOptions } from './cluster.ts';
 import { commSuite } from './comm-suite.ts';
 import { gossipSuite } from './gossip-suite.ts';
 import { groupSuite } from './group-suite.ts';
-import { hostileSuite } from './hostile-suite.ts';
-import { momentSuite } from './moment-suite.ts';
+import { invalidArgumentsSuite } from './hostile-suite.ts';
+import { copyOnSendSuite } from './moment-suite.ts';
 import { nodeSuite } from './node-suite.ts';
 import { rpcSuite } from './rpc-suite.ts';
 import { rumorSuite } from './rumor-suite.ts';
-import { shippedSuite } from './shipped-suite.ts';
+import { shippedCodeSuite } from './shipped-suite.ts';
 import { spawnSuite } from './spawn-suite.ts';
 
 /** Returns the current test's cluster. */
-export type Current = () => Cluster;
+export type CurrentClusterGetter = () => Cluster;
 
 export function servicesSuite(open: (options?: ClusterOptions) => Cluster): void {
   describe('with code shipping enabled', () => {
@@ -29,16 +29,16 @@ export function servicesSuite(open: (options?: ClusterOptions) => Cluster): void
     rumorSuite(current);
     rpcSuite(current);
     spawnSuite(current);
-    hostileSuite(current);
-    momentSuite(current);
-    shippedSuite(current);
+    invalidArgumentsSuite(current);
+    copyOnSendSuite(current);
+    shippedCodeSuite(current);
   });
   describe('with code shipping disabled', () => {
     codeSuite(perTest(() => open({ shippedCode: false })));
   });
 }
 
-function perTest(open: () => Cluster): Current {
+function perTest(open: () => Cluster): CurrentClusterGetter {
   let cluster: Cluster | undefined;
   beforeEach(() => {
     cluster = open();

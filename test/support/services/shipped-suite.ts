@@ -8,9 +8,16 @@ import { describe, it } from 'mocha';
 import type { Template } from '../../../pkg/services/built-in-parts.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { Callable } from '../../../pkg/wire/values/callable.ts';
-import type { Current } from './services-suite.ts';
-import { errorOf, grouped, groupOf, valueOf, valuesOf, type Take } from './cluster.ts';
-import { expectTold } from '../facts.ts';
+import type { CurrentClusterGetter } from './services-suite.ts';
+import {
+  errorOf,
+  startGroupedNodes,
+  groupOf,
+  valueOf,
+  valuesOf,
+  type ResponseCallback,
+} from './cluster.ts';
+import { expectMentions } from '../facts.ts';
 
 /** Compiles a function exactly as written, in strict or sloppy mode. */
 const code = (text: string, mode = "'use strict';"): Callable =>
@@ -35,11 +42,11 @@ const TABLE: readonly [name: string, fn: Callable, expected: unknown][] = [
   ['names kept by esbuild', code("() => __name(() => 1, 'kept').name"), 'kept'],
 ];
 
-export function shippedSuite(current: Current): void {
+export function shippedCodeSuite(current: CurrentClusterGetter): void {
   describe('shipped code', () => {
     it('can use modules and globals, and keeps its strict or sloppy mode', async () => {
       const cluster = current();
-      const { crew } = await grouped(cluster, 2);
+      const { crew } = await startGroupedNodes(cluster, 2);
       const service = Object.fromEntries(TABLE.map(([name, fn]) => [name, fn]));
       await valuesOf(cluster, (take) => crew.routes.put(service, 'finds', take));
       for (const [name, , expected] of TABLE) {
@@ -51,7 +58,7 @@ export function shippedSuite(current: Current): void {
 
     it('can access the host node and its groups through the distribution global', async () => {
       const cluster = current();
-      const { members, crew } = await grouped(cluster, 2);
+      const { members, crew } = await startGroupedNodes(cluster, 2);
       const service = {
         sid: code("(done) => distribution.local.status.get('sid', done)"),
         all: code(
@@ -73,7 +80,7 @@ export function shippedSuite(current: Current): void {
 
     it("includes a service's class methods, unless they use private fields", async () => {
       const cluster = current();
-      const { first, crew, members } = await grouped(cluster, 2);
+      const { first, crew, members } = await startGroupedNodes(cluster, 2);
       const [Counter, Private, Arrow] = code(`function () {
         class Base { raised = 0; raise() { return (this.raised += this.step()); } step() { return 1; } }
         class Counter extends Base { step() { return 2; } }
@@ -95,14 +102,14 @@ export function shippedSuite(current: Current): void {
 
       const error = await errorOf(cluster, (take) => crew.routes.put(new Private!(), 'p', take));
       expect(error.code).to.equal('ERR_UNENCODABLE');
-      expectTold(error.message, 'raise');
+      expectMentions(error.message, 'raise');
       await valuesOf(cluster, (take) => crew.routes.put(new Arrow!(), 'arrow', take));
       expect(Object.values(await call('arrow', 'seen'))).to.deep.equal(['seen', 'seen']);
     });
 
     it('includes templates, so a group has the same services on all of its nodes', async () => {
       const cluster = current();
-      const { first, crew, members } = await grouped(cluster, 2);
+      const { first, crew, members } = await startGroupedNodes(cluster, 2);
       const group = groupOf(members);
       const [census, broken] = [
         code('function ({ gid }) { return { where: () => gid + typeof distribution[gid] } }'),
@@ -113,7 +120,7 @@ export function shippedSuite(current: Current): void {
       const put = () => valuesOf(cluster, (take) => crew.groups.put('duo', group, take));
       const ask = (service: string, node: NodeInfo) => {
         const remote = { node, gid: 'duo', service, method: 'where' };
-        return (take: Take) => first.local.comm.send([], remote, take);
+        return (take: ResponseCallback) => first.local.comm.send([], remote, take);
       };
       await put();
       const other = members.find(({ sid }) => sid !== first.sid)!.node;
@@ -126,12 +133,12 @@ export function shippedSuite(current: Current): void {
       expect(await valueOf(cluster, ask('census', other))).to.equal('duoobject');
       const error = await errorOf(cluster, ask('broken', other));
       expect(error.code).to.equal('ERR_NO_SERVICE');
-      expectTold(error.message, 'outside is not defined');
+      expectMentions(error.message, 'outside is not defined');
     });
 
     it("includes onStart and functions from Node's built-in modules", async () => {
       const cluster = current();
-      const { first, crew, members } = await grouped(cluster, 2);
+      const { first, crew, members } = await startGroupedNodes(cluster, 2);
       const onStart = code(
         "() => distribution.local.routes.put({ known: () => require('os').EOL }, 'begun')",
       );

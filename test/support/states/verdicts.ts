@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import type { Finding, Verdict } from '../../../pkg/checkers/check.ts';
 import { explore, LabError, run, search, type ExperimentInput } from '../../../pkg/lab/index.ts';
-import { tells } from '../facts.ts';
+import { textMentions } from '../facts.ts';
 import { call } from '../processes/tcp-run-command.ts';
 import { generateProtocol, moduleOf, type GeneratedProtocol, type Predicate } from './generate.ts';
 
@@ -66,7 +66,7 @@ export const storedRun: Engine = async (protocol, folder) => {
 function rejectedBy(error: unknown, predicates: readonly Predicate[]): Predicate {
   const message = error instanceof LabError && error.code === 'ERR_PROTOCOL' ? error.message : '';
   const rejected = predicates.find(
-    ({ name, section }) => section === 'sometimes' && tells(message, name),
+    ({ name, section }) => section === 'sometimes' && textMentions(message, name),
   );
   if (rejected === undefined) throw error;
   return rejected;
@@ -121,12 +121,13 @@ export const modelChecker: Engine = (protocol, folder) => {
     if (only === undefined || others.length > 0) {
       // The verdict belongs to the predicates that the result names. Search again without them.
       const text = violation?.text ?? leftOut.join(' ');
-      const named = predicates.filter(({ name }) => tells(text, name));
+      const named = predicates.filter(({ name }) => textMentions(text, name));
       if (named.length === 0) return predicates.map((predicate) => [predicate, verdict]);
       const rest = predicates.filter((predicate) => !named.includes(predicate));
       return [...named.map((predicate): Judged => [predicate, verdict]), ...judge(rest)];
     }
-    const isUnmet = only.section === 'sometimes' && leftOut.some((text) => tells(text, only.name));
+    const isUnmet =
+      only.section === 'sometimes' && leftOut.some((text) => textMentions(text, only.name));
     return [[only, isUnmet ? 'fail' : verdict]];
   };
   const together = withoutSometimes(protocol).filter(({ holds }) => holds);

@@ -1,15 +1,15 @@
 /** Checks the error that a data file is rejected with. */
 import { expect } from 'chai';
 import { DataFileError } from '../../../pkg/config/tables/readings.ts';
-import { expectTold, type Fact } from '../facts.ts';
+import { expectMentions, type Mention } from '../facts.ts';
 
-export function expectRejected(read: () => unknown, ...facts: readonly Fact[]): void {
+export function expectRejected(read: () => unknown, ...facts: readonly Mention[]): void {
   let result: unknown;
   try {
     result = read();
   } catch (error) {
     if (!(error instanceof DataFileError)) throw error;
-    expectTold(error.message, ...facts);
+    expectMentions(error.message, ...facts);
     return;
   }
   expect.fail(`expected an error, but got ${JSON.stringify(result)}`);

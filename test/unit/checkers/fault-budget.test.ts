@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { FaultBudget, type NodeFailures } from '../../../pkg/checkers/fault-budget.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const node = (id: string, fields: Partial<NodeFailures>): NodeFailures => ({
   id: nodeId(id),
@@ -32,7 +32,7 @@ describe('FaultBudget', () => {
 
   it('is exceeded only when more than f nodes are faulty and a crash was unplanned', () => {
     expect(new FaultBudget({ f: 2, liars }).excessAmong(NODES)).to.equal(undefined);
-    expectTold(new FaultBudget({ f: 1, liars }).excessAmong(NODES) ?? '', 'n3', 2, 1);
+    expectMentions(new FaultBudget({ f: 1, liars }).excessAmong(NODES) ?? '', 'n3', 2, 1);
     const planned = NODES.filter(({ diedUnplanned }) => !diedUnplanned);
     expect(new FaultBudget({ f: 0, liars }).excessAmong(planned)).to.equal(undefined);
   });

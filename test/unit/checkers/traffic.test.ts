@@ -1,4 +1,4 @@
-import { CUT_SHORT } from '../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../support/texts.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Json } from '../../../pkg/core/json.ts';
@@ -134,7 +134,7 @@ describe('the accounting check', () => {
       name: 'the run is interrupted with messages in flight',
       from: exactRounds,
       doctor: (trace) => interrupt(recount(trace, 'n3', 'n4', [0, 0, -1])),
-      tells: [CUT_SHORT],
+      tells: [INCOMPLETE_RUN_TEXT],
     },
   ]);
 });

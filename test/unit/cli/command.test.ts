@@ -12,8 +12,8 @@ import { ConfigError, InvariantError, LabError } from '../../../pkg/core/errors.
 import { run as runInLab } from '../../../pkg/lab/index.ts';
 import { captured, type Captured } from '../../support/processes/capture.ts';
 import { SMALL } from '../../support/experiments/config.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const X = ['--config', 'x.yaml'];
@@ -34,7 +34,7 @@ describe('withExitCode', () => {
 
   const issues = [{ path: 'agreement.f', line: 6, value: '9', message: 'too many' }];
   const taken = new LabError('ERR_PORT_TAKEN', 'port 7000 is taken');
-  const cases: readonly [error: Error, code: number, ...facts: Fact[]][] = [
+  const cases: readonly [error: Error, code: number, ...facts: Mention[]][] = [
     [new UsageError('no such thing'), 64, 'no such thing', 'node cmd/x.js --help'],
     [new ConfigError('x.yaml', issues), 65, 'x.yaml:6', 'agreement.f', 9, 'too many'],
     [taken, 2, 'ERR_PORT_TAKEN', 'port 7000 is taken'],
@@ -43,7 +43,7 @@ describe('withExitCode', () => {
     it(`prints the message of a ${error.name} and exits with ${code}`, async () => {
       const { err, ...ended } = await failure(error);
       expect(ended).to.deep.equal({ code, out: '' });
-      expectTold(err, ...facts);
+      expectMentions(err, ...facts);
     });
   }
 
@@ -69,7 +69,7 @@ describe('listenForInterrupt', () => {
     const { signal, dispose } = listenForInterrupt();
     expect(signal.aborted).to.equal(false);
     process.emit('SIGHUP', 'SIGHUP');
-    expectTold(String(signal.reason), 'SIGHUP');
+    expectMentions(String(signal.reason), 'SIGHUP');
     dispose();
     expect(process.listenerCount('SIGHUP')).to.equal(before);
   });
@@ -89,14 +89,14 @@ describe('commands', () => {
       for (const option of ['--help', '-h']) {
         const { code, out, err } = await captured(() => main([option]));
         expect(code).to.equal(0);
-        expectTold(out, `cmd/${name}.js FILE`, '--config', '--seed');
+        expectMentions(out, `cmd/${name}.js FILE`, '--config', '--seed');
         expect(err).to.equal('');
       }
     });
   }
 
   it('print the package version for --version', async () => {
-    const { version } = JSON.parse(readFileSync(join(TOP, 'package.json'), 'utf8'));
+    const { version } = JSON.parse(readFileSync(join(REPO_ROOT, 'package.json'), 'utf8'));
     for (const main of [run, master, node]) {
       const ended = await captured(() => main(['--version']));
       expect(ended).to.deep.equal({ code: 0, out: `${version}\n`, err: '' });
@@ -105,42 +105,46 @@ describe('commands', () => {
 
   const PORT = ['--set', 'master.port=7000'];
   type Main = (argv: readonly string[]) => Promise<number>;
-  const refused: readonly [main: Main, argv: readonly string[], code: number, ...facts: Fact[]][] =
-    [
-      [run, [], 64, 'cmd/run.js config.yaml'],
-      [run, ['--config'], 64, 'config'],
-      [run, [...X, '--nope'], 64, 'nope'],
-      [run, [...X, 'extra'], 64, 'extra'],
-      [run, [...X, '--no-out'], 64, 'no-out'],
-      [run, [...X, '--seed', 'x'], 64, '--seed'],
-      [run, [...X, '--seed', '0.5'], 64, '--seed'],
-      [run, [...X, '--engine', 'udp'], 64, 'engine', 'udp', 'tcp', 'sim'],
-      [run, [...X, ...X], 64, '--config'],
-      [run, [...X, '--out', 'a', '--out', 'b'], 64, '--out'],
-      [run, [...X, '--print-scripts', 'a', '--print-scripts', 'b'], 64, '--print-scripts'],
-      [run, ['--nope'], 64, 'nope'],
-      [run, [...X, '--', 'extra'], 64, 'extra'],
-      [run, [...X, '--json=maybe'], 64, '--json=maybe', 'true', 'false'],
-      [run, [...X, '--out', ''], 64, '--out'],
-      [run, [...X, '--print-scripts='], 64, '--print-scripts'],
-      [run, ['--config', 'none.yaml'], 65, 'none.yaml'],
-      [run, [...X, '--seed', '-1'], 65, '--seed -1', 'seed', -1, 0],
-      [run, [...X, '--set', 'agreement.f=9'], 65, '--set agreement.f=9', 'agreement.f', 9, 3],
-      [run, [...X, '--set', 'nonsense'], 65, '--set nonsense', 'agreement.f=2'],
-      [master, [...X, ...PORT, '--engine', 'sim'], 65, 'x.yaml', 'engine', 'sim', 'tcp'],
-      [run, [...X, '--out', 'x.yaml'], 2, 'ERR_RUN_FOLDER', 'x.yaml', 'ENOTDIR'],
-      [master, X, 65, 'x.yaml', 'master.port', 0, '--set master.port=7200'],
-      [master, [...X, ...PORT, '--secret-file', 'none'], 2, 'ERR_SECRET', 'none', 'ENOENT'],
-      [node, X, 64, '--id n1'],
-      [node, [...X, '--id', 'n1'], 65, 'x.yaml', 'master.port', 0],
-      [node, [...X, ...PORT, '--id', 'n9'], 64, '--id n9', 'n1', 'n2', 'n3'],
-      [node, [...X, ...PORT, '--id', ''], 64, '--id'],
-    ];
+  const refused: readonly [
+    main: Main,
+    argv: readonly string[],
+    code: number,
+    ...facts: Mention[],
+  ][] = [
+    [run, [], 64, 'cmd/run.js config.yaml'],
+    [run, ['--config'], 64, 'config'],
+    [run, [...X, '--nope'], 64, 'nope'],
+    [run, [...X, 'extra'], 64, 'extra'],
+    [run, [...X, '--no-out'], 64, 'no-out'],
+    [run, [...X, '--seed', 'x'], 64, '--seed'],
+    [run, [...X, '--seed', '0.5'], 64, '--seed'],
+    [run, [...X, '--engine', 'udp'], 64, 'engine', 'udp', 'tcp', 'sim'],
+    [run, [...X, ...X], 64, '--config'],
+    [run, [...X, '--out', 'a', '--out', 'b'], 64, '--out'],
+    [run, [...X, '--print-scripts', 'a', '--print-scripts', 'b'], 64, '--print-scripts'],
+    [run, ['--nope'], 64, 'nope'],
+    [run, [...X, '--', 'extra'], 64, 'extra'],
+    [run, [...X, '--json=maybe'], 64, '--json=maybe', 'true', 'false'],
+    [run, [...X, '--out', ''], 64, '--out'],
+    [run, [...X, '--print-scripts='], 64, '--print-scripts'],
+    [run, ['--config', 'none.yaml'], 65, 'none.yaml'],
+    [run, [...X, '--seed', '-1'], 65, '--seed -1', 'seed', -1, 0],
+    [run, [...X, '--set', 'agreement.f=9'], 65, '--set agreement.f=9', 'agreement.f', 9, 3],
+    [run, [...X, '--set', 'nonsense'], 65, '--set nonsense', 'agreement.f=2'],
+    [master, [...X, ...PORT, '--engine', 'sim'], 65, 'x.yaml', 'engine', 'sim', 'tcp'],
+    [run, [...X, '--out', 'x.yaml'], 2, 'ERR_RUN_FOLDER', 'x.yaml', 'ENOTDIR'],
+    [master, X, 65, 'x.yaml', 'master.port', 0, '--set master.port=7200'],
+    [master, [...X, ...PORT, '--secret-file', 'none'], 2, 'ERR_SECRET', 'none', 'ENOENT'],
+    [node, X, 64, '--id n1'],
+    [node, [...X, '--id', 'n1'], 65, 'x.yaml', 'master.port', 0],
+    [node, [...X, ...PORT, '--id', 'n9'], 64, '--id n9', 'n1', 'n2', 'n3'],
+    [node, [...X, ...PORT, '--id', ''], 64, '--id'],
+  ];
   for (const [main, argv, code, ...facts] of refused) {
     const name = main === run ? 'run' : main === master ? 'master' : 'node';
     it(`exit with ${code} and create no files for: ${name} ${argv.join(' ')}`, async () => {
       const ended = await captured(() => main(argv));
-      expectTold(ended.err, ...facts);
+      expectMentions(ended.err, ...facts);
       expect(ended).to.deep.include({ code, out: '' });
       expect(readdirSync('.')).to.deep.equal(['x.yaml']);
     });
@@ -186,7 +190,7 @@ describe('commands', () => {
       writeFileSync('plain.py', 'print()');
       for (const main of [run, sim]) {
         const { code, err } = await captured(() => main(X));
-        expectTold(err, 'ERR_PROTOCOL', 'protocol.program', name.replace('./', ''), ...facts);
+        expectMentions(err, 'ERR_PROTOCOL', 'protocol.program', name.replace('./', ''), ...facts);
         expect(code).to.equal(2);
       }
       expect(readdirSync('.').toSorted()).to.deep.equal(['plain.py', 'x.yaml']);
@@ -196,7 +200,7 @@ describe('commands', () => {
   it('write launch scripts without starting a run for run --print-scripts', async () => {
     const { code, out } = await captured(() => run([...X, '--print-scripts', 'scripts']));
     expect(code).to.equal(0);
-    expectTold(out, 4, join(process.cwd(), 'scripts'));
+    expectMentions(out, 4, join(process.cwd(), 'scripts'));
     expect(readdirSync('.').toSorted()).to.deep.equal(['scripts', 'x.yaml']);
   });
 });

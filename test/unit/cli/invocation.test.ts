@@ -3,9 +3,9 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { commandText, programText, type CommandInvocation } from '../../../pkg/cli/invocation.ts';
 import { shellWord } from '../../../pkg/core/shell-word.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
-const from = (main: string, cwd = TOP): CommandInvocation => ({
+const from = (main: string, cwd = REPO_ROOT): CommandInvocation => ({
   main,
   cwd,
   path: '/usr/bin:/opt/bin',
@@ -15,21 +15,21 @@ describe('a printed command', () => {
   const CASES: readonly [name: string, by: CommandInvocation, program: string, run: string][] = [
     [
       'uses the shortcut when started from a shortcut in a clone',
-      from(join(TOP, 'cmd/run.js')),
+      from(join(REPO_ROOT, 'cmd/run.js')),
       'node cmd/murmuration.js',
       'node cmd/run.js',
     ],
     [
       'uses cmd/murmuration.js when started from that script in a clone',
-      from(join(TOP, 'cmd/murmuration.js')),
+      from(join(REPO_ROOT, 'cmd/murmuration.js')),
       'node cmd/murmuration.js',
       'node cmd/murmuration.js run',
     ],
     [
       'uses the absolute path when started from outside the clone',
-      from(join(TOP, 'cmd/run.js'), '/home'),
-      `node ${shellWord(join(TOP, 'cmd/murmuration.js'))}`,
-      `node ${shellWord(join(TOP, 'cmd/run.js'))}`,
+      from(join(REPO_ROOT, 'cmd/run.js'), '/home'),
+      `node ${shellWord(join(REPO_ROOT, 'cmd/murmuration.js'))}`,
+      `node ${shellWord(join(REPO_ROOT, 'cmd/run.js'))}`,
     ],
     [
       'uses npx inside a project that has the package installed',
@@ -58,7 +58,7 @@ describe('a printed command', () => {
   }
 
   it('uses cmd/murmuration.js for init, which has no shortcut', () => {
-    expect(commandText('init', from(join(TOP, 'cmd/run.js')))).to.equal(
+    expect(commandText('init', from(join(REPO_ROOT, 'cmd/run.js')))).to.equal(
       'node cmd/murmuration.js init',
     );
   });

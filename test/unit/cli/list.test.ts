@@ -7,7 +7,7 @@ import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
 import { CATALOGUE, CATALOGUE_NAMES } from '../../../pkg/lab/catalogue.ts';
 import { KIND_NAMES } from '../../../pkg/kinds/kind-lookup.ts';
 import { captured } from '../../support/processes/capture.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const listOutput = async (...options: string[]): Promise<string> => {
   const { code, out, err } = await captured(() => run(['--list', ...options]));
@@ -78,7 +78,7 @@ describe('run --list', () => {
   it('names the valid lists for an unknown one, and still requires an experiment file without --list', async () => {
     const strange = await captured(() => run(['--list', 'liars']));
     expect(strange.code).to.equal(64);
-    expectTold(strange.err, 'liars', ...CATALOGUE_NAMES);
-    expectTold((await captured(() => run([]))).err, 'config.yaml');
+    expectMentions(strange.err, 'liars', ...CATALOGUE_NAMES);
+    expectMentions((await captured(() => run([]))).err, 'config.yaml');
   });
 });

@@ -5,7 +5,7 @@ import { GLOMERS_CHALLENGES } from '../../../pkg/cli/maelstrom/challenges.ts';
 import { parseOptions, TEST_OPTIONS, splitArguments } from '../../../pkg/cli/maelstrom/options.ts';
 import { testSettingsOf } from '../../../pkg/cli/maelstrom/settings.ts';
 import { captured } from '../../support/processes/capture.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
 import { didYouMean } from '../../support/texts.ts';
 
 const spec = { spec: TEST_OPTIONS, usage: '' };
@@ -77,7 +77,7 @@ describe('maelstrom test options', () => {
     expect(split).to.deep.equal({ own: ['-w', 'echo'], args: ['--bin', '--', 'x'] });
   });
 
-  const refused: readonly (readonly [line: string, ...told: Fact[]])[] = [
+  const refused: readonly (readonly [line: string, ...told: Mention[]])[] = [
     ['-w ecko', 'ecko', didYouMean('echo'), 'unique-ids'],
     ['-w echo --lateny 5', '--lateny', didYouMean('--latency')],
     ['-w echo --concurrency 3x', '--concurrency', 'got 3x', '2n'],
@@ -110,31 +110,32 @@ describe('maelstrom test options', () => {
         (thrown: unknown) => thrown,
       );
       expect(error).to.be.instanceOf(Error);
-      expectTold((error as Error).message, ...told);
+      expectMentions((error as Error).message, ...told);
     });
   }
 });
 
 describe('maelstrom', () => {
   const known = GLOMERS_CHALLENGES.map(({ id }) => id);
-  const refused: readonly (readonly [args: readonly string[], code: number, ...told: Fact[]])[] = [
-    [['test', '-w', 'echo'], 64, '--bin'],
-    [['test', '-w', 'echo', '--bin', '/no/such/bin'], 2, 'ERR_BIN', '/no/such/bin'],
-    [['tset'], 64, 'tset', didYouMean('test')],
-    [['challenge'], 64, ...known],
-    [['toString'], 64, 'toString'],
-    [['doc', 'kafka'], 64, 'kafka'],
-    // The user may have meant two challenges. Extra arguments are accepted only for a program given with --bin.
-    [['challenge', '1', '2'], 64, 2],
-    [['challenge', '--bin', '/no/such/bin', '1', 'word'], 2, 'ERR_BIN', '/no/such/bin'],
-    [['challenge', '9z'], 64, '9z', ...known],
-    [['challenge', '9'], 64, '9', ...known],
-    [['challenge', '3D'], 64, '3D', didYouMean('3d')],
-  ];
+  const refused: readonly (readonly [args: readonly string[], code: number, ...told: Mention[]])[] =
+    [
+      [['test', '-w', 'echo'], 64, '--bin'],
+      [['test', '-w', 'echo', '--bin', '/no/such/bin'], 2, 'ERR_BIN', '/no/such/bin'],
+      [['tset'], 64, 'tset', didYouMean('test')],
+      [['challenge'], 64, ...known],
+      [['toString'], 64, 'toString'],
+      [['doc', 'kafka'], 64, 'kafka'],
+      // The user may have meant two challenges. Extra arguments are accepted only for a program given with --bin.
+      [['challenge', '1', '2'], 64, 2],
+      [['challenge', '--bin', '/no/such/bin', '1', 'word'], 2, 'ERR_BIN', '/no/such/bin'],
+      [['challenge', '9z'], 64, '9z', ...known],
+      [['challenge', '9'], 64, '9', ...known],
+      [['challenge', '3D'], 64, '3D', didYouMean('3d')],
+    ];
   for (const [args, want, ...told] of refused) {
     it(`explains what's wrong with "${args.join(' ')}"`, async () => {
       const { code, err } = await captured(() => main(args));
-      expectTold(err, ...told);
+      expectMentions(err, ...told);
       expect(code).to.equal(want);
     });
   }

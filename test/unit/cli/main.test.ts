@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { main } from '../../../pkg/cli/main.ts';
 import { SMALL } from '../../support/experiments/config.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { captured, type Captured } from '../../support/processes/capture.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -115,11 +115,11 @@ describe('murmuration', () => {
     it(`lets ${command} take FILE or --config FILE, but not both`, async () => {
       const short = await murmuration(command, 'none.yaml', ...rest);
       expect(short.code).to.equal(65);
-      expectTold(short.err, 'none.yaml');
+      expectMentions(short.err, 'none.yaml');
       expect(await murmuration(command, '--config', 'none.yaml', ...rest)).to.deep.equal(short);
       const both = await murmuration(command, 'a.yaml', '--config', 'b.yaml', ...rest);
       expect(both.code).to.equal(64);
-      expectTold(both.err, 'a.yaml', 'b.yaml', '--config');
+      expectMentions(both.err, 'a.yaml', 'b.yaml', '--config');
       expect((await murmuration(command, '--help')).out).not.to.include('[required]');
     });
   }
@@ -127,6 +127,6 @@ describe('murmuration', () => {
   it('suggests "run FILE" when given sweep as a command', async () => {
     const { code, err } = await murmuration('sweep', 'x.yaml');
     expect(code).to.equal(64);
-    expectTold(err, 'run FILE');
+    expectMentions(err, 'run FILE');
   });
 });

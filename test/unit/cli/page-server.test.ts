@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { allowedHosts, servePages } from '../../../pkg/cli/page-server.ts';
 import { occupyPort } from '../../support/network/ports.ts';
-import { expectRefusal } from '../../support/experiments/refusal.ts';
+import { expectLabError } from '../../support/experiments/refusal.ts';
 
 /** The Host header that a browser sends. */
 const host = (port: number): string => new URL(`http://localhost:${port}`).host;
@@ -27,7 +27,7 @@ describe('a page server that cannot listen', () => {
     const taken = await occupyPort();
     const error = await failureOn(taken.port);
     await taken.close();
-    expectRefusal(error, 'ERR_PORT_TAKEN', taken.port);
+    expectLabError(error, 'ERR_PORT_TAKEN', taken.port);
   });
 
   it('reports ERR_LISTEN with the cause for any other error', async () => {
@@ -37,6 +37,6 @@ describe('a page server that cannot listen', () => {
       process.nextTick(() => this.emit('error', denied));
       return this;
     };
-    expectRefusal(await failureOn(80), 'ERR_LISTEN', 80, 'EACCES');
+    expectLabError(await failureOn(80), 'ERR_LISTEN', 80, 'EACCES');
   });
 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { agreementConfig, expectRefused } from '../../support/experiments/config.ts';
+import { agreementConfig, expectConfigRejected } from '../../support/experiments/config.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { inputsOf } from '../../../pkg/kinds/agreement/schema.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
@@ -92,7 +92,7 @@ agreement:
 
 describe('validation and planning of large inputs', () => {
   it("reject a round limit that's too low with float arithmetic, instead of crashing", () => {
-    expectRefused(largeInputs('float'), [['5: agreement.stop = "rounds"', 'maxRounds', 1]]);
+    expectConfigRejected(largeInputs('float'), [['5: agreement.stop = "rounds"', 'maxRounds', 1]]);
   });
 
   it('agree that one round is enough with rational arithmetic', () => {

@@ -6,15 +6,15 @@ import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
 import { ConfigError } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { complaints, expectIssues, SMALL } from '../../support/experiments/config.ts';
-import type { Fact } from '../../support/facts.ts';
+import { configErrorLines, expectIssues, SMALL } from '../../support/experiments/config.ts';
+import type { Mention } from '../../support/facts.ts';
 import { didYouMean } from '../../support/texts.ts';
 
 function nameFor(file: string, text = SMALL): string {
   return loadConfig({ file, text }).name;
 }
 
-function expectUnreadable(file: string, ...facts: readonly Fact[]): void {
+function expectUnreadable(file: string, ...facts: readonly Mention[]): void {
   const load = (): unknown => loadConfig({ file });
   expect(load).to.throw(ConfigError, `${file}: `);
   expectIssues(load, [['', ...facts]]);
@@ -79,13 +79,13 @@ describe('loadConfig', () => {
   });
 
   it('reports each issue on its own line, prefixed with file:line or the option that caused it', () => {
-    const lines = complaints(`${SMALL}  epsilon: 0\n`, { sets: ['trace.level=some'] });
+    const lines = configErrorLines(`${SMALL}  epsilon: 0\n`, { sets: ['trace.level=some'] });
     expect(lines).to.have.length(2);
     expect(lines[0]).to.match(/^x\.yaml:7: agreement\.epsilon must be .*, but got 0\./);
     expect(lines[1]).to.match(
       /^--set trace\.level=some: trace\.level must be .*, but got "some"\./,
     );
-    expect(complaints(SMALL.replace('  f: 1', '\tf: 1'))[0]).to.match(/^x\.yaml:6:1: ./);
+    expect(configErrorLines(SMALL.replace('  f: 1', '\tf: 1'))[0]).to.match(/^x\.yaml:6:1: ./);
   });
 
   describe('when reading from disk', () => {

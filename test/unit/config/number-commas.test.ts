@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { expectRefused, SMALL, type Issue } from '../../support/experiments/config.ts';
+import { expectConfigRejected, SMALL, type Issue } from '../../support/experiments/config.ts';
 
 const withInputs = (inputs: string): string =>
   `experiment: agreement\nnodes:\n  inputs: ${inputs}\nagreement: {f: 0}\n`;
@@ -25,7 +25,7 @@ describe('a comma inside a number', () => {
   ];
   for (const [text, ...issues] of REFUSED) {
     it(`is rejected in ${JSON.stringify(text.replace(SMALL, '').replace(/^[^]*inputs/, 'inputs'))}`, () =>
-      expectRefused(text, issues));
+      expectConfigRejected(text, issues));
   }
 
   for (const [list, inputs] of [

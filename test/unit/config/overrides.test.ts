@@ -4,8 +4,8 @@ import type { Overrides } from '../../../pkg/config/overrides.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import {
   agreementConfig,
-  complaints,
-  expectRefused,
+  configErrorLines,
+  expectConfigRejected,
   SMALL,
   type Issue,
 } from '../../support/experiments/config.ts';
@@ -38,19 +38,19 @@ describe('command-line overrides', () => {
   });
 
   it("add no errors of their own when the file isn't a mapping", () => {
-    expectRefused('42\n', [['']], { sets: ['seed=1'], seed: 3 });
+    expectConfigRejected('42\n', [['']], { sets: ['seed=1'], seed: 3 });
   });
 
   it('take precedence over the file and over earlier overrides', () => {
     expect(load({ sets: ['seed=1', 'seed=2'] }, `${SMALL}seed: 9\n`).seed).to.equal(2);
     expect(load({ sets: ['seed=1'], seed: 3 }).seed).to.equal(3);
-    expectRefused(SMALL, [['--set seed=-2: seed = -2', 0]], { sets: ['seed=1', 'seed=-2'] });
+    expectConfigRejected(SMALL, [['--set seed=-2: seed = -2', 0]], { sets: ['seed=1', 'seed=-2'] });
   });
 
   it('can replace an invalid value in the file', () => {
-    expect(complaints(SMALL.replace('f: 1', 'f: five'), { sets: ['agreement.f=1'] })).to.deep.equal(
-      [],
-    );
+    expect(
+      configErrorLines(SMALL.replace('f: 1', 'f: five'), { sets: ['agreement.f=1'] }),
+    ).to.deep.equal([]);
   });
 
   const WRONG: readonly { overrides: Overrides; want: Issue }[] = [
@@ -108,7 +108,7 @@ describe('command-line overrides', () => {
   ];
   for (const { overrides, want } of WRONG) {
     it(`are named as the source of the error when invalid: ${want[0].slice(0, 40)}`, () => {
-      expectRefused(SMALL, [want], overrides);
+      expectConfigRejected(SMALL, [want], overrides);
     });
   }
 
@@ -119,6 +119,6 @@ describe('command-line overrides', () => {
       ['--set trace.level=some: trace.level = "some"', 'off', 'facts', 'full'],
       ['--set nonsense'],
     ];
-    expectRefused(text, want, { sets: ['trace.level=some', 'nonsense'] });
+    expectConfigRejected(text, want, { sets: ['trace.level=some', 'nonsense'] });
   });
 });

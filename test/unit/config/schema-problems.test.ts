@@ -1,5 +1,5 @@
 import { describe, it } from 'mocha';
-import { expectRefused, SMALL, type Issue } from '../../support/experiments/config.ts';
+import { expectConfigRejected, SMALL, type Issue } from '../../support/experiments/config.ts';
 import { didYouMean } from '../../support/texts.ts';
 
 const NODES = ['count', 'inputs', 'id', 'ip', 'port', 'input'];
@@ -209,6 +209,6 @@ trace: {level: all}
 
 describe('schema validation in loadConfig', () => {
   for (const { name, text, want } of FIELDS) {
-    it(name, () => expectRefused(text, want));
+    it(name, () => expectConfigRejected(text, want));
   }
 });

@@ -7,7 +7,7 @@ import { ConfigError, type ConfigIssue } from '../../../pkg/core/errors.ts';
 import { suggestedChanges, type Change } from '../../support/experiments/advice.ts';
 import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
 import { otherValues, settingsOf, type Setting } from '../../support/experiments/schema-walk.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const LIAR = { liars: { nodes: 1, strategy: 'split-brain' } };
 
@@ -37,7 +37,7 @@ function changed(experiment: unknown, change: Change): unknown {
 
 function issuesOf(experiment: unknown): readonly ConfigIssue[] {
   try {
-    configOf(experiment, { folder: TOP });
+    configOf(experiment, { folder: REPO_ROOT });
     return [];
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
@@ -58,7 +58,7 @@ describe('the fix that a configuration error suggests @slow', () => {
 
   for (const [name, base] of Object.entries(BASES)) {
     it(`solves the problem without causing another one in ${name}`, () => {
-      const settings = settingsOf(configOf(base, { folder: TOP }));
+      const settings = settingsOf(configOf(base, { folder: REPO_ROOT }));
       const failures = new Map<string, string>();
       for (const setting of settings)
         for (const value of mistakes(setting)) {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { YAML_ENTRIES_MAX, yamlSizeIssue } from '../../../pkg/config/yaml-size.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const list = (length: number) => `a: 1\nb: [${Array(length).fill(1).join()}]\n`;
 
@@ -13,6 +13,6 @@ describe('yamlSizeIssue', () => {
   it('rejects many short lists only if they would exceed the memory limit', () => {
     const matrix = `- [${'1, '.repeat(50)}]\n`.repeat(50);
     expect(yamlSizeIssue(matrix, 2 ** 23)).to.equal(undefined);
-    expectTold(yamlSizeIssue(matrix, 2 ** 20)?.message ?? '', 1, '--max-old-space-size');
+    expectMentions(yamlSizeIssue(matrix, 2 ** 20)?.message ?? '', 1, '--max-old-space-size');
   });
 });

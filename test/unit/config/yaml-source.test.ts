@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { parseYaml } from '../../../pkg/config/yaml-source.ts';
-import { expectRefused, SMALL, type Issue } from '../../support/experiments/config.ts';
+import { expectConfigRejected, SMALL, type Issue } from '../../support/experiments/config.ts';
 
 const TEXTS: readonly { name: string; text: string; want: readonly Issue[] }[] = [
   {
@@ -71,7 +71,7 @@ const TEXTS: readonly { name: string; text: string; want: readonly Issue[] }[] =
 
 describe('YAML parsing in loadConfig', () => {
   for (const { name, text, want } of TEXTS) {
-    it(name, () => expectRefused(text, want));
+    it(name, () => expectConfigRejected(text, want));
   }
 });
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { experimentDocument } from '../../../pkg/config/yaml-text.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const PROTOCOL = 'experiment: protocol\nprotocol: {file: ./mine.mjs}\n';
 const GOSSIP = 'experiment: gossip\ngossip: {}\nnodes: {count: 4}\n';
@@ -20,7 +20,7 @@ describe('warnings about valid YAML', () => {
     [PROTOCOL, 'nodes: {<<: {inputs: [1, 4 7]}}', '4 7'],
     [GOSSIP, 'sweep: {network.delayMs: [0,1, 0,2]}', '0.1'],
   ] as const) {
-    it(`mention ${named} for ${line}`, () => expectTold(warningsOf(start + line), named));
+    it(`mention ${named} for ${line}`, () => expectMentions(warningsOf(start + line), named));
   }
 
   for (const [start, line] of [
@@ -35,7 +35,7 @@ describe('warnings about valid YAML', () => {
   it('apply to the value that --set leaves in effect', () => {
     const text = `${PROTOCOL}nodes: {inputs: [1,5, x]}`;
     expect(warningsOf(text, 'nodes.inputs=[1, "y", "z"]')).to.equal('');
-    expectTold(warningsOf(text, 'nodes.inputs=[1, y]'), '--set', 'y');
+    expectMentions(warningsOf(text, 'nodes.inputs=[1, y]'), '--set', 'y');
   });
 
   it("don't appear when a stored experiment is read back", () => {

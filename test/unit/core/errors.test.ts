@@ -2,7 +2,7 @@ import { runInNewContext } from 'node:vm';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { describeIssue, errorCode, errorText, suggestedFixFor } from '../../../pkg/core/errors.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 /** Builds an error with a `code`, like a Node.js system error. */
 function systemError(code: string, message = ''): Error {
@@ -36,7 +36,7 @@ describe('errorText', () => {
     const refused = ['connect ECONNREFUSED ::1:7', 'connect ECONNREFUSED 127.0.0.1:7'];
     const parts = [...refused, ...refused].map((text) => systemError('ECONNREFUSED', text));
     const text = errorText(new AggregateError(parts));
-    expectTold(text, ...refused);
+    expectMentions(text, ...refused);
     expect(text.split(refused[0] ?? '')).to.have.length(2);
   });
 

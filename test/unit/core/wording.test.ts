@@ -2,17 +2,17 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { fromText } from '../../../pkg/core/rational.ts';
 import { interval, names } from '../../../pkg/core/wording.ts';
-import { expectTold, tells } from '../../support/facts.ts';
+import { expectMentions, textMentions } from '../../support/facts.ts';
 import { idsOf } from '../../support/agreement/plans.ts';
 
 const told = (count: number): readonly string[] =>
-  idsOf(count).filter((id) => tells(names(idsOf(count)), id));
+  idsOf(count).filter((id) => textMentions(names(idsOf(count)), id));
 
 describe('names', () => {
   it('lists up to 16 nodes in full, and shortens a long list to five nodes and a count', () => {
     for (const count of [1, 2, 3, 16]) expect(told(count)).to.deep.equal(idsOf(count));
     expect(told(1000)).to.deep.equal(idsOf(5));
-    expectTold(names(idsOf(1000)), 995);
+    expectMentions(names(idsOf(1000)), 995);
   });
 
   it('returns a placeholder for an empty list', () => {
@@ -24,6 +24,6 @@ describe('interval', () => {
   it('prints enough digits to distinguish its endpoints', () => {
     const [low, high] = ['1700000000101/1000', '1700000000133/1000'].map(fromText);
     if (low === undefined || high === undefined) throw new Error('no numbers');
-    expectTold(interval({ low, high }), '1700000000.101', '1700000000.133');
+    expectMentions(interval({ low, high }), '1700000000.101', '1700000000.133');
   });
 });

@@ -4,8 +4,12 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { expectIssues, expectRefused, type Issue } from '../../support/experiments/config.ts';
-import type { Fact } from '../../support/facts.ts';
+import {
+  expectIssues,
+  expectConfigRejected,
+  type Issue,
+} from '../../support/experiments/config.ts';
+import type { Mention } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { didYouMean } from '../../support/texts.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
@@ -69,19 +73,22 @@ describe('regional delays', () => {
     expect(fromFiles?.notes.join()).to.include('3 regions').and.include('no region names');
   });
 
-  const WRONG_TABLES: readonly (readonly [name: string, table: string, tells: readonly Fact[]])[] =
-    [
-      ['a missing delay', 'x,eu,us\neu,1,\nus,2,3\n', [2, 'eu', 'us']],
-      ['a nonnumeric delay', 'x,eu,us\neu,1,2\nus,fast,3\n', [3, 'fast', 'us', 'eu']],
-      ['a row with no matching column', 'x,eu,us\neu,1,2\nmars,2,3\n', [3, 'mars', 'eu', 'us']],
-      ['a column with no matching row', 'x,eu,us\neu,1,2\n', ['us']],
-      ['a duplicate row', 'x,eu,us\neu,1,2\nus,2,3\nus,2,4\n', ['us']],
-      ['a duplicate column', 'x,eu,eu\neu,1,2\n', ['eu']],
-      ["an unlabeled matrix that isn't square", '1,2\n3,4\n5,6\n', [3, 2, 'square']],
-      ['an unlabeled matrix with a nonnumeric entry', '1,2\n3,x\n', [2, 'x']],
-      ['an unnamed column', 'x,eu,\neu,1,2\n', [1]],
-      ['no data', '\n', []],
-    ];
+  const WRONG_TABLES: readonly (readonly [
+    name: string,
+    table: string,
+    tells: readonly Mention[],
+  ])[] = [
+    ['a missing delay', 'x,eu,us\neu,1,\nus,2,3\n', [2, 'eu', 'us']],
+    ['a nonnumeric delay', 'x,eu,us\neu,1,2\nus,fast,3\n', [3, 'fast', 'us', 'eu']],
+    ['a row with no matching column', 'x,eu,us\neu,1,2\nmars,2,3\n', [3, 'mars', 'eu', 'us']],
+    ['a column with no matching row', 'x,eu,us\neu,1,2\n', ['us']],
+    ['a duplicate row', 'x,eu,us\neu,1,2\nus,2,3\nus,2,4\n', ['us']],
+    ['a duplicate column', 'x,eu,eu\neu,1,2\n', ['eu']],
+    ["an unlabeled matrix that isn't square", '1,2\n3,4\n5,6\n', [3, 2, 'square']],
+    ['an unlabeled matrix with a nonnumeric entry', '1,2\n3,x\n', [2, 'x']],
+    ['an unnamed column', 'x,eu,\neu,1,2\n', [1]],
+    ['no data', '\n', []],
+  ];
   for (const [name, table, tells] of WRONG_TABLES) {
     it(`are rejected when the CSV file has ${name}`, () => {
       expectIssues(() => loadTable(table), [['5: network.delayMs.regions = "data.csv"', ...tells]]);
@@ -119,6 +126,8 @@ network: {delayMs: {regions: {eu: [1, 40], us: [110, 1]}, jitter: 0.1}, roundMs:
 `;
     const sets = ['network.roundMs=362'];
     expect(() => loadConfig({ file: 'x.yaml', text })).to.not.throw();
-    expectRefused(text, [['--set network.roundMs=362: network.roundMs = 362', 363]], { sets });
+    expectConfigRejected(text, [['--set network.roundMs=362: network.roundMs = 362', 363]], {
+      sets,
+    });
   });
 });

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
 import type { RunPlan } from '../../../pkg/experiment/plan.ts';
 import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
 /** Plans a minimal experiment with the given --set overrides. */
@@ -113,7 +113,7 @@ describe('planRun', () => {
 
   it('sets the outsideModel label only when the run is outside its fault model', () => {
     const sets = ['agreement.f=2', 'agreement.outsideModel=label'];
-    expectTold(planned(sets).setup.plan.outsideModel ?? '', 'agreement.f', 'n > 2f');
+    expectMentions(planned(sets).setup.plan.outsideModel ?? '', 'agreement.f', 'n > 2f');
     expect(planned(['agreement.outsideModel=label']).setup.plan).to.not.have.property(
       'outsideModel',
     );

@@ -9,11 +9,11 @@ import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
 import { agreementLens } from '../../../pkg/kinds/agreement/lens.ts';
 import {
   CORRECT,
-  LIAR,
+  BYZANTINE_ID,
   NOW,
   START,
-  hears,
-  lyingNode,
+  receiveValueEvent,
+  wrapAsByzantine,
   scripted,
   sends,
   toAll,
@@ -35,8 +35,8 @@ const ONE_FOR_ONE = [
 
 /** Returns the messages that the `random` strategy sends after it has received one value. */
 const claims = (seed: number): string[] => {
-  const node = lyingNode(scripted([], toAll(0, 0.5)), { strategy: 'random', seed });
-  node.step(hears('n1', 0, 1), NOW);
+  const node = wrapAsByzantine(scripted([], toAll(0, 0.5)), { strategy: 'random', seed });
+  node.step(receiveValueEvent('n1', 0, 1), NOW);
   return sends(node.step(START, NOW));
 };
 
@@ -60,21 +60,29 @@ describe('a Byzantine node', () => {
       },
       view: () => ({ inside: true }),
     };
-    const node = lyingNode(honest, { strategy: 'silent' });
-    const events = [START, hears('n1', 0, 1), { kind: 'timer', timer: 'round' } as const];
+    const node = wrapAsByzantine(honest, { strategy: 'silent' });
+    const events = [
+      START,
+      receiveValueEvent('n1', 0, 1),
+      { kind: 'timer', timer: 'round' } as const,
+    ];
     for (const event of events) expect(node.step(event, NOW)).to.deep.equal(others);
     expect(seen).to.deep.equal(events);
     expect(node.view()).to.deep.equal({ inside: true, lies: 0 });
   });
 
   it('sends its true value until it has heard from another node', () => {
-    const node = lyingNode(scripted(toAll(0, 0.5)));
+    const node = wrapAsByzantine(scripted(toAll(0, 0.5)));
     expect(sends(node.step(START, NOW))).to.deep.equal(['n1 r0 0.5', 'n2 r0 0.5', 'n3 r0 0.5']);
   });
 
   it('sends opposite extremes to the low and high nodes once it knows their values', () => {
-    const node = lyingNode(scripted([], [], [], toAll(1, 0.5)));
-    for (const event of [hears('n1', 0, 0), hears('n2', 0, 0.9), hears('n3', 0, 1)]) {
+    const node = wrapAsByzantine(scripted([], [], [], toAll(1, 0.5)));
+    for (const event of [
+      receiveValueEvent('n1', 0, 0),
+      receiveValueEvent('n2', 0, 0.9),
+      receiveValueEvent('n3', 0, 1),
+    ]) {
       expect(node.step(event, NOW)).to.deep.equal([]);
     }
     expect(sends(node.step({ kind: 'timer', timer: 't' }, NOW))).to.deep.equal([
@@ -85,29 +93,29 @@ describe('a Byzantine node', () => {
   });
 
   it("tracks each honest node's latest value, and ignores values from Byzantine nodes", () => {
-    const node = lyingNode(scripted([], [], [], [], [], toAll(5, 0.5)));
+    const node = wrapAsByzantine(scripted([], [], [], [], [], toAll(5, 0.5)));
     const heard = [
-      hears('n1', 2, 10),
-      hears('n1', 1, -99),
-      hears('n2', 2, 20),
-      hears(LIAR, 2, 99),
-      hears('n1', 2, 12),
+      receiveValueEvent('n1', 2, 10),
+      receiveValueEvent('n1', 1, -99),
+      receiveValueEvent('n2', 2, 20),
+      receiveValueEvent(BYZANTINE_ID, 2, 99),
+      receiveValueEvent('n1', 2, 12),
     ];
     for (const event of heard) node.step(event, NOW);
     expect(sends(node.step(START, NOW))).to.deep.equal(['n1 r5 12', 'n2 r5 20', 'n3 r5 0.5']);
   });
 
   it('ignores invalid incoming values, and leaves invalid outgoing values unchanged', () => {
-    const node = lyingNode(scripted([], [], toAll(0, Number.NaN)), { strategy: 'extreme' });
-    node.step(hears('n1', 0, Number.NaN), NOW);
-    node.step(hears('n1', 0, 'no number'), NOW);
+    const node = wrapAsByzantine(scripted([], [], toAll(0, Number.NaN)), { strategy: 'extreme' });
+    node.step(receiveValueEvent('n1', 0, Number.NaN), NOW);
+    node.step(receiveValueEvent('n1', 0, 'no number'), NOW);
     expect(sends(node.step(START, NOW))).to.deep.equal(['n1 r0 NaN', 'n2 r0 NaN', 'n3 r0 NaN']);
   });
 
   it('keeps fractions exact', () => {
-    const node = lyingNode(scripted([], [], toAll(0, '1/2')), { arithmetic: 'rational' });
-    node.step(hears('n1', 0, '1/3'), NOW);
-    node.step(hears('n2', 0, '333333333333333333/1000000000000000000'), NOW);
+    const node = wrapAsByzantine(scripted([], [], toAll(0, '1/2')), { arithmetic: 'rational' });
+    node.step(receiveValueEvent('n1', 0, '1/3'), NOW);
+    node.step(receiveValueEvent('n2', 0, '333333333333333333/1000000000000000000'), NOW);
     expect(sends(node.step(START, NOW))).to.deep.equal([
       'n1 r0 1/3',
       'n2 r0 333333333333333333/1000000000000000000',
@@ -122,9 +130,11 @@ describe('a Byzantine node', () => {
   };
   for (const [strategy, want] of Object.entries(WANT)) {
     it(`acts without waiting for every honest node in an asynchronous model: ${strategy}`, () => {
-      const node = lyingNode(scripted([], [], toAll(0, 0.5)), { strategy: strategy as LiarName });
-      node.step(hears('n1', 0, 1), NOW);
-      node.step(hears('n2', 0, 3), NOW);
+      const node = wrapAsByzantine(scripted([], [], toAll(0, 0.5)), {
+        strategy: strategy as LiarName,
+      });
+      node.step(receiveValueEvent('n1', 0, 1), NOW);
+      node.step(receiveValueEvent('n2', 0, 3), NOW);
       expect(sends(node.step(START, NOW))).to.deep.equal(want);
     });
   }
@@ -141,7 +151,7 @@ describe('a Byzantine node', () => {
       fc.constant({ kind: 'timer', timer: 'round' } as const),
       fc
         .tuple(
-          fc.constantFrom(...CORRECT, LIAR),
+          fc.constantFrom(...CORRECT, BYZANTINE_ID),
           fc.constantFrom('value' as const, 'halted' as const, 'again' as const),
           fc.nat(4),
           fc.oneof(fc.double(), fc.string({ maxLength: 4 })),
@@ -166,7 +176,7 @@ describe('a Byzantine node', () => {
             for (const send of effects) if (send.kind === 'send') honest.push(address(send));
             return effects;
           };
-          const node = lyingNode({ step, view: () => ({}) }, { strategy, rush });
+          const node = wrapAsByzantine({ step, view: () => ({}) }, { strategy, rush });
           const lies = events
             .flatMap((happened) => node.step(happened, NOW))
             .map((effect) => (effect.kind === 'send' ? address(effect) : effect.kind));

@@ -1,7 +1,7 @@
 /** Tests the errors for an invalid experiment kind, and for keys that belong to another kind or section. */
 import { describe, it } from 'mocha';
 import {
-  expectRefused,
+  expectConfigRejected,
   SMALL,
   SMALL_GOSSIP,
   type Issue,
@@ -137,7 +137,7 @@ const CASES: readonly { name: string; text: string; want: readonly Issue[] }[] =
 describe('validation by experiment kind', () => {
   for (const { name, text, want } of CASES) {
     it(`rejects ${name}`, () => {
-      expectRefused(text, want);
+      expectConfigRejected(text, want);
     });
   }
 });

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { RULES } from '../../../pkg/algorithms/agreement/plan.ts';
 import { describeSetting } from '../../../pkg/config/describe-setting.ts';
 import { CATALOGUE, CUSTOM_RULE_NAME } from '../../../pkg/lab/catalogue.ts';
-import { agreementConfig, complaints } from '../../support/experiments/config.ts';
+import { agreementConfig, configErrorLines } from '../../support/experiments/config.ts';
 
 const NEEDED: Readonly<Record<string, object>> = {
   'sync-fca': { arithmetic: 'rational' },
@@ -18,13 +18,13 @@ function experimentText(model: string, settings: object = {}, n = 11): string {
 }
 
 const isRejected = (setting: string, text: string): boolean =>
-  complaints(text).some((line) => line.includes(`agreement.${setting} `));
+  configErrorLines(text).some((line) => line.includes(`agreement.${setting} `));
 
 describe('the model catalog', () => {
   for (const { name, rules, defaultRule, customRules, requirement } of CATALOGUE.models) {
     it(`lists exactly the rules that ${name} accepts`, () => {
       const accepted = RULES.filter(
-        (rule) => complaints(experimentText(name, { rule })).length === 0,
+        (rule) => configErrorLines(experimentText(name, { rule })).length === 0,
       );
       expect(accepted).to.have.members([...rules]);
       expect(isRejected('rule', experimentText(name, { rule: { file: './mine.mjs' } }))).to.equal(
@@ -47,7 +47,7 @@ describe('the model catalog', () => {
       const [, factor] = /^n > (\d*)[fa]/.exec(requirement) ?? [];
       const tooFew = 2 * Number(factor === '' ? 1 : factor);
       expect(isRejected('f', experimentText(name, {}, tooFew))).to.equal(true);
-      expect(complaints(experimentText(name, {}, tooFew + 1))).to.deep.equal([]);
+      expect(configErrorLines(experimentText(name, {}, tooFew + 1))).to.deep.equal([]);
     });
   }
 

@@ -10,8 +10,8 @@ import { runExperiment } from '../../../pkg/lab/run.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
 import { markUnfinished } from '../../../pkg/lab/unfinished-run.ts';
-import { expectTold } from '../../support/facts.ts';
-import { TOP } from '../../support/repository.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const protocolWith = (invariant: string): string => `export default {
@@ -67,24 +67,24 @@ describe('claimRunFolder', () => {
 
   it('rejects different settings, a different seed, or edited code', async () => {
     const { out, file, experiment } = await interruptedRun();
-    expectTold(await refusalOf(out, experiment({ nodes: { count: 3 } })), 'nodes.count');
-    expectTold(await refusalOf(out, experiment({ seed: 8 })), 'seed');
+    expectMentions(await refusalOf(out, experiment({ nodes: { count: 3 } })), 'nodes.count');
+    expectMentions(await refusalOf(out, experiment({ seed: 8 })), 'seed');
     writeFileSync(file, protocolWith('Math.PI > 3'));
-    expectTold(await refusalOf(out, experiment()), 'protocol.js');
+    expectMentions(await refusalOf(out, experiment()), 'protocol.js');
   });
 
   it('refuses to replace an interrupted run that found a failure', async () => {
     const { out, experiment } = await interruptedRun('false');
-    expectTold(await refusalOf(out, experiment()), 'result.json');
+    expectMentions(await refusalOf(out, experiment()), 'result.json');
     // Version 0.4 left such a run marked as unfinished.
     markUnfinished(out);
-    expectTold(await refusalOf(out, experiment()), 'failure');
+    expectMentions(await refusalOf(out, experiment()), 'failure');
   });
 
   it("accepts a copy of the run's config.yaml, but not the original", async () => {
     const { out } = await interruptedRun();
     const [source, file] = [join(out, 'config.yaml'), join(out, 'again.yaml')];
-    expectTold(await refusalOf(out, loadConfig({ file: source }), { source }), 'config.yaml');
+    expectMentions(await refusalOf(out, loadConfig({ file: source }), { source }), 'config.yaml');
     copyFileSync(source, file);
     (await claimRunFolder(out, loadConfig({ file }), { source: file })).lock.release();
     expect(readdirSync(out)).to.include.members(['again.yaml', 'protocol.js']);
@@ -96,7 +96,7 @@ describe('claimRunFolder', () => {
   });
 
   it('accepts the same experiment in a folder that version 0.4 left unfinished', async () => {
-    const [stored, out] = [join(TOP, 'test/fixtures/stored/0.4'), newFolder()];
+    const [stored, out] = [join(REPO_ROOT, 'test/fixtures/stored/0.4'), newFolder()];
     cpSync(join(stored, 'interrupted'), out, { recursive: true });
     const { lock, earlierRun } = await claimRunFolder(
       out,

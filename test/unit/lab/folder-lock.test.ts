@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
 import { FolderLock } from '../../../pkg/lab/folder-lock.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 
 describe('FolderLock', () => {
   let folder = '';
@@ -17,7 +17,7 @@ describe('FolderLock', () => {
   it('allows one holder at a time and removes its file on release', () => {
     const path = join(folder, 'a');
     const lock = FolderLock.take(path);
-    expectRefused(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.pid}`);
+    expectThrowsLabError(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.pid}`);
     lock.release();
     expect(existsSync(path)).to.equal(false);
     FolderLock.take(path).release();
@@ -28,7 +28,7 @@ describe('FolderLock', () => {
     const { pid } = spawnSync(process.execPath, ['--version']);
     writeFileSync(path, `${pid} dead\n${process.pid} long-ago\n`);
     const lock = FolderLock.take(path);
-    expectRefused(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.pid}`);
+    expectThrowsLabError(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.pid}`);
     lock.release();
   });
 
@@ -36,7 +36,7 @@ describe('FolderLock', () => {
     const path = join(folder, 'd');
     const old = `${process.pid} far other-${hostname()} ${Date.now() - 3_600_000}\n`;
     writeFileSync(path, `${old}${process.pid} far other-${hostname()} ${Date.now()}\n`);
-    expectRefused(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `other-${hostname()}`);
+    expectThrowsLabError(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `other-${hostname()}`);
     writeFileSync(path, old);
     const lock = FolderLock.take(path);
     expect(readFileSync(path, 'utf8')).to.include(` ${hostname()} `);
@@ -46,7 +46,7 @@ describe('FolderLock', () => {
   it("respects a live process's lock even if the file has malformed lines", () => {
     const path = join(folder, 'c');
     writeFileSync(path, `garbage\n${process.ppid} alive\n`);
-    expectRefused(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.ppid}`);
+    expectThrowsLabError(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.ppid}`);
     expect(readFileSync(path, 'utf8')).to.include('alive');
   });
 });

@@ -6,7 +6,7 @@ import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { assertLocalNodesCanRun, machineMemoryBytes } from '../../../pkg/lab/local-nodes.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { assertPlannable } from '../../../pkg/lab/run.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 
 function experiment(nodes: object, program = 'sh', engine = 'tcp'): ExperimentConfig {
   const text = JSON.stringify({
@@ -25,11 +25,11 @@ describe('local nodes', () => {
   it('are rejected with the same message over TCP and in the simulator if their program is missing', () => {
     const [tcp, sim] = ['tcp', 'sim'].map((engine) => {
       const config = experiment({ count: 3 }, MISSING, engine);
-      return expectRefused(() => assertPlannable(config), 'ERR_PROTOCOL', MISSING).message;
+      return expectThrowsLabError(() => assertPlannable(config), 'ERR_PROTOCOL', MISSING).message;
     });
     expect(tcp).to.equal(sim);
     const mixed = experiment([{ host: 'alpha' }, {}], MISSING);
-    expectRefused(() => assertPlannable(mixed), 'ERR_PROTOCOL', MISSING);
+    expectThrowsLabError(() => assertPlannable(mixed), 'ERR_PROTOCOL', MISSING);
   });
 
   it("don't need a program that only runs on other machines", () => {
@@ -43,7 +43,7 @@ describe('local nodes', () => {
   it("are rejected if they can't fit in memory", () => {
     const config = experiment({ count: 700 });
     const check = (): void => assertLocalNodesCanRun(config, eightGb);
-    expectRefused(check, 'ERR_MEMORY', 700, '9.8 GB', '8 GB', '--engine sim');
+    expectThrowsLabError(check, 'ERR_MEMORY', 700, '9.8 GB', '8 GB', '--engine sim');
   });
 
   it('are accepted if they might fit, or if they are simulated or remote', () => {

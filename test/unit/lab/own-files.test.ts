@@ -2,10 +2,10 @@ import { copyFileSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { assertReplaceable, isOwnFile } from '../../../pkg/lab/own-files.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const FIXTURES = join(TOP, 'test/fixtures');
+const FIXTURES = join(REPO_ROOT, 'test/fixtures');
 
 describe('detection of generated files', () => {
   const newFolder = temporaryFolders();

@@ -4,9 +4,9 @@ import { pageOf } from '../../../pkg/lab/page.ts';
 import { buildResult } from '../../../pkg/lab/result.ts';
 import type { Page } from '../../../pkg/report/page.ts';
 import { agreementConfig, gossipConfig, SMALL } from '../../support/experiments/config.ts';
-import { expectTold, tells } from '../../support/facts.ts';
+import { expectMentions, textMentions } from '../../support/facts.ts';
 import { Trace } from '../../support/experiments/records.ts';
-import { expectSound, figureOf } from '../../support/pages/run-pages.ts';
+import { expectValidPage, figureOf } from '../../support/pages/run-pages.ts';
 import type { ExperimentConfig, Result } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
@@ -27,7 +27,7 @@ function shownOf(
   const ending = { cause: 'all is said', orderly: true, startupMs: 12, runMs: 99 };
   const result = buildResult({ plan, resolved: config, records, ending });
   const page = pageOf(result, plan.setup.plan, records);
-  expectSound(page);
+  expectValidPage(page);
   return { page, result };
 }
 
@@ -47,31 +47,31 @@ const sentenceOf = (values: Readonly<Record<string, number>>, ...sets: string[])
 describe('the summary sentence for an agreement run', () => {
   it('gives the agreed value and the spread, rounded up', () => {
     const near = { n1: 2.0001, n2: 2.00021, n3: 2 };
-    expectTold(sentenceOf(near), 3, 2, '0.00021');
-    expectTold(sentenceOf({ n1: 2, n2: 2 }), 2, 3);
+    expectMentions(sentenceOf(near), 3, 2, '0.00021');
+    expectMentions(sentenceOf({ n1: 2, n2: 2 }), 2, 3);
   });
 
   it("doesn't claim agreement when the decisions are too far apart", () => {
     const apart = sentenceOf({ n1: 1, n2: 2.5, n3: 2 });
-    expectTold(apart, 3, 1.5);
-    expect(tells(apart, 2), 'names a value').to.equal(false);
-    expectTold(sentenceOf({ n1: 2 }), 1, 3, 2);
+    expectMentions(apart, 3, 1.5);
+    expect(textMentions(apart, 2), 'names a value').to.equal(false);
+    expectMentions(sentenceOf({ n1: 2 }), 1, 3, 2);
   });
 
   it('points out when the agreed value is outside the input range', () => {
     const outside = sentenceOf({ n1: 9, n2: 9, n3: 9 });
-    expectTold(outside, 3, 9);
+    expectMentions(outside, 3, 9);
     const inside = sentenceOf({ n1: 2, n2: 2, n3: 2 });
     expect(outside, 'more than the value').to.not.equal(inside.replace(/\b2\b/, '9'));
   });
 
   it('excludes Byzantine nodes from the decision count', () => {
-    expectTold(sentenceOf({ n1: 2, n2: 2, n3: 2, n4: 77 }, ...LIARS), 3, 4, 2);
+    expectMentions(sentenceOf({ n1: 2, n2: 2, n3: 2, n4: 77 }, ...LIARS), 3, 4, 2);
   });
 
   it('gives the last round and its spread when no node decides', () => {
     const trace = new Trace().round(0, { n1: 1, n2: 2, n3: 3 });
-    expectTold(shownOf(agreement(), trace).page.summary, 3, 0, 2);
+    expectMentions(shownOf(agreement(), trace).page.summary, 3, 0, 2);
   });
 });
 
@@ -126,8 +126,8 @@ describe('pageOf', () => {
     ]);
     const lie = marks.find(({ role }) => role === 'faulty');
     expect(lie).to.include({ x: 0, y: 1000 });
-    expectTold(lie?.text ?? '', 'n4', 'n1', 'n2', 1000);
-    expectTold(page.about.join('\n'), 'n4', 'split-brain');
+    expectMentions(lie?.text ?? '', 'n4', 'n1', 'n2', 1000);
+    expectMentions(page.about.join('\n'), 'n4', 'split-brain');
   });
 
   it('reconstructs messages from round records when the trace has no message records', () => {
@@ -179,7 +179,7 @@ describe('pageOf', () => {
     expect(nodes.map(({ role }) => role)).to.deep.equal(['correct', 'correct', 'crashed']);
     expect(bands).to.have.length(1);
     expect(bands[0]).to.deep.include({ from: 4, until: 5, role: 'dead', nodes: [2] });
-    expectTold(bands[0]?.text ?? '', 'n3');
+    expectMentions(bands[0]?.text ?? '', 'n3');
   });
 
   it("overlays each observer's suspicions and removals on the actual faults", () => {
@@ -198,7 +198,7 @@ describe('pageOf', () => {
       .add('n3', 'member', { ...member, state: 'alive' }, 60);
     const { groups } = figureOf(shownOf(config, trace).page, 'spans');
     const text = groups[0]?.bands[0]?.text ?? '';
-    expectTold(text, 'n2');
+    expectMentions(text, 'n2');
     expect(groups).to.deep.equal([
       {
         name: 'n2',

@@ -6,7 +6,7 @@ import type { AgreementResult } from '../../../pkg/kinds/agreement/result.ts';
 import type { RunPlan } from '../../../pkg/experiment/plan.ts';
 import { buildResult } from '../../../pkg/lab/result.ts';
 import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { Trace } from '../../support/experiments/records.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { judgeAgreement } from '../../support/judge-agreement.ts';
@@ -73,7 +73,7 @@ describe('buildResult', () => {
     const { verdict, checks } = judgeAgreement(planned().setup.plan, trace.records);
     expect(checks.find(({ name }) => name === 'epsilon-agreement')?.verdict).to.equal('fail');
     expect(config).to.deep.equal({ ...agreementConfig({ file: 'x.yaml', text: SMALL }), seed: 7 });
-    expectTold(summary ?? '', 3, 0.25);
+    expectMentions(summary ?? '', 3, 0.25);
     expect(rest).to.deep.equal({
       version: 1,
       experiment: 'agreement',
@@ -256,7 +256,7 @@ describe('buildResult', () => {
 
   it("sets outsideModel only when the run violates its model's assumptions", () => {
     const labelled = result(new Trace(), 'agreement.f=2', 'agreement.outsideModel=label');
-    expectTold(labelled.outsideModel ?? '', 'agreement.f');
+    expectMentions(labelled.outsideModel ?? '', 'agreement.f');
     expect(result(new Trace())).to.not.have.property('outsideModel');
   });
 });

@@ -11,7 +11,7 @@ import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { RunFolder } from '../../../pkg/lab/run-folder.ts';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const NOON = new Date(2026, 10, 20, 14, 25, 1);
@@ -19,7 +19,7 @@ const RESULT = { version: 1, verdict: 'pass' } as unknown as Result;
 
 /** Asserts that creating the folder fails, and returns the error message. */
 const refused = (out: string | undefined, ...told: readonly string[]): string =>
-  expectRefused(() => RunFolder.create(out, 'x'), 'ERR_RUN_FOLDER', ...told).message;
+  expectThrowsLabError(() => RunFolder.create(out, 'x'), 'ERR_RUN_FOLDER', ...told).message;
 
 describe('RunFolder', () => {
   const folder = temporaryFolders();
@@ -76,7 +76,7 @@ describe('RunFolder', () => {
       for (const holds of ['run', 'sweep', 'search'] as const) {
         const create = () => RunFolder.create('used', 'x', { holds });
         if (holds === name) expect(create().path).to.equal(join(process.cwd(), 'used'));
-        else expectRefused(create, 'ERR_RUN_FOLDER', join(process.cwd(), 'used'), name);
+        else expectThrowsLabError(create, 'ERR_RUN_FOLDER', join(process.cwd(), 'used'), name);
       }
     });
   }

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { LabError } from '../../../pkg/core/errors.ts';
 import { collectParts, type ShardResult } from '../../../pkg/lab/shard-results.ts';
 import { parseShard, shardText } from '../../../pkg/lab/shard.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
 
 /** Fakes reading a shard. The folder's name describes its contents, as in `3/8` or `3/8 lacks 2`. */
 function read(folder: string): ShardResult {
@@ -27,11 +27,11 @@ function problems(...folders: readonly string[]): readonly string[] {
 /** Asserts that the error has one line per problem, in order, and that each line mentions the expected values. */
 function expectProblems(
   folders: readonly string[],
-  ...want: readonly (readonly [Fact, ...Fact[]])[]
+  ...want: readonly (readonly [Mention, ...Mention[]])[]
 ): void {
   const found = problems(...folders);
   expect(found).to.have.length(want.length);
-  for (const [i, told] of want.entries()) expectTold(found[i] ?? '', ...told);
+  for (const [i, told] of want.entries()) expectMentions(found[i] ?? '', ...told);
 }
 
 describe('collectParts', () => {

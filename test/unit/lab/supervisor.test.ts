@@ -5,7 +5,7 @@ import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import { FaultRunner, type FaultPort } from '../../../pkg/lab/fault-runner.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { Supervisor } from '../../../pkg/lab/supervisor.ts';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 const nothing = (): void => {};
 const PORT: FaultPort = {
@@ -21,7 +21,7 @@ const PORT: FaultPort = {
 };
 
 function supervisorOf(fields: object): Supervisor {
-  const config = configOf({ nodes: { inputs: [0, 1, 2] }, ...fields }, { folder: TOP });
+  const config = configOf({ nodes: { inputs: [0, 1, 2] }, ...fields }, { folder: REPO_ROOT });
   const port = { record: nothing, command: nothing, announce: nothing };
   const { plan } = planRun(config, 1).setup;
   return new Supervisor(plan, { schedule: [] }, new FaultRunner([], PORT), port);

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { violationIn } from '../../../pkg/lab/violation.ts';
 import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { Trace } from '../../support/experiments/records.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
@@ -19,7 +19,7 @@ describe('violationIn', () => {
       .add('master', 'end', { orderly: true }, 4);
     const { step, finding } = violationIn(plan, records, 'epsilon-agreement') ?? {};
     expect(step).to.include({ node: 'n2', kind: 'decide', at: 2 });
-    expectTold(finding?.detail ?? '', 'n1', 1, 'n2', 2);
+    expectMentions(finding?.detail ?? '', 'n1', 1, 'n2', 2);
   });
 
   it('returns undefined when the check passes or no single step violates it', () => {

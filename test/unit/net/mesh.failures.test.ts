@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { millis } from '../../../pkg/core/ids.ts';
 import { TestNode, closeNodes, connectedPair } from '../../support/network/test-node.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const NOW = millis(0);
 const count = (to: number): number[] => Array.from({ length: to }, (_, i) => i);
@@ -68,7 +68,7 @@ describe('Mesh, when a peer misbehaves', () => {
     expect(b.events).to.deep.equal(['up n1']);
     const { fields } = twin.log.find(({ event }) => event === 'peer-failed') ?? {};
     const message = String(fields?.['message']);
-    expectTold(message, 'n1', 'n2', 'ERR_DUPLICATE_ID');
+    expectMentions(message, 'n1', 'n2', 'ERR_DUPLICATE_ID');
     expect(message, 'where the first one is').to.match(/127\.0\.0\.1:\d+/);
   });
 

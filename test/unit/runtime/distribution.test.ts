@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { createDistribution } from '../../../pkg/runtime/distribution.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 describe('createDistribution', () => {
   it('accepts a secret shorter than 16 characters but logs a warning', () => {
@@ -12,6 +12,6 @@ describe('createDistribution', () => {
     expect(heard).to.deep.equal([]);
     const { node } = createDistribution({ ip: '127.0.0.1', port: 0, secret: 'short', log });
     expect(node.config.secret).to.equal('short');
-    expectTold(JSON.stringify(heard), 'warn', 'config.secret', 5, 16);
+    expectMentions(JSON.stringify(heard), 'warn', 'config.secret', 5, 16);
   });
 });

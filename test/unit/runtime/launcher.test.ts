@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { readLastError } from '../../../pkg/runtime/launcher.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 describe('readLastError', () => {
@@ -13,7 +13,7 @@ describe('readLastError', () => {
     const log = join(folder(), 'n1.log');
     const text = '{"level":"error","event":"leaving","why":"no master"}\n';
     writeFileSync(log, text);
-    expectTold(readLastError(log, 2), 'no master');
+    expectMentions(readLastError(log, 2), 'no master');
     expect(readFileSync(log, 'utf8')).to.equal(text);
   });
 
@@ -26,14 +26,14 @@ describe('readLastError', () => {
 
   it("reports the file system error when the log isn't writable", () => {
     // Use a folder as the log path, because even root can't open a folder for writing.
-    expectTold(readLastError(folder(), 1), 'EISDIR');
+    expectMentions(readLastError(folder(), 1), 'EISDIR');
   });
 
   it("logs the exit code when the process logged no error, and doesn't report it for a later clean exit", () => {
     const log = join(folder(), 'n1.log');
     writeFileSync(log, '');
     expect(readLastError(log, 70)).to.equal('');
-    expectTold(readFileSync(log, 'utf8'), 70);
+    expectMentions(readFileSync(log, 'utf8'), 70);
     expect(readLastError(log, 0)).to.equal('');
   });
 });

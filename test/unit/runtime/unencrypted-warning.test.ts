@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { TOP } from '../../support/repository.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
 
 /** Counts the warnings from two nodes. They run in a separate process, because each process warns only once. */
 async function warningsFor(config: object, child?: object): Promise<number> {
@@ -17,7 +17,7 @@ async function warningsFor(config: object, child?: object): Promise<number> {
       await local.status.stop();
     }`;
   const args = ['--input-type=module', '-e', program];
-  const { stderr } = await promisify(execFile)(process.execPath, args, { cwd: TOP });
+  const { stderr } = await promisify(execFile)(process.execPath, args, { cwd: REPO_ROOT });
   return stderr.split('MURMURATION_UNENCRYPTED').length - 1;
 }
 

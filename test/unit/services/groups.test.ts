@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { beforeEach, describe, it } from 'mocha';
 import { ALL, Groups, LOCAL } from '../../../pkg/services/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import { expectTold } from '../../support/facts.ts';
-import { failure } from '../../support/values.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { captureLabError } from '../../support/values.ts';
 import { addressText } from '../../../pkg/core/ip.ts';
 
 /** Uses the port's last digit as the short ID, so that tests can easily cause collisions. */
@@ -17,9 +17,9 @@ const [SELF, A, B, A2] = [1, 2, 3, 12].map((port) => ({ ip: '10.0.0.1', port }))
 ];
 
 function collides(act: () => unknown): void {
-  const error = failure(act);
+  const error = captureLabError(act);
   expect(error.code).to.equal('ERR_SID_COLLISION');
-  expectTold(error.message, addressText(A), addressText(A2));
+  expectMentions(error.message, addressText(A), addressText(A2));
 }
 
 describe('groups', () => {
@@ -54,12 +54,12 @@ describe('groups', () => {
 
   it("throw from getNonEmpty when the group is empty or doesn't exist", () => {
     groups.put('g', {});
-    const empty = failure(() => groups.getNonEmpty('g'));
+    const empty = captureLabError(() => groups.getNonEmpty('g'));
     expect(empty.code).to.equal('ERR_EMPTY_GROUP');
-    expectTold(empty.message, 'g');
-    const none = failure(() => groups.getNonEmpty('h'));
+    expectMentions(empty.message, 'g');
+    const none = captureLabError(() => groups.getNonEmpty('h'));
     expect(none.code).to.equal('ERR_NO_GROUP');
-    expectTold(none.message, 'h', 'local', 'all', 'g');
+    expectMentions(none.message, 'h', 'local', 'all', 'g');
     groups.add('g', A);
     expect(groups.getNonEmpty('g')).to.deep.equal({ 2: A });
   });

@@ -1,4 +1,4 @@
-/* oxlint-disable typescript/unbound-method, typescript/no-implied-eval, unicorn/no-thenable, unicorn/consistent-function-scoping -- functions of all kinds are what is tested here */
+/* oxlint-disable typescript/unbound-method, typescript/no-implied-eval, unicorn/no-thenable, unicorn/consistent-function-scoping -- these tests need every style of function */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { splitCallback, replyOnce, runMethod } from '../../../pkg/services/method.ts';

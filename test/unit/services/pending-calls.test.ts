@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { beforeEach, describe, it } from 'mocha';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import { PendingCalls } from '../../../pkg/services/pending-calls.ts';
-import { expectTold } from '../../support/facts.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const [N1, N2] = [nodeId('n1'), nodeId('n2')];
 
@@ -51,7 +51,7 @@ describe('PendingCalls', () => {
     calls.expire(millis(20));
     expect(answers[0]).to.deep.equal([]);
     expect(answers[1]?.[0]).to.have.property('code', 'ERR_TIMEOUT');
-    expectTold(String(answers[1]?.[0]), 'x.y', '127.0.0.1:8080', 7);
+    expectMentions(String(answers[1]?.[0]), 'x.y', '127.0.0.1:8080', 7);
     expect(calls.nextDeadline).to.equal(30);
     calls.expire(millis(1000));
     expect(answers[0]?.[0]).to.have.property('code', 'ERR_TIMEOUT');
@@ -66,7 +66,7 @@ describe('PendingCalls', () => {
     calls.failPeer(N1, 'it is gone');
     for (const list of answers.slice(0, 2)) {
       expect(list[0]).to.have.property('code', 'ERR_UNREACHABLE');
-      expectTold(String(list[0]), 'x.y', '127.0.0.1:8080', 'it is gone');
+      expectMentions(String(list[0]), 'x.y', '127.0.0.1:8080', 'it is gone');
     }
     expect(calls.size).to.equal(1);
     expect(calls.settle(N2, other, [null, 'fine'])).to.equal(true);

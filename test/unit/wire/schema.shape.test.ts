@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as shape from '../../../pkg/wire/schema.ts';
-import { expectTold, type Fact } from '../../support/facts.ts';
-import { failure } from '../../support/values.ts';
+import { expectMentions, type Mention } from '../../support/facts.ts';
+import { captureLabError } from '../../support/values.ts';
 
 describe('shape validation', () => {
-  const refused: { name: string; parse: () => unknown; tells: Fact[] }[] = [
+  const refused: { name: string; parse: () => unknown; tells: Mention[] }[] = [
     {
       name: 'an array where an object is expected',
       parse: () => shape.asRecord([1, 2], 'body'),
@@ -64,9 +64,9 @@ describe('shape validation', () => {
   ];
   for (const { name, parse, tells } of refused) {
     it(`rejects ${name}`, () => {
-      const error = failure(parse);
+      const error = captureLabError(parse);
       expect(error.code).to.equal('ERR_BAD_SHAPE');
-      expectTold(error.message, ...tells);
+      expectMentions(error.message, ...tells);
     });
   }
 

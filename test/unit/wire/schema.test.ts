@@ -15,7 +15,7 @@ import {
   that,
   type TypeOf,
 } from '../../../pkg/wire/schema.ts';
-import { expectRefused } from '../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 
 const message = messages({
   put: {
@@ -67,7 +67,10 @@ describe('a schema', () => {
   for (const [name, change, path] of table) {
     it(`rejects ${name} and reports its path`, () => {
       const paths = ['m', ''].map((root) => {
-        const error = expectRefused(() => message({ ...PUT, ...change }, root), 'ERR_BAD_SHAPE');
+        const error = expectThrowsLabError(
+          () => message({ ...PUT, ...change }, root),
+          'ERR_BAD_SHAPE',
+        );
         return error.message.split(':')[0];
       });
       expect(paths).to.deep.equal([`m.${path}`, path]);

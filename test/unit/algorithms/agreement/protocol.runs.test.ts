@@ -11,7 +11,7 @@ import { millis, nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import { Random } from '../../../../pkg/core/random.ts';
 import { randomCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { memoryRun, passingRun } from '../../../support/experiments/memory-run.ts';
 import { idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
 import { judgeAgreement } from '../../../support/judge-agreement.ts';
@@ -112,7 +112,7 @@ describe('runs on an unreliable network', () => {
     expect(verdict).to.equal('unknown');
     expect(checks.filter((check) => check.verdict === 'fail')).to.deep.equal([]);
     const synchrony = checks.find(({ name }) => name === 'synchrony');
-    expectTold(synchrony?.detail ?? '', 'network.roundMs', 100);
+    expectMentions(synchrony?.detail ?? '', 'network.roundMs', 100);
   });
 });
 

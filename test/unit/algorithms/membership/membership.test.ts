@@ -2,10 +2,14 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { MessageHeader } from '../../../../pkg/algorithms/membership/message.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../../../pkg/algorithms/membership/settings.ts';
-import { Alone, ME, says } from '../../../support/gossip/membership-alone.ts';
+import {
+  MembershipDriver,
+  PEER_STATUS,
+  memberClaimAbout,
+} from '../../../support/gossip/membership-alone.ts';
 import { idOf } from '../../../support/gossip/membership.ts';
-import { expectTold } from '../../../support/facts.ts';
-import { failure } from '../../../support/values.ts';
+import { expectMentions } from '../../../support/facts.ts';
+import { captureLabError } from '../../../support/values.ts';
 
 const [N1, N2, N3, N4, N5] = [idOf(1), idOf(2), idOf(3), idOf(4), idOf(5)];
 const { directMs, probeMs, nackShare } = MEMBERSHIP_DEFAULTS;
@@ -13,7 +17,7 @@ const PING: MessageHeader = { kind: 'ping', sequence: 3, checksum: 0 };
 
 describe('Membership', () => {
   it('adds and reports the members given to join, and syncs with three of them', () => {
-    const alone = new Alone().knows(N1, N2, N3, N4, N5);
+    const alone = new MembershipDriver().knows(N1, N2, N3, N4, N5);
     expect(alone.facts).to.deep.equal(['n2 alive@0', 'n3 alive@0', 'n4 alive@0', 'n5 alive@0']);
     expect(alone.sent).to.have.length(3);
     expect(alone.bodies.every(({ kind }) => kind === 'sync')).to.equal(true);
@@ -21,24 +25,24 @@ describe('Membership', () => {
   });
 
   it("emits a member event with only the member's ID, state, incarnation, and info", () => {
-    const { effects } = new Alone().hears(N2, { kind: 'news' });
+    const { effects } = new MembershipDriver().hears(N2, { kind: 'news' });
     const facts = effects.flatMap((effect) => (effect.kind === 'emit' ? [effect.fact] : []));
-    expect(facts).to.deep.equal([{ kind: 'member', id: N2, ...ME }]);
+    expect(facts).to.deep.equal([{ kind: 'member', id: N2, ...PEER_STATUS }]);
   });
 
   it('adds an unknown sender as a member, and includes its own state in the pong', () => {
-    const alone = new Alone().hears(N2, PING);
+    const alone = new MembershipDriver().hears(N2, PING);
     expect(alone.facts).to.deep.equal(['n2 alive@7']);
     expect(alone.bodies[0]).to.deep.equal({
       kind: 'pong',
       sequence: 3,
       me: { state: 'alive', incarnation: 5, info: { port: 1 } },
-      updates: [{ id: N2, ...ME, ageMs: 0, by: [] }],
+      updates: [{ id: N2, ...PEER_STATUS, ageMs: 0, by: [] }],
     });
   });
 
   it("syncs at most once per syncMs when a ping's checksum differs and no updates are queued", () => {
-    const alone = new Alone({ retransmit: 1 }).hears(N2, PING);
+    const alone = new MembershipDriver({ retransmit: 1 }).hears(N2, PING);
     const kinds = (): readonly string[] => alone.bodies.map(({ kind }) => kind);
     expect(kinds()).to.deep.equal(['pong', 'sync']);
     alone.now = 100;
@@ -52,16 +56,16 @@ describe('Membership', () => {
   });
 
   it("doesn't sync while queued updates or a suspicion could explain a checksum mismatch", () => {
-    const alone = new Alone().hears(N2, PING);
+    const alone = new MembershipDriver().hears(N2, PING);
     expect(alone.bodies.map(({ kind }) => kind)).to.deep.equal(['pong']);
-    const suspicious = new Alone({ retransmit: 1 });
-    suspicious.hears(N2, { kind: 'news' }, [says(N3, 'suspect@1')]).fires('push');
+    const suspicious = new MembershipDriver({ retransmit: 1 });
+    suspicious.hears(N2, { kind: 'news' }, [memberClaimAbout(N3, 'suspect@1')]).fires('push');
     expect(suspicious.process.view()).to.deep.include({ news: 0, suspects: [N3] });
     expect(suspicious.hears(N2, PING).bodies.map(({ kind }) => kind)).to.deep.equal(['pong']);
   });
 
   it('sends three indirect probes and another ping when a direct probe times out', () => {
-    const alone = new Alone();
+    const alone = new MembershipDriver();
     for (const id of [N2, N3, N4, N5]) alone.hears(id, { kind: 'news' });
     const probed = alone.probes();
     expect(alone.timers).to.deep.equal([`direct ${directMs}`, `period ${probeMs}`]);
@@ -73,7 +77,7 @@ describe('Membership', () => {
   });
 
   it("doubles the probe timeouts for a member that it hasn't heard from, to allow time to connect", () => {
-    const alone = new Alone().knows(N2);
+    const alone = new MembershipDriver().knows(N2);
     alone.probes();
     expect(alone.timers).to.deep.equal([`direct ${2 * directMs}`, `period ${2 * probeMs}`]);
     alone.hears(N2, { kind: 'pong', sequence: 1 }).fires('period');
@@ -81,7 +85,7 @@ describe('Membership', () => {
   });
 
   it('prefers members that have contacted it as helpers for indirect probes', () => {
-    const alone = new Alone().knows(N2, N3, N4, N5, idOf(6), idOf(7), idOf(8));
+    const alone = new MembershipDriver().knows(N2, N3, N4, N5, idOf(6), idOf(7), idOf(8));
     for (const id of [N2, N3, N4, N5]) alone.hears(id, { kind: 'news' });
     alone.probes();
     alone.fires('direct');
@@ -91,7 +95,7 @@ describe('Membership', () => {
   });
 
   it("suspects a target, at its known incarnation, if it hasn't responded by the end of the period", () => {
-    const alone = new Alone().hears(N2, { kind: 'news' });
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' });
     expect(alone.probes()).to.equal(N2);
     alone.fires('direct').fires('period');
     expect(alone.facts).to.deep.equal(['health 1', 'n2 suspect@7']);
@@ -101,7 +105,7 @@ describe('Membership', () => {
 
   for (const answer of ['directly', 'late', 'to a helper'] as const) {
     it(`doesn't suspect a probe target that responds ${answer}`, () => {
-      const alone = new Alone().knows(N2, N3, N4);
+      const alone = new MembershipDriver().knows(N2, N3, N4);
       const probed = alone.probes();
       const [ping] = alone.bodies;
       if (ping?.kind !== 'ping') throw new Error('no ping');
@@ -117,7 +121,7 @@ describe('Membership', () => {
   }
 
   it('ignores a pong from the wrong member or with the wrong sequence number', () => {
-    const alone = new Alone().hears(N2, { kind: 'news' });
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' });
     alone.probes();
     alone.hears(N2, { kind: 'pong', sequence: 99 }).hears(N3, { kind: 'pong', sequence: 1 });
     alone.fires('period');
@@ -126,7 +130,7 @@ describe('Membership', () => {
 
   it('raises its local health multiplier by one per indirect probe only when no helper responds', () => {
     for (const nacks of [0, 1, 3]) {
-      const alone = new Alone().knows(N2, N3, N4, N5);
+      const alone = new MembershipDriver().knows(N2, N3, N4, N5);
       const probed = alone.probes();
       const [ping] = alone.bodies;
       alone.fires('direct');
@@ -140,7 +144,7 @@ describe('Membership', () => {
   });
 
   it("probes a helper next if that helper didn't respond to a ping-req", () => {
-    const alone = new Alone().knows(N2, N3, N4, N5);
+    const alone = new MembershipDriver().knows(N2, N3, N4, N5);
     const probed = alone.probes();
     const [ping] = alone.bodies;
     alone.fires('direct');
@@ -152,7 +156,7 @@ describe('Membership', () => {
   });
 
   it("doesn't send a ping-req to a suspected member", () => {
-    const alone = new Alone().knows(N2, N3, N4, N5);
+    const alone = new MembershipDriver().knows(N2, N3, N4, N5);
     const first = alone.probes();
     alone.fires('direct');
     alone.fires('period');
@@ -163,7 +167,7 @@ describe('Membership', () => {
   });
 
   it('pings a suspected member every period until the member refutes the suspicion', () => {
-    const alone = new Alone().hears(N2, { kind: 'news' });
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' });
     alone.probes();
     alone.fires('period');
     for (let i = 0; i < 3; i++) {
@@ -171,13 +175,13 @@ describe('Membership', () => {
       expect(alone.sent).to.deep.equal(['ping n2 [n2 suspect@7]']);
       expect(alone.timers).to.deep.equal([`inquiry ${probeMs}`]);
     }
-    alone.hears(N2, { kind: 'pong', sequence: 99 }, [], { ...ME, incarnation: 8 });
+    alone.hears(N2, { kind: 'pong', sequence: 99 }, [], { ...PEER_STATUS, incarnation: 8 });
     alone.fires('inquiry');
     expect([alone.sent, alone.timers]).to.deep.equal([[], []]);
   });
 
   it('handles a ping-req by pinging the target, sending a nack on timeout, and relaying the pong', () => {
-    const alone = new Alone().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
     alone.now = 50;
     alone.hears(N2, { kind: 'ping-req', sequence: 41, target: N3 });
     const [ping] = alone.bodies;
@@ -192,13 +196,13 @@ describe('Membership', () => {
   });
 
   it('immediately sends a nack when a ping-req names an unknown target', () => {
-    const alone = new Alone().hears(N2, { kind: 'news' });
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' });
     alone.hears(N2, { kind: 'ping-req', sequence: 41, target: N5 });
     expect(alone.bodies[0]).to.include({ kind: 'nack', sequence: 41 });
   });
 
   it("extends a probe's deadline once when its own timer fires late", () => {
-    const alone = new Alone().hears(N2, { kind: 'news' });
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' });
     alone.probes();
     alone.fires('period', 200);
     expect(alone.facts).to.deep.equal(['health 2']);
@@ -208,7 +212,9 @@ describe('Membership', () => {
   });
 
   it('extends a suspicion timeout once when its own timer fires late', () => {
-    const alone = new Alone().hears(N2, { kind: 'news' }, [says(N3, 'suspect@1')]);
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' }, [
+      memberClaimAbout(N3, 'suspect@1'),
+    ]);
     alone.fires('suspect:n3', 400);
     expect(alone.facts).to.deep.equal(['health 2']);
     expect(alone.timers).to.include(`suspect:n3 ${directMs}`);
@@ -217,33 +223,38 @@ describe('Membership', () => {
   });
 
   it("immediately sends a refutation to the sender and known accusers when it's suspected", () => {
-    const alone = new Alone().hears(N3, { kind: 'news' });
-    alone.hears(N2, { kind: 'news' }, [says(N1, 'suspect@5', [N3, N4])]);
+    const alone = new MembershipDriver().hears(N3, { kind: 'news' });
+    alone.hears(N2, { kind: 'news' }, [memberClaimAbout(N1, 'suspect@5', [N3, N4])]);
     expect(alone.facts).to.deep.equal(['n2 alive@7', 'health 1', 'refuted 6']);
     expect(alone.bodies.map(({ me }) => me.incarnation)).to.deep.equal([6, 6]);
     expect(alone.sent.map((text) => text.slice(0, 7))).to.deep.equal(['news n3', 'news n2']);
   });
 
   it('refutes a claim from before its restart without raising its local health multiplier', () => {
-    const alone = new Alone().hears(N2, { kind: 'news' }, [says(N1, 'dead@90')]);
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' }, [
+      memberClaimAbout(N1, 'dead@90'),
+    ]);
     expect(alone.facts).to.deep.equal(['n2 alive@7', 'refuted 91']);
   });
 
   it('sends a member its previous incarnation number when it restarts with a lower one', () => {
     // With `retransmit: 1`, the update leaves the queue right away, so it can't appear in the next pong by coincidence.
-    const alone = new Alone({ retransmit: 1 }).hears(N2, PING, [], { ...ME, incarnation: 70 });
-    alone.hears(N2, PING, [], { ...ME, incarnation: 1 });
+    const alone = new MembershipDriver({ retransmit: 1 }).hears(N2, PING, [], {
+      ...PEER_STATUS,
+      incarnation: 70,
+    });
+    alone.hears(N2, PING, [], { ...PEER_STATUS, incarnation: 1 });
     expect(alone.sent[0]).to.equal('pong n2 [n2 alive@70]');
   });
 
   it('treats a report that a live member is dead as a suspicion with the minimum timeout', () => {
-    const alone = new Alone();
+    const alone = new MembershipDriver();
     alone.hears(
       N2,
       { kind: 'news' },
-      [3, 4, 5].map((index) => says(idOf(index), 'alive@1')),
+      [3, 4, 5].map((index) => memberClaimAbout(idOf(index), 'alive@1')),
     );
-    alone.hears(N2, { kind: 'news' }, [says(N3, 'dead@1')]);
+    alone.hears(N2, { kind: 'news' }, [memberClaimAbout(N3, 'dead@1')]);
     expect(alone.facts).to.deep.equal(['n3 suspect@1']);
     expect(alone.timers).to.include('suspect:n3 1000');
   });
@@ -251,19 +262,21 @@ describe('Membership', () => {
   it("probes a member that others suspect next, but only if it's already connected to that member", () => {
     const first = new Set<string>();
     for (const suspect of [N3, N4, N5]) {
-      const suspicion = says(suspect, 'suspect@7', [N2]);
-      const alone = new Alone().knows(N2, N3, N4, N5).hears(suspect, { kind: 'news' });
+      const suspicion = memberClaimAbout(suspect, 'suspect@7', [N2]);
+      const alone = new MembershipDriver().knows(N2, N3, N4, N5).hears(suspect, { kind: 'news' });
       expect(alone.hears(N2, { kind: 'news' }, [suspicion]).probes()).to.equal(suspect);
-      const stranger = new Alone().knows(N2, N3, N4, N5).hears(N2, { kind: 'news' }, [suspicion]);
+      const stranger = new MembershipDriver()
+        .knows(N2, N3, N4, N5)
+        .hears(N2, { kind: 'news' }, [suspicion]);
       first.add(String(stranger.probes()));
     }
     expect(first.size).to.equal(1);
   });
 
   it('shortens the suspicion timeout with each independent confirmation', () => {
-    const alone = new Alone().knows(N2, N3, N4, N5, idOf(6));
+    const alone = new MembershipDriver().knows(N2, N3, N4, N5, idOf(6));
     const timers = [[N3], [N3, N4], [N5], [N1]].map((by) => {
-      alone.hears(N2, { kind: 'news' }, [says(N2, 'suspect@9', by)]);
+      alone.hears(N2, { kind: 'news' }, [memberClaimAbout(N2, 'suspect@9', by)]);
       return alone.timers.filter((text) => text.startsWith('suspect:')).at(-1);
     });
     // The timeout falls from 5,000 ms to 1,000 ms over K = 3 confirmations.
@@ -276,7 +289,7 @@ describe('Membership', () => {
   });
 
   it('pings a member once after a failure hint, and suspects it as soon as that ping times out', () => {
-    const alone = new Alone().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
+    const alone = new MembershipDriver().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
     alone.command('hint', { id: N2 });
     expect(alone.bodies.map(({ kind }) => kind)).to.deep.equal(['ping']);
     expect(alone.timers).to.deep.equal([`check:n2 ${directMs}`]);
@@ -287,7 +300,7 @@ describe('Membership', () => {
   });
 
   it('raises its local health multiplier when the event loop lags', () => {
-    const alone = new Alone();
+    const alone = new MembershipDriver();
     expect(alone.command('lag', { ms: 20 }).facts).to.deep.equal([]);
     expect(alone.command('lag', { ms: 60 }).facts).to.deep.equal(['health 1']);
     expect(alone.command('lag', { ms: 1000 }).facts).to.deep.equal(['health 3']);
@@ -296,14 +309,14 @@ describe('Membership', () => {
   });
 
   it('notifies every member when it leaves, sets no more timers, and still responds to pings', () => {
-    const alone = new Alone().knows(N2, N3).command('leave', {});
+    const alone = new MembershipDriver().knows(N2, N3).command('leave', {});
     expect(alone.sent.map((text) => text.slice(0, 7)).toSorted()).to.deep.equal([
       'news n2',
       'news n3',
     ]);
     expect(alone.bodies.map(({ me }) => me.state)).to.deep.equal(['left', 'left']);
     expect(alone.timers).to.deep.equal([]);
-    alone.hears(N2, PING, [says(N1, 'suspect@5')]);
+    alone.hears(N2, PING, [memberClaimAbout(N1, 'suspect@5')]);
     expect(alone.bodies[0]).to.deep.include({
       kind: 'pong',
       me: { state: 'left', incarnation: 5, info: { port: 1 } },
@@ -312,12 +325,12 @@ describe('Membership', () => {
   });
 
   it('records that an unknown member is dead, unless the tombstone has already expired', () => {
-    const alone = new Alone();
-    alone.hears(N2, { kind: 'news' }, [says(N3, 'dead@4')]);
+    const alone = new MembershipDriver();
+    alone.hears(N2, { kind: 'news' }, [memberClaimAbout(N3, 'dead@4')]);
     expect(alone.facts).to.include('n3 dead@4');
-    const old = { ...says(N4, 'dead@4'), ageMs: MEMBERSHIP_DEFAULTS.tombstoneMs };
+    const old = { ...memberClaimAbout(N4, 'dead@4'), ageMs: MEMBERSHIP_DEFAULTS.tombstoneMs };
     expect(alone.hears(N2, { kind: 'news' }, [old]).facts).to.deep.equal([]);
-    alone.hears(N2, { kind: 'news' }, [says(N3, 'alive@4')]);
+    alone.hears(N2, { kind: 'news' }, [memberClaimAbout(N3, 'alive@4')]);
     expect([alone.facts, alone.sent]).to.deep.equal([[], ['news n2 [n3 dead@4, n2 alive@7]']]);
   });
 
@@ -328,9 +341,9 @@ describe('Membership', () => {
       ['join', { members: [{ id: 'n2' }] }, 'ERR_BAD_SHAPE', 'member.info'],
       ['lag', [], 'ERR_BAD_SHAPE', 'lag'],
     ] as const) {
-      const error = failure(() => new Alone().command(name, args));
+      const error = captureLabError(() => new MembershipDriver().command(name, args));
       expect(error.code, name).to.equal(code);
-      expectTold(error.message, fact);
+      expectMentions(error.message, fact);
     }
   });
 });

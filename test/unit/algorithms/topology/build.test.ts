@@ -9,7 +9,7 @@ import {
   leastInDegree,
 } from '../../../../pkg/algorithms/topology/graph.ts';
 import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
-import { expectTold, type Fact } from '../../../support/facts.ts';
+import { expectMentions, type Mention } from '../../../support/facts.ts';
 
 /** Each row has a topology, its node count, and the expected directed edge count, minimum in-degree, and diameter. */
 const KNOWN: readonly (readonly [TopologySpec, number, number, number, number])[] = [
@@ -53,7 +53,7 @@ describe('topologies', () => {
   }
 
   it('reject an unsuitable node count and explain the requirement', () => {
-    const refused: readonly (readonly [TopologySpec, number, ...Fact[]])[] = [
+    const refused: readonly (readonly [TopologySpec, number, ...Mention[]])[] = [
       [{ kind: 'ring' }, 2, 3],
       [{ kind: 'two-cliques' }, 7],
       [{ kind: 'hypercube' }, 6],
@@ -70,7 +70,7 @@ describe('topologies', () => {
       [{ kind: 'erdos-renyi', probability: 0.1, seed: 1 }, 1_000_000, '10,000,000 edges'],
     ];
     for (const [spec, n, ...facts] of refused) {
-      expectTold(topologyProblem(spec, n) ?? '', spec.kind, n, ...facts);
+      expectMentions(topologyProblem(spec, n) ?? '', spec.kind, n, ...facts);
     }
   });
 

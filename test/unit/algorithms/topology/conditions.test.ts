@@ -14,7 +14,10 @@ import {
   type Graph,
   leastInDegree,
 } from '../../../../pkg/algorithms/topology/graph.ts';
-import { bearsByzantine, isRobust } from '../../../support/agreement/brute-force-graphs.ts';
+import {
+  meetsByzantineCondition,
+  isRobust,
+} from '../../../support/agreement/brute-force-graphs.ts';
 
 /** Builds the chord network that's meant to tolerate f faults. */
 function chord(n: number, f: number): Graph {
@@ -123,7 +126,7 @@ describe('the IABC graph condition', () => {
       fc.property(anyGraph(6), fc.constantFrom(0, 1, 1, 2), fc.boolean(), (graph, f, sync) => {
         const threshold = sync ? f + 1 : 2 * f + 1;
         const cut = iabcCut(graph, f, threshold);
-        expect(cut === undefined).to.equal(bearsByzantine(graph, f, threshold));
+        expect(cut === undefined).to.equal(meetsByzantineCondition(graph, f, threshold));
         if (cut !== undefined) expectKeepsApart(graph, cut, threshold);
       }),
       { numRuns: 100 },

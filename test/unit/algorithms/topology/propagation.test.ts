@@ -5,7 +5,7 @@ import { DECIDABLE_NODES_MAX, iabcCut } from '../../../../pkg/algorithms/topolog
 import type { Graph } from '../../../../pkg/algorithms/topology/graph.ts';
 import { propagationRounds } from '../../../../pkg/algorithms/topology/propagation.ts';
 import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
-import { roundsToCross } from '../../../support/agreement/brute-force-graphs.ts';
+import { bruteForcePropagationRounds } from '../../../support/agreement/brute-force-graphs.ts';
 
 /** Builds a directed ring. */
 function oneWay(n: number): Graph {
@@ -43,7 +43,9 @@ describe('propagation', () => {
         const graph = buildTopology(spec, n);
         if (iabcCut(graph, f, f + 1) !== undefined) continue;
         compared += 1;
-        expect(propagationRounds(graph, f), `${n} ${f} ${seed}`).to.equal(roundsToCross(graph, f));
+        expect(propagationRounds(graph, f), `${n} ${f} ${seed}`).to.equal(
+          bruteForcePropagationRounds(graph, f),
+        );
       }
     }
     expect(compared).to.be.above(20);

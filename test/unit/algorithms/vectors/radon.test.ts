@@ -10,7 +10,7 @@ import {
 } from '../../../../pkg/algorithms/vectors/rules.ts';
 import { radonPoint, safePoints } from '../../../../pkg/algorithms/vectors/radon.ts';
 import { hullProof } from '../../../../pkg/kinds/vectors/hull.ts';
-import { tries } from '../../../support/effort.ts';
+import { quickOrLong } from '../../../support/effort.ts';
 
 const coordinate = fc
   .tuple(fc.integer({ min: -6, max: 6 }), fc.integer({ min: 1, max: 3 }))
@@ -60,7 +60,7 @@ describe('safePoints', () => {
         expect(new Set(found.map(text)).size).to.equal(found.length);
         return found.every((point) => isSafe(point, points));
       }),
-      { numRuns: tries(10, 30) },
+      { numRuns: quickOrLong(10, 30) },
     );
   });
 
@@ -73,7 +73,7 @@ describe('safePoints', () => {
         const other = safePoints([...shared, right ?? []]);
         return one.some((a) => other.some((b) => comparePoints(a, b) === 0));
       }),
-      { numRuns: tries(10, 30) },
+      { numRuns: quickOrLong(10, 30) },
     );
   });
 });
@@ -92,7 +92,7 @@ describe('Byzantine-tolerant vector rules', () => {
           expect(side.some((other) => compare(other, value) >= 0)).to.equal(true);
         }
       }),
-      { numRuns: tries(25, 100) },
+      { numRuns: quickOrLong(25, 100) },
     );
   });
 

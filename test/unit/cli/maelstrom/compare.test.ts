@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { main } from '../../../../pkg/cli/maelstrom.ts';
 import { captured } from '../../../support/processes/capture.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { didYouMean } from '../../../support/texts.ts';
 
 describe('maelstrom compare', () => {
@@ -19,8 +19,8 @@ describe('maelstrom compare', () => {
   it('suggests valid values when --worlds or --variants is misspelled', async () => {
     const world = await captured(() => main(['compare', '--worlds', 'tpc']));
     expect(world.code).to.equal(64);
-    expectTold(world.err, '--worlds', 'tpc', 'stdio', 'virtual', 'tcp', 'sim');
+    expectMentions(world.err, '--worlds', 'tpc', 'stdio', 'virtual', 'tcp', 'sim');
     const variant = await captured(() => main(['compare', '--variants', 'directt']));
-    expectTold(variant.err, '--variants', 'directt', didYouMean('direct'));
+    expectMentions(variant.err, '--variants', 'directt', didYouMean('direct'));
   });
 });

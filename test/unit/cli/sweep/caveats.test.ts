@@ -16,7 +16,7 @@ import type { SweepRun } from '../../../../pkg/lab/sweep/runs-file.ts';
 import { figureFile } from '../../../../pkg/report/draw/figure.ts';
 import type { LinesFigure } from '../../../../pkg/report/page.ts';
 import { configOf } from '../../../support/experiments/stored-runs.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 
 type Change = (repeat: number, cell: number) => Partial<SweepRun>;
 
@@ -82,7 +82,7 @@ describe('a sweep figure', () => {
       const plot = plotOf(sweepOf(fields, (i, cell) => (cell === 4 && i > 0 ? run : {})));
       expect(plot.title).not.to.include('lowest');
       expect(plot.series.map(({ flagged = [] }) => flagged)).to.deep.equal([[], [8]]);
-      expectTold(plot.series[1]?.name ?? '', word, 2, 9);
+      expectMentions(plot.series[1]?.name ?? '', word, 2, 9);
       expect(textsOf(figureFile(plot, { title: false })).join(' ')).to.include(word);
     });
   }
@@ -100,9 +100,9 @@ describe('a sweep figure', () => {
     const plots = page.figures.filter((figure) => figure.kind === 'lines');
     expect(plots).to.have.length(3);
     for (const plot of plots)
-      expectTold(textsOf(figureFile(plot, { title: false })).join(' '), 'validity', 9);
+      expectMentions(textsOf(figureFile(plot, { title: false })).join(' '), 'validity', 9);
     expect(plots[0]?.caption).not.to.include('Bars are omitted');
-    expectTold(page.verdictLabel ?? '', 'validity', 9, 18);
+    expectMentions(page.verdictLabel ?? '', 'validity', 9, 18);
   });
 
   it("shows the coverage and doesn't rank the curves when rumors didn't reach all nodes", () => {

@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { createProgressView } from '../../../../pkg/cli/view/progress.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { SMALL, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { ending, round, startUp } from '../../../support/experiments/run-events.ts';
 import { PROGRESS } from '../../../support/texts.ts';
 
@@ -48,12 +48,12 @@ function picture(head: string, yaml?: string): string[] {
 describe('createProgressView', () => {
   it('writes plain progress lines when the output is a pipe', () => {
     const [head = '', ...lines] = outputOf(false).split('\n');
-    expectTold(head, 'x', 3, 'async-crash', 'select', 1, 0.001, 7);
+    expectMentions(head, 'x', 3, 'async-crash', 'select', 1, 0.001, 7);
     const [first = '', last = '', end] = lines.slice(-3);
     expect(first).to.match(PROGRESS.round(0));
-    expectTold(first, 2, 3);
+    expectMentions(first, 2, 3);
     expect(last).to.match(PROGRESS.ending);
-    expectTold(last, 'interrupted');
+    expectMentions(last, 'interrupted');
     expect(end).to.equal('');
   });
 
@@ -65,7 +65,7 @@ describe('createProgressView', () => {
     );
     expect(row).to.match(/^ +0 +2 +█+ +3\/3$/);
     expect(columns).to.have.length(row.length);
-    expectTold(last, 'interrupted');
+    expectMentions(last, 'interrupted');
     expect(end).to.deep.equal(['']);
   });
 
@@ -77,14 +77,14 @@ describe('createProgressView', () => {
   it('shows gossip-specific progress in both a pipe and a terminal', () => {
     const yaml = SMALL_GOSSIP;
     const [head = '', ...lines] = outputOf(false, { yaml }).split('\n');
-    expectTold(head, 'x', 4, 10, 'reliable', 7);
+    expectMentions(head, 'x', 4, 10, 'reliable', 7);
     const [running, last, end] = lines.slice(-3);
     expect(running).to.match(PROGRESS.running);
     expect(last).to.match(PROGRESS.ending);
     expect(end).to.equal('');
     const [, begun = '', ...rest] = picture(head, yaml);
-    expectTold(begun, 0, 10);
-    expectTold(rest.at(-2) ?? '', 'interrupted');
+    expectMentions(begun, 0, 10);
+    expectMentions(rest.at(-2) ?? '', 'interrupted');
     expect(rest.at(-1)).to.equal('');
   });
 });

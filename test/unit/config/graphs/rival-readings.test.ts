@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import type { NamedGraph } from '../../../../pkg/config/graphs/named-graph.ts';
 import { graphIn } from '../../../../pkg/config/graphs/read-graph.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 
 const read = (lines: string, options = {}) =>
   graphIn(lines.replaceAll('|', '\n'), 'graph.txt', options);
@@ -41,7 +41,7 @@ describe('an ambiguous edge list', () => {
     it(`is accepted with a warning for ${what}`, () => {
       const graph = read(lines);
       expect(sizeOf(graph)).to.deep.equal(size);
-      expectTold(graph.warnings.join(' '), advice);
+      expectMentions(graph.warnings.join(' '), advice);
     });
   }
 

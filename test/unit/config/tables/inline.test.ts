@@ -8,7 +8,7 @@ import { regionsOf } from '../../../../pkg/experiment/delays.ts';
 import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 import { nodeIds } from '../../../../pkg/experiment/schema/nodes.ts';
 import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 
 const folder = temporaryFolders();
@@ -83,12 +83,17 @@ describe('weights from a file', () => {
   it('trigger a warning when their row sums differ from 1 by more than rounding explains', () => {
     expect(warnings('0.33,0.33,0.33\n0.33,0.33,0.33\n0.5,0,0.5\n')).to.deep.equal([]);
     const [warning = ''] = warnings('1,1,0\n1,1,1\n0,1,1\n');
-    expectTold(warning, 2, 3);
+    expectMentions(warning, 2, 3);
     expect(warning).not.to.include('columns');
   });
 
   it('trigger a hint when their columns sum to 1 instead of their rows', () => {
-    expectTold(warnings('0.5,0.25,0\n0.5,0.5,0.5\n0,0.25,0.5\n').join(''), 0.75, 1.5, 'columns');
+    expectMentions(
+      warnings('0.5,0.25,0\n0.5,0.5,0.5\n0,0.25,0.5\n').join(''),
+      0.75,
+      1.5,
+      'columns',
+    );
   });
 });
 

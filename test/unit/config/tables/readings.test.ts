@@ -6,11 +6,11 @@ import { graphIn } from '../../../../pkg/config/graphs/read-graph.ts';
 import { columnIn } from '../../../../pkg/config/tables/column.ts';
 import { matrixIn } from '../../../../pkg/config/tables/matrix.ts';
 import { DataFileError, AmbiguousFileError } from '../../../../pkg/config/tables/readings.ts';
-import { tries } from '../../../support/effort.ts';
+import { quickOrLong } from '../../../support/effort.ts';
 import { exportGraph, exportTable, type Export } from '../../../support/tables/exports.ts';
 import { generateMatrix, generateTable } from '../../../support/tables/generate.ts';
 
-const FILES = tries(5000, 50_000);
+const FILES = quickOrLong(5000, 50_000);
 
 interface Trial {
   readonly text: string;
@@ -104,7 +104,7 @@ const pairs = (edges: readonly (readonly (string | undefined)[])[]) =>
   ].toSorted();
 
 describe('a file from R, pandas, or NumPy @slow', () => {
-  const EXPORTS = tries(2000, 30_000);
+  const EXPORTS = quickOrLong(2000, 30_000);
 
   it('gives the right column, if necessary with the setting that the error suggests', () => {
     let asked = 0;

@@ -2,7 +2,11 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ACTION_KINDS } from '../../../../pkg/faults/schedule.ts';
 import { discriminatorValues, schemasAt } from '../../../../pkg/config/schema.ts';
-import { expectRefused, scheduleText, type Issue } from '../../../support/experiments/config.ts';
+import {
+  expectConfigRejected,
+  scheduleText,
+  type Issue,
+} from '../../../support/experiments/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 
 const NODES = ['one', 'minority', 'f', 'all', 'count'];
@@ -176,7 +180,7 @@ describe('the faults.schedule entry schema', () => {
   describe('with an invalid entry', () => {
     for (const { name, entry, want } of ENTRIES) {
       it(name, () => {
-        expectRefused(
+        expectConfigRejected(
           scheduleText({ entries: [entry] }),
           want.map(([place, ...facts]) => [`6: faults.schedule${place}`, ...facts]),
         );

@@ -9,8 +9,8 @@ import {
 } from '../../../../pkg/kinds/agreement/graph.ts';
 import {
   agreementConfig,
-  complaints,
-  expectRefused,
+  configErrorLines,
+  expectConfigRejected,
   type Issue,
 } from '../../../support/experiments/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
@@ -83,8 +83,8 @@ describe('agreement.topology', () => {
   });
 
   it('accepts a large graph that provably tolerates f Byzantine nodes', () => {
-    expect(complaints(text('ring', { count: 200, f: 0 }))).to.deep.equal([]);
-    expect(complaints(text('{kind: core, size: 5}', { count: 200, f: 2 }))).to.deep.equal([]);
+    expect(configErrorLines(text('ring', { count: 200, f: 0 }))).to.deep.equal([]);
+    expect(configErrorLines(text('{kind: core, size: 5}', { count: 200, f: 2 }))).to.deep.equal([]);
   });
 
   const refused: readonly (readonly [what: string, text: string, want: Issue])[] = [
@@ -104,7 +104,7 @@ describe('agreement.topology', () => {
     ["a rule that sync-graph doesn't support", text('complete').replace('iabc', 'mean'), ['5: agreement.rule = "mean"', 'sync-graph', 'w-msr', 'iabc']],
   ]; // prettier-ignore
   for (const [what, yaml, want] of refused) {
-    it(`rejects ${what}`, () => expectRefused(yaml, [want]));
+    it(`rejects ${what}`, () => expectConfigRejected(yaml, [want]));
   }
 
   it('recognizes that a large complete graph tolerates f faults when n > 3f', () => {

@@ -4,7 +4,7 @@ import { MASTER, nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
 import { faultText } from '../../../../pkg/experiment/view/fault-text.ts';
 import { COMMON_FAULTS } from '../../../support/experiments/repeated-faults.ts';
-import { expectTold, tells } from '../../../support/facts.ts';
+import { expectMentions, textMentions } from '../../../support/facts.ts';
 import { Timeline } from '../../../../pkg/trace/timeline.ts';
 import { actionOf } from '../../../support/experiments/records.ts';
 
@@ -58,15 +58,15 @@ describe('faultText', () => {
   it('describes the start and the end of each common fault differently', () => {
     for (const kind of COMMON_FAULTS) {
       const [begins, ends] = linesOf([kind, 2000, 3000]);
-      expectTold(begins ?? '', 2000, 'n1');
+      expectMentions(begins ?? '', 2000, 'n1');
       // A crash is permanent.
-      if (kind !== 'crash') expectTold(ends ?? '', 3000, 'n1');
+      if (kind !== 'crash') expectMentions(ends ?? '', 3000, 'n1');
       expect(ends?.split(': ')[1], kind).to.not.equal(begins?.split(': ')[1]);
     }
   });
 
   it('reports the size and direction of a clock jump', () => {
-    expectTold(
+    expectMentions(
       text({ action: { kind: 'clock', ms: -300 }, nodes: ['n1'] }) ?? '',
       'n1',
       'back',
@@ -77,10 +77,10 @@ describe('faultText', () => {
   it('lists a few nodes by name, shows a count for many, and prints short times with two decimals', () => {
     const action = { kind: 'burn' };
     const ids = Array.from({ length: 7 }, (_, i) => `n${i + 1}`);
-    expectTold(text({ action, nodes: ids.slice(0, 2) }, 21) ?? '', '0.02', 'n1', 'n2');
+    expectMentions(text({ action, nodes: ids.slice(0, 2) }, 21) ?? '', '0.02', 'n1', 'n2');
     const many = text({ action, nodes: ids }) ?? '';
-    expectTold(many, 2000, 7);
-    expect(tells(many, 'n1')).to.equal(false);
+    expectMentions(many, 2000, 7);
+    expect(textMentions(many, 'n1')).to.equal(false);
   });
 
   it('returns undefined for a malformed record', () => {

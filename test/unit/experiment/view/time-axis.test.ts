@@ -7,7 +7,7 @@ import { messagesFigure } from '../../../../pkg/experiment/view/messages-figure.
 import { roundEventsOf } from '../../../../pkg/experiment/view/round-events.ts';
 import { bandsOf, indicesById } from '../../../../pkg/experiment/view/time-axis.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
-import { expectTold, tells } from '../../../support/facts.ts';
+import { expectMentions, textMentions } from '../../../support/facts.ts';
 import { Timeline } from '../../../../pkg/trace/timeline.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
@@ -36,11 +36,11 @@ describe('the text for the end of a fault', () => {
         const dead = new Timeline();
         dead.observe(death);
         const both = faultText(fault(200, kind, 'heal', 'n1', 'n2'), dead) ?? '';
-        expectTold(both, 'n1');
-        expect(tells(both, 'n2')).to.equal(false);
+        expectMentions(both, 'n1');
+        expect(textMentions(both, 'n2')).to.equal(false);
         expect(faultText(fault(200, kind, 'heal', 'n2'), dead)).to.equal(undefined);
         dead.observe(record(300, 'back', { id: 'n2' }));
-        expectTold(faultText(fault(400, kind, 'heal', 'n2'), dead) ?? '', 'n2');
+        expectMentions(faultText(fault(400, kind, 'heal', 'n2'), dead) ?? '', 'n2');
       });
     }
   }
@@ -49,13 +49,13 @@ describe('the text for the end of a fault', () => {
     const turns = [fault(1, 'pause', 'begin', 'n1'), fault(2, 'pause', 'begin', 'n1', 'n2')];
     const heal = fault(3, 'pause', 'heal', 'n1', 'n2');
     const text = faultText(heal, Timeline.of([...turns, heal])) ?? '';
-    expect([tells(text, 'n1'), tells(text, 'n2')]).to.deep.equal([false, true]);
+    expect([textMentions(text, 'n1'), textMentions(text, 'n2')]).to.deep.equal([false, true]);
   });
 
   it('names the crashed nodes that are restarting', () => {
     const dead = new Timeline();
     dead.observe(fault(100, 'restart', 'begin', 'n2'));
-    expectTold(faultText(fault(200, 'restart', 'heal', 'n2'), dead) ?? '', 'n2');
+    expectMentions(faultText(fault(200, 'restart', 'heal', 'n2'), dead) ?? '', 'n2');
   });
 });
 

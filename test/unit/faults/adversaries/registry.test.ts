@@ -6,7 +6,12 @@ import { add, compare, fraction, toText } from '../../../../pkg/core/rational.ts
 import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../../pkg/faults/adversaries/names.ts';
 import { ADVERSARIES, LIARS, SCHEDULERS } from '../../../../pkg/faults/adversaries/registry.ts';
 import { ids } from '../../../support/fakes.ts';
-import { liar, n, told, value } from '../../../support/agreement/liars.ts';
+import {
+  createByzantineStrategy,
+  n,
+  forgedValueFor,
+  value,
+} from '../../../support/agreement/liars.ts';
 
 describe('ADVERSARIES', () => {
   it('contains exactly the names that the configuration accepts, each with a one-line description', () => {
@@ -21,7 +26,7 @@ describe('ADVERSARIES', () => {
 describe('split-brain', () => {
   it('sends the maximum to nodes in the upper half of the range, and the minimum to the rest', () => {
     const values = [0, 1, 4, 5, 6, 10];
-    const claims = values.map((_, index) => told('split-brain', values, n(index + 1)));
+    const claims = values.map((_, index) => forgedValueFor('split-brain', values, n(index + 1)));
     // 5 is the midpoint itself, and belongs to the upper half.
     expect(claims).to.deep.equal([0, 0, 0, 10, 10, 10]);
   });
@@ -29,7 +34,7 @@ describe('split-brain', () => {
   it("uses the configured sides, regardless of the nodes' values", () => {
     const values = [0, 1, 4, 10];
     const sides = { low: ids('n4'), high: ids('n1', 'n2') };
-    const tongue = liar('split-brain', { arithmetic: float, values, sides });
+    const tongue = createByzantineStrategy('split-brain', { arithmetic: float, values, sides });
     const claims = values.map((_, index) => tongue.send(n(index + 1), value(0.25)));
     expect(claims).to.deep.equal([[value(10)], [value(10)], [value(0)], [value(0)]]);
   });
@@ -42,7 +47,7 @@ describe('split-brain', () => {
       fc.property(fc.array(number, { minLength: 1, maxLength: 8 }), (values) => {
         const sorted = values.toSorted(compare);
         const [min, max] = [sorted[0]!, sorted.at(-1)!];
-        const tongue = liar('split-brain', { arithmetic: rational, values });
+        const tongue = createByzantineStrategy('split-brain', { arithmetic: rational, values });
         values.forEach((own, index) => {
           const upper = compare(add(own, own), add(min, max)) >= 0;
           const said = tongue.send(n(index + 1), value('1/4'));
@@ -53,34 +58,38 @@ describe('split-brain', () => {
   });
 
   it("sends its true value to nodes that it hasn't heard from", () => {
-    expect(told('split-brain', [], n(1))).to.equal(0.25);
-    expect(told('split-brain', [1, 2], n(7))).to.equal(0.25);
+    expect(forgedValueFor('split-brain', [], n(1))).to.equal(0.25);
+    expect(forgedValueFor('split-brain', [1, 2], n(7))).to.equal(0.25);
   });
 });
 
 describe('a Byzantine node that forges its value', () => {
   it('sends a large constant in both float and rational arithmetic (extreme)', () => {
-    expect(told('extreme', [0, 1], n(1))).to.equal(1e9);
-    const exact = liar('extreme', { arithmetic: rational, values: [] });
+    expect(forgedValueFor('extreme', [0, 1], n(1))).to.equal(1e9);
+    const exact = createByzantineStrategy('extreme', { arithmetic: rational, values: [] });
     expect(exact.send(n(1), value('1/3'))).to.deep.equal([value('1000000000')]);
   });
 
   it('sends the maximum in even rounds and the minimum in odd rounds (oscillating)', () => {
-    const tongue = liar('oscillating', { arithmetic: float, values: [3, 1, 2] });
+    const tongue = createByzantineStrategy('oscillating', { arithmetic: float, values: [3, 1, 2] });
     const claims = [0, 1, 2].map((round) => tongue.send(n(2), value(0.25, round)));
     expect(claims).to.deep.equal([[value(3, 0)], [value(1, 1)], [value(3, 2)]]);
   });
 
   it("sends every node the maximum (mimic) or that node's own value (equivocate)", () => {
     const to = [1, 2, 3].map(n);
-    expect(to.map((id) => told('mimic', [3, 1, 2], id))).to.deep.equal([3, 3, 3]);
-    expect(to.map((id) => told('equivocate', [3, 1, 2], id))).to.deep.equal([3, 1, 2]);
+    expect(to.map((id) => forgedValueFor('mimic', [3, 1, 2], id))).to.deep.equal([3, 3, 3]);
+    expect(to.map((id) => forgedValueFor('equivocate', [3, 1, 2], id))).to.deep.equal([3, 1, 2]);
   });
 
   it('sends seeded random values up to one spread outside the honest range (random)', () => {
-    expect(told('random', [0, 1], n(1), 4)).to.equal(told('random', [0, 1], n(2), 4));
-    expect(told('random', [0, 1], n(1), 4)).to.not.equal(told('random', [0, 1], n(1), 5));
-    const tongue = liar('random', { arithmetic: float, values: [2, 3, 5] });
+    expect(forgedValueFor('random', [0, 1], n(1), 4)).to.equal(
+      forgedValueFor('random', [0, 1], n(2), 4),
+    );
+    expect(forgedValueFor('random', [0, 1], n(1), 4)).to.not.equal(
+      forgedValueFor('random', [0, 1], n(1), 5),
+    );
+    const tongue = createByzantineStrategy('random', { arithmetic: float, values: [2, 3, 5] });
     const claims = Array.from({ length: 2000 }, () => tongue.send(n(1), value(2)))
       .flat()
       .map((said) => ('value' in said ? Number(said.value) : Number.NaN));
@@ -95,7 +104,7 @@ describe('a Byzantine node that forges its value', () => {
     for (const values of [[4, 4], []]) {
       const centre = values[0] ?? 0.25;
       for (let seed = 0; seed < 200; seed++) {
-        expect(told('random', values, n(1), seed)).to.be.within(centre - 1, centre + 1);
+        expect(forgedValueFor('random', values, n(1), seed)).to.be.within(centre - 1, centre + 1);
       }
     }
   });
@@ -104,7 +113,7 @@ describe('a Byzantine node that forges its value', () => {
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
     fc.assert(
       fc.property(fc.array(number, { maxLength: 5 }), fc.nat(), (values, seed) =>
-        Number.isFinite(told('random', values, n(1), seed)),
+        Number.isFinite(forgedValueFor('random', values, n(1), seed)),
       ),
       { examples: [[[-1.7e308, 1.7e308], 1]] },
     );
@@ -113,8 +122,10 @@ describe('a Byzantine node that forges its value', () => {
   it("sends each side the farthest value that's within one spread of n - 2f honest values (fringe)", () => {
     // With one Byzantine node and four honest nodes, the forged value must be within one spread of three honest values.
     const values = [0, 0, 0.5, 2];
-    expect([1, 3, 4].map((id) => told('fringe', values, n(id)))).to.deep.equal([-1.5, -1.5, 2]);
-    const exact = liar('fringe', {
+    expect([1, 3, 4].map((id) => forgedValueFor('fringe', values, n(id)))).to.deep.equal([
+      -1.5, -1.5, 2,
+    ]);
+    const exact = createByzantineStrategy('fringe', {
       arithmetic: rational,
       values: ['0', '0', '1/3', '1'].map((text) => rational.parse(text)!),
     });
@@ -124,15 +135,20 @@ describe('a Byzantine node that forges its value', () => {
 
   it('falls back to an honest value on overflow, or to its own when it knows none (fringe)', () => {
     const far = [-1.7e308, 1.7e308, 1.7e308];
-    expect(told('fringe', far, n(2))).to.equal(1.7e308);
-    expect(told('fringe', [], n(1))).to.equal(0.25);
+    expect(forgedValueFor('fringe', far, n(2))).to.equal(1.7e308);
+    expect(forgedValueFor('fringe', [], n(1))).to.equal(0.25);
   });
 
   it('sends opposite extremes to the two sides, and the midpoint to other nodes (graph-cut)', () => {
     const sides = { low: ids('n1'), high: ids('n2') };
     const values = [5, 0, 10, 2];
     const inputs = { min: -1, max: 11 };
-    const tongue = liar('graph-cut', { arithmetic: float, values, sides, inputs });
+    const tongue = createByzantineStrategy('graph-cut', {
+      arithmetic: float,
+      values,
+      sides,
+      inputs,
+    });
     const claims = [1, 2, 3].map((index) => tongue.send(n(index), value(1)));
     expect(claims).to.deep.equal([[value(-1)], [value(11)], [value(5)]]);
   });

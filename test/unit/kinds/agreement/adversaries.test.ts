@@ -7,7 +7,7 @@ import { sidesOf } from '../../../../pkg/kinds/agreement/adversaries.ts';
 import { usableLiars } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { toYaml } from '../../../../pkg/config/resolved.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { idsOf } from '../../../support/agreement/plans.ts';
 import { experimentOf, simulate } from '../../../support/experiments/simulate.ts';
 import { planRun, drawsOf } from '../../../../pkg/lab/planner.ts';
@@ -146,7 +146,7 @@ describe('a run with malformed messages', () => {
       const { lostToSevered } = reportAgreement(plan.setup.plan, records).traffic;
       expect(lostToSevered).to.be.above(0);
       const accounts = judgement.checks.find(({ name }) => name === 'accounting')?.detail;
-      expectTold(accounts ?? '', lostToSevered);
+      expectMentions(accounts ?? '', lostToSevered);
     }
   });
 });

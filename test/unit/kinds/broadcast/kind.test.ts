@@ -9,7 +9,7 @@ import { nodeId } from '../../../../pkg/core/ids.ts';
 import { BroadcastMonitor } from '../../../../pkg/kinds/broadcast/run-monitor.ts';
 import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
-import { expectTold, type Fact } from '../../../support/facts.ts';
+import { expectMentions, type Mention } from '../../../support/facts.ts';
 import { expectLines } from '../../../support/experiments/run-events.ts';
 import { broadcastConfig, simulateBroadcast } from '../../../support/gossip/simulate-broadcast.ts';
 import { didYouMean, PROGRESS } from '../../../support/texts.ts';
@@ -56,7 +56,7 @@ describe('a broadcast experiment', () => {
     expect(result.verdict).to.equal('fail');
     expect(result.measures.lost).to.be.above(0);
     expect(result.checks[0]?.verdict).to.equal('fail');
-    expectTold(result.checks[0]?.detail ?? '', result.measures.lost);
+    expectMentions(result.checks[0]?.detail ?? '', result.measures.lost);
   });
 
   it("doesn't fail when a node loses values in a restart", async () => {
@@ -130,7 +130,7 @@ const entry = (fields: string): string =>
   `faults: {schedule: [{fault: pause, forMs: 5, ${fields}}]}`;
 
 describe('broadcast validation', () => {
-  const cases: readonly (readonly [more: string, path: string, ...told: readonly Fact[]])[] = [
+  const cases: readonly (readonly [more: string, path: string, ...told: readonly Mention[]])[] = [
     [
       'broadcast: {rate: 10000, loadMs: 100000}\nmaster: {runMs: 200000}',
       'broadcast.rate',
@@ -147,7 +147,7 @@ describe('broadcast validation', () => {
     it(`explains why it rejects ${more.replace('\n', ', ')}`, () => {
       const issues = issuesOf(`experiment: broadcast\nnodes: {count: 3}\n${more}\n`);
       expect(issues.map((issue) => issue.path)).to.deep.equal([path]);
-      expectTold(issues[0]?.message ?? '', ...told);
+      expectMentions(issues[0]?.message ?? '', ...told);
     });
   }
 });
@@ -158,13 +158,13 @@ describe('the broadcast view', () => {
     const measures = { ...result.measures, lost: 1, neverRead: 1 };
     const failed = { ...result, checks: [], measures };
     expect(broadcastOutcome(failed, Infinity).join('\n')).to.match(/\b1 value was\b/);
-    expectTold(broadcastView.summary(failed), measures.broadcasts, 2);
+    expectMentions(broadcastView.summary(failed), measures.broadcasts, 2);
   });
 
   it('shows the setup, progress, and statistics', async () => {
     const config = broadcastConfig(SMALL);
     const lines = broadcastProgress(config, 1);
-    expectTold(lines.description, 5, 'broadcast', 'direct', 40, 1);
+    expectMentions(lines.description, 5, 'broadcast', 'direct', 40, 1);
     expectLines(lines.observe({ kind: 'running' }), PROGRESS.running);
     const { result, records } = await simulateBroadcast(SMALL);
     const told = records.flatMap((record) => lines.observe({ kind: 'record', record }));
@@ -179,7 +179,7 @@ describe('the broadcast view', () => {
     ).to.equal(true);
     const figures = broadcastOutcome(result, Infinity).join('\n');
     const { operations, broadcasts, messagesPerOp, stableLatencies } = result.measures;
-    expectTold(
+    expectMentions(
       figures,
       operations,
       broadcasts,

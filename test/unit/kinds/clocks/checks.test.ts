@@ -4,7 +4,7 @@ import { judgeClocks } from '../../../../pkg/kinds/clocks/checks.ts';
 import { ClocksHistory } from '../../../../pkg/kinds/clocks/history.ts';
 import {
   countsOf,
-  dies,
+  crashLine,
   INTERRUPTED,
   plannedAs,
   recordsOf,
@@ -78,7 +78,7 @@ describe('clock synchronization checks', () => {
     [
       'pass',
       'the node whose clock exceeds the bound crashes',
-      { by: { n4: 1.01 }, lines: [dies('n4', 3000)] },
+      { by: { n4: 1.01 }, lines: [crashLine('n4', 3000)] },
     ],
     [
       'fail',
@@ -105,7 +105,7 @@ describe('clock synchronization checks', () => {
     [
       'pass',
       'a node misses a round because it crashed',
-      { n1: UNFINISHED, lines: [dies('n1', 1500)] },
+      { n1: UNFINISHED, lines: [crashLine('n1', 1500)] },
     ],
     [
       'unknown',
@@ -117,7 +117,11 @@ describe('clock synchronization checks', () => {
       'a node starts an extra round, even in an interrupted run',
       { lines: [oneMore, INTERRUPTED] },
     ],
-    ['unknown', 'no nodes survive', { lines: Object.keys(OFFSETS).map((id) => dies(id, 3000)) }],
+    [
+      'unknown',
+      'no nodes survive',
+      { lines: Object.keys(OFFSETS).map((id) => crashLine(id, 3000)) },
+    ],
   ]);
 
   table('integrity', [
@@ -135,8 +139,8 @@ describe('clock synchronization checks', () => {
   ]);
 
   table('fault-budget', [
-    ['pass', 'f nodes crash', { lines: [dies('n1', 3000)] }],
-    ['fail', 'f + 1 nodes crash', { lines: [dies('n1', 3000), dies('n2', 3000)] }],
+    ['pass', 'f nodes crash', { lines: [crashLine('n1', 3000)] }],
+    ['fail', 'f + 1 nodes crash', { lines: [crashLine('n1', 3000), crashLine('n2', 3000)] }],
   ]);
 
   table('clock-rates', [

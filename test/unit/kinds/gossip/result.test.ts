@@ -4,7 +4,7 @@ import type { JsonObject } from '../../../../pkg/core/json.ts';
 import type { GossipResult } from '../../../../pkg/kinds/gossip/result-format.ts';
 import { buildResult } from '../../../../pkg/lab/result.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { Trace } from '../../../support/experiments/records.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
@@ -72,8 +72,8 @@ describe('buildResult for gossip', () => {
       'accounting',
     ]);
     expect(checks[0]?.verdict).to.equal('fail');
-    expectTold(checks[0]?.detail ?? '', 'n4', 'n1:1');
-    expectTold(summary ?? '', 0.875, 1, 2);
+    expectMentions(checks[0]?.detail ?? '', 'n4', 'n1:1');
+    expectMentions(summary ?? '', 0.875, 1, 2);
     expect(traffic).to.deep.include({
       sent: 21,
       byKind: { rumor: 10, ihave: 2, 'membership.ping': 9 },

@@ -4,7 +4,7 @@ import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
 import { GossipMonitor } from '../../../../pkg/kinds/gossip/run-monitor.ts';
 import { gossipConfig } from '../../../support/experiments/config.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 import { kindOf } from '../../../../pkg/kinds/kind-lookup.ts';
 
@@ -76,7 +76,7 @@ describe('GossipMonitor', () => {
     report(master, N2, 'threw');
     report(master, N1, 'publish');
     expect(waitedFor(master)).to.deep.equal([]);
-    expectTold(master.conclusion.cause, 'gossip.mode', 'n2');
+    expectMentions(master.conclusion.cause, 'gossip.mode', 'n2');
   });
 
   it('does not wait for completion in modes that never report it', () => {

@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 import { awkwardFolderIn, runSuggestedCommand } from '../../../support/processes/advice.ts';
-import { expectRefused } from '../../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 
 function plansOf(schedule: string): ReturnType<typeof planRun>[] {
@@ -52,7 +52,9 @@ describe("a protocol's external program", () => {
       nodes: { count: 3 },
     });
     const config = loadConfig({ file: 'x.yaml', text, overrides: {} });
-    runSuggestedCommand(expectRefused(() => planRun(config, 1), 'ERR_PROTOCOL', 'chmod').message);
+    runSuggestedCommand(
+      expectThrowsLabError(() => planRun(config, 1), 'ERR_PROTOCOL', 'chmod').message,
+    );
     expect(planRun(config, 1).nodes).to.have.length(3);
   });
 });

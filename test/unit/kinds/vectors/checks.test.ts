@@ -3,7 +3,7 @@ import type { Json } from '../../../../pkg/core/json.ts';
 import { judgeVectors } from '../../../../pkg/kinds/vectors/checks.ts';
 import { VectorsHistory } from '../../../../pkg/kinds/vectors/history.ts';
 import {
-  dies,
+  crashLine,
   INTERRUPTED,
   plannedAs,
   recordsOf,
@@ -37,7 +37,7 @@ const HULL = { rule: 'mid-extremes', validity: 'hull' };
  */
 const GRID = { inputs: [A, A, A, A, A, B, C], rule: 'safe-area', validity: 'hull', epsilon: 8 };
 const LIES = { vectors: { inputs: [A, A, A, A, B, C], rule: 'trimmed-midpoint' }, liar: 'n6' };
-const TWO_KILLED = [dies('n2', 1, false), dies('n3', 1, false)];
+const TWO_KILLED = [crashLine('n2', 1, false), crashLine('n3', 1, false)];
 
 const holds = (round: number, ...points: Json[]): Line[] =>
   points.map((value, i) => [`n${i + 1}`, 'round', { round, value, heard: [] }]);
@@ -91,7 +91,7 @@ describe('vector agreement checks', () => {
     [
       'fail',
       'a node leaves the bounding box and then crashes',
-      { lines: [...holds(0, [7, 0]), dies('n1', 1)] },
+      { lines: [...holds(0, [7, 0]), crashLine('n1', 1)] },
     ],
     [
       'pass',
@@ -126,7 +126,7 @@ describe('vector agreement checks', () => {
     [
       'fail',
       'two nodes disagree and one of them then crashes',
-      { lines: [...decide(A, B), dies('n2', 1, false)] },
+      { lines: [...decide(A, B), crashLine('n2', 1, false)] },
     ],
     [
       'unknown',
@@ -146,14 +146,14 @@ describe('vector agreement checks', () => {
     ['fail', 'a node decides one round late', decidesIn(2), 'n3'],
     ['fail', 'a node decides twice', { lines: [...decide(A, A, A), ...decide(A)] }, 'n1'],
     ['fail', 'a node never decides', { lines: decide(A, A) }, 'n3'],
-    ['pass', 'the only undecided node has crashed', { lines: [...decide(A, A), dies('n3')] }],
+    ['pass', 'the only undecided node has crashed', { lines: [...decide(A, A), crashLine('n3')] }],
     [
       'unknown',
       'the run is interrupted before a node decides',
       { lines: [...decide(A, A), INTERRUPTED] },
     ],
     ['unknown', 'f + 1 nodes are killed externally', { lines: TWO_KILLED }],
-    ['unknown', 'no nodes survive', { lines: [dies('n1'), ...TWO_KILLED] }],
+    ['unknown', 'no nodes survive', { lines: [crashLine('n1'), ...TWO_KILLED] }],
   ]);
 
   const heard = [OWN, ['n2', A], ['n3', A], ['n4', A], ['n6', [9, 9]]];
@@ -195,14 +195,14 @@ describe('vector agreement checks', () => {
   ]);
 
   table('crash-budget', [
-    ['pass', 'f nodes crash', { lines: [dies('n1')] }],
-    ['fail', 'f + 1 nodes crash', { lines: [dies('n1'), dies('n2')] }, 'n1', 'n2'],
+    ['pass', 'f nodes crash', { lines: [crashLine('n1')] }],
+    ['fail', 'f + 1 nodes crash', { lines: [crashLine('n1'), crashLine('n2')] }, 'n1', 'n2'],
     ['unknown', 'f + 1 nodes are killed externally', { lines: TWO_KILLED }],
-    ['pass', 'the Byzantine node crashes', { ...LIES, lines: [dies('n6')] }],
+    ['pass', 'the Byzantine node crashes', { ...LIES, lines: [crashLine('n6')] }],
     [
       'fail',
       'an honest node crashes while f nodes are Byzantine',
-      { ...LIES, lines: [dies('n1')] },
+      { ...LIES, lines: [crashLine('n1')] },
     ],
     ['unknown', 'the run is interrupted', { lines: [INTERRUPTED] }],
   ]);

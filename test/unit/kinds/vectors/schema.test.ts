@@ -1,6 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { complaints, expectRefused, type Issue } from '../../../support/experiments/config.ts';
+import {
+  configErrorLines,
+  expectConfigRejected,
+  type Issue,
+} from '../../../support/experiments/config.ts';
 
 const text = (vectors: string, more = '', count = 3): string =>
   `experiment: vectors\nnodes: {count: ${count}}\nvectors: {${vectors}}\n${more}`;
@@ -134,7 +138,7 @@ describe('vector experiment validation', () => {
     ],
   ];
   for (const [when, yaml, want] of cases) {
-    it(when, () => expectRefused(yaml, want));
+    it(when, () => expectConfigRejected(yaml, want));
   }
 
   it('accepts a Byzantine node when the rule tolerates it', () => {
@@ -145,13 +149,13 @@ describe('vector experiment validation', () => {
       const points = 'inputs: {uniform: {dimension: 2, min: 0, max: 1}}';
       const faults = 'faults: {liars: {nodes: 1, strategy: random}}';
       const vectors = `${points}, f: 1, rule: ${rule}, validity: ${validity}`;
-      expect(complaints(text(vectors, faults, count)), rule).to.deep.equal([]);
+      expect(configErrorLines(text(vectors, faults, count)), rule).to.deep.equal([]);
     }
   });
 
   it('accepts randomly generated points', () => {
     expect(
-      complaints(text('inputs: {uniform: {dimension: 3, min: 0, max: 1}}, f: 1')),
+      configErrorLines(text('inputs: {uniform: {dimension: 3, min: 0, max: 1}}, f: 1')),
     ).to.deep.equal([]);
   });
 });

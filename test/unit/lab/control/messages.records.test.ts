@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { parseRecord } from '../../../../pkg/lab/control/messages.ts';
 import { Trace } from '../../../support/experiments/records.ts';
-import { expectRefused } from '../../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../../support/experiments/refusal.ts';
 
 const RECORDS = new Trace()
   .add('n1', 'round', { round: 0, value: -0.5, heard: [['n2', 0.1]] }, 1.25)
@@ -30,7 +30,7 @@ describe('parseRecord', () => {
     ["a record whose kind isn't a string", line({ kind: 5 }), 'record.kind'],
   ] as const) {
     it(`rejects ${name}`, () => {
-      expectRefused(() => parseRecord(text), 'ERR_BAD_SHAPE', ...told);
+      expectThrowsLabError(() => parseRecord(text), 'ERR_BAD_SHAPE', ...told);
     });
   }
 });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { experimentService } from '../../../../pkg/lab/control/services.ts';
-import { expectRefused } from '../../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../../support/experiments/refusal.ts';
 
 describe('experimentService', () => {
   const GO = JSON.stringify({ epochMs: 1 });
@@ -11,7 +11,11 @@ describe('experimentService', () => {
     const service = experimentService((message) => heard.push(message));
     service['go']?.(GO, () => undefined);
     expect(heard).to.deep.equal([{ kind: 'go', epochMs: 1 }]);
-    expectRefused(() => service['go']?.('{}', () => undefined), 'ERR_BAD_SHAPE', 'go.epochMs');
+    expectThrowsLabError(
+      () => service['go']?.('{}', () => undefined),
+      'ERR_BAD_SHAPE',
+      'go.epochMs',
+    );
   });
 
   it("rethrows a handler's error as an uncaught exception", async () => {

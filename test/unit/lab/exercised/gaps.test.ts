@@ -5,7 +5,7 @@ import type { Exercised } from '../../../../pkg/experiment/common-result.ts';
 import { gapsIn, untriedIn, type Gap } from '../../../../pkg/lab/exercised/gaps.ts';
 import { totalsOf } from '../../../../pkg/lab/exercised/tally.ts';
 import { SMALL_GOSSIP } from '../../../support/experiments/config.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 
 /** Returns the coverage gaps for a search whose only run passed and exercised these faults. */
 function gapsAfter(sets: readonly string[], faults: Exercised['faults']): readonly Gap[] {
@@ -27,7 +27,7 @@ describe('gapsIn', () => {
     it(`points to ${setting} if no run had a ${kind} fault`, () => {
       const gaps = gapsAfter([set], {});
       expect(gaps).to.have.length(1);
-      expectTold(gaps[0]!.advice, setting);
+      expectMentions(gaps[0]!.advice, setting);
     });
 
     it(`reports no gaps once a ${kind} fault has taken effect`, () => {

@@ -4,7 +4,7 @@
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import type { ScriptedNodes } from '../../../support/master/scripted-nodes.ts';
 import {
   agreementPlan,
@@ -90,7 +90,7 @@ describe('the master in virtual time', () => {
       it(`continues and notifies the survivors when ${victim} crashes within the fault budget`, async () => {
         const outcomes = await outcomesAt(always, async (atMs) => {
           const run = await virtualRun(plan, signal(atMs, 'SIGKILL', victim));
-          if (run.times.running === undefined) expectTold(run.cause, victim, 'SIGKILL');
+          if (run.times.running === undefined) expectMentions(run.cause, victim, 'SIGKILL');
           else expect(deciders(run)).to.include(N2);
           const isEarly = run.fates.length > 0 && atMs < run.times.ending! - 5;
           if (isEarly)
@@ -105,7 +105,7 @@ describe('the master in virtual time', () => {
       const strict = agreementPlan(0);
       const outcomes = await outcomesAt(always, async (atMs) => {
         const run = await virtualRun(strict, signal(atMs, 'SIGKILL'));
-        if (!run.orderly) expectTold(run.cause, N2, 'SIGKILL');
+        if (!run.orderly) expectMentions(run.cause, N2, 'SIGKILL');
         return summaryOf(run);
       });
       expect(outcomes).to.deep.equal([
@@ -255,7 +255,7 @@ describe('the master in virtual time', () => {
         3000,
         [N1, N3],
       ]);
-      expectTold(run.cause, 3000, N2);
+      expectMentions(run.cause, 3000, N2);
     });
   });
 

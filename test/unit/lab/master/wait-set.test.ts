@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { RunEnded, WaitSet } from '../../../../pkg/lab/master/wait-set.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { FakeClock } from '../../../support/fakes.ts';
 
 const LONG_MS = 60_000;
@@ -73,7 +73,7 @@ describe('WaitSet', () => {
       () => 'n3 to join',
     );
     clock.advance(1);
-    expectTold(String(await failed(inVain)), 1, 'n3 to join');
+    expectMentions(String(await failed(inVain)), 1, 'n3 to join');
     const calledOff = waiting.until(
       () => false,
       LONG_MS,

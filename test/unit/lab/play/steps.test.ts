@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { play } from '../../../../pkg/lab/play/play.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { experimentOf } from '../../../support/experiments/simulate.ts';
 
 const EXPERIMENT = experimentOf({
@@ -27,7 +27,7 @@ describe('playback steps', () => {
     const sent = 'value (round: 0, value: 1)';
     const sending = start?.did.filter((deed) => deed.includes(sent)) ?? [];
     expect(sending).to.have.length(1);
-    expectTold(sending[0] ?? '', 'n2', 'n3', 'n4', 'n5');
+    expectMentions(sending[0] ?? '', 'n2', 'n3', 'n4', 'n5');
     expect(JSON.parse(start?.state ?? '')).to.include({ round: 0, value: 1 });
     const crash = records.find(({ kind }) => kind === 'gone');
     const said = JSON.stringify({ id: 'n2', planned: true, cause: crash?.['cause'] });

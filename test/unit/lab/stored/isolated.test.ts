@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, it } from 'mocha';
 import { queryInIsolation } from '../../../../pkg/lab/stored/isolated.ts';
-import { expectRefused } from '../../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 
 describe('queryInIsolation', () => {
@@ -22,7 +22,7 @@ describe('queryInIsolation', () => {
       process.execPath = join(run, 'node');
       const script = `#!/bin/sh\nexec '${execPath}' -e '${code}'\n`;
       writeFileSync(process.execPath, script, { mode: 0o755 });
-      expectRefused(() => queryInIsolation('judge', run), 'ERR_REPORT', reason);
+      expectThrowsLabError(() => queryInIsolation('judge', run), 'ERR_REPORT', reason);
     });
   }
 });

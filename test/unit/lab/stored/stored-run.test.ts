@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { StoredRun } from '../../../../pkg/lab/stored/stored-run.ts';
-import { expectRefused } from '../../../support/experiments/refusal.ts';
-import { TOP } from '../../../support/repository.ts';
+import { expectThrowsLabError } from '../../../support/experiments/refusal.ts';
+import { REPO_ROOT } from '../../../support/repository.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 
-const RESTART = join(TOP, 'test/fixtures/released/restart');
+const RESTART = join(REPO_ROOT, 'test/fixtures/released/restart');
 
 describe('StoredRun', () => {
   const folder = temporaryFolders();
@@ -37,7 +37,7 @@ describe('StoredRun', () => {
   for (const [name, make] of Object.entries(wrong)) {
     it(`rejects ${name} and suggests runs/latest`, () => {
       const path = make(folder());
-      expectRefused(() => StoredRun.open(path), 'ERR_NO_RUN', path, 'runs/latest');
+      expectThrowsLabError(() => StoredRun.open(path), 'ERR_NO_RUN', path, 'runs/latest');
     });
   }
 });

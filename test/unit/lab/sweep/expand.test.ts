@@ -5,8 +5,8 @@ import { describe, it } from 'mocha';
 import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
-import { expectTold, type Fact } from '../../../support/facts.ts';
-import { expectRefused } from '../../../support/experiments/refusal.ts';
+import { expectMentions, type Mention } from '../../../support/facts.ts';
+import { expectThrowsLabError } from '../../../support/experiments/refusal.ts';
 import { experiment } from '../../../support/experiments/search.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 import { didYouMean } from '../../../support/texts.ts';
@@ -25,8 +25,8 @@ const sweepOf = (section: string): readonly (readonly unknown[])[] =>
   );
 
 /** Asserts that the experiment is rejected with a message that mentions `told`, and returns the validation errors. */
-function issuesOf(text: string, ...told: readonly Fact[]): readonly ConfigIssue[] {
-  const error = expectRefused(() => experiment(text), 'ERR_CONFIG', ...told);
+function issuesOf(text: string, ...told: readonly Mention[]): readonly ConfigIssue[] {
+  const error = expectThrowsLabError(() => experiment(text), 'ERR_CONFIG', ...told);
   return error instanceof ConfigError ? error.issues : [];
 }
 
@@ -108,7 +108,7 @@ describe('sweep combinations', () => {
         const text =
           'experiment: protocol\nprotocol: { file: ./p.mjs }\nnodes: { count: 2 }\nsweep: { nodes.count: [2, 3] }';
         const config = loadConfig({ file: join(here, 'x.yaml'), text });
-        expectRefused(() => expandSweep(config, here), 'ERR_PROTOCOL', name, 'rename');
+        expectThrowsLabError(() => expandSweep(config, here), 'ERR_PROTOCOL', name, 'rename');
       });
     }
   });
@@ -116,7 +116,7 @@ describe('sweep combinations', () => {
   describe("that a protocol doesn't support", () => {
     const folder = temporaryFolders();
     /** The error should mention the file, the protocol's requirement, and the values of n and f. */
-    const PICKY: readonly Fact[] = ['picky.mjs', 'n > 3 * f', 3, 1];
+    const PICKY: readonly Mention[] = ['picky.mjs', 'n > 3 * f', 3, 1];
     const sweepWith = (option: string, counts: string): ReturnType<typeof expandSweep> => {
       const here = folder();
       const code = 'export default { needs: ({ n, f }) => n > 3 * f, start() {} };';
@@ -141,13 +141,18 @@ sweep: { nodes.count: ${counts}${option} }
         cell: 0,
         values: [{ name: 'nodes.count', value: 3 }],
       });
-      expectTold(skipped[0]?.problem ?? '', ...PICKY);
+      expectMentions(skipped[0]?.problem ?? '', ...PICKY);
     });
 
     it('cause an error if skipInvalid is off or no valid combinations remain', () => {
       const facts = ['nodes.count', ...PICKY];
-      expectRefused(() => sweepWith('', '[4, 3]'), 'ERR_PROTOCOL', ...facts, 'sweep.skipInvalid');
-      const { message } = expectRefused(
+      expectThrowsLabError(
+        () => sweepWith('', '[4, 3]'),
+        'ERR_PROTOCOL',
+        ...facts,
+        'sweep.skipInvalid',
+      );
+      const { message } = expectThrowsLabError(
         () => sweepWith(', skipInvalid: true', '[3, 2]'),
         'ERR_PROTOCOL',
         ...facts,
@@ -158,7 +163,11 @@ sweep: { nodes.count: ${counts}${option} }
 
   it('produce a single error when several share the same problem', () => {
     const text = `${BASE}sweep: { agreement.f: [1, 2], network.delayMs: [1, 2, 3] }`;
-    const { message } = expectRefused(() => loadConfig({ file: 'x.yaml', text }), 'ERR_CONFIG', 2);
+    const { message } = expectThrowsLabError(
+      () => loadConfig({ file: 'x.yaml', text }),
+      'ERR_CONFIG',
+      2,
+    );
     expect(message.match(/With agreement\.f = 2/g)).to.have.length(1);
     expect(message).to.include('2 more');
   });
@@ -169,7 +178,7 @@ sweep: { nodes.count: ${counts}${option} }
     name: string,
     text: string,
     path: string,
-    ...told: readonly Fact[],
+    ...told: readonly Mention[],
   ])[] = [
     [
       'an unknown field',
@@ -286,6 +295,6 @@ sweep: { nodes.count: ${counts}${option} }
       `${BASE}sweep: { nodes.count: [20], agreement.f: [1, 10, 11, 12, 13, 14] }`,
     );
     expect(issues).to.have.length(3);
-    expectTold(issues.at(-1)?.message ?? '', 'agreement.f', 12, 2);
+    expectMentions(issues.at(-1)?.message ?? '', 'agreement.f', 12, 2);
   });
 });

@@ -2,16 +2,16 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { FaultName } from '../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
 import { glomer, runGlomer } from '../../../support/maelstrom/glomers.ts';
-import { LoneNode, type Sent } from '../../../support/maelstrom/maelstrom.ts';
+import { GlomerDriver, type Sent } from '../../../support/maelstrom/maelstrom.ts';
 
 const txn = glomer('txn', 'available');
 
 /** Sends a transaction to a node and returns the operations in its response. */
-function carryOut(lone: LoneNode, ops: (string | number | null)[][]): unknown {
+function carryOut(lone: GlomerDriver, ops: (string | number | null)[][]): unknown {
   return lone.hear('c1', { type: 'txn', msg_id: 1, txn: ops })[0]?.body['txn'];
 }
 
-const tell = (from: string, sent: readonly Sent[], to: LoneNode): void => {
+const tell = (from: string, sent: readonly Sent[], to: GlomerDriver): void => {
   for (const { body } of sent) to.hear(from, body);
 };
 
@@ -39,7 +39,7 @@ describe('transactions over registers @slow', () => {
   }
 
   it('read their own writes, and read null for unwritten keys', () => {
-    const lone = new LoneNode(txn);
+    const lone = new GlomerDriver(txn);
     const done = carryOut(lone, [
       ['r', 1, null],
       ['w', 1, 5],
@@ -55,7 +55,7 @@ describe('transactions over registers @slow', () => {
   });
 
   it('converge on all nodes after concurrent writes', () => {
-    const [a, b] = [new LoneNode(txn, ['n0', 'n1']), new LoneNode(txn, ['n1', 'n0'])];
+    const [a, b] = [new GlomerDriver(txn, ['n0', 'n1']), new GlomerDriver(txn, ['n1', 'n0'])];
     carryOut(a, [
       ['w', 1, 'a'],
       ['w', 2, 'a'],
@@ -79,7 +79,7 @@ describe('transactions over registers @slow', () => {
   });
 
   it("don't replicate intermediate writes", () => {
-    const lone = new LoneNode(txn);
+    const lone = new GlomerDriver(txn);
     carryOut(lone, [
       ['w', 1, 'draft'],
       ['w', 1, 'final'],

@@ -3,29 +3,29 @@ import { describe, it } from 'mocha';
 import type { Answer, Node } from '../../../../pkg/maelstrom/node/node.ts';
 import { RpcError } from '../../../../pkg/maelstrom/node/rpc-error.ts';
 import { asInteger } from '../../../../pkg/wire/schema.ts';
-import { LoneNode } from '../../../support/maelstrom/maelstrom.ts';
+import { GlomerDriver } from '../../../support/maelstrom/maelstrom.ts';
 
 describe('a Glomers node', () => {
   it("replies to the sender with in_reply_to set to the request's msg_id", () => {
-    const lone = new LoneNode((node) => node.on('ping', () => ({ type: 'ping_ok' })));
+    const lone = new GlomerDriver((node) => node.on('ping', () => ({ type: 'ping_ok' })));
     expect(lone.hear('c3', { type: 'ping', msg_id: 9 })).to.deep.equal([
       { to: 'c3', body: { type: 'ping_ok', in_reply_to: 9 } },
     ]);
   });
 
   it("doesn't reply to a message without a msg_id", () => {
-    const lone = new LoneNode((node) => node.on('ping', () => ({ type: 'ping_ok' })));
+    const lone = new GlomerDriver((node) => node.on('ping', () => ({ type: 'ping_ok' })));
     expect(lone.hear('n1', { type: 'ping' })).to.deep.equal([]);
     expect(lone.hear('n1', { type: 'pong' })).to.deep.equal([]);
   });
 
   it('replies with a not-supported error for an unknown message type', () => {
-    const [sent] = new LoneNode(() => {}).hear('c1', { type: 'nonsense', msg_id: 1 });
+    const [sent] = new GlomerDriver(() => {}).hear('c1', { type: 'nonsense', msg_id: 1 });
     expect(sent?.body).to.include({ type: 'error', code: 10, in_reply_to: 1 });
   });
 
   it("turns a handler's exception into an error reply and keeps running", () => {
-    const lone = new LoneNode((node) => {
+    const lone = new GlomerDriver((node) => {
       node.on('refuse', () => {
         throw new RpcError('precondition-failed', 'no');
       });
@@ -45,7 +45,7 @@ describe('a Glomers node', () => {
   });
 
   it('can reply after the handler has returned', () => {
-    const lone = new LoneNode((node) =>
+    const lone = new GlomerDriver((node) =>
       node.on('slow', (_, request) => {
         node.after(50, () => node.reply(request, { type: 'slow_ok' }));
         return undefined;
@@ -57,7 +57,7 @@ describe('a Glomers node', () => {
   });
 
   it('can cancel a timer', () => {
-    const lone = new LoneNode((node) => {
+    const lone = new GlomerDriver((node) => {
       let cancel: (() => void) | undefined;
       node.on('set', () => {
         cancel = node.after(10, () => node.send('n1', { type: 'fired' }));
@@ -78,11 +78,11 @@ describe('a Glomers node', () => {
 
 /** Creates a node that calls n1 whenever it receives `go`, and collects the results. */
 function asking(limits: { deadlineMs?: number; retryMs?: number }): {
-  lone: LoneNode;
+  lone: GlomerDriver;
   answers: Answer[];
 } {
   const answers: Answer[] = [];
-  const lone = new LoneNode((node: Node) =>
+  const lone = new GlomerDriver((node: Node) =>
     node.on('go', () => {
       node.call('n1', { type: 'question' }, (answer) => answers.push(answer), limits);
       return undefined;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { LINE_MAX, parseNodeLine } from '../../../../pkg/maelstrom/workbench/node-line.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 
 const PARTS = ['src', 'dest', 'body'];
 
@@ -41,7 +41,7 @@ describe('parseNodeLine', () => {
       expect(reason)
         .to.match(/^\P{Cc}+$/u)
         .and.not.include('xxx');
-      expectTold(reason, ...told);
+      expectMentions(reason, ...told);
     });
   }
 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { callsOf } from '../../../../pkg/maelstrom/workbench/history.ts';
 import { FAULTS } from '../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
-import { expectTold, type Fact } from '../../../support/facts.ts';
+import { expectMentions, type Mention } from '../../../support/facts.ts';
 import { echoNode, floodNode, nodeNames, simulate } from '../../../support/maelstrom/session.ts';
 
 interface Numbers {
@@ -29,10 +29,10 @@ const EFFICIENCY = {
 /** Asserts that the run was aborted and that the reason mentions the given details. */
 function expectBroken(
   { outcome }: ReturnType<typeof simulate>['session'],
-  ...told: readonly Fact[]
+  ...told: readonly Mention[]
 ): void {
   if (outcome?.kind !== 'broken') throw new Error(`the run is ${outcome?.kind ?? 'going on'}`);
-  expectTold(outcome.reason, ...told);
+  expectMentions(outcome.reason, ...told);
 }
 
 /** Simulates a run with every source of randomness enabled. */
@@ -163,7 +163,7 @@ describe('a Maelstrom session', () => {
     // The malformed line is line 5, after the reply to init and three replies to requests.
     expect(session.oddities.summary()['n2']?.['malformed']).to.have.property('count', 1);
     expect(results).to.have.nested.property('nodes.n2.malformed.first').with.length(1);
-    expectTold(JSON.stringify(results['nodes']), 5, 'debug: hello', 'JSON');
+    expectMentions(JSON.stringify(results['nodes']), 5, 'debug: hello', 'JSON');
   });
 
   it('reports duplicate replies, unsolicited replies, wrong sources, and unknown destinations', () => {

@@ -12,14 +12,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createStoreFolder } from '../../../../pkg/maelstrom/workbench/store.ts';
-import type { Fact } from '../../../support/facts.ts';
-import { expectRefused } from '../../../support/experiments/refusal.ts';
+import type { Mention } from '../../../support/facts.ts';
+import { expectThrowsLabError } from '../../../support/experiments/refusal.ts';
 
 const NOW = new Date(2026, 10, 20, 14, 25, 1, 123);
 const NAME = '20261120T142501.123';
 
-function refused(out: string, ...told: readonly Fact[]): void {
-  expectRefused(() => createStoreFolder('echo', out, NOW), 'ERR_RUN_FOLDER', ...told);
+function refused(out: string, ...told: readonly Mention[]): void {
+  expectThrowsLabError(() => createStoreFolder('echo', out, NOW), 'ERR_RUN_FOLDER', ...told);
 }
 
 describe('createStoreFolder', () => {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Body } from '../../../../pkg/maelstrom/message.ts';
 import type { Op } from '../../../../pkg/maelstrom/workbench/history.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { nodeNames, simulate, type NodeProgram } from '../../../support/maelstrom/session.ts';
 
 const MS = 1e6;
@@ -109,7 +109,7 @@ describe('a worker', () => {
     const history = alone('unique-ids', extra, 500);
     const [kind, told] = (history[1]?.error ?? []) as readonly string[];
     expect(kind).to.equal('malformed-reply');
-    expectTold(told ?? '', 'generate_ok', 'id', '{"type": "generate_ok", "id": any}');
+    expectMentions(told ?? '', 'generate_ok', 'id', '{"type": "generate_ok", "id": any}');
   });
 
   it("doesn't send a burst of requests to catch up after a stall", () => {

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { launchCommandFor, parseLaunch } from '../../../../pkg/runtime/hosts/launch.ts';
-import { expectTold } from '../../../support/facts.ts';
-import { failure } from '../../../support/values.ts';
+import { expectMentions } from '../../../support/facts.ts';
+import { captureLabError } from '../../../support/values.ts';
 
 describe('a launch command', () => {
   const cases: readonly (readonly [text: string, words: readonly string[]])[] = [
@@ -20,9 +20,9 @@ describe('a launch command', () => {
 
   it('is rejected when it is empty or has an unclosed quote', () => {
     for (const text of ['', '  ', "''", "ssh 'x"]) {
-      const error = failure(() => parseLaunch(text));
+      const error = captureLabError(() => parseLaunch(text));
       expect(error.code, text).to.equal('ERR_LAUNCH');
-      expectTold(error.message, '--launch');
+      expectMentions(error.message, '--launch');
     }
   });
 
@@ -36,7 +36,7 @@ describe('a launch command', () => {
 
   it('rejects a hostname that could be parsed as an option or as shell syntax', () => {
     for (const host of ['-oX=y', '', 'a b', 'a;b', '$(a)', 'a\nb']) {
-      expect(failure(() => launchCommandFor(host, ['ssh', '{host}'])).code, host).to.equal(
+      expect(captureLabError(() => launchCommandFor(host, ['ssh', '{host}'])).code, host).to.equal(
         'ERR_LAUNCH',
       );
     }

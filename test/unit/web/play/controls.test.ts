@@ -5,7 +5,7 @@ import { playSceneOf } from '../../../../pkg/lab/play/scene.ts';
 import { applyChoice, controlsOf, type Control } from '../../../../pkg/web/play/controls.ts';
 import { STARTERS } from '../../../../pkg/web/play/starters.ts';
 import { playgroundConfigOf, simulate } from '../../../../pkg/web/simulate.ts';
-import { tries } from '../../../support/effort.ts';
+import { quickOrLong } from '../../../support/effort.ts';
 
 function crashCounterOf(text: string): Control | undefined {
   return controlsOf(playgroundConfigOf(text)).find(({ counts }) => counts === 'crash');
@@ -45,7 +45,7 @@ describe('the playground @slow', () => {
     it(`crashes one more node each time the crash counter is incremented in "${name}"`, async () => {
       const first = Number(counter.value) + 1;
       let changed = text;
-      for (let crashes = first; crashes < first + tries(3, 4); crashes++) {
+      for (let crashes = first; crashes < first + quickOrLong(3, 4); crashes++) {
         changed = applyChoice(changed, counter.field, `${crashes}`);
         const { stage } = await simulate(changed);
         expect(stage.nodes.filter(({ dead }) => dead.length > 0)).to.have.length(crashes);
@@ -71,7 +71,7 @@ describe('the playground @slow', () => {
       const before = applyChoice(text, 'agreement.model', from.value);
       // The next two models in the list, wrapping around at its end.
       const next = [...models, ...models].slice(place + 1, place + 3);
-      for (const to of tries(next, models)) {
+      for (const to of quickOrLong(next, models)) {
         const after = playgroundConfigOf(applyChoice(before, 'agreement.model', to.value));
         expect(after).to.have.nested.property('agreement.model', to.value);
       }

@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { canonicalText } from '../../../../pkg/wire/values/canonical.ts';
 import { packCopy } from '../../../../pkg/wire/values/pack.ts';
 import { unpack } from '../../../../pkg/wire/values/unpack.ts';
-import { sent } from '../../../support/values.ts';
+import { roundTripThroughFrame } from '../../../support/values.ts';
 
 /** Arbitrary values, including dates, maps, sets, and BigInts. */
 const ANYTHING = fc.anything({ withDate: true, withMap: true, withSet: true, withBigInt: true });
@@ -49,7 +49,7 @@ describe('packCopy', () => {
   it('preserves a byte order mark at the start of a key of any length', () => {
     for (const length of [0, 1, 39, 40, 41, 64, 300]) {
       const key = `\uFEFF${'k'.repeat(length)}`;
-      expect(Object.keys(Object(sent({ [key]: 1 })))).to.deep.equal([key]);
+      expect(Object.keys(Object(roundTripThroughFrame({ [key]: 1 })))).to.deep.equal([key]);
     }
   });
 });

@@ -2,7 +2,11 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { deserialize, serialize } from '../../../../pkg/wire/values/serialize.ts';
-import { assertSameGraph, copyOf, sent } from '../../../support/values.ts';
+import {
+  assertSameGraph,
+  roundTripThroughString,
+  roundTripThroughFrame,
+} from '../../../support/values.ts';
 
 /** Builds containers of the given kinds, connects them according to `links`, and returns the first. */
 function graphOf(kinds: readonly number[], links: readonly (readonly [number, number])[]): unknown {
@@ -43,8 +47,8 @@ describe('object graph serialization', () => {
       ...[new Date(5), /x/g, Buffer.from('b'), new Map()].map((leaf) => [leaf, [leaf]]),
     ];
     for (const value of values) {
-      assertSameGraph(copyOf(value), value);
-      assertSameGraph(sent(value), value);
+      assertSameGraph(roundTripThroughString(value), value);
+      assertSameGraph(roundTripThroughFrame(value), value);
     }
   });
 
@@ -59,8 +63,8 @@ describe('object graph serialization', () => {
     const error = new Error('round');
     error.cause = { error };
     for (const value of [self, left, [left, right], map, error, { error }]) {
-      assertSameGraph(copyOf(value), value);
-      assertSameGraph(sent(value), value);
+      assertSameGraph(roundTripThroughString(value), value);
+      assertSameGraph(roundTripThroughFrame(value), value);
     }
   });
 
@@ -78,7 +82,7 @@ describe('object graph serialization', () => {
       for (let level = 0; level < levels; level++) deep = wrap(deep);
       const text = serialize(deep);
       expect(serialize(deserialize(text)) === text).to.equal(true);
-      sent(deep);
+      roundTripThroughFrame(deep);
     }
   });
 
@@ -88,8 +92,8 @@ describe('object graph serialization', () => {
     fc.assert(
       fc.property(kinds, edges, (chosen, links) => {
         const value = graphOf(chosen, links);
-        assertSameGraph(copyOf(value), value);
-        assertSameGraph(sent(value), value);
+        assertSameGraph(roundTripThroughString(value), value);
+        assertSameGraph(roundTripThroughFrame(value), value);
       }),
       { numRuns: 1000 },
     );

@@ -4,13 +4,18 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { deserialize, serialize } from '../../../../pkg/wire/values/serialize.ts';
 import { unpack } from '../../../../pkg/wire/values/unpack.ts';
-import { copyOf, failure, sent, pack } from '../../../support/values.ts';
-import { expectTold, type Fact } from '../../../support/facts.ts';
+import {
+  roundTripThroughString,
+  captureLabError,
+  roundTripThroughFrame,
+  pack,
+} from '../../../support/values.ts';
+import { expectMentions, type Mention } from '../../../support/facts.ts';
 
 /** Asserts that the value survives a round trip exactly, both as JSON text and in a binary frame. */
 function survives(value: unknown): void {
-  assert.deepStrictEqual(copyOf(value), value);
-  assert.deepStrictEqual(sent(value), value);
+  assert.deepStrictEqual(roundTripThroughString(value), value);
+  assert.deepStrictEqual(roundTripThroughFrame(value), value);
 }
 
 const withKey = (key: string, value: unknown): object =>
@@ -90,7 +95,10 @@ describe('value serialization', () => {
   }
 
   it('round-trips invalid dates', () => {
-    for (const copy of [copyOf(new Date(NaN)), sent(new Date(NaN))]) {
+    for (const copy of [
+      roundTripThroughString(new Date(NaN)),
+      roundTripThroughFrame(new Date(NaN)),
+    ]) {
       assert.ok(copy instanceof Date && Number.isNaN(copy.getTime()));
     }
   });
@@ -139,19 +147,22 @@ describe('value serialization', () => {
 
   it("copies only a view's own bytes, not its whole underlying buffer", () => {
     const memory = new Uint8Array(1000).fill(7).buffer;
-    const copy = copyOf([new Uint16Array(memory, 10, 2), new DataView(memory, 3, 1)]);
+    const copy = roundTripThroughString([
+      new Uint16Array(memory, 10, 2),
+      new DataView(memory, 3, 1),
+    ]);
     assert.deepStrictEqual(copy, [
       new Uint16Array([0x0707, 0x0707]),
       new DataView(new Uint8Array([7]).buffer),
     ]);
-    const pooled = copyOf(Buffer.from('abc'));
+    const pooled = roundTripThroughString(Buffer.from('abc'));
     assert.ok(Buffer.isBuffer(pooled) && pooled.buffer.byteLength === 3);
   });
 
   it('fills array holes with undefined and evaluates getters', () => {
     const holes: unknown[] = [1];
     holes[3] = 2;
-    assert.deepStrictEqual(copyOf(holes), [1, undefined, undefined, 2]);
+    assert.deepStrictEqual(roundTripThroughString(holes), [1, undefined, undefined, 2]);
     let asked = 0;
     const getter = {
       get x() {
@@ -172,19 +183,22 @@ describe('value serialization', () => {
         return this.x + this.#hidden;
       }
     }
-    assert.deepStrictEqual(copyOf(new Point()), { x: 1 });
-    assert.deepStrictEqual(copyOf([new (class extends Array<number> {})(3).fill(1)]), [[1, 1, 1]]);
-    assert.deepStrictEqual(copyOf({ [Symbol('s')]: 1, a: 2 }), { a: 2 });
+    assert.deepStrictEqual(roundTripThroughString(new Point()), { x: 1 });
+    assert.deepStrictEqual(
+      roundTripThroughString([new (class extends Array<number> {})(3).fill(1)]),
+      [[1, 1, 1]],
+    );
+    assert.deepStrictEqual(roundTripThroughString({ [Symbol('s')]: 1, a: 2 }), { a: 2 });
     class Items extends Array<number> {
       toJSON(): object {
         return { items: 2 };
       }
     }
-    assert.deepStrictEqual(copyOf(Items.of(1, 2)), [1, 2]);
+    assert.deepStrictEqual(roundTripThroughString(Items.of(1, 2)), [1, 2]);
   });
 
   it('rejects unsupported values, such as symbols and promises, and reports their path', () => {
-    const refused: [unknown, ...Fact[]][] = [
+    const refused: [unknown, ...Mention[]][] = [
       [Symbol('s'), 'value'],
       [{ a: [1, Symbol('s')] }, 'value.a[1]'],
       [{ 'a b': new Map([['k', Symbol('s')]]) }, 'value["a b"][1]'],
@@ -195,9 +209,9 @@ describe('value serialization', () => {
       [new SharedArrayBuffer(1), 'value', 'SharedArrayBuffer'],
     ];
     for (const [value, ...facts] of refused) {
-      const error = failure(() => pack(value));
+      const error = captureLabError(() => pack(value));
       expect(error.code).to.equal('ERR_UNENCODABLE');
-      expectTold(error.message, ...facts);
+      expectMentions(error.message, ...facts);
     }
   });
 

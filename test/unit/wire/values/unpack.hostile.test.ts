@@ -6,8 +6,8 @@ import { LabError } from '../../../../pkg/core/errors.ts';
 import type { FunctionPort } from '../../../../pkg/wire/values/functions.ts';
 import { deserialize, serialize } from '../../../../pkg/wire/values/serialize.ts';
 import { unpack } from '../../../../pkg/wire/values/unpack.ts';
-import { tries } from '../../../support/effort.ts';
-import { expectTold } from '../../../support/facts.ts';
+import { quickOrLong } from '../../../support/effort.ts';
+import { expectMentions } from '../../../support/facts.ts';
 import { pack } from '../../../support/values.ts';
 
 /** Allows functions, but fails every attempt to resolve or compile one. */
@@ -99,7 +99,7 @@ describe('deserialization of untrusted input', () => {
         for (const wrapped of [input, [input], { a: { b: input } }, marker('set', [input])]) {
           const error = outcome(() => unpack(wrapped, { functions: HELPLESS }));
           expect(error?.code, `input ${i}`).to.equal('ERR_BAD_VALUE');
-          expectTold(String(error?.message), 'value');
+          expectMentions(String(error?.message), 'value');
         }
       }
     });
@@ -107,7 +107,7 @@ describe('deserialization of untrusted input', () => {
 
   it('reports the path to a malformed value', () => {
     const error = outcome(() => unpack({ a: [1, { 'b c': marker('date', 'x') }] }));
-    expectTold(String(error?.message), 'value.a[1]["b c"]');
+    expectMentions(String(error?.message), 'value.a[1]["b c"]');
   });
 
   it('rejects invalid JSON', () => {
@@ -187,7 +187,7 @@ describe('deserialization of untrusted input', () => {
       });
       expect(error?.code ?? 'ERR_BAD_VALUE').to.equal('ERR_BAD_VALUE');
     });
-    const numRuns = tries(600, 2000);
+    const numRuns = quickOrLong(600, 2000);
     fc.assert(property, { numRuns });
     expect(accepted).to.be.within(numRuns / 10, 0.9 * numRuns);
   });
@@ -209,7 +209,7 @@ describe('deserialization of untrusted input', () => {
         const changed = `${text.slice(0, index)}${JSON.stringify(replacement)}${text.slice(index + old.length)}`;
         outcome(() => deserialize(changed, { functions: HELPLESS }));
       }),
-      { numRuns: tries(300, 1500) },
+      { numRuns: quickOrLong(300, 1500) },
     );
   });
 });

@@ -7,7 +7,7 @@ import {
 } from '../../../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
 import { ONE, compare, fraction, mul, toText } from '../../../../../pkg/core/rational.ts';
 import type { TopologySpec } from '../../../../../pkg/algorithms/topology/spec.ts';
-import { wiring } from '../../../../support/graphs.ts';
+import { topologyPlanFields } from '../../../../support/graphs.ts';
 import { idsOf } from '../../../../support/agreement/plans.ts';
 
 describe('the proven convergence rate on a graph', () => {
@@ -20,7 +20,7 @@ describe('the proven convergence rate on a graph', () => {
   ];
   for (const [spec, n, f, rounds, iabc, wMsr] of table) {
     it(`is ${iabc} per ${rounds}-round block for IABC on ${JSON.stringify(spec)} with n = ${n} and f = ${f}`, () => {
-      const plan = { ids: idsOf(n), f, ...wiring(spec, n, f) };
+      const plan = { ids: idsOf(n), f, ...topologyPlanFields(spec, n, f) };
       for (const [rule, want] of [
         ['iabc', iabc],
         ['w-msr', wMsr],
@@ -33,7 +33,7 @@ describe('the proven convergence rate on a graph', () => {
   }
 
   it("is undefined if the graph can't tolerate f Byzantine nodes", () => {
-    const plan = { ids: idsOf(8), f: 1, ...wiring({ kind: 'two-cliques' }, 8) };
+    const plan = { ids: idsOf(8), f: 1, ...topologyPlanFields({ kind: 'two-cliques' }, 8) };
     expect(provenGraphRate({ ...plan, rule: 'iabc' })).to.equal(undefined);
   });
 

@@ -8,7 +8,7 @@ import {
 } from '../../../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { quorumOf, trimOf } from '../../../../../pkg/algorithms/agreement/rules.ts';
 import { PLAIN_MODELS } from '../../../../support/experiments/settings.ts';
-import { expectTold, tells } from '../../../../support/facts.ts';
+import { expectMentions, textMentions } from '../../../../support/facts.ts';
 
 const check = (model: Model, n: number, f: number, stop: StopKind = 'rounds') =>
   checkResilience({ model, rule: 'mean', n, f }, stop);
@@ -64,8 +64,8 @@ describe('resilience', () => {
     ] as const;
     for (const [model, n, f, stop, rule, most] of table) {
       const { condition } = check(model, n, f, stop);
-      expectTold(condition, rule, model, `${n}`, `${most}`);
-      expect(tells(condition, 'local'), condition).to.equal(stop === 'local');
+      expectMentions(condition, rule, model, `${n}`, `${most}`);
+      expect(textMentions(condition, 'local'), condition).to.equal(stop === 'local');
     }
   });
 });

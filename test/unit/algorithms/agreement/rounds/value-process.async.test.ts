@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../../../pkg/core/ids.ts';
-import { Bench, facts, sends, timers } from '../../../../support/bench.ts';
+import { AgreementDriver, facts, sends, timers } from '../../../../support/bench.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
 
 /** Each node waits for two of its three peers. */
@@ -10,7 +10,7 @@ const FOUR = planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 5 });
 
 describe('the asynchronous engine', () => {
   it('broadcasts its input and advances after the first n - f values', () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     const value = { kind: 'value', round: 0, value: 0 };
     expect(sends(node.start())).to.deep.equal([
       ['n2', value],
@@ -29,7 +29,7 @@ describe('the asynchronous engine', () => {
   });
 
   it('buffers values for future rounds and uses them when those rounds start', () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     node.start();
     node.hear('n2', 2, 5);
     node.hear('n2', 1, 5);
@@ -42,20 +42,20 @@ describe('the asynchronous engine', () => {
   });
 
   it('buffers values that arrive before it starts', () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     node.hear('n2', 0, 1);
     node.hear('n3', 0, 2);
     expect(facts(node.start()).map(({ round }) => round)).to.deep.equal([0, 1]);
   });
 
   it('ignores a second start event', () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     node.start();
     expect(node.start()).to.deep.equal([]);
   });
 
   it('uses only the first value from each sender in a round', () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     node.start();
     node.hear('n2', 0, 1);
     expect(node.hear('n2', 0, 9)).to.deep.equal([]);
@@ -65,7 +65,7 @@ describe('the asynchronous engine', () => {
   });
 
   it('ignores values from past rounds and counts them as late', () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     node.start();
     node.hear('n2', 0, 1);
     node.hear('n3', 0, 2);
@@ -74,7 +74,7 @@ describe('the asynchronous engine', () => {
   });
 
   it('discards values for rounds beyond maxRounds', () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     node.start();
     for (let round = 6; round < 2000; round++) node.hear('n4', round, 1);
     node.hear('n4', Number.MAX_SAFE_INTEGER, 1);
@@ -82,7 +82,7 @@ describe('the asynchronous engine', () => {
   });
 
   it("ignores values that aren't finite numbers", () => {
-    const node = new Bench(FOUR);
+    const node = new AgreementDriver(FOUR);
     node.start();
     for (const value of [Number.NaN, Infinity, -Infinity, '1/2', 'x', ''])
       node.hear('n2', 0, value);
@@ -93,7 +93,7 @@ describe('the asynchronous engine', () => {
   });
 
   it('stops at maxRounds and emits an exhausted event', () => {
-    const node = new Bench(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 1 }));
+    const node = new AgreementDriver(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 1 }));
     node.start();
     node.hear('n2', 0, 1);
     const steps = node.hear('n3', 0, 2);
@@ -104,7 +104,7 @@ describe('the asynchronous engine', () => {
 
   describe('on a stop command', () => {
     it('decides the value it held in the requested round, even if it has since advanced', () => {
-      const node = new Bench(FOUR);
+      const node = new AgreementDriver(FOUR);
       node.start();
       for (const round of [0, 1]) for (const from of ['n2', 'n3']) node.hear(from, round, 3);
       expect(node.view).to.include({ round: 2 });
@@ -114,7 +114,7 @@ describe('the asynchronous engine', () => {
     });
 
     it('catches up to the requested round before deciding', () => {
-      const node = new Bench(FOUR);
+      const node = new AgreementDriver(FOUR);
       node.start();
       expect(node.stop(1)).to.deep.equal([]);
       node.hear('n2', 0, 1);
@@ -123,7 +123,9 @@ describe('the asynchronous engine', () => {
     });
 
     it('decides even after reaching maxRounds', () => {
-      const node = new Bench(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 1 }));
+      const node = new AgreementDriver(
+        planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 1 }),
+      );
       node.start();
       node.hear('n2', 0, 1);
       node.hear('n3', 0, 2);
@@ -131,7 +133,7 @@ describe('the asynchronous engine', () => {
     });
 
     it('ignores the command if its round number is invalid', () => {
-      const node = new Bench(FOUR);
+      const node = new AgreementDriver(FOUR);
       node.start();
       for (const round of ['1', null, -1, 0.5]) expect(facts(node.stop(round))).to.deep.equal([]);
     });
@@ -141,7 +143,7 @@ describe('the asynchronous engine', () => {
     const LOSSY = planOf({ inputs: [0, 1, 2, 3], rule: 'mean', resendMs: millis(50) });
 
     it("requests a retransmission from peers that it hasn't heard from", () => {
-      const node = new Bench(LOSSY);
+      const node = new AgreementDriver(LOSSY);
       expect(timers(node.start())).to.deep.equal([50]);
       node.hear('n2', 0, 1);
       const steps = node.fire('resend', 50);
@@ -154,7 +156,7 @@ describe('the asynchronous engine', () => {
     });
 
     it('resends its value on request, and uses the value included in the request', () => {
-      const node = new Bench(LOSSY);
+      const node = new AgreementDriver(LOSSY);
       node.start();
       node.hear('n2', 0, 1);
       const steps = node.hear('n3', 0, 2, 'again');
@@ -164,7 +166,7 @@ describe('the asynchronous engine', () => {
     });
 
     it('responds to retransmission requests after it has decided', () => {
-      const node = new Bench(LOSSY);
+      const node = new AgreementDriver(LOSSY);
       node.start();
       node.stop(0);
       const value = { kind: 'value', round: 0, value: 0 };

@@ -2,14 +2,14 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../../../pkg/core/ids.ts';
-import { Bench, facts, timers } from '../../../../support/bench.ts';
+import { AgreementDriver, facts, timers } from '../../../../support/bench.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
 
 describe('the synchronous engine', () => {
   const SYNC = planOf({ inputs: [0, 1, 2, 3], rule: 'mean', model: 'sync-crash' });
 
   it("waits until the round's deadline when a peer's value is missing", () => {
-    const node = new Bench(SYNC);
+    const node = new AgreementDriver(SYNC);
     expect(timers(node.start())).to.deep.equal([100]);
     node.hear('n2', 0, 1);
     expect(node.hear('n3', 0, 2)).to.deep.equal([]);
@@ -29,7 +29,7 @@ describe('the synchronous engine', () => {
   });
 
   it('stops waiting for a peer that missed a deadline, but still uses its values if they arrive in time', () => {
-    const node = new Bench(SYNC);
+    const node = new AgreementDriver(SYNC);
     node.start();
     for (const from of ['n2', 'n3']) node.hear(from, 0, 1);
     node.fire('deadline', 100);
@@ -42,7 +42,7 @@ describe('the synchronous engine', () => {
   });
 
   it("measures deadlines from its start time, so a slow round doesn't delay later rounds", () => {
-    const node = new Bench(SYNC);
+    const node = new AgreementDriver(SYNC);
     node.start();
     for (const from of ['n2', 'n3']) node.hear(from, 0, 1);
     expect(timers(node.fire('deadline', 100))).to.deep.equal([100]);
@@ -51,7 +51,9 @@ describe('the synchronous engine', () => {
   });
 
   it('substitutes its own value for missing values in sync-byzantine', () => {
-    const node = new Bench(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', model: 'sync-byzantine' }));
+    const node = new AgreementDriver(
+      planOf({ inputs: [0, 1, 2, 3], rule: 'mean', model: 'sync-byzantine' }),
+    );
     node.start();
     node.hear('n2', 0, 1);
     const fact = facts(node.fire('deadline', 100)).at(-1);
@@ -64,7 +66,7 @@ describe('the synchronous engine', () => {
   });
 
   it('keeps waiting for a peer that missed a deadline when resendMs is set', () => {
-    const node = new Bench({ ...SYNC, resendMs: millis(50) });
+    const node = new AgreementDriver({ ...SYNC, resendMs: millis(50) });
     node.start();
     for (const from of ['n2', 'n3']) node.hear(from, 0, 1);
     node.fire('deadline', 100);

@@ -7,45 +7,45 @@ import {
   B,
   C,
   D,
-  ReliableBench,
+  ReliableGossipDriver,
   ids,
   rumor,
-  texts,
+  formatGossipEffects,
 } from '../../../../support/gossip/reliable-bench.ts';
 import { RELIABLE_DEFAULTS } from '../../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
 describe('ReliableGossip', () => {
   it('delivers a rumor once and forwards it to peers other than the sender', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     const effects = bench.hear(B, rumor(1));
-    expect(texts(effects)).to.deep.equal(['! deliver', 'c rumor']);
+    expect(formatGossipEffects(effects)).to.deep.equal(['! deliver', 'c rumor']);
     expect(effects).to.deep.include({
       kind: 'emit',
       fact: { kind: 'deliver', id: 'b:1', from: 'b', hops: 1 },
     });
     expect(bench.process.payloadOf('b:1')).to.equal('news');
-    expect(texts(bench.hear(C, rumor(1)))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.hear(C, rumor(1)))).to.deep.equal([]);
     expect(bench.process.view()).to.include({ delivered: 1, duplicates: 1 });
   });
 
   it('prunes a peer that pushes duplicates, and stops pushing to a peer that sends a prune', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     for (const counter of [1, 2]) bench.hear(B, rumor(counter));
-    expect(texts(bench.hear(C, rumor(1)))).to.deep.equal([]);
-    expect(texts(bench.hear(C, rumor(2)))).to.deep.equal(['c prune']);
+    expect(formatGossipEffects(bench.hear(C, rumor(1)))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.hear(C, rumor(2)))).to.deep.equal(['c prune']);
     bench.hear(C, { kind: 'prune', origin: 'b' });
-    expect(texts(bench.hear(B, rumor(3)))).to.deep.equal(['! deliver']);
+    expect(formatGossipEffects(bench.hear(B, rumor(3)))).to.deep.equal(['! deliver']);
   });
 
   it("prunes a peer that echoes this node's own rumor, and doesn't deliver the echo", () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     bench.command('publish', { payload: 'mine' });
     const echo = rumor(1, { id: 'a:1', root: A });
-    expect(texts(bench.hear(B, echo))).to.deep.equal(['b prune']);
+    expect(formatGossipEffects(bench.hear(B, echo))).to.deep.equal(['b prune']);
   });
 
   it("sends a batched acknowledgment to the rumors' publisher", () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     bench.hear(C, rumor(1));
     bench.hear(C, rumor(2));
     const effects = bench.timer('ack', RELIABLE_DEFAULTS.ackMs);
@@ -55,18 +55,20 @@ describe('ReliableGossip', () => {
   });
 
   it('acknowledges a rumor from an unknown publisher only when that publisher asks', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     const far = rumor(1, { id: 'd:1', root: D });
     bench.hear(C, far);
-    expect(texts(bench.timer('ack', RELIABLE_DEFAULTS.ackMs))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.timer('ack', RELIABLE_DEFAULTS.ackMs))).to.deep.equal([]);
     const asked = bench.hear(D, { kind: 'ask', ids: ids('d', 1, 1) });
-    expect(texts(asked)).to.deep.equal(['d ack']);
+    expect(formatGossipEffects(asked)).to.deep.equal(['d ack']);
   });
 
   it('postpones grafts when its timer fires late, because the rumors may already be queued', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     bench.hear(B, { kind: 'ihave', ids: ids('b', 1, 2) });
-    expect(texts(bench.timer('graft', RELIABLE_DEFAULTS.graftMs + 100))).to.deep.equal([]);
+    expect(
+      formatGossipEffects(bench.timer('graft', RELIABLE_DEFAULTS.graftMs + 100)),
+    ).to.deep.equal([]);
     bench.hear(B, rumor(1));
     const asked = bench.timer('graft', 1).filter(({ kind }) => kind === 'send');
     expect(asked).to.deep.equal([
@@ -75,34 +77,38 @@ describe('ReliableGossip', () => {
   });
 
   it('delivers and acknowledges a rumor even when its peer list is empty', () => {
-    const bench = new ReliableBench({ peers: [] });
-    expect(texts(bench.hear(B, rumor(1)))).to.deep.equal(['! deliver']);
-    expect(texts(bench.timer('ack', RELIABLE_DEFAULTS.ackMs))).to.deep.equal(['b ack']);
-    expect(texts(bench.timer('lazy', 10))).to.deep.equal([]);
-    expect(texts(bench.timer('sync', 1000))).to.deep.equal([]);
+    const bench = new ReliableGossipDriver({ peers: [] });
+    expect(formatGossipEffects(bench.hear(B, rumor(1)))).to.deep.equal(['! deliver']);
+    expect(formatGossipEffects(bench.timer('ack', RELIABLE_DEFAULTS.ackMs))).to.deep.equal([
+      'b ack',
+    ]);
+    expect(formatGossipEffects(bench.timer('lazy', 10))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.timer('sync', 1000))).to.deep.equal([]);
   });
 
   it("completes a broadcast immediately when it's the only node", () => {
-    const bench = new ReliableBench({ peers: [A] });
-    expect(texts(bench.command('publish', { payload: 'x' }))).to.deep.equal([
+    const bench = new ReliableGossipDriver({ peers: [A] });
+    expect(formatGossipEffects(bench.command('publish', { payload: 'x' }))).to.deep.equal([
       '! publish',
       '! complete',
     ]);
   });
 
   it('rebuilds its broadcast tree when all of its children have left', () => {
-    const bench = new ReliableBench({ peers: [A, B] });
+    const bench = new ReliableGossipDriver({ peers: [A, B] });
     const first = bench.command('publish', { payload: 'x' });
-    expect(texts(first)).to.deep.equal(['! publish', 'b rumor']);
+    expect(formatGossipEffects(first)).to.deep.equal(['! publish', 'b rumor']);
     bench.command('peers', { ids: [A, C] });
     const second = bench.command('publish', { payload: 'x' });
-    expect(texts(second)).to.deep.equal(['! publish', 'c rumor']);
+    expect(formatGossipEffects(second)).to.deep.equal(['! publish', 'c rumor']);
   });
 
   it('reports completion and the node count once every peer has acknowledged', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     bench.command('publish', { payload: 'x' });
-    expect(texts(bench.hear(B, { kind: 'ack', ids: ids('a', 1, 1) }))).to.deep.equal(['! acked']);
+    expect(formatGossipEffects(bench.hear(B, { kind: 'ack', ids: ids('a', 1, 1) }))).to.deep.equal([
+      '! acked',
+    ]);
     expect(bench.hear(C, { kind: 'ack', ids: ids('a', 1, 1) })).to.deep.equal([
       { kind: 'emit', fact: { kind: 'acked', id: 'a:1', from: 'c', fresh: true } },
       { kind: 'emit', fact: { kind: 'complete', id: 'a:1', nodes: 3 } },
@@ -110,20 +116,20 @@ describe('ReliableGossip', () => {
   });
 
   it("doesn't acknowledge a rumor that's marked as seen but was never delivered", () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     bench.hear(C, rumor(5));
     bench.now = RELIABLE_DEFAULTS.horizonMs + 1;
     bench.hear(C, rumor(6));
     bench.timer('ack', 10);
     // The gap below 5 has expired, so rumor 4 counts as seen and can no longer be delivered.
-    expect(texts(bench.hear(C, rumor(4)))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.hear(C, rumor(4)))).to.deep.equal([]);
     bench.hear(B, { kind: 'ask', ids: ids('b', 4, 4) });
-    expect(texts(bench.timer('ack', 10))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.timer('ack', 10))).to.deep.equal([]);
   });
 
   it('stays within its storage limits under a flood of messages', () => {
     const settings = { storeMax: 50, missingMax: 40, rootsMax: 5, originsMax: 5 };
-    const bench = new ReliableBench({ settings });
+    const bench = new ReliableGossipDriver({ settings });
     for (let i = 1; i <= 500; i++) {
       bench.now += 1;
       bench.hear(B, rumor(2 * i, { id: `o${i % 50}:${i}` }));
@@ -137,11 +143,11 @@ describe('ReliableGossip', () => {
   });
 
   it('throws on invalid command arguments, and ignores unknown commands and timers', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     expect(() => bench.command('peers', { ids: 'everybody' })).to.throw('peers.ids');
     expect(() => bench.command('peers', { ids: ['n1', 'not a node'] })).to.throw('peers.ids[1]');
     expect(bench.command('dance', {})).to.deep.equal([]);
-    expect(texts(bench.timer('of another'))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.timer('of another'))).to.deep.equal([]);
   });
 
   it('never throws, sends to itself, or delivers a rumor twice under random event sequences', () => {
@@ -181,7 +187,7 @@ describe('ReliableGossip', () => {
     );
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-        const bench = new ReliableBench();
+        const bench = new ReliableGossipDriver();
         const delivered: unknown[] = [];
         for (const next of steps) {
           bench.now += 7;
@@ -208,7 +214,7 @@ describe('ReliableGossip', () => {
   });
 
   it('piggybacks the IDs it has received on a rumor that it sends directly to every peer', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     for (const counter of [1, 2]) bench.hear(B, rumor(counter, { direct: true }));
     const sent = bench.command('publish', { payload: 'x' }).find(({ kind }) => kind === 'send');
     expect(sent)

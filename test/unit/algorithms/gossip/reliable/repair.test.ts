@@ -3,28 +3,28 @@ import { describe, it } from 'mocha';
 import {
   B,
   C,
-  ReliableBench,
+  ReliableGossipDriver,
   ids,
   rumor,
-  texts,
+  formatGossipEffects,
 } from '../../../../support/gossip/reliable-bench.ts';
 import { RELIABLE_DEFAULTS } from '../../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
 describe('ReliableGossip repair', () => {
   it('responds to a graft with the rumor, and pushes later rumors only if adopt is set', () => {
-    const bench = new ReliableBench({ fanOut: { kind: 'fixed', peers: 0 } });
+    const bench = new ReliableGossipDriver({ fanOut: { kind: 'fixed', peers: 0 } });
     bench.hear(B, rumor(1));
     expect(
-      texts(bench.hear(C, { kind: 'graft', ids: ids('b', 1, 2), adopt: false })),
+      formatGossipEffects(bench.hear(C, { kind: 'graft', ids: ids('b', 1, 2), adopt: false })),
     ).to.deep.equal(['c rumor']);
-    expect(texts(bench.hear(B, rumor(2)))).to.deep.equal(['! deliver']);
+    expect(formatGossipEffects(bench.hear(B, rumor(2)))).to.deep.equal(['! deliver']);
     bench.hear(C, { kind: 'graft', ids: ids('b', 1, 1), adopt: true });
-    expect(texts(bench.hear(B, rumor(3)))).to.deep.equal(['! deliver', 'c rumor']);
+    expect(formatGossipEffects(bench.hear(B, rumor(3)))).to.deep.equal(['! deliver', 'c rumor']);
   });
 
   it('limits the number of rumors and bytes in response to one graft', () => {
     const settings = { graftsMax: 3, answerBytesMax: 25 };
-    const bench = new ReliableBench({ settings });
+    const bench = new ReliableGossipDriver({ settings });
     for (let i = 1; i <= 5; i++) bench.hear(B, rumor(i, { payload: '' }));
     const all = { kind: 'graft', ids: ids('b', 1, 9), adopt: false } as const;
     expect(bench.hear(C, all).length).to.equal(3);
@@ -33,19 +33,19 @@ describe('ReliableGossip repair', () => {
   });
 
   it('offers a large payload instead of pushing it, and immediately requests an offered payload', () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     const large = 'x'.repeat(RELIABLE_DEFAULTS.eagerBytesMax);
-    expect(texts(bench.hear(B, rumor(1, { payload: large })))).to.deep.equal([
+    expect(formatGossipEffects(bench.hear(B, rumor(1, { payload: large })))).to.deep.equal([
       '! deliver',
       'c offer',
     ]);
     const offer = { kind: 'offer', id: 'b:2', bytes: 100_000 } as const;
-    expect(texts(bench.hear(C, offer))).to.deep.equal(['c graft']);
-    expect(texts(bench.hear(B, offer))).to.deep.equal([]);
+    expect(formatGossipEffects(bench.hear(C, offer))).to.deep.equal(['c graft']);
+    expect(formatGossipEffects(bench.hear(B, offer))).to.deep.equal([]);
   });
 
   it("sends a digest only when checksums differ, and uses a peer's digest to find what each side lacks", () => {
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     bench.hear(B, rumor(1));
     bench.hear(B, rumor(3));
     const sync = bench.timer('sync', 1250).find((effect) => effect.kind === 'send');
@@ -65,17 +65,17 @@ describe('ReliableGossip repair', () => {
 
   it('measures graft response times at arrival, even though direct rumors are recorded later', () => {
     const { graftMs, graftAgainMs } = RELIABLE_DEFAULTS;
-    const bench = new ReliableBench();
+    const bench = new ReliableGossipDriver();
     for (let i = 1; i <= 10; i++) {
       bench.hear(C, { kind: 'ihave', ids: ids('b', i, i) });
-      expect(texts(bench.timer('graft', graftMs))).to.deep.equal(['c graft']);
+      expect(formatGossipEffects(bench.timer('graft', graftMs))).to.deep.equal(['c graft']);
       bench.now += 2;
       bench.hear(C, rumor(i, { direct: true, pushed: false }));
       bench.timer('graft', graftAgainMs);
     }
     bench.hear(C, { kind: 'ihave', ids: ids('b', 11, 11) });
     for (const afterMs of [graftMs, graftAgainMs]) {
-      expect(texts(bench.timer('graft', afterMs))).to.deep.equal(['c graft']);
+      expect(formatGossipEffects(bench.timer('graft', afterMs))).to.deep.equal(['c graft']);
     }
   });
 });

@@ -7,7 +7,7 @@ import { expectedShares } from '../../../../../pkg/algorithms/gossip/theory/aver
 import { expectedVarianceFactor } from '../../../../../pkg/algorithms/gossip/theory/averaging.ts';
 import { buildTopology } from '../../../../../pkg/algorithms/topology/build.ts';
 import type { TopologySpec } from '../../../../../pkg/algorithms/topology/spec.ts';
-import { tries } from '../../../../support/effort.ts';
+import { quickOrLong } from '../../../../support/effort.ts';
 
 const shares = (
   protocol: AveragingProtocol,
@@ -48,7 +48,7 @@ describe('expectedShares', () => {
 
   it('decays by the known variance factor on a complete graph @slow', () => {
     for (const protocol of ['push-sum', 'push-pull'] as const) {
-      const found = shares(protocol, { kind: 'complete' }, tries(80, 150));
+      const found = shares(protocol, { kind: 'complete' }, quickOrLong(80, 150));
       const factor = ((found[20] ?? 0) / (found[5] ?? 1)) ** (1 / 15);
       expect(factor).to.be.closeTo(expectedVarianceFactor(protocol), 0.01);
     }

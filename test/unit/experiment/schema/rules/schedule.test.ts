@@ -3,13 +3,13 @@ import { describe, it } from 'mocha';
 import { outsideModel } from '../../../../../pkg/kinds/agreement/rules/registry.ts';
 import {
   agreementConfig,
-  complaints,
-  expectRefused,
+  configErrorLines,
+  expectConfigRejected,
   scheduleText,
   type Issue,
   type ScheduleText,
 } from '../../../../support/experiments/config.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 
 /** The setting that errors suggest for running outside the fault model. */
 const OR_LABEL = 'agreement.outsideModel';
@@ -171,13 +171,13 @@ const ACCEPTED: readonly Case[] = [
 describe('faults.schedule validation', () => {
   describe('with conflicting entries', () => {
     for (const { want, ...given } of TOGETHER) {
-      it(given.name, () => expectRefused(scheduleText(given), want));
+      it(given.name, () => expectConfigRejected(scheduleText(given), want));
     }
   });
 
   describe('with compatible entries', () => {
     for (const given of ACCEPTED) {
-      it(given.name, () => expect(complaints(scheduleText(given))).to.deep.equal([]));
+      it(given.name, () => expect(configErrorLines(scheduleText(given))).to.deep.equal([]));
     }
   });
 
@@ -199,6 +199,6 @@ describe('faults.schedule validation', () => {
       entries: ['{fault: pause, nodes: one, atMs: 0}'],
     });
     const label = outsideModel(agreementConfig({ file: 'x.yaml', text: labelled }));
-    expectTold(label ?? '', 'faults.schedule[0]', 'pause', 1, 'agreement.f', 0);
+    expectMentions(label ?? '', 'faults.schedule[0]', 'pause', 1, 'agreement.f', 0);
   });
 });

@@ -1,4 +1,4 @@
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { declareDead, edit, interrupt, renumber } from '../../../../support/agreement/doctor.ts';
@@ -11,13 +11,13 @@ import {
   itJudges,
   localHalts,
   scenario,
-  silentLiar,
+  silentByzantine,
   syncByzantine,
   syncCrash,
 } from '../../../../support/agreement/scenarios.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
-import { wiring } from '../../../../support/graphs.ts';
+import { topologyPlanFields } from '../../../../support/graphs.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
 
 const median = scenario({
@@ -47,7 +47,7 @@ const stuck = scenario({
   plan: planOf({
     inputs: [0, 0, 0, 0, 1, 1, 1, 1],
     model: 'sync-graph',
-    ...wiring({ kind: 'two-cliques' }, 8),
+    ...topologyPlanFields({ kind: 'two-cliques' }, 8),
     rule: 'w-msr',
     f: 1,
     maxRounds: 5,
@@ -76,7 +76,7 @@ describe('the contraction check', () => {
     { name: 'Byzantine nodes equivocate', from: syncByzantine, tells: [0.5] },
     {
       name: "nodes substitute their own values for a silent node's",
-      from: silentLiar,
+      from: silentByzantine,
       tells: ['2/3'],
     },
     {
@@ -235,7 +235,12 @@ describe('the contraction check', () => {
   ]);
 
   itJudges('contraction', 'unknown', [
-    { name: 'the run is interrupted', from: asyncCrash, doctor: interrupt, tells: [CUT_SHORT] },
+    {
+      name: 'the run is interrupted',
+      from: asyncCrash,
+      doctor: interrupt,
+      tells: [INCOMPLETE_RUN_TEXT],
+    },
     {
       name: "an externally killed node's events may be missing",
       from: exactRounds,

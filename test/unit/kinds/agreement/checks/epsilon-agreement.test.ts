@@ -1,4 +1,4 @@
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import {
   declareDead,
@@ -76,7 +76,7 @@ describe('the epsilon-agreement check', () => {
       name: 'the run is interrupted before every node decides',
       from: asyncCrash,
       doctor: (trace) => interrupt(remove(trace, { node: 'n4', kind: 'decide' })),
-      tells: ['n4', CUT_SHORT],
+      tells: ['n4', INCOMPLETE_RUN_TEXT],
     },
     {
       name: 'no node decides',

@@ -1,12 +1,12 @@
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import {
   edit,
   find,
-  heardBy,
+  sendersInRecord,
   insert,
   interrupt,
-  mishear,
+  replaceReceivedValue,
   remove,
 } from '../../../../support/agreement/doctor.ts';
 import {
@@ -14,7 +14,7 @@ import {
   exactRounds,
   itJudges,
   localHalts,
-  silentLiar,
+  silentByzantine,
   syncByzantine,
   syncCrash,
   type Case,
@@ -28,43 +28,43 @@ const HEARING: readonly Case[] = [
   {
     name: 'a sender is counted twice',
     from: asyncCrash,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n7', 0.48888888888888893]),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n4', ['n7', 0.48888888888888893]),
     tells: ['n3', 2, 'n7'],
   },
   {
     name: 'a node omits its own value',
     from: asyncCrash,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n3', ['n5', 0.48888888888888893]),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n3', ['n5', 0.48888888888888893]),
     tells: ['n3', 2],
   },
   {
     name: "a node counts its own value twice in a model that doesn't substitute for missing values",
     from: asyncCrash,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n3', 0.5]),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n4', ['n3', 0.5]),
     tells: ['n3', 2],
   },
   {
     name: 'a node misreports its own value',
     from: asyncCrash,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n3', ['n3', 0.49]),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n3', ['n3', 0.49]),
     tells: ['n3', 2, 0.49, 0.5],
   },
   {
     name: 'a received value differs from the one that was sent',
     from: asyncCrash,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n4', 0.4999]),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n4', ['n4', 0.4999]),
     tells: ['n3', 2, '0.4999', 'n4', '0.5'],
   },
   {
     name: 'a node uses a value whose sender crashed before sending it',
     from: asyncCrash,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n2', 0.5]),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n4', ['n2', 0.5]),
     tells: ['n3', 2, 'n2'],
   },
   {
     name: 'a value comes from an unknown node',
     from: asyncCrash,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n9', 0.5]),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n4', ['n9', 0.5]),
     tells: ['n3', 2, 'n9'],
   },
   {
@@ -94,7 +94,7 @@ const HEARING: readonly Case[] = [
     name: "a live node is omitted one round before it's reported missing",
     from: syncCrash,
     doctor: (trace) => {
-      const [, , out] = heardBy(trace, N3_ROUND_3);
+      const [, , out] = sendersInRecord(trace, N3_ROUND_3);
       const short = edit(trace, N3_ROUND_3, ({ heard }) => ({
         heard: (heard as (readonly string[])[]).filter(([from]) => from !== out),
       }));
@@ -107,13 +107,13 @@ const HEARING: readonly Case[] = [
     from: syncByzantine,
     doctor: (trace) => {
       const own = find(trace, { node: 'n3', kind: 'round', round: 2 })['value']!;
-      return mishear(trace, N3_ROUND_3, 'n1', ['n3', own]);
+      return replaceReceivedValue(trace, N3_ROUND_3, 'n1', ['n3', own]);
     },
     tells: ['n3', 2, 'n1'],
   },
   {
     name: "a node doesn't substitute its own value for a missing one",
-    from: silentLiar,
+    from: silentByzantine,
     doctor: (trace) =>
       edit(trace, N3_ROUND_3, ({ heard }) => ({ heard: (heard as never[]).slice(0, -1) })),
     tells: ['n3', 2, 6, 7],
@@ -124,8 +124,8 @@ const HEARING: readonly Case[] = [
     doctor: (trace) => {
       const last = trace.findLast(({ kind }) => kind === 'round')!;
       const match = { node: last.node, kind: 'round', round: last['round']! };
-      const halted = heardBy(trace, match).find((id) => id !== last.node)!;
-      return mishear(trace, match, halted, [halted, '2/5']);
+      const halted = sendersInRecord(trace, match).find((id) => id !== last.node)!;
+      return replaceReceivedValue(trace, match, halted, [halted, '2/5']);
     },
     tells: ['n7', 12, '2/5', 'n3'],
   },
@@ -166,7 +166,7 @@ const WORKING: readonly Case[] = [
   {
     name: "a node uses a received value that isn't a number",
     from: syncByzantine,
-    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n6', ['n6', 'NaN']),
+    doctor: (trace) => replaceReceivedValue(trace, N3_ROUND_3, 'n6', ['n6', 'NaN']),
     tells: ['n3', 3],
   },
 ];
@@ -260,7 +260,7 @@ describe('the integrity check', () => {
     { name: 'nodes halt one after another', from: localHalts, tells: [78] },
     {
       name: "nodes substitute their own values for a silent Byzantine node's",
-      from: silentLiar,
+      from: silentByzantine,
       tells: [36],
     },
     {
@@ -291,7 +291,7 @@ describe('the integrity check', () => {
       name: 'the run is interrupted',
       from: asyncCrash,
       doctor: interrupt,
-      tells: [CUT_SHORT],
+      tells: [INCOMPLETE_RUN_TEXT],
     },
     {
       name: "an externally killed node's last events are missing",

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import { declareDead, edit, remove } from '../../../../support/agreement/doctor.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import { memoryRun } from '../../../../support/experiments/memory-run.ts';
 import { MUTANTS } from '../../../../support/agreement/mutants.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
@@ -102,6 +102,6 @@ describe('the messages check', () => {
     });
     const { verdict, detail } = finding('messages', plan, records);
     expect(verdict).to.equal('fail');
-    expectTold(detail, 'n2', 4);
+    expectMentions(detail, 'n2', 4);
   });
 });

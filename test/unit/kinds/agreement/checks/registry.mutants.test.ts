@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementPlan } from '../../../../../pkg/algorithms/agreement/plan.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
-import { CUT_SHORT } from '../../../../support/texts.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import { memoryRun, type MemoryRunOptions } from '../../../../support/experiments/memory-run.ts';
 import { MUTANTS, type Mutant } from '../../../../support/agreement/mutants.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
@@ -145,7 +145,7 @@ describe('a mutant among honest nodes @slow', () => {
     expect(verdict).to.equal('unknown');
     const termination = checks.find(({ name }) => name === 'termination')!;
     expect(termination.verdict).to.equal('unknown');
-    expectTold(termination.detail, 'n2', CUT_SHORT);
+    expectMentions(termination.detail, 'n2', INCOMPLETE_RUN_TEXT);
   });
 
   it('is caught by crash-budget when more than f nodes crash', () => {
@@ -154,6 +154,6 @@ describe('a mutant among honest nodes @slow', () => {
     const { records } = memoryRun({ plan, seed: 1, faults: DELAY });
     const found = judgeAgreement(plan, records).checks.find(({ name }) => name === 'crash-budget')!;
     expect(found.verdict).to.equal('fail');
-    expectTold(found.detail, 'n2', 'n3', 'n4', 2);
+    expectMentions(found.detail, 'n2', 'n3', 'n4', 2);
   });
 });

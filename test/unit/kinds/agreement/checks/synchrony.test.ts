@@ -1,11 +1,11 @@
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import { millis } from '../../../../../pkg/core/ids.ts';
 import { edit, insert, interrupt, remove } from '../../../../support/agreement/doctor.ts';
 import {
   asyncCrash,
   itJudges,
-  silentLiar,
+  silentByzantine,
   syncCrash,
 } from '../../../../support/agreement/scenarios.ts';
 
@@ -15,7 +15,7 @@ describe('the synchrony check', () => {
   itJudges('synchrony', 'pass', [
     { name: 'the model is asynchronous', from: asyncCrash, tells: ['async-crash'] },
     { name: 'only a crashed node misses a round', from: syncCrash, tells: [6] },
-    { name: 'only a Byzantine node misses a round', from: silentLiar, tells: [6] },
+    { name: 'only a Byzantine node misses a round', from: silentByzantine, tells: [6] },
   ]);
 
   itJudges('synchrony', 'unknown', [
@@ -43,6 +43,11 @@ describe('the synchrony check', () => {
       doctor: (trace) => edit(trace, { node: 'n5', kind: 'missing' }, { from: ['n2', 'n3'] }),
       tells: ['n5', 'n3', 0],
     },
-    { name: 'the run is interrupted', from: syncCrash, doctor: interrupt, tells: [CUT_SHORT] },
+    {
+      name: 'the run is interrupted',
+      from: syncCrash,
+      doctor: interrupt,
+      tells: [INCOMPLETE_RUN_TEXT],
+    },
   ]);
 });

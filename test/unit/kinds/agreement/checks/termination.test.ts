@@ -1,4 +1,4 @@
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import {
@@ -73,7 +73,7 @@ describe('termination', () => {
       name: 'the run is interrupted before one of the nodes decides',
       from: asyncCrash,
       doctor: (trace) => interrupt(remove(trace, { node: 'n4', kind: 'decide' })),
-      tells: ['n4', CUT_SHORT],
+      tells: ['n4', INCOMPLETE_RUN_TEXT],
     },
     {
       name: 'nodes give up within epsilon of each other while the oracle waits for a stalled node',

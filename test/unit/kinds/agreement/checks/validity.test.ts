@@ -1,4 +1,4 @@
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import { edit, interrupt } from '../../../../support/agreement/doctor.ts';
 import {
@@ -126,7 +126,7 @@ describe('validity', () => {
       name: 'the run is interrupted with all values still in range',
       from: asyncCrash,
       doctor: interrupt,
-      tells: [CUT_SHORT],
+      tells: [INCOMPLETE_RUN_TEXT],
     },
   ]);
 });

@@ -1,6 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { complaints, expectRefused, type Issue } from '../../../../support/experiments/config.ts';
+import {
+  configErrorLines,
+  expectConfigRejected,
+  type Issue,
+} from '../../../../support/experiments/config.ts';
 
 /** Builds a seven-node experiment file whose `faults` section is on line 4. */
 function text(agreement: string, faults: string): string {
@@ -158,7 +162,7 @@ const REFUSED: readonly (readonly [
 describe('adversary validation', () => {
   for (const [name, agreement, faults, [place, ...facts]] of REFUSED) {
     it(`rejects ${name}`, () => {
-      expectRefused(text(agreement, faults), [[`4: faults.${place}`, ...facts]]);
+      expectConfigRejected(text(agreement, faults), [[`4: faults.${place}`, ...facts]]);
     });
   }
 
@@ -179,7 +183,7 @@ describe('adversary validation', () => {
   ];
   for (const [agreement, faults] of accepted) {
     it(`accepts ${faults} with ${agreement}`, () => {
-      expect(complaints(text(agreement, faults))).to.deep.equal([]);
+      expect(configErrorLines(text(agreement, faults))).to.deep.equal([]);
     });
   }
 });

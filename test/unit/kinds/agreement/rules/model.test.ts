@@ -1,6 +1,6 @@
 /** Tests validation for algorithms that require particular inputs, sections, or arithmetic. */
 import { describe, it } from 'mocha';
-import { expectRefused, SMALL, type Issue } from '../../../../support/experiments/config.ts';
+import { expectConfigRejected, SMALL, type Issue } from '../../../../support/experiments/config.ts';
 
 /** Builds an experiment with n nodes and inputs from 0 to 1. The `agreement` section is on line 5. */
 function experiment(n: number, agreement: string, more = ''): string {
@@ -66,7 +66,7 @@ const REFUSED: readonly Case[] = [
 describe('algorithm-specific validation', () => {
   describe('with invalid settings', () => {
     for (const { name, text, want } of REFUSED) {
-      it(name, () => expectRefused(text, want));
+      it(name, () => expectConfigRejected(text, want));
     }
   });
 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { outsideModel } from '../../../../../pkg/kinds/agreement/rules/registry.ts';
 import { agreementConfig, SMALL } from '../../../../support/experiments/config.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 
 const label = (text: string): string | undefined =>
   outsideModel(agreementConfig({ file: 'x.yaml', text }));
@@ -21,8 +21,8 @@ agreement: {${agreement}}
 network: {loss: 0.1, delayMs: {mean: 3}}
 faults: {allowOverBudget: true, liars: {nodes: [n1, n2, n3]}}`;
     const broken = label(text) ?? '';
-    expectTold(broken, 'agreement.f', 'sync-byzantine', 6, 1);
-    expectTold(broken, 'network.loss', 'network.delayMs');
-    expectTold(broken, 'faults', 3, 2);
+    expectMentions(broken, 'agreement.f', 'sync-byzantine', 6, 1);
+    expectMentions(broken, 'network.loss', 'network.delayMs');
+    expectMentions(broken, 'faults', 3, 2);
   });
 });

@@ -7,7 +7,7 @@ import { AgreementHistory } from '../../../../../pkg/kinds/agreement/checks/hist
 import { MASTER, nodeId } from '../../../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../../../pkg/core/json.ts';
 import { explainFinding } from '../../../../../pkg/kinds/agreement/search/explain.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import { experiment } from '../../../../support/experiments/search.ts';
 import { planRun } from '../../../../../pkg/lab/planner.ts';
 
@@ -86,19 +86,19 @@ const stray = (ofN3: number): string =>
 describe('explainFinding', () => {
   it('reports the conflicting decisions, the last round of agreement, and the node that equivocated', () => {
     const sentence = disagreement(0.97);
-    expectTold(sentence, 'n1', 0.125, 'n2', 0.875, 0.75, 0.001);
-    expectTold(sentence, 0, 1, 0.5, 'n3', 0.02, 0.97);
+    expectMentions(sentence, 'n1', 0.125, 'n2', 0.875, 0.75, 0.001);
+    expectMentions(sentence, 0, 1, 0.5, 'n3', 0.02, 0.97);
     expect(sentence.replace('0.97', '0.02')).to.not.equal(disagreement(0.02));
   });
 
   it('reports which nodes gave up, how far apart they were, and what replaced missing messages', () => {
     const sentence = exhaustion({ n1: [['n1', 0]], n2: [['n2', 0.9]] });
-    expectTold(sentence, 'n1', 0.2, 'n2', 0.8, 0.6, 0.001, 0.9, 1);
+    expectMentions(sentence, 'n1', 0.2, 'n2', 0.8, 0.6, 0.001, 0.9, 1);
     expect(sentence).to.not.equal(exhaustion({ n1: [], n2: [] }));
   });
 
   it('identifies the message that carried a value from outside the input range', () => {
-    expectTold(stray(8), 'n1', 3, 'n2', 'n3', 8);
+    expectMentions(stray(8), 'n1', 3, 'n2', 'n3', 8);
     expect(stray(8).replace('8', '0.5')).to.not.equal(stray(0.5));
   });
 
@@ -110,7 +110,7 @@ describe('explainFinding', () => {
       round('n1', 1, 0.03, Object.entries({ n1: 0, n3: 0.06 })),
       round('n2', 1, 0.96, Object.entries({ n2: 1, n3: 0.92 })),
     );
-    expectTold(sentence, 0, 1, 0.93, 0.5, 'n1', 0.03, 'n2', 0.96, 'n3', 0.06, 0.92);
+    expectMentions(sentence, 0, 1, 0.93, 0.5, 'n1', 0.03, 'n2', 0.96, 'n3', 0.06, 0.92);
   });
 
   it("returns the finding's own message when there's nothing to add", () => {

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { PlainLines } from '../../../../../pkg/kinds/agreement/view/view.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { agreementConfig, SMALL } from '../../../../support/experiments/config.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import {
   ending,
   expectLines,
@@ -22,7 +22,7 @@ function lines(events: readonly RunEvent[], ...sets: string[]): string[] {
 describe('PlainLines', () => {
   it('describes the experiment in one line', () => {
     const plain = new PlainLines(agreementConfig({ file: 'x.yaml', text: SMALL }), 7);
-    expectTold(plain.description, 3, 'async-crash', 'select', 1, 0.001, 7);
+    expectMentions(plain.description, 3, 'async-crash', 'select', 1, 0.001, 7);
     expect(plain.description).to.not.include('\n');
   });
 

@@ -4,7 +4,7 @@ import { checkMass } from '../../../../../pkg/kinds/gossip/checks/averaging.ts';
 import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import { edit, find, interrupt } from '../../../../support/agreement/doctor.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import {
   simulateGossip,
   type SimulatedGossip,
@@ -38,19 +38,19 @@ describe('mass', () => {
     const { verdict, detail } = judge(changed('mass'));
     expect(verdict).to.equal('fail');
     const mass = Number(find(sound.records, last)['mass']);
-    expectTold(detail, 'n2', mass + 1, mass);
+    expectMentions(detail, 'n2', mass + 1, mass);
   });
 
   it('fails when the total weight has changed and no messages are in flight', () => {
     const { verdict, detail } = judge(changed('weight'));
     expect(verdict).to.equal('fail');
-    expectTold(detail, 16, 5, 4);
+    expectMentions(detail, 16, 5, 4);
   });
 
   it('is inconclusive when an exchange is still in progress at the end', () => {
     const { verdict, detail } = judge(changed('mass', 'receivedMass'));
     expect(verdict).to.equal('unknown');
-    expectTold(detail, 0.25, 'averaging.cycleMs');
+    expectMentions(detail, 0.25, 'averaging.cycleMs');
   });
 
   it('is inconclusive when the run is interrupted', () => {

@@ -1,5 +1,5 @@
 /** Tests the averaging checks on traces that are edited to violate each property. */
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { averagingReport } from '../../../../../pkg/kinds/gossip/checks/averaging.ts';
@@ -95,7 +95,7 @@ describe('mass', () => {
       name: 'the run is interrupted with mass in flight',
       from: averaging,
       doctor: (trace) => interrupt(edit(trace, LAST, by({ mass: -0.5, sentMass: 0.5 }))),
-      tells: [CUT_SHORT],
+      tells: [INCOMPLETE_RUN_TEXT],
     },
   ]);
 });
@@ -165,7 +165,7 @@ describe('average', () => {
       name: 'the run is interrupted',
       from: averaging,
       doctor: interrupt,
-      tells: [CUT_SHORT],
+      tells: [INCOMPLETE_RUN_TEXT],
     },
   ]);
 });

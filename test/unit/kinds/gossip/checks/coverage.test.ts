@@ -1,5 +1,5 @@
 /** Tests the rumor checks on traces that are edited to violate each property. */
-import { CUT_SHORT } from '../../../../support/texts.ts';
+import { INCOMPLETE_RUN_TEXT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import { durationElapsed } from '../../../../../pkg/experiment/run-monitor.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
@@ -133,13 +133,13 @@ describe('coverage', () => {
       name: 'the run is interrupted before a rumor reaches every node',
       from: reliable,
       doctor: (trace) => interrupt(remove(trace, { node: 'n4', kind: 'deliver', id: 'n3:1' })),
-      tells: ['n4', 'n3:1', CUT_SHORT],
+      tells: ['n4', 'n3:1', INCOMPLETE_RUN_TEXT],
     },
     {
       name: 'the run is interrupted after all rumors have reached every node',
       from: reliable,
       doctor: interrupt,
-      tells: [CUT_SHORT],
+      tells: [INCOMPLETE_RUN_TEXT],
     },
   ]);
 });
@@ -203,7 +203,7 @@ describe('exactly-once', () => {
       name: 'the run is interrupted',
       from: reliable,
       doctor: interrupt,
-      tells: [CUT_SHORT],
+      tells: [INCOMPLETE_RUN_TEXT],
     },
   ]);
 });
@@ -312,7 +312,7 @@ describe('knowledge', () => {
       name: 'the run is interrupted before an origin confirms delivery',
       from: reliable,
       doctor: (trace) => interrupt(remove(trace, complete)),
-      tells: ['n3', 'n3:1', CUT_SHORT],
+      tells: ['n3', 'n3:1', INCOMPLETE_RUN_TEXT],
     },
   ]);
 });

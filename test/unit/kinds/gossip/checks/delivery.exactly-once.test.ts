@@ -5,7 +5,7 @@ import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts
 import { spreadsOf } from '../../../../../pkg/kinds/gossip/checks/rumor-spread.ts';
 import { SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
 import { edit, find, insert, interrupt } from '../../../../support/agreement/doctor.ts';
-import { detailsOf, expectTold } from '../../../../support/facts.ts';
+import { detailsOf, expectMentions } from '../../../../support/facts.ts';
 import {
   simulateGossip,
   type SimulatedGossip,
@@ -28,7 +28,7 @@ describe('exactly-once', () => {
   it('passes in a fault-free run', () => {
     const { verdict, detail } = judge(sound);
     expect(verdict).to.equal('pass');
-    expectTold(detail, 30);
+    expectMentions(detail, 30);
   });
 
   it('passes when a node delivers a rumor that it published before restarting', async () => {
@@ -61,7 +61,7 @@ describe('exactly-once', () => {
     it(`fails when ${name}`, () => {
       const outcome = judge({ plan: sound.plan, records: doctored() });
       expect(outcome.verdict).to.equal('fail');
-      expectTold(detailsOf(outcome), ...tells);
+      expectMentions(detailsOf(outcome), ...tells);
     });
   }
 

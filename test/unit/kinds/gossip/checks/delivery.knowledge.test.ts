@@ -5,7 +5,7 @@ import { checkKnowledge } from '../../../../../pkg/kinds/gossip/checks/delivery.
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import { SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
 import { edit, interrupt, remove } from '../../../../support/agreement/doctor.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import {
   simulateGossip,
   type SimulatedGossip,
@@ -29,13 +29,13 @@ describe('knowledge', () => {
   it('passes and reports how many rumors their origins confirmed', () => {
     const { verdict, detail } = judge(sound);
     expect(verdict).to.equal('pass');
-    expectTold(detail, 4);
+    expectMentions(detail, 4);
   });
 
   it("passes without confirmations when a node has crashed and there's no failure detector", async () => {
     const { verdict, detail } = judge(await run('faults: {plan: [{node: n1, afterSends: 1}]}\n'));
     expect(verdict).to.equal('pass');
-    expectTold(detail, 0, 4);
+    expectMentions(detail, 0, 4);
   });
 
   it('fails when an origin never reports completion even though all nodes are alive', () => {
@@ -43,7 +43,7 @@ describe('knowledge', () => {
       remove(trace, { kind: 'complete', node: 'n3' }),
     );
     expect(verdict).to.equal('fail');
-    expectTold(detail, 'n3', 'n3:1');
+    expectMentions(detail, 'n3', 'n3:1');
   });
 
   it('fails when an origin reports completion too early', () => {
@@ -51,7 +51,7 @@ describe('knowledge', () => {
       edit(trace, { kind: 'complete', node: 'n2' }, { at: 0 }),
     );
     expect(verdict).to.equal('fail');
-    expectTold(detail, 'n2', 'n2:1', 0);
+    expectMentions(detail, 'n2', 'n2:1', 0);
   });
 
   it('is inconclusive when the run is interrupted', () => {

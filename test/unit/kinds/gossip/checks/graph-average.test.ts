@@ -5,7 +5,7 @@ import {
   checkGraphAverage,
   expectedImbalance,
 } from '../../../../../pkg/kinds/gossip/checks/graph-average.ts';
-import { itGives, plannedAs } from '../../../../support/experiments/check-tables.ts';
+import { itGivesVerdicts, plannedAs } from '../../../../support/experiments/check-tables.ts';
 
 interface Run extends Partial<GraphAveraging> {
   /** `distance` is the farthest node's distance from the mean, and `allowed` is the tolerance. */
@@ -52,7 +52,7 @@ const SLOW = { times: 100_001 };
 const STOPPING = { undecided: 0, decided: 4 };
 
 describe('checkGraphAverage', () => {
-  itGives(judge, [
+  itGivesVerdicts(judge, [
     ['pass', 'the farthest node is at the tolerance', { distance: 1 / 128 }],
     [
       'unknown',

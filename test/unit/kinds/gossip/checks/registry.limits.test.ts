@@ -4,7 +4,7 @@ import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts
 import { judgeGossip } from '../../../../../pkg/kinds/gossip/checks/registry.ts';
 import {
   clockError,
-  dies,
+  crashLine,
   endsAfter,
   faultOf,
   plannedAs,
@@ -143,19 +143,23 @@ describe('reliable gossip checks', () => {
     [
       'pass',
       'no node has the rumor and its origin crashes at the deadline',
-      unheard(20_000, dies('n1', 5000)),
+      unheard(20_000, crashLine('n1', 5000)),
     ],
     [
       'fail',
       'no node has the rumor and its origin crashes just after the deadline',
-      unheard(20_000, dies('n1', 5001)),
+      unheard(20_000, crashLine('n1', 5001)),
     ],
     [
       'fail',
       'the origin crashes after reaching only one of its two peers',
-      missed(20_000, dies('n1', 5000)),
+      missed(20_000, crashLine('n1', 5000)),
     ],
-    ['unknown', 'only one node survives', missed(20_000, dies('n2', 2000), dies('n3', 2000))],
+    [
+      'unknown',
+      'only one node survives',
+      missed(20_000, crashLine('n2', 2000), crashLine('n3', 2000)),
+    ],
   ]);
 });
 
@@ -201,12 +205,12 @@ describe('rumor checks on a graph', () => {
     [
       'pass',
       'the neighbor crashes after 12 rounds without a delivery',
-      pushed(9000, dies('n2', 1350)),
+      pushed(9000, crashLine('n2', 1350)),
     ],
     [
       'fail',
       'the neighbor crashes after 13 rounds without a delivery',
-      pushed(9000, dies('n2', 1450)),
+      pushed(9000, crashLine('n2', 1450)),
     ],
     [
       'fail',
@@ -228,7 +232,7 @@ describe('rumor checks on a graph', () => {
       'the rumor stalls on real processes, which may skip rounds',
       pushed(9000, clockError('n2', 0)),
     ],
-    ['unknown', 'no nodes survive', pushed(9000, dies('n1', 1), dies('n2', 1))],
+    ['unknown', 'no nodes survive', pushed(9000, crashLine('n1', 1), crashLine('n2', 1))],
   ]);
 });
 
@@ -243,7 +247,7 @@ const members = (...lines: Line[]): Run => ({
   fields: { nodes: { count: 3 }, membership: { detectMs: 3000, timeoutMs: 100 } },
   lines: [...lines, endsAfter(60_000)],
 });
-const noticed = (ms: number): Run => members(dies('n3'), removes('n2', 1), removes('n1', ms));
+const noticed = (ms: number): Run => members(crashLine('n3'), removes('n2', 1), removes('n1', ms));
 const paused = (ms: number): Run => members(...faultOf('pause', 'n3', 0, ms), removes('n2', 1));
 const accused = (pauseMs: number, at: number): Run =>
   members(...faultOf('pause', 'n3', 0, pauseMs), removes('n1', at));

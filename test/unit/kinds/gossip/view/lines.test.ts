@@ -4,7 +4,7 @@ import { gossipHeadline } from '../../../../../pkg/kinds/gossip/view/headline.ts
 import { GossipLines } from '../../../../../pkg/kinds/gossip/view/lines.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { gossipConfig } from '../../../../support/experiments/config.ts';
-import { expectTold, type Fact } from '../../../../support/facts.ts';
+import { expectMentions, type Mention } from '../../../../support/facts.ts';
 import {
   ending,
   expectLines,
@@ -37,7 +37,7 @@ const average = (node: string, cycle: number, value: number): RunEvent[] =>
   record(node, 'average', { cycle, value, mass: value, weight: 1, sentMass: 0, receivedMass: 0 });
 
 describe('gossipHeadline', () => {
-  const HEADS: readonly (readonly [sections: string, ...told: readonly Fact[]])[] = [
+  const HEADS: readonly (readonly [sections: string, ...told: readonly Mention[]])[] = [
     ['gossip: {messages: {count: 1}}', 1, 'reliable'],
     ['membership: {}'],
     [
@@ -50,7 +50,7 @@ describe('gossipHeadline', () => {
   for (const [sections, ...told] of HEADS) {
     it(`includes the node count, the seed, and the settings [${told.join(', ')}]`, () => {
       const head = gossipHeadline(config(sections), 7);
-      expectTold(head, 2, 7, ...told);
+      expectMentions(head, 2, 7, ...told);
       expect(new GossipLines(config(sections), 7).description).to.equal(head);
     });
   }

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { GossipPicture } from '../../../../../pkg/kinds/gossip/view/picture.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { gossipConfig } from '../../../../support/experiments/config.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import {
   ending,
   expectLines,
@@ -97,7 +97,7 @@ describe('GossipPicture', () => {
     const before = picture('averaging: {cycles: 9}', []);
     const shown = picture('averaging: {cycles: 9}', events);
     expect(shown).to.have.length(before.length + 1);
-    expectTold(shown.at(-2) ?? '', 2, 9, 0.25);
+    expectMentions(shown.at(-2) ?? '', 2, 9, 0.25);
   });
 
   it('keeps the last eight events', () => {

@@ -10,7 +10,7 @@ import type {
 import { runSummary } from '../../../../../pkg/cli/view/summary.ts';
 import type { GossipResult } from '../../../../../pkg/kinds/gossip/result-format.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import { expectLines } from '../../../../support/experiments/run-events.ts';
 import { VERDICT_LINES } from '../../../../support/texts.ts';
 
@@ -82,7 +82,7 @@ describe('the gossip summary', () => {
       options,
     ).split('\n\n');
     expect(verdict).to.match(VERDICT_LINES.pass);
-    expectTold(checks, 'coverage', 'both came');
+    expectMentions(checks, 'coverage', 'both came');
     expect(figures.split('\n')).to.deep.equal(lines(measures));
   });
 
@@ -106,17 +106,17 @@ describe('the gossip summary', () => {
     };
     expect(lines({ rumors: { ...RUMORS, ...nothing } })).to.have.length(1);
     const [, , latency = ''] = lines({ rumors: { ...RUMORS, lastHop: null } });
-    expectTold(latency, 12.345, 90, 100);
+    expectMentions(latency, 12.345, 90, 100);
     expect(latency).to.not.match(/null|NaN|undefined/);
   });
 
   it('shows theoretical predictions alongside the measurements', () => {
     const reach = { kind: 'reach', coverage: 0.991, all: 1 } as const;
-    expectTold(beside(reach), 0.991, 1);
+    expectMentions(beside(reach), 0.991, 1);
     const rounds = { kind: 'rounds', mean: 7.256, p99: 11, measuredMean: 7.5 } as const;
-    expectTold(beside(rounds), 7.256, 11, 7.5);
+    expectMentions(beside(rounds), 7.256, 11, 7.5);
     const alone = beside({ ...rounds, measuredMean: null });
-    expectTold(alone, 7.256, 11);
+    expectMentions(alone, 7.256, 11);
     expect(alone).to.not.match(/null|NaN|undefined/);
   });
 

@@ -1,21 +1,21 @@
 import { describe } from 'mocha';
 import {
   countsOf,
-  dies,
+  crashLine,
   faultOf,
   INTERRUPTED,
   type Line,
 } from '../../../../support/experiments/check-tables.ts';
 import {
   decides,
-  N3_LIES,
+  N3_BYZANTINE,
   protocolTable,
   throwsAt,
   type ProtocolRun,
 } from '../../../../support/experiments/protocol-tables.ts';
 
 const lied = (lies: number): ProtocolRun => ({
-  ...N3_LIES,
+  ...N3_BYZANTINE,
   lines: [countsOf('n1'), countsOf('n2'), countsOf('n3', { view: { lies } })],
 });
 
@@ -23,7 +23,7 @@ describe('built-in protocol checks', () => {
   protocolTable('no-errors', [
     ['pass', 'no node throws', { lines: [] }],
     ['fail', 'one node throws', { lines: [throwsAt('n2', 5)] }, 'n2', 'oops'],
-    ['fail', 'a Byzantine node throws', { ...N3_LIES, lines: [throwsAt('n3', 5)] }],
+    ['fail', 'a Byzantine node throws', { ...N3_BYZANTINE, lines: [throwsAt('n3', 5)] }],
     [
       'unknown',
       'a program may have failed for lack of CPU time',
@@ -36,7 +36,7 @@ describe('built-in protocol checks', () => {
   protocolTable('determinism', [
     ['pass', 'both copies of every node behave the same', { lines: [] }],
     ['fail', "a node's two copies diverge", { lines }, 'n3', 'heads', 'tails'],
-    ['pass', "only a Byzantine node's two copies diverge", { ...N3_LIES, lines }],
+    ['pass', "only a Byzantine node's two copies diverge", { ...N3_BYZANTINE, lines }],
     ['skipped', 'protocol.twice is off', { twice: false, lines: [] }],
   ]);
 
@@ -57,27 +57,35 @@ describe('built-in protocol checks', () => {
       'a node makes its first decision after a restart',
       { lines: [...restart, decides('n3', 1, 21)] },
     ],
-    ['absent', 'only a Byzantine node changes its decision', { ...N3_LIES, ...decidesAgain([2]) }],
+    [
+      'absent',
+      'only a Byzantine node changes its decision',
+      { ...N3_BYZANTINE, ...decidesAgain([2]) },
+    ],
   ]);
 
   protocolTable('crash-budget', [
-    ['pass', 'f nodes crash and another restarts', { lines: [dies('n1'), ...restart] }],
+    ['pass', 'f nodes crash and another restarts', { lines: [crashLine('n1'), ...restart] }],
     [
       'pass',
       'f nodes crash and another is still restarting',
-      { lines: [dies('n1'), ...faultOf('restart', 'n3', 10)] },
+      { lines: [crashLine('n1'), ...faultOf('restart', 'n3', 10)] },
     ],
-    ['skipped', 'f + 1 nodes crash as planned', { lines: [dies('n1'), dies('n2')] }],
+    ['skipped', 'f + 1 nodes crash as planned', { lines: [crashLine('n1'), crashLine('n2')] }],
     [
       'unknown',
       'an unplanned crash brings the total to f + 1',
-      { lines: [dies('n1'), dies('n2', 0, false)] },
+      { lines: [crashLine('n1'), crashLine('n2', 0, false)] },
     ],
-    ['pass', 'the Byzantine node is killed', { ...N3_LIES, lines: [dies('n3', 0, false)] }],
+    [
+      'pass',
+      'the Byzantine node is killed',
+      { ...N3_BYZANTINE, lines: [crashLine('n3', 0, false)] },
+    ],
     [
       'unknown',
       'an honest node is killed while f nodes are Byzantine',
-      { ...N3_LIES, lines: [dies('n2', 0, false)] },
+      { ...N3_BYZANTINE, lines: [crashLine('n2', 0, false)] },
     ],
   ]);
 
@@ -90,7 +98,7 @@ describe('built-in protocol checks', () => {
       'n3',
       'faults.liars.strategy',
     ],
-    ['unknown', "the Byzantine node doesn't report its counts", { ...N3_LIES, lines: [] }],
+    ['unknown', "the Byzantine node doesn't report its counts", { ...N3_BYZANTINE, lines: [] }],
     ['absent', 'there are no Byzantine nodes', { lines: [] }],
   ]);
 });

@@ -1,7 +1,7 @@
 import { describe } from 'mocha';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import {
-  dies,
+  crashLine,
   endsAfter,
   faultOf,
   INTERRUPTED,
@@ -9,7 +9,7 @@ import {
 } from '../../../../support/experiments/check-tables.ts';
 import {
   decides,
-  N3_LIES,
+  N3_BYZANTINE,
   protocolTable,
   throwsAt,
   type ProtocolRun,
@@ -54,8 +54,8 @@ describe('protocols that decide', () => {
   protocolTable('termination', [
     ['pass', 'all nodes decide', undecided(decides('n3'))],
     ['fail', 'one node never decides', undecided(), 'n3'],
-    ['pass', 'the only undecided node has crashed', undecided(dies('n3'))],
-    ['pass', 'the only undecided node is Byzantine', { ...undecided(), ...N3_LIES }],
+    ['pass', 'the only undecided node has crashed', undecided(crashLine('n3'))],
+    ['pass', 'the only undecided node is Byzantine', { ...undecided(), ...N3_BYZANTINE }],
     [
       'fail',
       'the undecided node has finished restarting',
@@ -66,11 +66,11 @@ describe('protocols that decide', () => {
       'the undecided node is still restarting',
       undecided(...faultOf('restart', 'n3', 1)),
     ],
-    ['fail', 'a node is undecided and f others have crashed', undecided(dies('n1', 1))],
+    ['fail', 'a node is undecided and f others have crashed', undecided(crashLine('n1', 1))],
     [
       'unknown',
       'a node is undecided and f + 1 others have crashed',
-      undecided(dies('n1', 1), dies('n2', 1)),
+      undecided(crashLine('n1', 1), crashLine('n2', 1)),
     ],
     [
       'unknown',
@@ -94,7 +94,7 @@ describe('protocols that decide', () => {
       'master.runMs',
     ],
     ['unknown', 'the run is interrupted before a node decides', undecided(INTERRUPTED)],
-    ['unknown', 'no nodes survive', { lines: [dies('n1'), dies('n2'), dies('n3')] }],
+    ['unknown', 'no nodes survive', { lines: [crashLine('n1'), crashLine('n2'), crashLine('n3')] }],
   ]);
 });
 
@@ -104,10 +104,10 @@ describe('protocols that respond to requests', () => {
     [
       'fail',
       'only a Byzantine node responds',
-      { ...asked(100, answer(900, 'n3')), ...N3_LIES },
+      { ...asked(100, answer(900, 'n3')), ...N3_BYZANTINE },
       'n1',
     ],
-    ['pass', 'a node crashes with a request pending', asked(100, dies('n1', 101))],
+    ['pass', 'a node crashes with a request pending', asked(100, crashLine('n1', 101))],
     ['fail', 'a request stays pending for half of the run', asked(500, TIME_IS_UP)],
     ['unknown', 'a request stays pending for just under half of the run', asked(501, TIME_IS_UP)],
     ['unknown', 'a request was never sent', asked(undefined)],
@@ -124,12 +124,12 @@ describe('protocols with answerMs', () => {
     [
       'pass',
       "the node crashes at a pending request's deadline",
-      due(dies('n1', 150), endsAfter(900)),
+      due(crashLine('n1', 150), endsAfter(900)),
     ],
     [
       'fail',
       "the node crashes just after a pending request's deadline",
-      due(dies('n1', 151), endsAfter(900)),
+      due(crashLine('n1', 151), endsAfter(900)),
     ],
     [
       'pass',
@@ -149,12 +149,12 @@ describe('protocols with answerMs', () => {
     [
       'pass',
       'the response arrives answerMs after another node crashes',
-      due(dies('n2', 120), answer(170)),
+      due(crashLine('n2', 120), answer(170)),
     ],
     [
       'fail',
       'the response arrives just over answerMs after another node crashes',
-      due(dies('n2', 120), answer(171)),
+      due(crashLine('n2', 120), answer(171)),
     ],
     [
       'unknown',
@@ -198,6 +198,10 @@ describe('protocols with forMs', () => {
       { forMs: 1001, lines: [TIME_IS_UP] },
       'master.runMs',
     ],
-    ['unknown', 'no nodes survive', { forMs: 900, lines: [dies('n1'), dies('n2'), dies('n3')] }],
+    [
+      'unknown',
+      'no nodes survive',
+      { forMs: 900, lines: [crashLine('n1'), crashLine('n2'), crashLine('n3')] },
+    ],
   ]);
 });

@@ -1,14 +1,14 @@
 import { describe } from 'mocha';
 import {
   clockError,
-  dies,
+  crashLine,
   faultOf,
   INTERRUPTED,
   type Line,
 } from '../../../../support/experiments/check-tables.ts';
 import {
   decides,
-  N3_LIES,
+  N3_BYZANTINE,
   protocolTable,
   throwsAt,
   type ProtocolRun,
@@ -64,8 +64,8 @@ describe('custom checks', () => {
     ['unknown', 'the check throws', returns('missing'), 'missing'],
     ['pass', 'every node satisfies the check', undecided(decides('n3'))],
     ['fail', 'one node violates the check', undecided()],
-    ['pass', 'the violating node has crashed', undecided(dies('n3'))],
-    ['pass', 'the violating node is Byzantine', { ...undecided(), ...N3_LIES }],
+    ['pass', 'the violating node has crashed', undecided(crashLine('n3'))],
+    ['pass', 'the violating node is Byzantine', { ...undecided(), ...N3_BYZANTINE }],
     [
       'unknown',
       'the violating node is paused permanently',
@@ -94,7 +94,7 @@ describe('custom invariants', () => {
   protocolTable('mine', [
     ['pass', 'one leader steps down just before the next takes over', overlap(-0.001)],
     ['fail', 'two leaders overlap briefly', overlap(0.001), 'n3'],
-    ['pass', 'one of two overlapping leaders is Byzantine', { ...overlap(1), ...N3_LIES }],
+    ['pass', 'one of two overlapping leaders is Byzantine', { ...overlap(1), ...N3_BYZANTINE }],
     [
       'unknown',
       'two leaders overlap by just under the clock uncertainty',

@@ -1,28 +1,28 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { glomer } from '../../../../support/maelstrom/glomers.ts';
-import { LoneNode, type Sent } from '../../../../support/maelstrom/maelstrom.ts';
+import { GlomerDriver, type Sent } from '../../../../support/maelstrom/maelstrom.ts';
 
 const direct = glomer('broadcast', 'direct');
 
 /** Sends a broadcast request to a node, and returns the messages that it then sends to its peers. */
-function tell(node: LoneNode, message: number | bigint): Sent[] {
+function tell(node: GlomerDriver, message: number | bigint): Sent[] {
   node.hear('c1', { type: 'broadcast', message, msg_id: 1 });
   return node.wait(60);
 }
 
-function read(node: LoneNode): unknown {
+function read(node: GlomerDriver): unknown {
   return node.hear('c1', { type: 'read', msg_id: 1 })[0]?.body['messages'];
 }
 
 /** Delivers the messages addressed to `to`, and returns what it sends immediately in response. */
-function bring(sent: readonly Sent[], from: string, to: LoneNode): Sent[] {
+function bring(sent: readonly Sent[], from: string, to: GlomerDriver): Sent[] {
   return sent.flatMap(({ to: dest, body }) => (dest === to.node.id ? to.hear(from, body) : []));
 }
 
 describe('a rumor', () => {
   it('can carry an integer of any size', () => {
-    const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
+    const [a, b] = [new GlomerDriver(direct, ['n0', 'n1']), new GlomerDriver(direct, ['n1', 'n0'])];
     bring(tell(a, 2n ** 64n), 'n0', b);
     expect(read(b)).to.deep.equal([2n ** 64n]);
   });
@@ -30,7 +30,7 @@ describe('a rumor', () => {
 
 describe('rumor loss recovery', () => {
   it('detects a gap from the next batch and repairs it with one request and one response', () => {
-    const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
+    const [a, b] = [new GlomerDriver(direct, ['n0', 'n1']), new GlomerDriver(direct, ['n1', 'n0'])];
     // Three batches are lost, and the fourth arrives.
     for (const value of [1, 2, 3]) tell(a, value);
     bring(tell(a, 4), 'n0', b);
@@ -46,7 +46,7 @@ describe('rumor loss recovery', () => {
   });
 
   it("doesn't request a batch that's only delayed", () => {
-    const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
+    const [a, b] = [new GlomerDriver(direct, ['n0', 'n1']), new GlomerDriver(direct, ['n1', 'n0'])];
     const late = tell(a, 1);
     bring(tell(a, 2), 'n0', b);
     b.wait(150);
@@ -57,7 +57,9 @@ describe('rumor loss recovery', () => {
 
   it('fetches a lost batch from another peer that received it', () => {
     const ids = ['n0', 'n1', 'n2'];
-    const [a, b, c] = ids.map((id) => new LoneNode(direct, [id, ...ids.filter((o) => o !== id)]));
+    const [a, b, c] = ids.map(
+      (id) => new GlomerDriver(direct, [id, ...ids.filter((o) => o !== id)]),
+    );
     if (a === undefined || b === undefined || c === undefined) throw new Error('three nodes');
     bring(tell(a, 1), 'n0', b);
     // n0 is unreachable, so n2 learns about the missing value from n1.
@@ -69,7 +71,7 @@ describe('rumor loss recovery', () => {
 
 describe('a malformed gossip batch', () => {
   it("is rejected without changing the node's state", () => {
-    const node = new LoneNode(direct, ['n0', 'n1']);
+    const node = new GlomerDriver(direct, ['n0', 'n1']);
     for (const messages of [undefined, 'x', [{ kind: 'rumor' }], [{ kind: 'graft', ids: [1] }]]) {
       const body = { type: 'gossip', msg_id: 5, ...(messages === undefined ? {} : { messages }) };
       expect(node.hear('n1', body)[0]?.body).to.include({ type: 'error', code: 12 });

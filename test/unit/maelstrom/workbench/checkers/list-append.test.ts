@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { Random } from '../../../../../pkg/core/random.ts';
 import { checkListAppend } from '../../../../../pkg/maelstrom/workbench/checkers/list-append.ts';
 import type { OperationHistory } from '../../../../../pkg/maelstrom/workbench/history.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 import {
   concurrent,
   listOps,
@@ -157,7 +157,7 @@ describe('checkListAppend', () => {
       Record<string, readonly { explanation: string }[]>
     >;
     const told = G1c?.[0]?.explanation ?? '';
-    expectTold(told, 1);
+    expectMentions(told, 1);
     // The steps appear in order, and each names its transactions and its key.
     expect(told).to.match(/^T2\b.*\bT3\b.*"x".*\bT3\b.*\bT2\b.*"y"/);
   });

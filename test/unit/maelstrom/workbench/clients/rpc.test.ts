@@ -12,7 +12,7 @@ import {
   validateReply,
   type RpcDefinition,
 } from '../../../../../pkg/maelstrom/workbench/clients/rpc.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 
 const poll: RpcDefinition = {
   type: 'poll',
@@ -70,14 +70,14 @@ describe('validateReply', () => {
     ],
   ] as const) {
     it(`rejects a reply that contains ${JSON.stringify(change)}`, () => {
-      expectTold(validateReply(poll, { ...good, ...change }) ?? '', ...told);
+      expectMentions(validateReply(poll, { ...good, ...change }) ?? '', ...told);
     });
   }
 
   it('rejects a reply with a missing field and names the field', () => {
     const { name: _, ...rest } = good;
     const complaint = validateReply(poll, rest) ?? '';
-    expectTold(complaint, 'poll_ok');
+    expectMentions(complaint, 'poll_ok');
     // The message names the missing field first, and then lists all the expected fields.
     expect(complaint.match(/\b(name|msgs)\b/g)).to.deep.equal(['name', 'msgs', 'name']);
   });

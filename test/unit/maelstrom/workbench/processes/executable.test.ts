@@ -4,7 +4,7 @@ import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { findExecutable } from '../../../../../pkg/maelstrom/workbench/processes/executable.ts';
 import { outputSplitter } from '../../../../../pkg/maelstrom/workbench/processes/node-process.ts';
-import { expectRefused } from '../../../../support/experiments/refusal.ts';
+import { expectThrowsLabError } from '../../../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../../../support/temporary.ts';
 import { awkwardFolderIn, runSuggestedCommand } from '../../../../support/processes/advice.ts';
 
@@ -29,7 +29,9 @@ describe('findExecutable', () => {
   it("suggests a working chmod command when the file isn't executable", () => {
     const path = join(awkwardFolderIn(folder()), 'node');
     writeFileSync(path, '#!/bin/sh\n');
-    runSuggestedCommand(expectRefused(() => findExecutable(path), 'ERR_BIN', 'chmod').message);
+    runSuggestedCommand(
+      expectThrowsLabError(() => findExecutable(path), 'ERR_BIN', 'chmod').message,
+    );
     expect(findExecutable(path)).to.equal(path);
   });
 
@@ -55,7 +57,7 @@ describe('findExecutable', () => {
   ] as const) {
     it(`throws a descriptive ERR_BIN error when the program ${what}`, () => {
       const given = path();
-      expectRefused(() => findExecutable(given), 'ERR_BIN', ...told);
+      expectThrowsLabError(() => findExecutable(given), 'ERR_BIN', ...told);
     });
   }
 });

@@ -2,8 +2,13 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { BigJson } from '../../../../../pkg/maelstrom/json.ts';
 import type { OperationHistory } from '../../../../../pkg/maelstrom/workbench/history.ts';
-import { call, expectEvidence, linesFor, storyOf } from '../../../../support/maelstrom/blame.ts';
-import { expectTold, tells } from '../../../../support/facts.ts';
+import {
+  call,
+  expectEvidence,
+  linesFor,
+  afterFirstSentence,
+} from '../../../../support/maelstrom/blame.ts';
+import { expectMentions, textMentions } from '../../../../support/facts.ts';
 import { historyOf } from '../../../../support/maelstrom/histories.ts';
 import { message, type Sent } from '../../../../support/maelstrom/journals.ts';
 
@@ -45,13 +50,19 @@ describe('the explanation of a lost broadcast value', () => {
 
   it('names the value, the node that acknowledged it and when, and the node that is missing it', () => {
     const [sentence = ''] = linesFor('broadcast', { history, messages: [given] });
-    expectTold(sentence.slice(0, sentence.indexOf(storyOf(sentence))), 17, 'n0', 0.102, 'n1');
+    expectMentions(
+      sentence.slice(0, sentence.indexOf(afterFirstSentence(sentence))),
+      17,
+      'n0',
+      0.102,
+      'n1',
+    );
   });
 
   it('names the message that was dropped and never retransmitted', () => {
     const lost = message(101, 'n0', 'n1', { type: 'broadcast', message: 17 }, { lost: 105 });
     const [sentence, ...evidence] = explain(history, [given, lost]);
-    expectTold(storyOf(sentence), 'n0', 'n1', 'broadcast', BROADCAST);
+    expectMentions(afterFirstSentence(sentence), 'n0', 'n1', 'broadcast', BROADCAST);
     expectEvidence(evidence, 0.101, 'n0', 'n1', 'broadcast', BROADCAST, 0.105);
     expectEvidence(evidence, 0.911, 'n1', 'read', '[1,2]');
   });
@@ -60,14 +71,14 @@ describe('the explanation of a lost broadcast value', () => {
     const lost = message(101, 'n0', 'n1', { type: 'broadcast', message: 17 }, { lost: 105 });
     const heartbeat = message(200, 'n2', 'n1', { type: 'alive', round: 17 });
     const lines = explain(history, [given, lost, heartbeat]);
-    expectTold(storyOf(lines[0]), 'n0', 'n1', BROADCAST);
+    expectMentions(afterFirstSentence(lines[0]), 'n0', 'n1', BROADCAST);
     expect(lines.join()).to.not.include('alive');
   });
 
   it("blames no message if the history doesn't show which ones carry values", () => {
     const heartbeat = message(200, 'n2', 'n1', { type: 'alive', round: 17 });
     const [sentence] = linesFor('broadcast', { history, messages: [given, heartbeat] });
-    expect(storyOf(sentence)).to.not.match(/n\d/);
+    expect(afterFirstSentence(sentence)).to.not.match(/n\d/);
   });
 
   it('blames no message if values also travel in an encoded form', () => {
@@ -81,7 +92,9 @@ describe('the explanation of a lost broadcast value', () => {
       message(20, 'n0', 'n1', { type: 'gossip', range: '1-2' }),
       ...[1, 17].map((round) => message(200, 'n0', 'n1', { type: 'alive', round })),
     ];
-    expect(storyOf(linesFor('broadcast', { history: learned, messages })[0])).to.not.match(/n\d/);
+    expect(
+      afterFirstSentence(linesFor('broadcast', { history: learned, messages })[0]),
+    ).to.not.match(/n\d/);
   });
 
   it('ignores a read from before the value was broadcast', () => {
@@ -97,8 +110,8 @@ describe('the explanation of a lost broadcast value', () => {
   it('lists the nodes that had the value when none of them sent it to the node that is missing it', () => {
     const other = message(101, 'n0', 'n2', { type: 'gossip', values: [3, 17] });
     const [sentence] = explain(history, [given, other]);
-    expectTold(storyOf(sentence), 'n1', 'n0', 'n2');
-    expect(storyOf(sentence)).to.not.include(BROADCAST);
+    expectMentions(afterFirstSentence(sentence), 'n1', 'n0', 'n2');
+    expect(afterFirstSentence(sentence)).to.not.include(BROADCAST);
   });
 
   it('focuses on the recipient of a dropped message when several nodes are missing the value', () => {
@@ -109,9 +122,9 @@ describe('the explanation of a lost broadcast value', () => {
     ]);
     const lost = message(101, 'n0', 'n2', { type: 'broadcast', message: 17 }, { lost: 105 });
     const [sentence] = explain(three, [given, lost]);
-    expectTold(sentence ?? '', 'n1');
-    expectTold(storyOf(sentence), 'n2', BROADCAST);
-    expect(tells(storyOf(sentence), 'n1')).to.equal(false);
+    expectMentions(sentence ?? '', 'n1');
+    expectMentions(afterFirstSentence(sentence), 'n2', BROADCAST);
+    expect(textMentions(afterFirstSentence(sentence), 'n1')).to.equal(false);
   });
 
   it('blames the node that acknowledged the value when that node is also missing it', () => {
@@ -121,22 +134,22 @@ describe('the explanation of a lost broadcast value', () => {
       ...call('n1', 'read', [910, 911], [null, []], { final: true }),
     ]);
     const [sentence] = linesFor('broadcast', { history: dropped, messages: [] });
-    expectTold(sentence ?? '', 'n0', 'n1');
-    expectTold(storyOf(sentence), 'n1');
-    expect(tells(storyOf(sentence), 'n0')).to.equal(false);
+    expectMentions(sentence ?? '', 'n0', 'n1');
+    expectMentions(afterFirstSentence(sentence), 'n1');
+    expect(textMentions(afterFirstSentence(sentence), 'n0')).to.equal(false);
   });
 
   it("blames a node that received the value but didn't keep it, ignoring a msg_id that equals the value", () => {
     const told = message(200, 'n2', 'n1', { type: 'gossip', values: [17], msg_id: 5 });
     const id = message(150, 'n0', 'n1', { type: 'gossip', values: [4], msg_id: 17 });
     const [sentence] = explain(history, [given, id, told]);
-    expectTold(storyOf(sentence), 'n1', 'n2', 0.201);
+    expectMentions(afterFirstSentence(sentence), 'n1', 'n2', 0.201);
   });
 
   it("points out when the value arrived after the node's last read started", () => {
     const late = message(915, 'n2', 'n1', { type: 'gossip', values: [17] });
     const [sentence] = explain(history, [given, late]);
-    expectTold(storyOf(sentence), 'n1', 'n2', 0.916, 0.91);
+    expectMentions(afterFirstSentence(sentence), 'n1', 'n2', 0.916, 0.91);
   });
 
   it('reports when a node last returned the value before losing it, and any crash in between', () => {
@@ -146,13 +159,13 @@ describe('the explanation of a lost broadcast value', () => {
       ...call('n1', 'read', [910, 911], [null, []], { final: true }),
     ]);
     const [sentence] = linesFor('broadcast', { history: before, messages: [given] });
-    expectTold(storyOf(sentence), 'n1', 0.301);
+    expectMentions(afterFirstSentence(sentence), 'n1', 0.301);
     const killed = historyOf([
       ...before.slice(0, 4).map(({ time, ...op }) => ({ ...op, ms: time / 1e6 })),
       { process: 'nemesis', type: 'info', f: 'start-kill', value: ['one', ['n1']], ms: 500 },
       ...before.slice(4).map(({ time, ...op }) => ({ ...op, ms: time / 1e6 })),
     ]);
     const [again] = linesFor('broadcast', { history: killed, messages: [given] });
-    expectTold(storyOf(again), 'n1', 0.301, 0.5);
+    expectMentions(afterFirstSentence(again), 'n1', 0.301, 0.5);
   });
 });

@@ -1,7 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { call, expectEvidence, linesFor, storyOf } from '../../../../support/maelstrom/blame.ts';
-import { expectTold, tells } from '../../../../support/facts.ts';
+import {
+  call,
+  expectEvidence,
+  linesFor,
+  afterFirstSentence,
+} from '../../../../support/maelstrom/blame.ts';
+import { expectMentions, textMentions } from '../../../../support/facts.ts';
 import { historyOf, type Step } from '../../../../support/maelstrom/histories.ts';
 import { message, type Sent } from '../../../../support/maelstrom/journals.ts';
 import { expectLines } from '../../../../support/experiments/run-events.ts';
@@ -32,7 +37,7 @@ describe('blame', () => {
       message(21, 'n1', 'c1', { type: 'generate_ok', id: 7, in_reply_to: 1 }),
     ];
     const [sentence, ...evidence] = linesFor('unique-ids', { history, messages });
-    expectTold(sentence ?? '', 'n0', 'n1', 7, 0.012, 0.022);
+    expectMentions(sentence ?? '', 'n0', 'n1', 7, 0.012, 0.022);
     const answers = evidence.filter((line) => line.includes('generate_ok'));
     const answer = '{"id":7,"in_reply_to":1}';
     expectLines(answers, [0.011, 'n0', 'c0', answer, 0.012], [0.021, 'n1', 'c1', answer, 0.022]);
@@ -43,7 +48,7 @@ describe('blame', () => {
       call('n0', 'echo', [1, 2], ['hello', { type: 'echo_ok', echo: 'hullo' }]),
     );
     const [sentence] = linesFor('echo', { history });
-    expectTold(sentence ?? '', 'n0', '"hello"', '"hullo"');
+    expectMentions(sentence ?? '', 'n0', '"hello"', '"hullo"');
   });
 
   describe('with an incorrect counter total', () => {
@@ -66,16 +71,16 @@ describe('blame', () => {
           message(15, 'n1', 'seq-kv', { type: 'write', key: 'sum', value: 5, msg_id: 2 }),
         ],
       });
-      expectTold(sentence ?? '', 'n0', 'n1', 5, 3, 8);
-      expectTold(storyOf(sentence), 'seq-kv', 0.016, 'n1', '"sum"', 'n0');
+      expectMentions(sentence ?? '', 'n0', 'n1', 5, 3, 8);
+      expectMentions(afterFirstSentence(sentence), 'seq-kv', 0.016, 'n1', '"sum"', 'n0');
       const write = '{"key":"sum","value":3,"msg_id":2}';
       expectEvidence(evidence, 'n0', 'seq-kv', 'write', write);
     });
 
     it('names the node whose adds are missing without blaming a specific add', () => {
       const [sentence, ...evidence] = linesFor('g-counter', { history });
-      expectTold(storyOf(sentence), 'n0');
-      expect(tells(storyOf(sentence), 'n1')).to.equal(false);
+      expectMentions(afterFirstSentence(sentence), 'n0');
+      expect(textMentions(afterFirstSentence(sentence), 'n1')).to.equal(false);
       expect(evidence.join()).to.not.include('add');
     });
   });
@@ -112,8 +117,8 @@ describe('blame', () => {
     ]);
     const told = message(45, 'n0', 'n2', { type: 'set', key: 'k', value: 1 });
     const [sentence, ...evidence] = linesFor('lin-kv', { history, messages: [told] });
-    expectTold(sentence ?? '', 'n2', 0.06, '"k"', 1, 2);
-    expectTold(storyOf(sentence), 'n1', 'write', 2, 0.04);
+    expectMentions(sentence ?? '', 'n2', 0.06, '"k"', 1, 2);
+    expectMentions(afterFirstSentence(sentence), 'n1', 'write', 2, 0.04);
     expectEvidence(evidence, 'n0', 'write', '["k",1]');
     expectEvidence(evidence, 'n1', 'write', '["k",2]');
   });
@@ -135,14 +140,14 @@ describe('blame', () => {
       ),
     ]);
     const [sentence = ''] = linesFor('lin-kv', { history });
-    expectTold(sentence, 'n2', 4, 0);
-    expectTold(storyOf(sentence), 'cas', '[3,4]', 4, 'n1');
+    expectMentions(sentence, 'n2', 4, 0);
+    expectMentions(afterFirstSentence(sentence), 'cas', '[3,4]', 4, 'n1');
   });
 
   it("describes an anomaly's dependency cycle and quotes its transactions", () => {
     const history = concurrent(['a x 1; r y 1', 'a y 1; r x 1'].map(listOps));
     const [sentence = '', ...evidence] = linesFor('txn-list-append', { history });
-    expectTold(sentence, 'G1c', 'T2', 'T3', 1, '"x"', '"y"');
+    expectMentions(sentence, 'G1c', 'T2', 'T3', 1, '"x"', '"y"');
     expect(evidence.filter((line) => /^ {2}T[23]: /.test(line))).to.have.length(2);
   });
 
@@ -169,7 +174,7 @@ describe('blame', () => {
       ...call('n1', 'poll', [5, 6], [null, { k: [[1, 9]] }]),
     ]);
     const [sentence, ...evidence] = linesFor('kafka', { history });
-    expectTold(sentence ?? '', 'lost-write', 8, '"k"', 'n0', 'unseen');
+    expectMentions(sentence ?? '', 'lost-write', 8, '"k"', 'n0', 'unseen');
     expectLines(
       evidence,
       [0.002, 'n0', 'send', '["k",[0,8]]'],
@@ -199,14 +204,14 @@ describe('blame', () => {
 
     const lines = linesWith(message(10, 'c0', 'n0', request));
     const [unanswered, none, ...others] = lines.filter(isSentence);
-    expectTold(none ?? '', 'broadcast');
-    expectTold(unanswered ?? '', 'n0', 'broadcast', 0.01);
+    expectMentions(none ?? '', 'broadcast');
+    expectMentions(unanswered ?? '', 'n0', 'broadcast', 0.01);
     expect(others).to.deep.equal([]);
     expectEvidence(lines, 0.012, 'n0', 'n1', 'broadcast');
     expect(lines.join('\n')).not.to.include('init_ok');
     const lost = linesWith(message(10, 'c0', 'n0', request, { lost: 11 })).filter(isSentence);
     expect(lost[1]).to.equal(none);
-    expectTold(lost[0] ?? '', 'n0', 'broadcast', 0.01);
+    expectMentions(lost[0] ?? '', 'n0', 'broadcast', 0.01);
     expect(lost[0]).to.not.equal(unanswered);
   });
 
@@ -227,7 +232,7 @@ describe('blame', () => {
         message(5000, 'c1', 'n0', { type: 'send', msg_id: 1 }),
       ];
       const lines = linesFor('kafka', { history, messages });
-      expectTold(lines[0] ?? '', 'n0', unanswered, 0.02);
+      expectMentions(lines[0] ?? '', 'n0', unanswered, 0.02);
       expectEvidence(lines, 'c0', 'n0', unanswered, 'msg_id');
       expect(lines.join('\n')).to.not.include('poll_ok');
     });
@@ -243,8 +248,8 @@ describe('blame', () => {
     const lines = linesFor('broadcast', { history: SOUND, messages, more });
     const [error, cause] = more.error.split('\n');
     expect(lines.slice(0, 2)).to.deep.equal([`${error}.`, `  ${cause}`]);
-    expectTold(lines[2] ?? '', 'n1');
-    expectTold(lines[3] ?? '', 0.01, 'c0', 'n1', 'read');
+    expectMentions(lines[2] ?? '', 'n1');
+    expectMentions(lines[3] ?? '', 0.01, 'c0', 'n1', 'read');
     expectEvidence(lines, 'n0', 'malformed', 2, 'line 4: hello');
   });
 });

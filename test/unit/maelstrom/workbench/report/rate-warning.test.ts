@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { HistoryWriter } from '../../../../../pkg/maelstrom/workbench/history-writer.ts';
 import { lowRateWarning } from '../../../../../pkg/maelstrom/workbench/report/rate-warning.ts';
-import { expectTold } from '../../../../support/facts.ts';
+import { expectMentions } from '../../../../support/facts.ts';
 
 /** Builds a history of echo operations at a steady rate for 10 s, followed much later by a final read. */
 function historyOf(perSecond: number) {
@@ -19,7 +19,13 @@ function historyOf(perSecond: number) {
 describe('lowRateWarning', () => {
   it('suggests higher concurrency when the actual rate is well below the requested rate', () => {
     const settings = { rate: 500, concurrency: 25 };
-    expectTold(lowRateWarning(historyOf(300), settings) ?? '', 300, 500, 25, '--concurrency 50');
+    expectMentions(
+      lowRateWarning(historyOf(300), settings) ?? '',
+      300,
+      500,
+      25,
+      '--concurrency 50',
+    );
     expect(lowRateWarning(historyOf(460), settings)).to.equal(undefined);
   });
 
