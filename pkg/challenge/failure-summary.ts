@@ -20,15 +20,15 @@ import type { TraceRecord } from '../trace/record.ts';
 import type { ExperimentConfig, Result } from '../experiment/experiment.ts';
 import { Timeline } from '../trace/timeline.ts';
 import { duration } from '../core/rounding.ts';
-import type { Challenge, HintedRun } from './definition.ts';
+import type { Challenge, HintContext } from './definition.ts';
 
 interface FailureSummary {
   /** The smallest failing experiment that we found. `finding` is the check that it failed. */
   readonly config: ExperimentConfig;
   readonly finding: Finding;
   readonly lines: readonly string[];
-  readonly nodes: HintedRun['nodes'];
-  readonly faults: HintedRun['faults'];
+  readonly nodes: HintContext['nodes'];
+  readonly faults: HintContext['faults'];
   readonly page: () => Promise<Page>;
 }
 
@@ -143,7 +143,7 @@ function summarizeNode(
   { id, input, decision, fate }: Result<'protocol'>['nodes'][number],
   records: readonly TraceRecord[],
   { detail }: Finding,
-): HintedRun['nodes'][number] {
+): HintContext['nodes'][number] {
   const own = records.filter((record) => record.node === id && record['over'] !== true);
   const decided = own.findIndex(({ kind }) => kind === 'decide');
   const before = decided < 0 ? own : own.slice(0, decided);

@@ -8,11 +8,11 @@ import { HandlerProcess, type HandlerOptions } from './handler-process.ts';
 import { LieCounter, type UserSend } from './lie-counter.ts';
 import { toSendable } from './limits.ts';
 import { toPlainData, userMessageOf } from './plain-data.ts';
-import type { ProtocolLiar, ProtocolPlan, UserMessage } from './plan.ts';
+import type { ProtocolStrategy, ProtocolPlan, UserMessage } from './plan.ts';
 import { untagTimer } from './twins.ts';
 
 /** What each strategy does, for the documentation. */
-export const LIAR_DOCS: Readonly<Record<ProtocolLiar, string>> = {
+export const STRATEGY_DOCS: Readonly<Record<ProtocolStrategy, string>> = {
   equivocate:
     'runs two honest copies of the node, each with its own input and message order, and shows each copy to half of the peers',
   forge:
@@ -65,7 +65,7 @@ export class DistortingProcess implements Process<UserMessage> {
 
 /** Implements the simple strategies. See `twins.ts` for `equivocate` and `twins`, and `Forger` for `forge`. */
 export function distortionOf(
-  strategy: Exclude<ProtocolLiar, 'equivocate' | 'twins' | 'forge'>,
+  strategy: Exclude<ProtocolStrategy, 'equivocate' | 'twins' | 'forge'>,
   { ids, altersSome }: Pick<ProtocolPlan, 'ids' | 'altersSome'>,
   victims: ReadonlySet<NodeId>,
   random: Random,
@@ -217,14 +217,14 @@ function partsOf(value: Json, path: string): readonly (readonly [string, Json])[
   return parts;
 }
 
-interface OwnLiarOptions extends Omit<HandlerOptions, 'saved' | 'extend'> {
+interface CustomStrategyOptions extends Omit<HandlerOptions, 'saved' | 'extend'> {
   readonly honest: Process<UserMessage>;
 }
 
 /** Runs a custom Byzantine strategy (`Liar` in `index.ts`), which intercepts an honest process's messages. */
 export class CustomByzantineProcess implements Process<UserMessage> {
   readonly #honest: Process<UserMessage>;
-  readonly #liar: HandlerProcess;
+  readonly #strategy: HandlerProcess;
   readonly #lies = new LieCounter();
   /** Pending `sendLater` messages, keyed by timer name. */
   readonly #delayed = new Map<string, UserSend>();
@@ -232,9 +232,9 @@ export class CustomByzantineProcess implements Process<UserMessage> {
   readonly #delays = new Map<UserMessage, Millis>();
   #delayedCount = 0;
 
-  constructor({ honest, ...options }: OwnLiarOptions) {
+  constructor({ honest, ...options }: CustomStrategyOptions) {
     this.#honest = honest;
-    this.#liar = new HandlerProcess({
+    this.#strategy = new HandlerProcess({
       ...options,
       saved: undefined,
       extend: (sendToPeer) => ({
@@ -259,15 +259,18 @@ export class CustomByzantineProcess implements Process<UserMessage> {
       const late = this.#delayed.get(event.timer);
       this.#delayed.delete(event.timer);
       if (late !== undefined) return this.#countSent(late);
-      if (owner === LIAR_TIMER) return this.#stepLiar({ kind: 'timer', timer }, now);
+      if (owner === STRATEGY_TIMER) return this.#stepStrategy({ kind: 'timer', timer }, now);
       return this.#stepHonest({ kind: 'timer', timer }, now);
     }
     if (event.kind !== 'message')
-      return [...this.#stepLiar(event, now), ...this.#stepHonest(event, now)];
+      return [...this.#stepStrategy(event, now), ...this.#stepHonest(event, now)];
     // Copy the message, because the strategy might modify it. When the codec is skipped, receivers share one object.
     const body = { ...event.body, body: toPlainData(event.body.body, 'message') };
-    const liarEvent = handlerCall('message', [body.body, event.from]);
-    return [...this.#stepLiar(liarEvent, now), ...this.#stepHonest({ ...event, body }, now)];
+    const strategyEvent = handlerCall('message', [body.body, event.from]);
+    return [
+      ...this.#stepStrategy(strategyEvent, now),
+      ...this.#stepHonest({ ...event, body }, now),
+    ];
   }
 
   view(): JsonObject {
@@ -282,13 +285,13 @@ export class CustomByzantineProcess implements Process<UserMessage> {
       this.#lies.countExpected(effect);
       // Copy the message, because the strategy might modify it, and all sends in a broadcast share one body.
       const message = toPlainData(effect.body.body, 'message');
-      return this.#stepLiar(handlerCall('send', [message, effect.to]), now);
+      return this.#stepStrategy(handlerCall('send', [message, effect.to]), now);
     });
   }
 
-  #stepLiar(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
+  #stepStrategy(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
     const late: Effect<UserMessage>[] = [];
-    const effects = this.#liar.step(event, now).flatMap((effect): Effect<UserMessage>[] => {
+    const effects = this.#strategy.step(event, now).flatMap((effect): Effect<UserMessage>[] => {
       if (effect.kind === 'send') {
         const afterMs = this.#delays.get(effect.body);
         if (afterMs === undefined) return this.#countSent(effect);
@@ -297,7 +300,7 @@ export class CustomByzantineProcess implements Process<UserMessage> {
         late.push({ kind: 'setTimer', timer, afterMs });
         return [];
       }
-      if (effect.kind !== 'emit') return [{ ...effect, timer: `${LIAR_TIMER}${effect.timer}` }];
+      if (effect.kind !== 'emit') return [{ ...effect, timer: `${STRATEGY_TIMER}${effect.timer}` }];
       // Record only the strategy's errors and log lines.
       return ['threw', 'log'].includes(effect.fact.kind) ? [effect] : [];
     });
@@ -312,7 +315,7 @@ export class CustomByzantineProcess implements Process<UserMessage> {
 }
 
 /** Timer name prefixes that identify each timer's owner. They appear in failure reports. */
-const [HONEST_TIMER, LIAR_TIMER, DELAY_TIMER] = ['protocol/', 'strategy/', 'delayed send/'];
+const [HONEST_TIMER, STRATEGY_TIMER, DELAY_TIMER] = ['protocol/', 'strategy/', 'delayed send/'];
 
 /** Builds the event that makes a `HandlerProcess` call the named handler. */
 function handlerCall(name: string, args: readonly Json[]): Event<UserMessage> {

@@ -48,7 +48,7 @@ describe('a standard experiment', () => {
           readFileSync(join(cwd, 'runs', name, 'sweep.json'), 'utf8'),
         );
         for (const [i, mean] of means.entries())
-          expect(cells[i]!.figures[metric]!.mean, metric).to.be.closeTo(mean, share * mean);
+          expect(cells[i]!.measured[metric]!.mean, metric).to.be.closeTo(mean, share * mean);
       }
     }).timeout(180_000);
   }

@@ -165,7 +165,7 @@ function shapeOf(name: string): string {
  * Looks for two neighboring columns that could be the endpoints in place of the ones we would read. Returns the index of
  * the first one.
  */
-export function rivalEnds({ header, rows, ends }: EdgeList): number | undefined {
+export function otherEndpointColumns({ header, rows, ends }: EdgeList): number | undefined {
   const [first = [], second = [], third = [], fourth = []] = [0, 1, 2, 3].map((place) =>
     rows.map(({ cells }) => cells[place] ?? ''),
   );

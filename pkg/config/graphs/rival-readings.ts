@@ -8,7 +8,7 @@ import { isNumber } from '../tables/numbers.ts';
 import { AmbiguousFileError, DataFileError } from '../tables/readings.ts';
 import type { Table, Row } from '../tables/rows.ts';
 import { hasLabels } from './edge-ends.ts';
-import { type EdgeList, rivalEnds } from './edge-header.ts';
+import { type EdgeList, otherEndpointColumns } from './edge-header.ts';
 import { type NamedGraph, componentCount } from './named-graph.ts';
 
 type Pair = readonly [from: string, to: string];
@@ -18,7 +18,7 @@ type Pair = readonly [from: string, to: string];
  * @throws {AmbiguousFileError} if the usual columns look broken.
  */
 export function rivalColumnsWarning(list: EdgeList, table: Table): string | undefined {
-  const place = table.rowLabels === false ? undefined : rivalEnds(list);
+  const place = table.rowLabels === false ? undefined : otherEndpointColumns(list);
   if (place === undefined) return undefined;
   const [from, to] = list.ends ?? [0, 1];
   const pairsIn = (a: number, b: number): readonly Pair[] =>

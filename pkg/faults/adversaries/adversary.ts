@@ -6,7 +6,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import type { Knowledge } from '../knowledge.ts';
-import type { Lens, LensFeature } from '../lens.ts';
+import type { MessageLens, LensFeature } from '../lens.ts';
 import type { SchedulerName } from './names.ts';
 
 /**
@@ -21,7 +21,7 @@ export interface Sides {
 /** The information and helpers available to a Byzantine node. */
 export interface AdversaryContext<M, V> {
   readonly self: NodeId;
-  readonly lens: Lens<M, V>;
+  readonly lens: MessageLens<M, V>;
   readonly knowledge: Knowledge<V>;
   /** The honest nodes. */
   readonly correct: readonly NodeId[];
@@ -101,7 +101,12 @@ export interface Scheduler extends Documented {
   /** Reports whether messages on this link are delayed. */
   isSlow(context: SchedulerContext, from: NodeId, to: NodeId): boolean;
   /** Returns this message's delay as a multiple of the usual hold time. Defaults to 1. */
-  holdFactor?<M, V>(context: SchedulerContext, lens: Lens<M, V>, to: NodeId, body: M): number;
+  holdFactor?<M, V>(
+    context: SchedulerContext,
+    lens: MessageLens<M, V>,
+    to: NodeId,
+    body: M,
+  ): number;
 }
 
 export interface CrashLadder extends Documented {

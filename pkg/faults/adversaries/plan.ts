@@ -1,10 +1,10 @@
 /** The adversary plan that every node receives. It determines the send timing and the link rules. */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Copies, DirectedLink, LinkRule } from '../link-rules.ts';
-import type { Lens } from '../lens.ts';
+import type { MessageLens } from '../lens.ts';
 import type { Scheduler, Sides } from './adversary.ts';
-import type { LiarName, SchedulerName } from './names.ts';
-import { LIARS, SCHEDULERS } from './registry.ts';
+import type { StrategyName, SchedulerName } from './names.ts';
+import { BYZANTINE_STRATEGIES, SCHEDULERS } from './registry.ts';
 import type { SendTiming } from '../byzantine.ts';
 
 export interface SchedulerPlan {
@@ -17,7 +17,7 @@ export interface SchedulerPlan {
 
 export interface AdversaryPlan {
   /** The Byzantine strategy. */
-  readonly strategy?: LiarName;
+  readonly strategy?: StrategyName;
   /** The last round in which `silent-after` sends. */
   readonly lastRound?: number;
   /** The value that `constant` sends. */
@@ -39,8 +39,8 @@ export function sendTimingOf({ scheduler }: AdversaryPlan, synchronous: boolean)
 }
 
 /** Returns the scheduler that a strategy is paired with, if any. */
-export function schedulerOf(strategy: LiarName | undefined): SchedulerName | undefined {
-  return strategy === undefined ? undefined : LIARS[strategy].scheduler;
+export function schedulerOf(strategy: StrategyName | undefined): SchedulerName | undefined {
+  return strategy === undefined ? undefined : BYZANTINE_STRATEGIES[strategy].scheduler;
 }
 
 /**
@@ -49,7 +49,7 @@ export function schedulerOf(strategy: LiarName | undefined): SchedulerName | und
  */
 export function schedulerRule<M, V>(
   { scheduler, sides = { low: [], high: [] } }: AdversaryPlan,
-  { f, lens }: { readonly f: number; readonly lens: Lens<M, V> },
+  { f, lens }: { readonly f: number; readonly lens: MessageLens<M, V> },
   { from, to }: DirectedLink,
 ): LinkRule | undefined {
   if (scheduler === undefined) return undefined;

@@ -5,7 +5,7 @@ import { exactValue } from '../../algorithms/agreement/spread.ts';
 import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
 import type { Sides } from '../../faults/adversaries/adversary.ts';
 import type { AdversaryPlan, SchedulerPlan } from '../../faults/adversaries/plan.ts';
-import { LIARS } from '../../faults/adversaries/registry.ts';
+import { BYZANTINE_STRATEGIES } from '../../faults/adversaries/registry.ts';
 import { type AgreementConfig, schedulerConfigOf } from './schema.ts';
 import { cutBy, DECIDABLE_NODES_MAX } from '../../algorithms/topology/conditions.ts';
 import { nodeIds } from '../../experiment/schema/nodes.ts';
@@ -37,7 +37,7 @@ function sidesFor(
   scheduled: boolean,
 ): Sides | undefined {
   const { liars, highSide } = config.faults;
-  const wanted = liars === undefined ? undefined : LIARS[liars.strategy].sides;
+  const wanted = liars === undefined ? undefined : BYZANTINE_STRATEGIES[liars.strategy].sides;
   if (wanted === 'everyone') return sidesOf(plan);
   const honest = { ...plan, ids: plan.ids.filter((id) => !plan.liars.includes(id)) };
   if (wanted === 'cut') return cutSides(config, plan) ?? sidesOf(honest);

@@ -1,7 +1,7 @@
 /** Determines whether an experiment's graph tolerates its Byzantine nodes, and explains why if it doesn't. */
 import type { NodeId } from '../../core/ids.ts';
 import type { ByzantineStrategy } from '../../faults/adversaries/adversary.ts';
-import { LIARS } from '../../faults/adversaries/registry.ts';
+import { BYZANTINE_STRATEGIES } from '../../faults/adversaries/registry.ts';
 import {
   cutBy,
   DECIDABLE_NODES_MAX,
@@ -85,7 +85,7 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
 
 /** Suggests a setup that tolerates f Byzantine nodes, provided that each sends the same value to every node. */
 function symmetricFaultHint(f: number): string {
-  const strategies = Object.entries(LIARS).flatMap(([name, { symmetry }]) =>
+  const strategies = Object.entries(BYZANTINE_STRATEGIES).flatMap(([name, { symmetry }]) =>
     symmetry === 'symmetric' ? [name] : [],
   );
   return `On this graph, w-msr tolerates ${count(f, 'Byzantine node')} if faults.liars.strategy sends the same value to all nodes (${joinWords(strategies, 'or')})`;
@@ -155,7 +155,7 @@ function undecidedText(n: number, f: number, per = 'graph'): RuleViolation {
 function allFaultsSymmetric(experiment: AgreementExperiment): boolean {
   const { liars } = experiment.faults;
   const { rule, f } = experiment.agreement;
-  const strategy: ByzantineStrategy | undefined = liars && LIARS[liars.strategy];
+  const strategy: ByzantineStrategy | undefined = liars && BYZANTINE_STRATEGIES[liars.strategy];
   return (
     rule !== 'iabc' && strategy?.symmetry === 'symmetric' && byzantineIds(experiment).length >= f
   );

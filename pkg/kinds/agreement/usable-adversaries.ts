@@ -3,8 +3,12 @@ import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import type { Model } from '../../algorithms/agreement/plan.ts';
 import { isSynchronous } from '../../algorithms/agreement/protocol.ts';
 import type { ByzantineStrategy, Scheduler } from '../../faults/adversaries/adversary.ts';
-import { LIAR_NAMES, type LiarName, type SchedulerName } from '../../faults/adversaries/names.ts';
-import { LIARS, SCHEDULERS } from '../../faults/adversaries/registry.ts';
+import {
+  STRATEGY_NAMES,
+  type StrategyName,
+  type SchedulerName,
+} from '../../faults/adversaries/names.ts';
+import { BYZANTINE_STRATEGIES, SCHEDULERS } from '../../faults/adversaries/registry.ts';
 import type { LensFeature } from '../../faults/lens.ts';
 import { hasLensFeature } from './lens.ts';
 
@@ -18,8 +22,9 @@ const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
 };
 
 /** Explains why a Byzantine strategy doesn't work with a model. Returns undefined if it does. */
-export function whyLiarUnusable(name: LiarName, model: Model): string | undefined {
-  const { needs, sides, scheduler, truthful, partial }: ByzantineStrategy = LIARS[name];
+export function whyStrategyUnusable(name: StrategyName, model: Model): string | undefined {
+  const { needs, sides, scheduler, truthful, partial }: ByzantineStrategy =
+    BYZANTINE_STRATEGIES[name];
   if (truthful !== true && ALGORITHMS[model].tolerates === 'omissions') {
     return `In ${model}, nodes can omit messages but can't forge them. Use omit, own-side, silent, or silent-after.`;
   }
@@ -48,8 +53,8 @@ export function whySchedulerUnusable(name: SchedulerName, model: Model): string 
 }
 
 /** Lists the strategies that work with a model and don't need a user-supplied value. */
-export function usableLiars(model: Model): readonly LiarName[] {
-  return LIAR_NAMES.filter(
-    (name) => name !== 'constant' && whyLiarUnusable(name, model) === undefined,
+export function usableStrategies(model: Model): readonly StrategyName[] {
+  return STRATEGY_NAMES.filter(
+    (name) => name !== 'constant' && whyStrategyUnusable(name, model) === undefined,
   );
 }

@@ -4,7 +4,7 @@ import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts
 import { MODELS, type Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { compare, toNumber, toText } from '../../../pkg/core/rational.ts';
 import { capitalize } from '../../../pkg/core/wording.ts';
-import { POINT_LIAR_NAMES } from '../../../pkg/faults/adversaries/names.ts';
+import { POINT_STRATEGY_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
 import { table } from '../theory/table.ts';
 import type { Cell, Column, Row } from './matrix.ts';
@@ -18,7 +18,7 @@ export function adversarySections(rows: readonly Row[]): Readonly<Record<string,
 }
 
 function adversariesTable(): string {
-  const forVectors = new Set<string>(POINT_LIAR_NAMES);
+  const forVectors = new Set<string>(POINT_STRATEGY_NAMES);
   return table(
     ['Adversary', 'What it does'],
     ADVERSARIES.map(([name, { kind, doc }]) => [

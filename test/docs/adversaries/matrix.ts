@@ -7,9 +7,9 @@ import type { GraphRate } from '../../../pkg/algorithms/agreement/bounds/graph-r
 import type { Model, AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
 import { ONE, ZERO, compare, max, type Rational } from '../../../pkg/core/rational.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../pkg/faults/adversaries/names.ts';
+import { STRATEGY_NAMES, SCHEDULER_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import {
-  whyLiarUnusable,
+  whyStrategyUnusable,
   whySchedulerUnusable,
 } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { measure, paceOf } from './measure.ts';
@@ -110,13 +110,13 @@ function provenOf(setting: AgreementSetting): GraphRate | undefined {
 
 /** Runs every Byzantine strategy against every algorithm that tolerates Byzantine faults. */
 function liarRows(columns: readonly Column[]): Promise<readonly Row[]> {
-  return inTurn(LIAR_NAMES, async (strategy) => ({
+  return inTurn(STRATEGY_NAMES, async (strategy) => ({
     adversary: strategy,
     tolerates: 'lies' as const,
     cells: await inTurn(columns, (column) =>
       attack(
         column,
-        whyLiarUnusable(strategy, column.setting.model) === undefined && {
+        whyStrategyUnusable(strategy, column.setting.model) === undefined && {
           liars: { nodes: column.setting.f, strategy },
         },
       ),

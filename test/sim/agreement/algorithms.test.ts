@@ -8,7 +8,7 @@ import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts
 import { provenFactor } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import type { Model, AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
 import { toText } from '../../../pkg/core/rational.ts';
-import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { usableStrategies } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { measure, type Measured } from '../../docs/adversaries/measure.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
@@ -81,7 +81,7 @@ function failures(runs: readonly Measured[]): readonly string[] {
 for (const model of CASES) {
   const [rule] = ALGORITHMS[model].rules;
   describe(`${model} in the simulator`, () => {
-    for (const strategy of usableLiars(model)) {
+    for (const strategy of usableStrategies(model)) {
       it(`passes against the ${strategy} Byzantine strategy`, async () => {
         for (const { n, f } of SIZES) {
           for (let seed = 1; seed <= SEEDS; seed++) {

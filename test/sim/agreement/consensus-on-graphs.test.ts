@@ -288,9 +288,9 @@ describe('the time until agreement', () => {
       { topology: G5.topology, stop: 'rounds', maxRounds: 10_000 },
       { network },
     );
-    const { figures, spreads } = measure(await simRunner(true)(experimentOf(fields), 1));
-    expect(figures).to.include({ rounds: 18, agreedMs: 18 * 7 });
-    expect(figures['runMs']).to.be.above(20 * 7);
+    const { measured, spreads } = measure(await simRunner(true)(experimentOf(fields), 1));
+    expect(measured).to.include({ rounds: 18, agreedMs: 18 * 7 });
+    expect(measured['runMs']).to.be.above(20 * 7);
     expect(spreads?.[0]).to.equal(30);
     expect(spreads?.findIndex((spread) => spread <= 0.001)).to.equal(18);
   });

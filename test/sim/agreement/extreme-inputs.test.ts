@@ -5,7 +5,7 @@ import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts
 import { MODELS, type Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { maxTolerableFaults } from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { Random, pick } from '../../../pkg/core/random.ts';
-import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { usableStrategies } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { validate } from '../../../pkg/config/validate.ts';
 import { guaranteedRounds } from '../../../pkg/kinds/agreement/rounds.ts';
 import { quickOrLong } from '../../support/effort.ts';
@@ -49,7 +49,9 @@ function agreementFields(model: Model, random: Random): object {
     },
     faults: {
       crash: { probability: model === 'sync-mixed' ? 0 : pick([0, 0.03], random) },
-      ...(liars > 0 && { liars: { nodes: liars, strategy: pick(usableLiars(model), random) } }),
+      ...(liars > 0 && {
+        liars: { nodes: liars, strategy: pick(usableStrategies(model), random) },
+      }),
     },
   };
 }

@@ -7,7 +7,7 @@ import type { NeighbourRuleName } from '../../../pkg/algorithms/agreement/plan.t
 import { outsideModel } from '../../../pkg/kinds/agreement/rules/registry.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { reportAgreement } from '../../../pkg/kinds/agreement/result.ts';
-import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { usableStrategies } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
@@ -128,7 +128,7 @@ describe('agreement on a graph that tolerates f Byzantine nodes', () => {
   for (const { topology, count, f, liars } of SOUND) {
     for (const rule of NEIGHBOUR_RULES) {
       it(`passes against every well-formed Byzantine strategy (${topology.kind}, ${rule})`, async () => {
-        for (const strategy of usableLiars('sync-graph')) {
+        for (const strategy of usableStrategies('sync-graph')) {
           // A malformed message breaks the link that carried it, which has nothing to do with the topology.
           if (strategy === 'malformed') continue;
           const config = experimentOf({

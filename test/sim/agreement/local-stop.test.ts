@@ -9,7 +9,7 @@ import {
 import { exactReader } from '../../../pkg/algorithms/agreement/spread.ts';
 import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
 import { roundsTable } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
-import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { usableStrategies } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { detailsOf, expectMentions, textMentions } from '../../support/facts.ts';
 import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { experimentOf, simulate, type Simulated } from '../../support/experiments/simulate.ts';
@@ -41,7 +41,7 @@ describe('stop: local', () => {
   const TENTHS = [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
   for (const inputs of [TENTHS, TENTHS.map(() => 0.1)]) {
     it(`terminates against every Byzantine strategy with the inputs ${inputs.join(', ')}`, async () => {
-      for (const strategy of usableLiars('sync-byzantine')) {
+      for (const strategy of usableStrategies('sync-byzantine')) {
         for (let seed = 1; seed <= SEEDS; seed++) {
           const faults = { liars: { nodes: 2, strategy } };
           const config = experiment({ model: 'sync-byzantine' }, inputs, faults);

@@ -4,7 +4,7 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { POINT_LIAR_NAMES } from '../../../pkg/faults/adversaries/names.ts';
+import { POINT_STRATEGY_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
@@ -50,7 +50,7 @@ function control(...sets: string[]): ReturnType<typeof simulateVectors> {
 }
 
 describe('vector agreement with a Byzantine node', () => {
-  for (const strategy of POINT_LIAR_NAMES) {
+  for (const strategy of POINT_STRATEGY_NAMES) {
     it(`passes every check against the ${strategy} strategy`, async () => {
       const epsilon = quickOrLong(1, 0.25);
       for (const vectors of [

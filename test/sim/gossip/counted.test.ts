@@ -19,7 +19,7 @@ async function coverageAt(fields: object, level: string) {
   const config = configOf({ ...fields, trace: { level } }, { folder: '.' });
   const coverages: number[] = [];
   for (let seed = 1; seed <= quickOrLong(40, 400); seed++)
-    coverages.push(measure(await simRunner(true)(config, seed)).figures['coverage'] ?? 0);
+    coverages.push(measure(await simRunner(true)(config, seed)).measured['coverage'] ?? 0);
   return estimate(coverages);
 }
 
@@ -83,7 +83,7 @@ describe('a run that records only totals', () => {
           const trial = await simRunner(true)(config, seed);
           expect(trial.judgement.verdict, `${level}, seed ${seed}`).to.equal('pass');
           expect(trial.judgement.exercised.faults.cut?.effective).to.not.equal(0);
-          sent[level] += measure(trial).figures['sent'] ?? 0;
+          sent[level] += measure(trial).measured['sent'] ?? 0;
         }
       }
       expect(sent.facts / sent.sums).to.be.within(0.87, 1.15);

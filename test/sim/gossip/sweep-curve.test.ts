@@ -12,7 +12,7 @@ const GOSSIP = { experiment: 'gossip', nodes: { count: 49 } };
 const ONE_RUMOR = { messages: { count: 1 } };
 const DELAY = { delayMs: { min: 5, max: 20 } };
 
-async function measured(fields: object, seed = 1): Promise<Required<Measurement>> {
+async function measureRun(fields: object, seed = 1): Promise<Required<Measurement>> {
   const run = measure(await simRunner(true)(configOf({ ...GOSSIP, ...fields }), seed));
   return { spreads: [], variances: [], spreadAxes: undefined, failedChecks: [], ...run };
 }
@@ -24,43 +24,43 @@ for (const level of ['facts', 'sums']) {
     for (const topology of ['grid', 'line']) {
       it(`rises from one node to full coverage in the measured number of rounds: ${topology}`, async () => {
         const gossip = { ...ONE_RUMOR, mode: 'push', topology };
-        const { spreads = [], spreadAxes, figures } = await measured({ trace, gossip });
+        const { spreads = [], spreadAxes, measured } = await measureRun({ trace, gossip });
         expect(spreadAxes).to.include({ x: 'round', y: 'coverage' });
         expect(spreadAxes?.at).to.have.length(spreads.length);
         expect(spreads[0]).to.be.closeTo(1 / 49, 1e-4);
         expect(spreads).to.deep.equal(spreads.toSorted((a, b) => a - b));
         expect(spreads.indexOf(1)).to.equal(spreads.length - 1);
         // Beyond round 64, only every second round is kept.
-        const rounds = Number(figures['rounds']);
+        const rounds = Number(measured['rounds']);
         expect(spreadAxes?.at.at(-1)).to.equal(rounds > 64 ? rounds + (rounds % 2) : rounds);
       });
     }
 
     it('uses a time axis if the protocol has no rounds, and ends at the coverage of surviving nodes', async () => {
-      const { spreads, spreadAxes, figures } = await measured({
+      const { spreads, spreadAxes, measured } = await measureRun({
         trace,
         gossip: { mode: 'spec', fanOut: 2, messages: { count: 3 } },
         network: DELAY,
         faults: { schedule: [{ fault: 'crash', nodes: 5, atMs: 40 }] },
       });
       expect(spreadAxes?.x).to.equal('ms');
-      expect(figures['coverage']).to.be.within(0.1, 0.99);
-      expect(spreads?.at(-1)).to.be.closeTo(Number(figures['coverage']), 1e-4);
+      expect(measured['coverage']).to.be.within(0.1, 0.99);
+      expect(spreads?.at(-1)).to.be.closeTo(Number(measured['coverage']), 1e-4);
     });
 
     it('follows the largest averaging error, relative to the range of the inputs', async () => {
       const {
         spreads = [],
         spreadAxes,
-        figures,
-      } = await measured({
+        measured,
+      } = await measureRun({
         trace,
         nodes: { count: 4, inputs: { uniform: { min: 0, max: 800 } } },
         averaging: { protocol: 'push-sum', topology: 'line', tolerance: 0.001 },
       });
       expect(spreadAxes).to.include({ x: 'cycle', y: 'error' });
       expect(spreads[0]).to.be.within(0.5, 0.75);
-      expect(spreads.at(-1)).to.be.within(Number(figures['averagingDistance']) / 800, 0.001);
+      expect(spreads.at(-1)).to.be.within(Number(measured['averagingDistance']) / 800, 0.001);
     });
   });
 }

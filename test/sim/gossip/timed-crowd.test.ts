@@ -85,7 +85,7 @@ describe('a large-scale simulation with message timing', () => {
         for (let seed = 1; seed <= quickOrLong(30, 300); seed++) {
           const trial = await simRunner(true)(config, seed);
           expect(trial.judgement.verdict, `${level}, seed ${seed}`).to.equal('pass');
-          runs.push(measure(trial).figures);
+          runs.push(measure(trial).measured);
         }
         samples.push(runs);
       }

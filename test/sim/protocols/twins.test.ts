@@ -14,7 +14,7 @@ import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { untriedByzantineSettings } from '../../../pkg/kinds/protocol/byzantine-variants.ts';
 import { stepsOf } from '../../../pkg/kinds/protocol/view/run-steps.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
-import { PROTOCOL_LIARS } from '../../../pkg/user-code/plan.ts';
+import { PROTOCOL_STRATEGIES } from '../../../pkg/user-code/plan.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import { expectConfigRejected } from '../../support/experiments/config.ts';
 import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
@@ -76,9 +76,9 @@ describe('simulation testing with twins @slow', () => {
   // PBFT and Tendermint assume signatures, so their models rule out forged and altered messages.
   const signed = ['equivocate', 'silent', 'omit', 'replay'];
   for (const [name, strategies] of Object.entries({
-    bracha: PROTOCOL_LIARS,
-    echo: PROTOCOL_LIARS,
-    'ben-or': PROTOCOL_LIARS,
+    bracha: PROTOCOL_STRATEGIES,
+    echo: PROTOCOL_STRATEGIES,
+    'ben-or': PROTOCOL_STRATEGIES,
     pbft: signed,
     tendermint: signed,
   })) {

@@ -96,7 +96,7 @@ faults: { schedule: [{ fault: pause, nodes: [n4], atMs: 50, forMs: 30 }] }
 interface Swept {
   readonly text: string;
   /** The name of a metric. `of` computes its expected value from a run's result. */
-  readonly figure: string;
+  readonly metric: string;
   readonly of: (result: Result) => unknown;
 }
 
@@ -108,7 +108,7 @@ nodes: { count: 4, inputs: { uniform: { min: 0, max: 1 } } }
 agreement: { f: 1 }
 sweep: { repeat: 2, nodes.count: [4, 5] }
 `,
-    figure: 'sent',
+    metric: 'sent',
     of: ({ traffic }) => traffic.sent,
   },
   gossip: {
@@ -118,7 +118,7 @@ nodes: { count: 10 }
 gossip: { mode: spec, messages: { count: 20 }, settleMs: 500 }
 sweep: { repeat: 2, gossip.fanOut: [1, 3] }
 `,
-    figure: 'coverage',
+    metric: 'coverage',
     of: (result) => result.experiment === 'gossip' && result.measures.rumors?.coverage,
   },
   broadcast: {
@@ -128,7 +128,7 @@ nodes: { count: 4 }
 broadcast: { loadMs: 500, recoveryMs: 500 }
 sweep: { repeat: 2, broadcast.variant: [direct, star] }
 `,
-    figure: 'messagesPerOp',
+    metric: 'messagesPerOp',
     of: (result) => result.experiment === 'broadcast' && result.measures.messagesPerOp,
   },
   vectors: {
@@ -138,7 +138,7 @@ nodes: { count: 4 }
 vectors: { inputs: { uniform: { dimension: 2, min: 0, max: 1 } }, f: 1, epsilon: 0.1 }
 sweep: { repeat: 2, nodes.count: [3, 5] }
 `,
-    figure: 'rounds',
+    metric: 'rounds',
     of: (result) =>
       result.experiment === 'vectors' && result.rounds.findIndex(({ diameter }) => diameter <= 0.1),
   },
@@ -150,7 +150,7 @@ clocks: { offsetsMs: { uniform: { min: 0, max: 50 } }, f: 1, rounds: 3 }
 network: { delayMs: { min: 1, max: 4 } }
 sweep: { repeat: 2, nodes.count: [4, 7] }
 `,
-    figure: 'skewMs',
+    metric: 'skewMs',
     of: (result) => result.experiment === 'clocks' && result.rounds.at(-1)?.skewMs,
   },
   protocol: {
@@ -160,7 +160,7 @@ protocol: { file: ./examples/protocol/averaging.mjs, settings: { everyMs: 10, ro
 nodes: { count: 4, inputs: { uniform: { min: 0, max: 1 } } }
 sweep: { repeat: 2, protocol.settings.rounds: [9, 20] }
 `,
-    figure: 'sent',
+    metric: 'sent',
     of: ({ traffic }) => traffic.sent,
   },
 };
@@ -233,20 +233,20 @@ describe('every experiment type', () => {
           return cell === undefined ? undefined : swept.of(await resultOf(cell.config, run.seed));
         }),
       );
-      expect(runs.map(({ figures }) => figures[swept.figure])).to.deep.equal(want);
+      expect(runs.map(({ measured }) => measured[swept.metric])).to.deep.equal(want);
       const csv = sweepCsv(reportSweep(config, 1, expanded, runs));
       const [head = [], first = []] = csv.split('\r\n').map((line) => line.split(','));
-      const own = runs.flatMap(({ cell, figures }) => (cell === 0 ? figures[swept.figure] : []));
+      const own = runs.flatMap(({ cell, measured }) => (cell === 0 ? measured[swept.metric] : []));
       const mean = own.reduce<number>((sum, value) => sum + (value ?? 0), 0) / own.length;
-      expect(Number(first[head.indexOf(`${swept.figure}.mean`)])).to.be.closeTo(mean, 1e-9);
+      expect(Number(first[head.indexOf(`${swept.metric}.mean`)])).to.be.closeTo(mean, 1e-9);
     });
 
     it(`has documentation for all of its sweep metrics: ${kind}`, () => {
       const documented = tableRows('docs/reference/results.md', 'Experiment', 'Metric')
         .filter(([of]) => of === 'all' || of === `\`${kind}\``)
-        .map(([, figure]) => figure);
+        .map(([, metric]) => metric);
       expect(documented).to.include.members(search.metrics.map(({ name }) => `\`${name}\``));
-      const shown = search.table.columns.map(({ figure }) => figure);
+      const shown = search.table.columns.map(({ metric }) => metric);
       expect(search.metrics.map(({ name }) => name)).to.include.members(shown);
     });
   }

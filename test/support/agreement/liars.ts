@@ -5,10 +5,10 @@ import type { Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { Sides, StrategyInstance } from '../../../pkg/faults/adversaries/adversary.ts';
-import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
-import { LIARS } from '../../../pkg/faults/adversaries/registry.ts';
+import type { StrategyName } from '../../../pkg/faults/adversaries/names.ts';
+import { BYZANTINE_STRATEGIES } from '../../../pkg/faults/adversaries/registry.ts';
 import { Knowledge } from '../../../pkg/faults/knowledge.ts';
-import { agreementLens } from '../../../pkg/kinds/agreement/lens.ts';
+import { messageLensFor } from '../../../pkg/kinds/agreement/lens.ts';
 
 export type Message = AgreementMessage;
 
@@ -29,7 +29,7 @@ export interface StrategySetup<V> {
 
 /** Creates the strategy for a Byzantine node, n9, that has observed `stage.values`. */
 export function createByzantineStrategy<V>(
-  name: LiarName,
+  name: StrategyName,
   stage: StrategySetup<V>,
 ): StrategyInstance<Message> {
   const {
@@ -41,14 +41,14 @@ export function createByzantineStrategy<V>(
     model = 'async-byzantine',
     lastRound = 1,
   } = stage;
-  const lens = agreementLens(model, arithmetic);
+  const lens = messageLensFor(model, arithmetic);
   const correct = values.map((_, index) => n(index + 1));
   const knowledge = new Knowledge(correct, lens.numbers);
   for (const [index, value] of values.entries()) {
     knowledge.observe(n(index + 1), 0, { round: 0, value });
   }
   const random = Random.fromSeed(seed);
-  return LIARS[name].create({
+  return BYZANTINE_STRATEGIES[name].create({
     self: n(9),
     lens,
     knowledge,
@@ -73,7 +73,7 @@ export const init = (round = 0): Message => ({ kind: 'init', origin: n(9), round
 
 /** Returns the value that a strategy sends to one node instead of 0.25, using floating-point arithmetic. */
 export function forgedValueFor(
-  name: LiarName,
+  name: StrategyName,
   values: readonly number[],
   to: NodeId,
   seed = 1,

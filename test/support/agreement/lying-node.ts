@@ -4,10 +4,10 @@ import type { ValueMessage } from '../../../pkg/algorithms/agreement/rounds/valu
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Effect, Event, Process } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
-import { LIARS } from '../../../pkg/faults/adversaries/registry.ts';
+import type { StrategyName } from '../../../pkg/faults/adversaries/names.ts';
+import { BYZANTINE_STRATEGIES } from '../../../pkg/faults/adversaries/registry.ts';
 import { ByzantineProcess, type SendTiming } from '../../../pkg/faults/byzantine.ts';
-import { agreementLens } from '../../../pkg/kinds/agreement/lens.ts';
+import { messageLensFor } from '../../../pkg/kinds/agreement/lens.ts';
 import { ids } from '../fakes.ts';
 
 export type Message = ValueMessage;
@@ -44,7 +44,7 @@ export function scripted(...answers: readonly Effects[]): Process<Message> {
 }
 
 interface LiarSettings {
-  readonly strategy?: LiarName;
+  readonly strategy?: StrategyName;
   readonly rush?: SendTiming;
   readonly arithmetic?: 'float' | 'rational';
   readonly seed?: number;
@@ -61,7 +61,7 @@ export function wrapAsByzantine(
   const { strategy = 'split-brain', rush = 'at-once', arithmetic = 'float', seed = 1 } = settings;
   const rest = {
     self: BYZANTINE_ID,
-    strategy: LIARS[strategy],
+    strategy: BYZANTINE_STRATEGIES[strategy],
     correct: CORRECT,
     liars: [BYZANTINE_ID],
     rush,
@@ -70,11 +70,11 @@ export function wrapAsByzantine(
   return arithmetic === 'float'
     ? (new ByzantineProcess(honest, {
         ...rest,
-        lens: agreementLens('async-byzantine', float),
+        lens: messageLensFor('async-byzantine', float),
       }) as Process<Message>)
     : (new ByzantineProcess(honest, {
         ...rest,
-        lens: agreementLens('async-byzantine', rational),
+        lens: messageLensFor('async-byzantine', rational),
       }) as Process<Message>);
 }
 

@@ -13,7 +13,7 @@ import { STOP_COMMAND } from '../../../pkg/algorithms/agreement/rounds/round-pro
 import { MASTER, millis, type Millis, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Process } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
+import type { StrategyName } from '../../../pkg/faults/adversaries/names.ts';
 import { linkRules, type LinkRule, type NetworkFaults } from '../../../pkg/faults/link-rules.ts';
 import { Host } from '../../../pkg/host/host.ts';
 import type { Transport, TransportHandlers } from '../../../pkg/host/transport.ts';
@@ -34,7 +34,7 @@ export interface Link {
 export interface MemoryRunOptions {
   readonly plan: AgreementPlan;
   readonly seed: number;
-  readonly strategy?: LiarName;
+  readonly strategy?: StrategyName;
   readonly faults?: Partial<NetworkFaults>;
   /** Overrides the link rules that `faults` would create. */
   readonly rules?: (link: Link, random: Random) => readonly LinkRule[];

@@ -6,6 +6,9 @@ import type { Group } from '../../../pkg/services/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { Callable } from '../../../pkg/wire/values/callable.ts';
 
+/** Returns the current test's cluster. */
+export type CurrentClusterGetter = () => Cluster;
+
 export interface ClusterOptions {
   /** Default: true. */
   readonly shippedCode?: boolean;

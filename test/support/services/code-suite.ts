@@ -4,8 +4,14 @@
  */
 import { expect } from 'chai';
 import { it } from 'mocha';
-import { awaitResponse, errorOf, startGroupedNodes, valueOf, valuesOf } from './cluster.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
+import {
+  awaitResponse,
+  errorOf,
+  startGroupedNodes,
+  valueOf,
+  valuesOf,
+  type CurrentClusterGetter,
+} from './cluster.ts';
 import { expectMentions } from '../facts.ts';
 
 type Done = (error: unknown, value?: unknown) => void;

@@ -9,9 +9,9 @@ import {
   services,
   valueOf,
   valuesOf,
+  type CurrentClusterGetter,
 } from './cluster.ts';
 import { installRumorListeners, sendRumorAndWait } from './rumor-ears.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
 import { expectMentions } from '../facts.ts';
 
 export function gossipSuite(current: CurrentClusterGetter): void {

@@ -11,8 +11,8 @@ import {
   services,
   valueOf,
   valuesOf,
+  type CurrentClusterGetter,
 } from './cluster.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
 
 type Done = (error: unknown, value?: unknown) => void;
 

@@ -1,8 +1,7 @@
 /** Tests that invalid arguments produce an error and have no side effects. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { awaitResponse, errorOf, groupOf, valueOf } from './cluster.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
+import { awaitResponse, errorOf, groupOf, valueOf, type CurrentClusterGetter } from './cluster.ts';
 import { expectMentions } from '../facts.ts';
 import { addressText } from '../../../pkg/core/ip.ts';
 

@@ -6,7 +6,6 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import type { Group } from '../../../pkg/services/groups.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
 import {
   startGroupedNodes,
   groupOf,
@@ -14,6 +13,7 @@ import {
   valueOf,
   type Cluster,
   type Member,
+  type CurrentClusterGetter,
 } from './cluster.ts';
 
 type Done = (error: unknown, value?: unknown) => void;

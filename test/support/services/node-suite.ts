@@ -10,8 +10,8 @@ import {
   services,
   valueOf,
   type ResponseCallback,
+  type CurrentClusterGetter,
 } from './cluster.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
 import { expectMentions } from '../facts.ts';
 
 /** Discards the results of calls. */

@@ -1,8 +1,7 @@
 /** Tests RPC functions, which can be called from any node and run on the node that created them. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { errorOf, startGroupedNodes, valueOf } from './cluster.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
+import { errorOf, startGroupedNodes, valueOf, type CurrentClusterGetter } from './cluster.ts';
 import { expectMentions } from '../facts.ts';
 
 type Done = (error: unknown, value?: unknown) => void;

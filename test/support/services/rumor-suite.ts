@@ -10,9 +10,9 @@ import {
   valueOf,
   valuesOf,
   type Member,
+  type CurrentClusterGetter,
 } from './cluster.ts';
 import { startTestRumor, installRumorListeners, sendRumorAndWait } from './rumor-ears.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
 
 function deaf(): never {
   throw new Error('deaf');

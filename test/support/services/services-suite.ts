@@ -4,7 +4,7 @@
  */
 import { afterEach, beforeEach, describe } from 'mocha';
 import { codeSuite } from './code-suite.ts';
-import type { Cluster, ClusterOptions } from './cluster.ts';
+import type { Cluster, ClusterOptions, CurrentClusterGetter } from './cluster.ts';
 import { commSuite } from './comm-suite.ts';
 import { gossipSuite } from './gossip-suite.ts';
 import { groupSuite } from './group-suite.ts';
@@ -15,9 +15,6 @@ import { rpcSuite } from './rpc-suite.ts';
 import { rumorSuite } from './rumor-suite.ts';
 import { shippedCodeSuite } from './shipped-suite.ts';
 import { spawnSuite } from './spawn-suite.ts';
-
-/** Returns the current test's cluster. */
-export type CurrentClusterGetter = () => Cluster;
 
 export function servicesSuite(open: (options?: ClusterOptions) => Cluster): void {
   describe('with code shipping enabled', () => {

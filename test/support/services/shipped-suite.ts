@@ -8,7 +8,6 @@ import { describe, it } from 'mocha';
 import type { Template } from '../../../pkg/services/built-in-parts.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { Callable } from '../../../pkg/wire/values/callable.ts';
-import type { CurrentClusterGetter } from './services-suite.ts';
 import {
   errorOf,
   startGroupedNodes,
@@ -16,6 +15,7 @@ import {
   valueOf,
   valuesOf,
   type ResponseCallback,
+  type CurrentClusterGetter,
 } from './cluster.ts';
 import { expectMentions } from '../facts.ts';
 

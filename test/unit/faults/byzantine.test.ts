@@ -5,8 +5,8 @@ import { float } from '../../../pkg/algorithms/agreement/arithmetic.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Effect, Event, Process } from '../../../pkg/core/process.ts';
 import type { SendTiming } from '../../../pkg/faults/byzantine.ts';
-import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
-import { agreementLens } from '../../../pkg/kinds/agreement/lens.ts';
+import type { StrategyName } from '../../../pkg/faults/adversaries/names.ts';
+import { messageLensFor } from '../../../pkg/kinds/agreement/lens.ts';
 import {
   CORRECT,
   BYZANTINE_ID,
@@ -31,7 +31,7 @@ const ONE_FOR_ONE = [
   'mimic',
   'equivocate',
   'silent',
-] as const satisfies readonly LiarName[];
+] as const satisfies readonly StrategyName[];
 
 /** Returns the messages that the `random` strategy sends after it has received one value. */
 const claims = (seed: number): string[] => {
@@ -131,7 +131,7 @@ describe('a Byzantine node', () => {
   for (const [strategy, want] of Object.entries(WANT)) {
     it(`acts without waiting for every honest node in an asynchronous model: ${strategy}`, () => {
       const node = wrapAsByzantine(scripted([], [], toAll(0, 0.5)), {
-        strategy: strategy as LiarName,
+        strategy: strategy as StrategyName,
       });
       node.step(receiveValueEvent('n1', 0, 1), NOW);
       node.step(receiveValueEvent('n2', 0, 3), NOW);
@@ -192,7 +192,7 @@ describe('a Byzantine node', () => {
 
 describe('agreementLens', () => {
   it("reads a message's round and value, and rewrites only the value", () => {
-    const lens = agreementLens('async-byzantine', float);
+    const lens = messageLensFor('async-byzantine', float);
     for (const kind of ['value', 'halted', 'again'] as const) {
       const body: Message = { kind, round: 3, value: 0.5 };
       expect(lens.read(body)).to.deep.equal({ round: 3, value: 0.5 });

@@ -4,7 +4,7 @@ import type { ValueJson } from '../../../algorithms/agreement/arithmetic.ts';
 import { compare, toNumber } from '../../../core/rational.ts';
 import { epsilonOf, exactValue } from '../../../algorithms/agreement/spread.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { LiarName } from '../../../faults/adversaries/names.ts';
+import type { StrategyName } from '../../../faults/adversaries/names.ts';
 import { byzantineIds, nodeCount, nodeIds } from '../../../experiment/schema/nodes.ts';
 import type { Shrinking } from '../../../experiment/search/kind-search.ts';
 import { reductionsWith, withOtherSeeds } from '../../../experiment/search/reductions.ts';
@@ -125,7 +125,7 @@ function* defaultLimits(config: AgreementConfig): Generator<AgreementConfig, voi
 }
 
 /** Byzantine strategies from simplest to most complex. Strategies that aren't listed count as the most complex. */
-const SIMPLEST_FIRST: readonly LiarName[] = ['silent', 'random', 'extreme', 'split-brain'];
+const SIMPLEST_FIRST: readonly StrategyName[] = ['silent', 'random', 'extreme', 'split-brain'];
 
 function* simplerStrategies(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { faults } = config;

@@ -6,9 +6,9 @@ import { PLAIN_MODELS } from '../../../support/experiments/settings.ts';
 import { provenFactor } from '../../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import { maxTolerableFaults } from '../../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { Random } from '../../../../pkg/core/random.ts';
-import type { LiarName } from '../../../../pkg/faults/adversaries/names.ts';
+import type { StrategyName } from '../../../../pkg/faults/adversaries/names.ts';
 import { randomCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
-import { usableLiars } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { usableStrategies } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { memoryRun } from '../../../support/experiments/memory-run.ts';
 import { ARITHMETIC_NAMES, idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
 import { judgeAgreement } from '../../../support/judge-agreement.ts';
@@ -16,8 +16,8 @@ import { judgeAgreement } from '../../../support/judge-agreement.ts';
 const SEEDS_PER_CELL = 6;
 
 /** Excludes `malformed`, because this harness lacks the parsing step that rejects malformed messages. */
-const lies = (model: Model): readonly LiarName[] =>
-  usableLiars(model).filter((name) => name !== 'malformed');
+const lies = (model: Model): readonly StrategyName[] =>
+  usableStrategies(model).filter((name) => name !== 'malformed');
 
 /**
  * Each random run stays within its fault model. In Byzantine models, part of the fault budget goes to Byzantine nodes.

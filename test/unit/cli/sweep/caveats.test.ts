@@ -40,13 +40,13 @@ function sweepOf(fields: { sweep: object }, change: Change = () => ({}), repeat 
   const expanded = expandSweep(config, '.');
   const runs = expanded.cells.flatMap(({ cell }) =>
     Array.from({ length: repeat }, (_, i): SweepRun => {
-      const { figures, ...changed } = cell < 3 ? {} : change(i, cell);
+      const { measured, ...changed } = cell < 3 ? {} : change(i, cell);
       return {
         cell,
         repeat: i,
         seed: 1 + i,
         verdict: 'pass',
-        figures: { rounds: (cell < 3 ? 117 : 10) + i, coverage: 1, ...figures },
+        measured: { rounds: (cell < 3 ? 117 : 10) + i, coverage: 1, ...measured },
         spreads: [1, 0.01, 0.00099],
         ...changed,
       };
@@ -76,7 +76,7 @@ describe('a sweep figure', () => {
   for (const [word, fields, run] of [
     ['validity', AGREEMENT, INVALID],
     ['unknown', AGREEMENT, { verdict: 'unknown' }],
-    ['truncated', GOSSIP, { figures: { truncated: 1 } }],
+    ['truncated', GOSSIP, { measured: { truncated: 1 } }],
   ] as const) {
     it(`flags a point and doesn't rank the curves when some runs are marked "${word}"`, () => {
       const plot = plotOf(sweepOf(fields, (i, cell) => (cell === 4 && i > 0 ? run : {})));
@@ -106,7 +106,7 @@ describe('a sweep figure', () => {
   });
 
   it("shows the coverage and doesn't rank the curves when rumors didn't reach all nodes", () => {
-    const plot = plotOf(sweepOf(GOSSIP, (_, cell) => ({ figures: { coverage: cell / 100 } })));
+    const plot = plotOf(sweepOf(GOSSIP, (_, cell) => ({ measured: { coverage: cell / 100 } })));
     expect(plot.title).not.to.include('lowest');
     expect(plot.series[0]?.name).to.equal('push');
     expect(plot.series[1]?.name).to.include('3%').and.include('5%');
@@ -117,7 +117,7 @@ describe('a sweep figure', () => {
     [10, true],
   ] as const) {
     it(`${isRanked ? 'ranks' : "doesn't rank"} a curve whose ${repeat} runs per point gave identical results`, () => {
-      const { title } = plotOf(sweepOf(AGREEMENT, () => ({ figures: { rounds: 10 } }), repeat));
+      const { title } = plotOf(sweepOf(AGREEMENT, () => ({ measured: { rounds: 10 } }), repeat));
       expect(title.includes('lowest')).to.equal(isRanked);
     });
   }

@@ -7,11 +7,11 @@ import { millis, nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import { planCrashLadder } from '../../../../pkg/faults/adversaries/crash-ladder.ts';
 import type { SchedulerName } from '../../../../pkg/faults/adversaries/names.ts';
 import { schedulerRule } from '../../../../pkg/faults/adversaries/plan.ts';
-import { agreementLens } from '../../../../pkg/kinds/agreement/lens.ts';
+import { messageLensFor } from '../../../../pkg/kinds/agreement/lens.ts';
 import type { Copies } from '../../../../pkg/faults/link-rules.ts';
 import { ids } from '../../../support/fakes.ts';
 
-const lens = agreementLens('async-witness', float);
+const lens = messageLensFor('async-witness', float);
 const n = (index: number): NodeId => nodeId(`n${index}`);
 
 const step = (kind: 'init' | 'echo' | 'ready', origin: NodeId): WitnessMessage => ({

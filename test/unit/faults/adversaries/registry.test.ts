@@ -3,8 +3,12 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { float, rational } from '../../../../pkg/algorithms/agreement/arithmetic.ts';
 import { add, compare, fraction, toText } from '../../../../pkg/core/rational.ts';
-import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../../pkg/faults/adversaries/names.ts';
-import { ADVERSARIES, LIARS, SCHEDULERS } from '../../../../pkg/faults/adversaries/registry.ts';
+import { STRATEGY_NAMES, SCHEDULER_NAMES } from '../../../../pkg/faults/adversaries/names.ts';
+import {
+  ADVERSARIES,
+  BYZANTINE_STRATEGIES,
+  SCHEDULERS,
+} from '../../../../pkg/faults/adversaries/registry.ts';
 import { ids } from '../../../support/fakes.ts';
 import {
   createByzantineStrategy,
@@ -15,9 +19,9 @@ import {
 
 describe('ADVERSARIES', () => {
   it('contains exactly the names that the configuration accepts, each with a one-line description', () => {
-    expect(Object.keys(LIARS)).to.deep.equal([...LIAR_NAMES]);
+    expect(Object.keys(BYZANTINE_STRATEGIES)).to.deep.equal([...STRATEGY_NAMES]);
     expect(Object.keys(SCHEDULERS)).to.deep.equal([...SCHEDULER_NAMES]);
-    const names = [...LIAR_NAMES, ...SCHEDULER_NAMES, 'crash-ladder'];
+    const names = [...STRATEGY_NAMES, ...SCHEDULER_NAMES, 'crash-ladder'];
     expect(ADVERSARIES.map(([name]) => name)).to.deep.equal(names);
     for (const [, { doc }] of ADVERSARIES) expect(doc).to.match(/^\w.{10,100}$/);
   });

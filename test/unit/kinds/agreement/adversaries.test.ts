@@ -4,7 +4,7 @@ import { ZERO, fromText, max, toText } from '../../../../pkg/core/rational.ts';
 import { splitInputs } from '../../../docs/adversaries/worst-case.ts';
 import { reportAgreement } from '../../../../pkg/kinds/agreement/result.ts';
 import { sidesOf } from '../../../../pkg/kinds/agreement/adversaries.ts';
-import { usableLiars } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { usableStrategies } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { toYaml } from '../../../../pkg/config/resolved.ts';
 import { expectMentions } from '../../../support/facts.ts';
@@ -153,11 +153,11 @@ describe('a run with malformed messages', () => {
 
 describe('usableLiars', () => {
   it('returns only the Byzantine strategies that apply to the model', () => {
-    const all = usableLiars('async-byzantine');
+    const all = usableStrategies('async-byzantine');
     expect(all).to.include('withhold-and-split').and.not.include('forged-sender');
-    expect(usableLiars('sync-byzantine')).to.deep.equal(
+    expect(usableStrategies('sync-byzantine')).to.deep.equal(
       all.filter((name) => name !== 'withhold-and-split'),
     );
-    expect(usableLiars('async-witness')).to.include.members(['forged-sender', 'witness-lies']);
+    expect(usableStrategies('async-witness')).to.include.members(['forged-sender', 'witness-lies']);
   });
 });
