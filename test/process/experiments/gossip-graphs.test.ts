@@ -19,12 +19,14 @@ describe('gossip on a graph over TCP', () => {
     expect(measures.rumors?.graph?.cutOff).to.equal(3 + 2);
   });
 
-  it('runs push-sum on a ring until the estimates converge', async () => {
+  it('ends push-sum on a ring with estimates near the mean', async () => {
     const { measures } = await run<'gossip'>({
       experiment: 'gossip',
       nodes: { count: 4, inputs: [0, 1, 2, 5] },
       averaging: { protocol: 'push-sum', topology: 'ring', tolerance: 0.02 },
     });
+    // The tolerance allows 0.1 (2% of the range), but a delayed message can still move an estimate after the master has
+    // decided to stop. test/sim/gossip/graphs.test.ts asserts the exact limit.
     expect(measures.averaging?.distance).to.be.below(0.5);
     expect(measures.averaging?.settled).to.be.closeTo(2, 0.5);
   });

@@ -1,4 +1,5 @@
 /** Custom averaging rules: how Murmuration runs valid rules, and how it reports invalid ones. */
+import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
@@ -165,6 +166,19 @@ describe('a custom averaging rule', () => {
       }
     });
 
+    it('decides after exactly the rounds that the claimed factor needs with stop: rounds', async () => {
+      // The spread has to shrink from 4 to 0.1, which takes ceil(log(40) / log(1 / factor)) rounds.
+      for (const [factor, rounds] of [
+        ['1/2', 6],
+        ['3/4', 13],
+      ] as const) {
+        const config = load(MIDPOINT, { ...claiming(factor), stop: 'rounds', epsilon: 0.1 });
+        const { records } = await simulateResult(config, 1);
+        const decided = records.filter(({ kind }) => kind === 'decide').map(({ round }) => round);
+        expect(decided, factor).to.deep.equal(Array.from({ length: 5 }, () => rounds));
+      }
+    });
+
     it('fails the contraction check with a counterexample round when the claim is false', async () => {
       const { contraction } = await findings(load(MIDPOINT, claiming(0.25)));
       expect(contraction).to.match(/^fail/);
@@ -277,7 +291,7 @@ describe('a custom averaging rule', () => {
     const config = load(
       "import { half } from './half.mjs';\nexport default (v) => half(v[0], v[2]);",
     );
-    if (config.experiment !== 'agreement' || typeof config.agreement.rule === 'string') return;
+    assert.ok(config.experiment === 'agreement' && typeof config.agreement.rule !== 'string');
     writeFileSync(join(dirname(config.agreement.rule.file), 'half.mjs'), helper);
     const first = await store(config, 3, folder());
     const second = await store(
@@ -310,7 +324,7 @@ describe('a custom averaging rule', () => {
   it('can be swept together with built-in rules', async () => {
     const rules = ['midpoint', { file: './mine.mjs' }, { file: './mean.mjs', factor: '1/3' }];
     const config = load(MIDPOINT, {}, { sweep: { repeat: 1, 'agreement.rule': rules } });
-    if (config.experiment !== 'agreement' || typeof config.agreement.rule === 'string') return;
+    assert.ok(config.experiment === 'agreement' && typeof config.agreement.rule !== 'string');
     const { cells } = expandSweep(config, dirname(config.agreement.rule.file));
     expect(cells.map(({ values }) => values[0]?.value)).to.deep.equal(rules);
     const details = [];

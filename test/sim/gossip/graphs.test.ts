@@ -234,11 +234,26 @@ describe('gossip on a graph', () => {
     }
   });
 
-  it("doesn't report that the rumor died out when there's a permanent partition or cut", async () => {
+  it('runs push-sum on a ring until every estimate is within the tolerance', async () => {
+    const { measures } = await reportOf([
+      'nodes: {count: 4, inputs: [0, 1, 2, 5]}',
+      pushSum('topology: ring, tolerance: 0.02'),
+    ]);
+    // The tolerance is relative to the range of the inputs.
+    expect(measures.averaging?.distance).to.be.at.most(0.02 * 5);
+    expect(measures.averaging?.settled).to.be.closeTo(2, 1e-9);
+  });
+
+  it('attributes missed nodes to a permanent partition or cut', async () => {
     const partition = 'faults: {schedule: [{fault: partition, nodes: [n3], atMs: 0}]}';
-    for (const fault of [partition, cut('edges: 1')]) {
+    for (const [fault, missed] of [
+      [partition, 1],
+      [cut('edges: 1'), 3],
+    ] as const) {
       const report = await reportOf([nodes(4), rumor('mode: push, topology: complete'), fault]);
-      expect(said(report)).not.to.include('died out');
+      expect(report.verdict).to.equal('pass');
+      expect(report.measures.rumors?.graph).to.include({ missed });
+      expectMentions(said(report), missed, 'partitioned');
     }
   });
 

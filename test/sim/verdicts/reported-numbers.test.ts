@@ -218,11 +218,12 @@ describe('a run with a time limit', () => {
     });
   }
 
-  it('runs no extra rounds, whether the trace level is "facts" or "sums"', async () => {
+  it('runs the same number of rounds, whether the trace level is "facts" or "sums"', async () => {
     for (const level of ['facts', 'sums']) {
       const { result } = await simulate(
         rumorOf(200, { mode: 'push' }, { forMs: 300, trace: { level } }),
       );
+      expect(result, level).to.have.nested.property('measures.rumors.rounds', 2);
       // The origin and at most three others know the rumor after two rounds.
       expect(result, level).to.have.nested.property('measures.rumors.coverage').at.most(0.0201);
     }
@@ -328,7 +329,7 @@ describe('the summary of a run', () => {
     }
   });
 
-  it('reports that live nodes are still considered dead after a long partition', async () => {
+  it('names live nodes that are still considered dead after a long partition', async () => {
     const { result } = await simulate({
       experiment: 'gossip',
       nodes: { count: 4 },
@@ -338,7 +339,9 @@ describe('the summary of a run', () => {
         schedule: [{ fault: 'partition', nodes: ['n1', 'n2'], atMs: 1000, forMs: 660_000 }],
       },
     });
-    expect(result.checks.find(({ verdict }) => verdict === 'fail')?.name).to.equal('reunion');
+    const failed = result.checks.find(({ verdict }) => verdict === 'fail');
+    expect(failed?.name).to.equal('reunion');
+    expectMentions(failed?.detail ?? '', 'n1', 'n3', 600_000);
     expectMentions(result.summary ?? '', 'live nodes were still considered dead');
   });
 

@@ -156,14 +156,19 @@ describe('verdicts', () => {
     expect(result.verdict).to.equal('pass');
   });
 
-  it('report no failure for the mean and midpoint rules when most nodes omit messages', async () => {
+  it('hold for the mean and midpoint rules when most nodes omit messages', async () => {
     for (const rule of ['mean', 'midpoint']) {
       const result = await simulated('agreement', {
         nodes: { inputs: [0, 1, 0.5] },
         agreement: { model: 'sync-omission', rule, f: 2, epsilon: 0.01 },
         faults: { liars: { nodes: 2, strategy: 'omit' } },
       });
-      expect(result.checks.filter(({ verdict }) => verdict === 'fail')).to.deep.equal([]);
+      expect(result.verdict, rule).to.equal('pass');
+      expect(verdictsOf(result), rule).to.include({ contraction: 'pass' });
+      expect(
+        result.faults.filter(({ lies = 0 }) => lies > 0),
+        rule,
+      ).to.have.length(2);
     }
   });
 });

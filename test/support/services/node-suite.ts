@@ -100,13 +100,13 @@ export function nodeSuite(current: CurrentClusterGetter): void {
       expect(group).to.deep.equal(groupOf([b]));
     });
 
-    it("returns copies, so mutating a result doesn't change the group", async () => {
+    it("copies groups, so mutating an argument or a result doesn't change the stored group", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
-      const mine = groupOf([b]) as Record<string, unknown>;
-      const put = await valueOf(cluster, (take) => a.local.groups.put('crew', groupOf([b]), take));
+      const mine = groupOf([b]);
+      const put = await valueOf(cluster, (take) => a.local.groups.put('crew', mine, take));
       delete (put as Record<string, unknown>)[b.sid];
-      delete mine[b.sid];
+      delete (mine as Record<string, unknown>)[b.sid];
       const got = await valueOf(cluster, (take) => a.local.groups.get('crew', take));
       expect(got).to.deep.equal(groupOf([b]));
       delete (got as Record<string, unknown>)[b.sid];

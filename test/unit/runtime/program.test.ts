@@ -8,8 +8,9 @@ describe('the bundled node program', () => {
   // `NODE_PROGRAM` is only a loader, so read the bundle next to it.
   const text = readFileSync(join(dirname(NODE_PROGRAM), 'program.cjs'), 'utf8');
 
-  it('contains the node command', () => {
-    expect(text).to.include('cmd/node.js');
+  // Without this test, an empty or unrelated file would pass the tests below.
+  it("contains a node's entry point", () => {
+    expect(text).to.include('runSpawnedNode').and.include('LabNode');
   });
 
   // Including the schemas would double the bundle's size and add as much startup time as Node.js itself takes.

@@ -134,15 +134,18 @@ describe('value serialization', () => {
     expect(pack([...many, many[3]])).to.have.property('$', 'graph');
   });
 
-  it('produces copies that are unaffected by later changes to the original', () => {
-    const value = { list: [1], bytes: new Uint8Array([1, 2]), map: new Map([['a', [1]]]) };
-    const expected = structuredClone(value);
-    const text = serialize(value);
-    value.list.push(2);
-    value.bytes[0] = 9;
-    value.map.get('a')?.push(9);
-    assert.deepStrictEqual(deserialize(text), expected);
-    assert.notEqual(deserialize(text), deserialize(text));
+  it('produces copies that share no memory with the original or with each other', () => {
+    for (const copyOf of [roundTripThroughString, roundTripThroughFrame]) {
+      const value = { list: [1], bytes: new Uint8Array([1, 2]), map: new Map([['a', [1]]]) };
+      const expected = structuredClone(value);
+      const [kept, other] = [copyOf(value), copyOf(value) as typeof value];
+      for (const changed of [value, other]) {
+        changed.list.push(2);
+        changed.bytes[0] = 9;
+        changed.map.get('a')?.push(9);
+        assert.deepStrictEqual(kept, expected);
+      }
+    }
   });
 
   it("copies only a view's own bytes, not its whole underlying buffer", () => {

@@ -46,7 +46,7 @@ const CASES: readonly MutantCase[] = [
   },
   {
     name: 'has an off-by-one error in the select rule',
-    mutant: MUTANTS.selectsOffByOne,
+    mutant: MUTANTS.trimsOneMore,
     plan: CRASHING,
     caughtBy: ['integrity', 'contraction'],
   },

@@ -60,6 +60,12 @@ describe('checkCounter', () => {
       acceptable: [[0, 1]],
     },
     {
+      name: "ignores reads that aren't final",
+      steps: [add(2, 'ok'), { process: 1, type: 'ok', f: 'read', value: 7 }, finalRead(2)],
+      valid: true,
+      acceptable: [[2, 2]],
+    },
+    {
       name: 'ignores operations other than additions and reads',
       steps: [{ ...finalRead(7), process: 2, f: 'noise' }],
       valid: true,
