@@ -125,12 +125,12 @@ function compareGossip(
   const living = nodes.filter(({ fate }) => fate === 'correct');
   if (rumors !== undefined) {
     says(
-      'reached all',
+      'reached every node',
       /rumors? reached (?:all (?:\d+ )?(?:live |surviving )?nodes?|every live node)/,
       () => rumors.all === 1 || checks.some(({ detail }) => detail.includes('the origin failed')),
     );
     says(
-      'did not reach all',
+      'did not reach every node',
       /didn't reach all nodes|^The rumor missed \d+ of/,
       () => rumors.all !== null && rumors.all < 1,
     );

@@ -70,17 +70,21 @@ describe("status.spawn with a child that can't start", () => {
   /** Failing `onStart` functions, each with the details that the error must mention. */
   const FAILING: Readonly<Record<string, readonly [onStart: string, ...tells: Mention[]]>> = {
     throws: ["() => { throw new Error('not in this weather'); }", 'not in this weather'],
-    'throws a text': ["() => { throw 'a mere text'; }", 'a mere text'],
+    'throws a string': ["() => { throw 'a mere text'; }", 'a mere text'],
     rejects: ["async () => { throw new Error('broken promise'); }", 'broken promise'],
     exits: ['() => process.exit(7)', 7],
     'exits with 0': ['() => process.exit(0)'],
-    'speaks and dies': ["() => { console.error('last words'); process.exit(3); }", 3, 'last words'],
+    'writes to stderr and exits': [
+      "() => { console.error('last words'); process.exit(3); }",
+      3,
+      'last words',
+    ],
     'kills itself': ["() => { process.kill(process.pid, 'SIGKILL'); }", 'SIGKILL'],
     'stops its own server': ['(server) => server.close()'],
   };
   const ENDLESS = {
-    'waits for ever': '() => new Promise(() => {})',
-    'is busy for ever': '() => { for (;;); }',
+    'waits forever': '() => new Promise(() => {})',
+    'is busy forever': '() => { for (;;); }',
   };
 
   let bench: ProcessWorkspace;

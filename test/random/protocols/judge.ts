@@ -155,7 +155,7 @@ class JudgedRun {
       ({ id, fate }: Data) =>
         fate === 'byzantine' || (fate === 'crashed' && this.#lastKill(id) !== 'restart'),
     );
-    if (dead.length > protocol.f) yield 'promise: at most f nodes fail for good';
+    if (dead.length > protocol.f) yield 'promise: at most f nodes fail permanently';
     const isRevived = this.#of('back').some(({ id, at }) =>
       this.#records.some(
         (it) =>
@@ -165,7 +165,7 @@ class JudgedRun {
             : it.action?.kind === 'crash' && it.nodes.includes(id)),
       ),
     );
-    if (isRevived) yield 'promise: a crash is for good';
+    if (isRevived) yield 'promise: a crash is permanent';
   }
 
   #of(kind: string): readonly Data[] {

@@ -53,7 +53,7 @@ function experiment(setting: AgreementSetting, changes: object): AgreementConfig
     ...changes,
   });
   const config = loadConfig({ file: 'test', text, overrides: {} });
-  if (config.experiment !== 'agreement') throw new Error('an experiment of agreement');
+  if (config.experiment !== 'agreement') throw new Error('expected an agreement experiment');
   return config;
 }
 

@@ -8,7 +8,7 @@ import { faultOf } from '../../support/experiments/repeated-faults.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 
 const CASES: Readonly<Record<string, object>> = {
-  'lost, doubled, held back and overtaken': {
+  'lost, duplicated, delayed, and reordered': {
     network: { delayMs: { mean: 5 }, loss: 0.2, duplicate: 0.3, reorder: 0.3 },
   },
   'in flight while both endpoints restart': {
@@ -61,7 +61,7 @@ describe('message IDs', () => {
   }
 
   it('account for every counted message, including those that arrive after the run ends', async () => {
-    const records = await recordsOf(CASES['lost, doubled, held back and overtaken'] ?? {}, 4);
+    const records = await recordsOf(CASES['lost, duplicated, delayed, and reordered'] ?? {}, 4);
     const { sent, received } = expectReceivesMatchSends(records);
     expect(received).to.equal(total(records, 'received'));
     expect(sent).to.equal(total(records, 'sent') - total(records, 'droppedByFault'));

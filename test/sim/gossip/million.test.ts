@@ -32,7 +32,7 @@ async function run(
   seed = 1,
 ): Promise<{ readonly result: GossipResult; readonly page: Page }> {
   const { page, result } = await simulatePage(config, seed);
-  if (result.experiment !== 'gossip') throw new Error('it is an experiment of gossip');
+  if (result.experiment !== 'gossip') throw new Error('expected a gossip experiment');
   return { result, page };
 }
 

@@ -14,7 +14,7 @@ import { simulateResult } from '../../support/experiments/simulate-result.ts';
 async function judged(fields: object, seed: number): Promise<GossipResult> {
   const text = JSON.stringify({ experiment: 'gossip', engine: 'sim', ...fields });
   const { result } = await simulateResult(gossipConfig({ file: 'x.yaml', text }), seed);
-  if (result.experiment !== 'gossip') throw new Error('it is a result of gossip');
+  if (result.experiment !== 'gossip') throw new Error('expected a gossip result');
   return result;
 }
 

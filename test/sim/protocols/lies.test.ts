@@ -23,7 +23,7 @@ describe('Byzantine nodes in a custom protocol', () => {
   const simulate = protocolRunner();
 
   for (const [what, order] of Object.entries({
-    texts: `'ATTACK'`,
+    strings: `'ATTACK'`,
     booleans: 'true',
     numbers: '1',
   })) {

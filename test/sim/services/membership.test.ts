@@ -108,7 +108,7 @@ describe("the services library's membership in the simulator", () => {
     const before = cluster.sim.now;
     expect(
       cluster.sim.until(() => false, 60_000),
-      'something happens for ever',
+      'the node never becomes quiescent',
     ).to.equal(false);
     expect(cluster.sim.now - before).to.be.at.most(1000);
   });

@@ -101,7 +101,7 @@ function subjectSteps(state: MachineState, incarnationMax: number): readonly Ste
   });
   if (own === NOTHING) {
     return Array.from({ length: incarnationMax }, (_, index) =>
-      as('starts anew', codeOf({ state: 'alive', incarnation: index + 1 })),
+      as('restarts', codeOf({ state: 'alive', incarnation: index + 1 })),
     );
   }
   const steps = claimsIn(said).map((code) => as('hears', subjectAfterClaim(own, code)));
@@ -122,7 +122,7 @@ function observerSteps(state: MachineState, observer: 0 | 1): readonly Step[] {
     return { name: 'hears', to: to(viewAfterClaim(view, heard)), observer, heard };
   });
   if (view === NOTHING) return steps;
-  steps.push({ name: 'starts anew', to: to(NOTHING) });
+  steps.push({ name: 'restarts', to: to(NOTHING) });
   const claim = claimOf(view);
   if (claim.state === 'alive') {
     steps.push({ name: 'accuses', to: to(codeOf(suspectClaim(claim))), observer });

@@ -9,7 +9,7 @@ import { simulateResult } from '../experiments/simulate-result.ts';
 export function broadcastConfig(fields: object): BroadcastConfig {
   const text = JSON.stringify({ experiment: 'broadcast', engine: 'sim', ...fields });
   const config = loadConfig({ file: 'test.yaml', text });
-  if (config.experiment !== 'broadcast') throw new Error('it is an experiment of broadcast');
+  if (config.experiment !== 'broadcast') throw new Error('expected a broadcast experiment');
   return config;
 }
 
@@ -18,6 +18,6 @@ export async function simulateBroadcast(
   seed = 1,
 ): Promise<{ readonly result: BroadcastResult; readonly records: readonly TraceRecord[] }> {
   const { result, records } = await simulateResult(broadcastConfig(fields), seed);
-  if (result.experiment !== 'broadcast') throw new Error('it is a result of broadcast');
+  if (result.experiment !== 'broadcast') throw new Error('expected a broadcast result');
   return { result, records };
 }

@@ -22,6 +22,6 @@ export async function simulateGossip(text: string, seed = 3): Promise<SimulatedG
     log: () => {},
   });
   const { plan: gossip } = plan.setup;
-  if (gossip.experiment !== 'gossip') throw new Error('it is an experiment of gossip');
+  if (gossip.experiment !== 'gossip') throw new Error('expected a gossip experiment');
   return { plan: gossip, records };
 }

@@ -45,7 +45,7 @@ export function expectValidPage(page: Page): void {
     if (typeof value === 'number' && !Number.isFinite(value)) wrong.push(name);
     return value;
   });
-  expect(wrong, 'fields that are no finite numbers').to.deep.equal([]);
+  expect(wrong, "fields that aren't finite numbers").to.deep.equal([]);
   expect(page.summary).to.match(/^(?:[A-Z0-9]|n\d).*[^.\s]$/);
   for (const figure of page.figures) {
     expect(figure.title, figure.kind).to.match(/^\S.*[^.\s]$/);

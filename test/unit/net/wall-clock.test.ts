@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 /** The longest delay that Node's timers accept. */
 const LONGEST_MS = 2 ** 31 - 1;
 
-const never = (): void => expect.fail('it was cancelled');
+const never = (): void => expect.fail('a canceled timer fired');
 
 describe('WallClock', () => {
   const { setTimeout: realSet, clearTimeout: realClear } = globalThis;
