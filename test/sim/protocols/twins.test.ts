@@ -229,6 +229,22 @@ describe('a twins split', () => {
     expect(checkVerdictText(result, 'lies')).to.match(/^pass/);
   });
 
+  it('connects each copy to the matching copy of another Byzantine node', async () => {
+    const relay = `export default {
+      start(node) { if (node.self === 'n1') node.send('n2', node.input); },
+      message: (node, input) => node.self === 'n2' ? node.broadcast(input) : node.decide(input),
+    };`;
+    const { nodes } = await simulate(relay, {
+      protocol: { f: 2 },
+      nodes: { inputs: ['x', 'y', 'y', 'y'] },
+      faults: {
+        liars: { nodes: ['n1', 'n2'], strategy: 'twins' },
+        schedule: [{ ...SPLIT, nodes: ['n3'] }],
+      },
+    });
+    expect(nodes.slice(2).map(({ decision }) => decision)).to.deep.equal(['y', 'x']);
+  });
+
   it('keeps holding a message while the next split separates the same nodes', async () => {
     const { of } = await heard([SPLIT, { ...SPLIT, nodes: ['n2', 'n4'], atMs: 150, forMs: 200 }]);
     expect(of('n2')).to.deep.include({ n3: ['y', 3], n4: ['y', 1] });

@@ -136,15 +136,29 @@ const load = (file: string, ...sets: string[]) =>
 describe('the fallback from grouped model checking', () => {
   const folder = temporaryFolders();
 
-  function violationOf(members: string) {
+  function reportOf(members: string) {
     const file = join(folder(), 'protocol.mjs');
     writeFileSync(file, `export default { ${members} };`);
     const config = configOf(
       { experiment: 'protocol', protocol: { file }, nodes: { count: 2 } },
       { folder: REPO_ROOT },
     );
-    return finishSearch(exploreExperiment(config, 1, {}, 'always')).violation?.text;
+    return finishSearch(exploreExperiment(config, 1, {}, 'always'));
   }
+
+  const violationOf = (members: string) => reportOf(members).violation?.text;
+
+  it(`doesn't count a "sometimes" condition that only holds after the run has ended`, () => {
+    const verdicts = [1, 2].map(
+      (phase) =>
+        reportOf(`state: () => ({ phase: 0 }),
+          start(node) { if (node.self === 'n2') { node.decide(1); node.send('n1', 0); } },
+          message(node) { node.state.phase = 1; node.decide(1); node.after(1, 'late'); },
+          timer(node) { node.state.phase = 2; },
+          sometimes: { reached: ({ nodes }) => nodes[0].state.phase >= ${phase} }`).verdict,
+    );
+    expect(verdicts).to.deep.equal(['pass', 'unknown']);
+  });
 
   it('still fails an invariant that reads a property descriptor', () => {
     const members = `state: () => ({ bad: true }), start: (node) => node.decide(1),

@@ -1,6 +1,7 @@
 /**
  * Helpers for table-driven tests of the checks on custom protocols. The plan has three nodes, one of which may fail.
  */
+import { withTimingProblem } from '../../../pkg/checkers/timing.ts';
 import type { Json } from '../../../pkg/core/json.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { ProtocolHistory } from '../../../pkg/kinds/protocol/checks/history.ts';
@@ -30,10 +31,16 @@ const PLAN: ProtocolPlan = {
   crashes: [],
 };
 
-export const protocolTable = tablesOf(({ lines, clock, ...plan }: ProtocolRun) => {
-  const records = recordsOf([['master', 'run', { clock: clock ?? 'virtual' }], ...lines]);
-  return ProtocolHistory.of({ ...PLAN, ...plan }, records);
-}, judgeProtocol);
+export const protocolTable = tablesOf(
+  ({ lines, clock, ...plan }: ProtocolRun) => {
+    const records = recordsOf([['master', 'run', { clock: clock ?? 'virtual' }], ...lines]);
+    return ProtocolHistory.of({ ...PLAN, ...plan }, records);
+  },
+  (history) => {
+    const judgement = judgeProtocol(history);
+    return { ...judgement, checks: withTimingProblem(judgement.checks, history.timeline) };
+  },
+);
 
 export const N3_BYZANTINE = { liars: [nodeId('n3')] };
 

@@ -167,6 +167,13 @@ describe('Host', () => {
       }
     });
 
+    it("doesn't record a decision or a state that comes after the crash point", () => {
+      const start = [emit('save'), send(N2, 'last'), emit('decide'), emit('state')];
+      const rig = new Rig({ start }, { crashAfterSends: 1 });
+      rig.host.start();
+      expect(rig.facts.map(({ kind }) => kind)).to.deep.equal(['save', 'crash']);
+    });
+
     it("records the process's final view in the crash event", () => {
       const rig = new Rig(answers, { crashAfterSends: 2 });
       rig.host.start();

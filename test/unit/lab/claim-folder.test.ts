@@ -81,6 +81,28 @@ describe('claimRunFolder', () => {
     expectMentions(await refusalOf(out, experiment()), 'failure');
   });
 
+  it('refuses to replace a run that ended early without being interrupted', async () => {
+    const out = newFolder();
+    const config = configOf(
+      { experiment: 'gossip', gossip: {}, engine: 'sim', nodes: { count: 4 } },
+      { folder: out },
+    );
+    const { folder, lock } = await claimRunFolder(out, config);
+    const { result } = await runExperiment({
+      config,
+      seed: 7,
+      folder,
+      engine: () =>
+        Promise.resolve({ cause: 'it timed out', orderly: false, startupMs: 0, runMs: 0 }),
+      signal: new AbortController().signal,
+      log: () => {},
+      observe: () => {},
+    });
+    lock.release();
+    expect(result.verdict).to.equal('unknown');
+    expectMentions(await refusalOf(out, config), 'result.json');
+  });
+
   it("accepts a copy of the run's config.yaml, but not the original", async () => {
     const { out } = await interruptedRun();
     const [source, file] = [join(out, 'config.yaml'), join(out, 'again.yaml')];

@@ -1,4 +1,4 @@
-import { copyFileSync, readdirSync, symlinkSync } from 'node:fs';
+import { appendFileSync, copyFileSync, cpSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { assertReplaceable, isOwnFile } from '../../../pkg/lab/own-files.ts';
@@ -40,6 +40,15 @@ describe('detection of generated files', () => {
     copyFileSync(join(run, 'config.yaml'), join(project, 'config.yaml'));
     expect(isOwnFile(join(run, 'config.yaml'), 'runConfig')).to.equal(true);
     expect(isOwnFile(join(project, 'config.yaml'), 'runConfig')).to.equal(false);
+  });
+
+  it("protects the launch scripts' config.yaml once the user adds a comment to it", () => {
+    const folder = newFolder();
+    cpSync(join(FIXTURES, 'released/scripts'), folder, { recursive: true });
+    const replace = () => assertReplaceable(folder, { 'config.yaml': 'scriptConfig' });
+    expect(replace).to.not.throw();
+    appendFileSync(join(folder, 'config.yaml'), '# Tuned for our cluster.\n');
+    expect(replace).to.throw('config.yaml');
   });
 
   it('protects a symbolic link whose target is missing', () => {

@@ -174,6 +174,25 @@ describe('buildResult for gossip', () => {
     ]);
   });
 
+  it('counts the messages sent until convergence, including those from before a restart', () => {
+    const text = 'experiment: gossip\nnodes: {count: 2, inputs: [1, 5]}\naveraging: {cycles: 4}\n';
+    const trace = new Trace();
+    for (const [cycle, value] of [1, 2, 2, 3, 3].entries())
+      trace.add('n1', 'average', { ...held(value, cycle), sent: 10 * cycle });
+    // n2 restarts after sending 4 messages, and sends 2 more before the estimates converge.
+    for (const [value, cycle, sent] of [
+      [5, 0, 0],
+      [4, 1, 4],
+      [5, 0, 0],
+      [3, 1, 2],
+    ] as const)
+      trace.add('n2', 'average', { ...held(value, cycle), sent });
+    expect(result(trace, text).measures.averaging).to.include({
+      nearAfter: 3,
+      messagesToTolerance: 30 + 4 + 2,
+    });
+  });
+
   it('lists the input and the final estimate of each node', () => {
     const text = 'experiment: gossip\nnodes: {count: 2, inputs: [1, 5]}\naveraging: {cycles: 1}\n';
     const trace = new Trace()

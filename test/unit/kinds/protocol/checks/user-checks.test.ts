@@ -1,4 +1,5 @@
 import { describe } from 'mocha';
+import { NO_LAG } from '../../../../../pkg/trace/run-lag.ts';
 import {
   clockError,
   crashLine,
@@ -47,6 +48,16 @@ const oneLeader = (...more: Line[]): ProtocolRun =>
 const overlap = (ms: number, ...more: Line[]): ProtocolRun =>
   oneLeader(leads('n3', 10_000), leads('n1', 10_000 + ms, false), ...more);
 const CLOCKS = [clockError('n1', 1), clockError('n3', 2)];
+
+/** A TCP run with up to 200 ms of lag. n1 has to step down by 100 ms, and does so `ms` milliseconds late. */
+const lateBy = (ms: number): ProtocolRun => ({
+  ...own('invariants', '({ nodes, at }) => at <= 100 || !nodes[0].state.isLeader', [
+    leads('n1', 0),
+    leads('n1', 100 + ms, false),
+    ['master', 'end', { orderly: true, runMs: 400, lag: { ...NO_LAG, maxMs: 200 } }, 400],
+  ]),
+  clock: 'wall',
+});
 
 describe('custom checks', () => {
   protocolTable('mine', [
@@ -107,6 +118,10 @@ describe('custom invariants', () => {
     ],
     ['fail', 'an interrupted run ends with two leaders', oneLeader(leads('n2', 1), INTERRUPTED)],
     ['unknown', 'the invariant holds but the run is interrupted', oneLeader(INTERRUPTED)],
+    ['pass', "a deadline is missed by just under an idle machine's lag", lateBy(49)],
+    ['unknown', "a deadline is missed by just over an idle machine's lag", lateBy(51), 200],
+    ['unknown', 'a deadline is missed by just under the measured lag', lateBy(199)],
+    ['fail', 'a deadline is missed by just over the measured lag', lateBy(201)],
     ['unknown', 'no state is recorded', own('invariants', '() => true')],
     [
       'pass',

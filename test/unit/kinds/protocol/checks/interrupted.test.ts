@@ -1,0 +1,32 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { nodeId } from '../../../../../pkg/core/ids.ts';
+import { crashExcuseFor } from '../../../../../pkg/kinds/protocol/checks/interrupted.ts';
+import type { LatestState } from '../../../../../pkg/user-code/recorded-state.ts';
+
+const [LOCKED, FREE] = [{ state: 'locked' }, { state: 'free' }];
+const REPORTED: LatestState = { recorded: LOCKED, finished: FREE };
+const UNREPORTED: LatestState = { recorded: LOCKED, before: FREE };
+
+/** Returns the verdict of a check that requires every crashed node to be free. */
+function verdictFor(...states: LatestState[]) {
+  const crashed = states.map((state, i) => ({
+    id: nodeId(`n${i + 1}`),
+    dead: true,
+    decision: undefined,
+    state,
+  }));
+  return crashExcuseFor(crashed, (nodes) =>
+    nodes.every(({ state }) => typeof state !== 'string' && state.recorded === FREE),
+  )?.verdict;
+}
+
+describe('a violation that depends on two interrupted handlers', () => {
+  it('is excused if it disappears when both handlers finish', () => {
+    expect(verdictFor(REPORTED, REPORTED)).to.equal('pass');
+  });
+
+  it("is inconclusive if one node didn't report its state at the crash point", () => {
+    expect(verdictFor(REPORTED, UNREPORTED)).to.equal('unknown');
+  });
+});
