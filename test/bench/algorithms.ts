@@ -23,18 +23,27 @@ const SIZES = [4, 16, 64, 160];
 /** We skip runs that need more messages than this. With 64 nodes, the witness algorithm sends 524,160 per round. */
 const MESSAGES_MAX = 2_000_000;
 
-/** Runs repeat for `REPEAT_MS`, up to `REPEATS_MAX` times, so a large configuration runs only once. */
+/**
+ * Each configuration is rerun until `REPEAT_MS` has elapsed, at most `REPEATS_MAX` times. If its first run takes longer
+ * than `REPEAT_MS`, it isn't rerun.
+ */
 const REPEAT_MS = 300;
 const REPEATS_MAX = 20;
 
-/** Extra settings that some models need. On a graph, the proven round bound is higher than any run needs. */
+/**
+ * Extra settings that some models need. With `sync-graph`, the master stops the run, because the proven bound on rounds
+ * is higher than any run needs.
+ */
 const EXTRAS: Partial<Record<Model, object>> = {
   'sync-fca': { arithmetic: 'rational' },
   'async-delphi': { delphi: { rho0: 0.001, delta: 1 } },
   'sync-graph': { topology: 'complete', stop: 'master', maxRounds: 1000 },
 };
 
-/** Cluster size limits, above which a run takes minutes. Delphi is slow because it decides at many checkpoints. */
+/**
+ * The largest cluster to measure for each model, because larger ones take minutes. Delphi is slow because it runs an
+ * agreement for each of many checkpoints.
+ */
 const LARGEST: Partial<Record<Model, number>> = { 'async-delphi': 64 };
 
 export const algorithms: Benchmark = {
@@ -74,7 +83,7 @@ async function costOf(setting: AgreementSetting): Promise<string> {
   for (let seed = 2; seed < 2 + REPEATS_MAX && performance.now() - begun < REPEAT_MS; seed++) {
     times.push((await timed(config, seed)).wallMs);
   }
-  // The first run at each size is slower because the JIT compiler is still warming up.
+  // The first run includes JIT warm-up, so use its time only if there were no other runs.
   const ms = median(times.length === 0 ? [wallMs] : times);
   return (
     `${ms.toPrecision(3)} ms for ${Math.round(virtualMs)} virtual ms, ${count(rounds, 'round')}, ` +

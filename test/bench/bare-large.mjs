@@ -53,7 +53,10 @@ class Heap {
   }
 }
 
-/** Treats each message as an event, with a latency that preserves link order and an extra delay that can reorder it. */
+/**
+ * Simulates agreement with one event per message. Each message gets a link latency, which preserves FIFO order, plus a
+ * random delay, which can reorder messages.
+ */
 function agreement(n, rounds) {
   const quorum = n - 3;
   const held = new Float64Array((rounds + 1) * n); // Indexed by round and node.
@@ -114,7 +117,10 @@ function agreement(n, rounds) {
   return { sent, spread };
 }
 
-/** Nodes take turns in random order until no spreading node has an uninformed neighbor. */
+/**
+ * Simulates push gossip on a random graph. Nodes take turns in random order until none of those still spreading the
+ * rumor has an uninformed neighbor.
+ */
 function graph(n) {
   const ends = [];
   const start = new Int32Array(n + 1);

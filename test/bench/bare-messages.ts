@@ -1,4 +1,7 @@
-/** The baseline for `messages`: the same codec and frames on a raw socket, sent in large writes. */
+/**
+ * The baseline for the `messages` benchmark. It uses our codec and frame format on a raw socket, and batches frames
+ * into large writes.
+ */
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { decode, encode } from '../../pkg/wire/codec.ts';
 import { FrameDecoder, HEADER_BYTES, writeHeader } from '../../pkg/wire/frame.ts';

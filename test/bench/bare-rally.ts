@@ -1,4 +1,7 @@
-/** One end of the baseline for `rally.ts`. It listens, or connects to the given port and reports the ms per message. */
+/**
+ * One of the two baseline processes for `rally.ts`. Without arguments, it listens. Given a port, it connects to that
+ * port and reports the milliseconds per message.
+ */
 import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 import { pack, unpack } from 'msgpackr';
 

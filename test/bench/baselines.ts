@@ -46,7 +46,10 @@ export function measureLab(args: readonly string[]): Usage {
   }
 }
 
-/** `ours` and `bare` return CPU time in seconds, which is displayed in `unit`. */
+/**
+ * Builds a benchmark that compares `ours` with the baseline, `bare`. Both return CPU time in seconds, and the results
+ * are displayed in `unit`.
+ */
 function beside(
   name: string,
   unit: string,

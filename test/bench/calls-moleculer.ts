@@ -1,4 +1,4 @@
-/** The Moleculer side of `services: calls`: an action that's called over Moleculer's TCP transporter. */
+/** The Moleculer version of the `services: calls` benchmark. It calls an action over Moleculer's TCP transporter. */
 import { loadRival } from './rivals.ts';
 import { answerAt, measureRoundTrips } from './round-trips.ts';
 

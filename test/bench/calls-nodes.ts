@@ -1,4 +1,4 @@
-/** Our side of `services: calls`: a service on one node, called from another. */
+/** Murmuration's version of the `services: calls` benchmark. One node calls an echo service on another. */
 import { createDistribution } from '../../pkg/index.ts';
 import { answerAt, measureRoundTrips } from './round-trips.ts';
 

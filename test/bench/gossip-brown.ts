@@ -71,8 +71,8 @@ export const enter: Enter = async (heard, { nodes }) => {
 };
 
 /**
- * Retries until the library binds a port. It doesn't support port 0, and a free port may be taken before it listens.
- * When 50 members start at once, two of them often pick the same port.
+ * Starts the library, retrying with a new port if the chosen one is in use. The library doesn't support port 0, so we
+ * pick a free port, which another process may take first. That happens often when 50 members start at once.
  */
 async function startLibrary(): Promise<{ readonly self: Node; readonly library: Library }> {
   const load = loadRival('@brown-ds/distribution') as (node: Node) => Library;
@@ -87,7 +87,10 @@ async function startLibrary(): Promise<{ readonly self: Node; readonly library: 
   }
 }
 
-/** The fan-outs reported for this library: 4 of 6 nodes, 6 of 20, and 7 of 50. A node may also pick itself. */
+/**
+ * The fan-out used in this library's reported results: 4 for 6 nodes, 6 for 20 nodes, and 7 for 50 nodes. A node may
+ * pick itself as one of the targets.
+ */
 function fanOut(nodes: number): number {
   if (nodes <= 6) return 4;
   return nodes <= 20 ? 6 : 7;

@@ -28,7 +28,7 @@ describe('sendsOf', () => {
 });
 
 describe('outcomeOf', () => {
-  it('measures the last delivery from both the scheduled and the actual send time', () => {
+  it('measures the time to the last delivery twice: since the scheduled send and since the actual send', () => {
     const { lastMs, coverage } = outcomeOf(SCHEDULE, [
       member({
         sent: [
@@ -56,7 +56,7 @@ describe('outcomeOf', () => {
     expect(coverage).to.equal(1);
   });
 
-  it('counts the deliveries of a partly delivered message, but reports no latency for it', () => {
+  it('counts deliveries but reports no latency for a message that reached only some members', () => {
     const { lastMs, coverage, deliveries } = outcomeOf(SCHEDULE, [
       member({}),
       member({ heard: [[7, 1003]] }),
@@ -67,7 +67,7 @@ describe('outcomeOf', () => {
     expect(coverage).to.equal(2 / 6);
   });
 
-  it("counts duplicates separately, and ignores a member's own messages and any outside the schedule", () => {
+  it('counts duplicates separately, and ignores self-deliveries and unscheduled messages', () => {
     const { coverage, doubled } = outcomeOf(SCHEDULE, [
       member({
         heard: [

@@ -1,7 +1,8 @@
 /**
- * The program behind `gossip: 100 nodes`. One node spawns all the others at once and then gossips to them, using the
- * default settings (HMAC-authenticated links and reliable gossip). The second argument enables the membership protocol.
- * Without it, each node is given the group. Arrival times are collected at the end.
+ * The program that the `gossip: 100 nodes` benchmarks run. One node spawns all the others at once and then gossips to
+ * them, using the default settings (HMAC-authenticated links and reliable gossip). If the second argument is
+ * "membership", nodes discover each other through the membership protocol. Otherwise, each node is given the member
+ * list. Arrival times are collected at the end.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createDistribution } from '../../pkg/index.ts';
@@ -15,7 +16,7 @@ export interface LaunchTimes {
   readonly seenMs: number;
   readonly firstMs: number;
   readonly laterMs: number;
-  /** How many nodes each message has reached. */
+  /** The smallest and largest number of nodes that a message reached, formatted for display. */
   readonly reached: string;
 }
 
@@ -23,7 +24,7 @@ const IP = '127.0.0.1';
 const MESSAGES = 21;
 /** The pause between messages. */
 const PAUSE_MS = 500;
-/** The pause after the first message, which takes longer because it also opens connections. */
+/** The pause after the first message. It's longer because that message also has to open connections. */
 const FIRST_MS = 15_000;
 const LAST_MS = 5000;
 const SEEN_MS = 30_000;
@@ -63,8 +64,8 @@ await new Promise((done) => process.send?.(times, done));
 server.close(() => process.disconnect());
 
 /**
- * Waits until every node knows all the others. Each node is either given the group, or discovers it through the node
- * that spawned it.
+ * Waits until every node knows all the others. With membership on, each node discovers its peers through the node that
+ * spawned it. Otherwise, we send each node the member list.
  */
 async function sight(): Promise<number> {
   const from = now();

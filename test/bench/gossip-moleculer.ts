@@ -66,7 +66,8 @@ export const enter: Enter = async (heard) => {
     name: 'listener',
     events: {
       [EVENT]: {
-        // Without this, Moleculer infers the handler's signature from its parameter names.
+        // Tell Moleculer to pass a context object. Otherwise, it guesses the handler's signature from its parameter
+        // names.
         context: true,
         handler: ({ params, nodeID }: { readonly params: string; readonly nodeID: string }) => {
           if (nodeID !== broker.nodeID) heard(params);

@@ -33,7 +33,7 @@ describe('alternate', () => {
 });
 
 describe('meets', () => {
-  it('treats the target as an inclusive bound', () => {
+  it('accepts a ratio that equals the target, but not one that just misses it', () => {
     expect(meets(1.5, { atMost: 1.5 })).to.equal(true);
     expect(meets(0.8, { atLeast: 0.8 })).to.equal(true);
     expect(meets(1.51, { atMost: 1.5 })).to.equal(false);

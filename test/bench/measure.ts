@@ -1,6 +1,6 @@
 /**
- * A measurement runs two equivalent programs alternately on the same machine, and takes the median ratio of
- * back-to-back runs. Absolute times mean little on a shared machine.
+ * Absolute times mean little on a shared machine, so a benchmark alternates between two equivalent programs and reports
+ * the median ratio of their back-to-back runs.
  */
 
 /** A benchmark has a name, which `--only` matches, and a function that takes the measurements. */

@@ -1,4 +1,4 @@
-/** Our side of `messages`: two meshes with one channel. */
+/** Murmuration's version of the `messages` benchmark. One `Mesh` streams messages to another over a single channel. */
 import { millis, nodeId } from '../../pkg/core/ids.ts';
 import { Mesh } from '../../pkg/net/mesh.ts';
 import { MESSAGES, counter, messageAt } from './stream.ts';

@@ -1,6 +1,7 @@
 /**
- * Compares the model checker with Spin on the same two-phase commit. Times exclude starting Node.js and compiling
- * Spin's verifier. Our memory is the peak usage minus that of an empty search, and Spin's is the total that it reports.
+ * Compares the model checker with Spin on the same two-phase commit protocol. Times exclude starting Node.js and
+ * compiling Spin's verifier. For our checker, memory is the peak usage minus that of a run that stops after one state.
+ * For Spin, it's the total that Spin reports.
  */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
@@ -34,7 +35,10 @@ function explore(name: string, ...sets: string[]): Figures {
   return { states, seconds: full.seconds - empty.seconds, bytes: (full.mib - empty.mib) * 2 ** 20 };
 }
 
-/** Builds Spin's verifier, with its partial-order reduction. @returns undefined without Spin or a C compiler. */
+/**
+ * Builds Spin's verifier with partial-order reduction enabled.
+ * @returns a function that runs it, or undefined if Spin or a C compiler is missing.
+ */
 function spinIn(folder: string): (() => Figures) | undefined {
   const call = (file: string, ...args: string[]) =>
     spawnSync(file, args, { cwd: folder, encoding: 'utf8' });

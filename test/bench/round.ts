@@ -54,7 +54,8 @@ const EXPERIMENT = {
 async function lab(): Promise<Times> {
   const config = loadConfig({ file: 'bench', text: JSON.stringify(EXPERIMENT), overrides: {} });
   const { setup, nodes } = planRun(config, 1);
-  // Override the plan, because no valid configuration runs this many rounds. A double doesn't have enough precision.
+  // Set the round count directly in the plan. No valid configuration runs this many rounds, because the epsilon it
+  // would take is too small for a double.
   const plan = { ...setup.plan, stop: 'rounds' as const, rounds: ROUNDS, maxRounds: ROUNDS };
   /** For each round, the times at which the nodes finished it. */
   const ends = Array.from({ length: ROUNDS }, (): number[] => []);

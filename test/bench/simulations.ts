@@ -1,7 +1,9 @@
 /**
- * Compares sweeps and large runs with the same work in SimPy, and with each other where a setting could be costly.
- * Both sides include startup and stop by the same rule, and our times include writing the report. Sweeps use one core,
- * except in `elapsed time`. The SimPy scripts need `python3-simpy3` and `python3-networkx` on Debian.
+ * Compares sweeps and large runs with equivalent SimPy programs. Also measures the cost of potentially slow settings by
+ * comparing runs with and without them.
+ * Murmuration and SimPy use the same stop rule, and both are timed including startup. Our times also include writing
+ * the report. Sweeps use one core, except in the `elapsed time` benchmarks. On Debian, the SimPy scripts need
+ * `python3-simpy3` and `python3-networkx`.
  */
 import { spawnSync } from 'node:child_process';
 import { REPO_ROOT } from '../support/repository.ts';
@@ -11,7 +13,7 @@ import { alternate, comparison, median, type Benchmark } from './measure.ts';
 const FOLDER = 'test/bench/simulations';
 const PAIRS = 5;
 
-/** Runs a script, and then prints its CPU time. */
+/** Python code that runs a script and then prints the CPU time used. */
 const TIMED = `import runpy, sys, time
 sys.argv = sys.argv[1:]
 runpy.run_path(sys.argv[0])
@@ -122,7 +124,8 @@ export const simulations: readonly Benchmark[] = [
     averaging(10_000, 'random-regular, degree: 20'),
     usualAveraging,
   ),
-  // The stop rule never applies, but it turns off the exact prediction.
+  // Measures the cost of computing the exact theoretical prediction. The baseline disables that prediction by adding a
+  // stop rule that never triggers.
   pair(
     'settings: a sweep on a complete graph',
     1.5,

@@ -1,4 +1,4 @@
-/** The baseline for `services: spawn`: Node.js processes that do nothing. */
+/** The baseline for the `services: spawn` benchmark. It starts Node.js processes that exit immediately. */
 import { ended, spawnNode } from './processes.ts';
 import { measureSpawns } from './spawn-times.ts';
 

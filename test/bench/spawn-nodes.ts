@@ -1,4 +1,4 @@
-/** Our side of `services: spawn`. */
+/** Murmuration's version of the `services: spawn` benchmark. */
 import { createDistribution } from '../../pkg/index.ts';
 import { measureSpawns } from './spawn-times.ts';
 

@@ -1,4 +1,4 @@
-/** The commands that `npm run compare` runs with both versions. Each one is deterministic. */
+/** The deterministic commands that `npm run compare` runs with both the working tree and another commit. */
 import { filesBelow, read } from '../support/repository.ts';
 
 /** A script in `cmd/`, followed by its arguments. Paths are relative to the repository. */
@@ -8,7 +8,7 @@ const experiments = ['config.yaml', ...filesBelow('examples')].filter((path) =>
   path.endsWith('.yaml'),
 );
 
-/** Two repetitions exercise the same code as a hundred. */
+/** Runs every example. Sweeps are limited to two repetitions, because more wouldn't exercise any additional code. */
 const runs = experiments.map((path) => [
   ...`run.js --config ${path} --engine sim --seed 1 --details`.split(' '),
   ...(/^sweep:/m.test(read(path)) ? ['--set', 'sweep.repeat=2'] : []),

@@ -84,7 +84,8 @@ async function outputsOf(
     text(child.stderr),
     once(child, 'exit'),
   ]);
-  // Two identical usage errors would otherwise count as a match.
+  // Throw on a usage error. Otherwise, a mistyped command would fail the same way in both versions and count as a
+  // match.
   if (exitCode === EXIT.usage) throw new Error(`${script} ${args.join(' ')}\n${stderr}`);
   const withoutPaths = (content: string): string =>
     content

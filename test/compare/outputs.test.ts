@@ -1,4 +1,4 @@
-/** The comparison behind `npm run compare`: ignoring wording must not hide a changed result. */
+/** Tests the comparison that `npm run compare` uses. `--ignore-wording` must never hide a changed result. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { differences, parseOutput, TERMINAL } from './outputs.ts';
@@ -45,12 +45,12 @@ describe('output comparison between two versions', () => {
         name,
       );
 
-    it(`reports new wording in ${name}, unless it's asked to ignore wording`, () => {
+    it(`reports reworded text in the ${name} output unless ignoreWording is set`, () => {
       expect(compare(reworded, false)).to.not.deep.equal([]);
       expect(compare(reworded, true)).to.deep.equal([]);
     });
 
-    it(`always reports a different result in ${name}`, () => {
+    it(`reports a changed result in the ${name} output even when ignoreWording is set`, () => {
       for (const other of changed) expect(compare(other, true), other).to.not.deep.equal([]);
     });
   }

@@ -2,24 +2,26 @@
 import { parse as parseYaml } from 'yaml';
 import { isRecord } from '../../pkg/core/json.ts';
 
-/** The name under which terminal output is compared. */
+/** The pseudo file name for a command's terminal output. */
 export const TERMINAL = 'terminal';
 
-/** Fields that differ between two runs of the same command, or between any two builds. */
+/** Fields that the comparison ignores, because they vary between runs or between builds. */
 const VOLATILE_FIELDS = new Set(['versions', 'seconds']);
 
-/** The only strings in a report's data that aren't text for the reader. */
+/**
+ * The report fields that hold keywords. All other strings in a report are display text, which `--ignore-wording` skips.
+ */
 const REPORT_KEYWORDS = new Set(['kind', 'role', 'verdict', 'shape', 'id', 'fate', 'line']);
 
-/** A verdict, or the mark and name of a check. */
+/** Matches the results in terminal output: a verdict, or a check's status symbol and name. */
 const TERMINAL_RESULT = /^(?:PASS|FAIL|UNKNOWN)\b|^ +[✓✗?–] {2}\S+/;
 
 const WORDING = '(wording)';
 
 /**
- * Parses one output.
- * @param text The content of the file. For `report.html`, its data as JSON.
- * @param ignoreWording Keep only what a rewrite of the program's messages must not change.
+ * Parses one output file, or the terminal output.
+ * @param text The content of the file. For `report.html`, pass its embedded data as JSON.
+ * @param ignoreWording Whether to drop human-readable text, so that reworded messages compare as equal.
  */
 export function parseOutput(name: string, text: string, ignoreWording: boolean): unknown {
   const lines = text.split('\n').filter((line) => line !== '');
@@ -27,7 +29,7 @@ export function parseOutput(name: string, text: string, ignoreWording: boolean):
     normalize(value, '', ignoreWording ? isWording : () => false);
   if (name === 'report.html') return data(JSON.parse(text), (key) => !REPORT_KEYWORDS.has(key));
   if (name.endsWith('.json')) return data(JSON.parse(text));
-  // A sweep writes its runs in the order in which they finish.
+  // Sort the lines of runs.jsonl, because a sweep writes its runs in whatever order they finish.
   if (name.endsWith('.jsonl'))
     return (name === 'runs.jsonl' ? lines.toSorted() : lines).map((line) => data(JSON.parse(line)));
   if (!ignoreWording) return text.split('\n');
@@ -36,11 +38,14 @@ export function parseOutput(name: string, text: string, ignoreWording: boolean):
   if (name === 'counterexample.txt') return lines.filter((line) => !line.startsWith('#'));
   if (name.endsWith('.csv'))
     return lines.map((line) => data(line.match(/"(?:[^"]|"")*"|[^,]+|(?<=^|,)(?=,|$)/g)));
-  // These files only present data that is compared elsewhere.
+  // Ignore the contents of these files, because they only display data that we already compare in other files.
   return /\.(?:svg|html)$|^(?:what-went-wrong\.txt|results\.edn)$/.test(name) ? WORDING : lines;
 }
 
-/** Names belong to the user or to the stored format, even if they contain spaces. */
+/**
+ * Treats a string that contains whitespace as prose, which may be reworded. The `name` and `check` fields are
+ * exceptions, because they hold identifiers that must not change.
+ */
 function isSentence(key: string, text: string): boolean {
   return /\s/.test(text) && key !== 'name' && key !== 'check';
 }

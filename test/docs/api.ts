@@ -7,14 +7,16 @@ interface Member {
   readonly name: string;
   /** The parameter names of a method, or undefined for a property. */
   readonly parameters: readonly string[] | undefined;
-  /** The first paragraph of the member's comment. Later paragraphs appear only in the types. */
+  /** The first paragraph of the member's doc comment. Later paragraphs are left out of the manual. */
   readonly summary: string;
 }
 
 export function protocolsMarkdown(page: string): string {
   const source = read('pkg/user-code/index.ts');
-  // The page describes the properties of a protocol, such as `checks`, in its own words.
-  const handlers = membersOf(source, 'Protocol').filter(({ parameters }) => parameters !== undefined);
+  // List only the methods. Properties such as `checks` are covered in the page's prose instead of in a generated table.
+  const handlers = membersOf(source, 'Protocol').filter(
+    ({ parameters }) => parameters !== undefined,
+  );
   return withSections(page, {
     handlers: table('Handler', handlers),
     node: table('Member', membersOf(source, 'Node')),
@@ -23,9 +25,12 @@ export function protocolsMarkdown(page: string): string {
 
 /** Returns the members of an interface, with only the first overload of each method. */
 export function membersOf(source: string, type: string): readonly Member[] {
-  const body = new RegExp(String.raw`^export interface ${type}\b.*\n([^]*?)^\}`, 'm').exec(source)?.[1];
+  const body = new RegExp(String.raw`^export interface ${type}\b.*\n([^]*?)^\}`, 'm').exec(
+    source,
+  )?.[1];
   invariant(body !== undefined, `${type} must be declared as an interface`);
-  const member = /^(?: {2}\/\*\*([^]*?)\*\/\n)? {2}(?:readonly )?(\w+)\??(?:<\w+>)?(?:\(([^)]*)\))?:/gm;
+  const member =
+    /^(?: {2}\/\*\*([^]*?)\*\/\n)? {2}(?:readonly )?(\w+)\??(?:<\w+>)?(?:\(([^)]*)\))?:/gm;
   return [...body.matchAll(member)]
     .filter(([, , name], index, all) => name !== all[index - 1]?.[2])
     .map(([, comment, name = '', parameters]) => {

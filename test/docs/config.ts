@@ -8,29 +8,36 @@ import { KIND_NAMES } from '../../pkg/kinds/kind-lookup.ts';
 import { faultMatrix } from './fault-matrix.ts';
 import { withSections } from './sections.ts';
 
-/** The page's path from `docs/`, which is the folder that links in the schema are relative to. */
+/** The page's path relative to `docs/`, matching the way that links in the schema are written. */
 const PAGE = 'reference/experiment-file.md';
 
 /** The settings inside `faults` that get a heading instead of a row. */
 const [SCHEDULE, RANDOM] = ['faults.schedule', 'faults.random'];
 
-/** All topologies have the same keys, so the page describes only this one. */
+/** Every topology setting accepts the same keys, so the page documents them once, using this setting. */
 const TOPOLOGY = 'agreement.topology';
 
-/** The marks for settings that only one kind of experiment has. The page's introduction explains them. */
+/** Footnote symbols for settings that apply to only one kind of experiment. The page's introduction explains them. */
 const MARKS: Readonly<Record<string, string>> = { agreement: ' †', protocol: ' ‡' };
 
-/** A default that a description states in this many words or fewer goes in the Default column. */
+/**
+ * If a setting's description states its default in at most this many words, we show that text in the Default column.
+ */
 const DEFAULT_WORDS_MAX = 3;
 
 /** Fills in the generated sections of the page. */
 export function experimentFileMarkdown(page: string): string {
-  const top = KIND_NAMES.map((experiment) => knownKeys([], { experiment })).reduceRight<readonly string[]>(woven, []);
+  const top = KIND_NAMES.map((experiment) => knownKeys([], { experiment })).reduceRight<
+    readonly string[]
+  >(woven, []);
   const sections = top.filter((name) => namesUnder(name).length > 0);
   const afterFaults = sections.indexOf('faults') + 1;
   const parts = {
     settings: [
-      table('', top.filter((name) => !sections.includes(name))),
+      table(
+        '',
+        top.filter((name) => !sections.includes(name)),
+      ),
       ...sections.slice(0, afterFaults).map(section),
     ],
     faults: [faultList()],
@@ -39,11 +46,16 @@ export function experimentFileMarkdown(page: string): string {
     topologies: [topologies()],
     'file-keys': [fileKeyTable()],
   };
-  const texts = Object.entries(parts).map(([name, blocks]) => [name, withLinksFromPage(blocks.join('\n\n'))] as const);
+  const texts = Object.entries(parts).map(
+    ([name, blocks]) => [name, withLinksFromPage(blocks.join('\n\n'))] as const,
+  );
   return withSections(page, Object.fromEntries(texts));
 }
 
-/** Merges two lists. A name that only the second list has goes after the name that it follows there. */
+/**
+ * Merges two lists, preserving order. A name that appears only in `more` is inserted right after its predecessor in
+ * `more`.
+ */
 function woven(names: readonly string[], more: readonly string[]): readonly string[] {
   return more.reduce<readonly string[]>((all, name, index) => {
     if (all.includes(name)) return all;
@@ -59,18 +71,28 @@ function section(name: string): string {
 }
 
 /**
- * Returns the rows for a setting and the settings inside it. A summary stands in for the keys that it mentions, and the
- * keys of list entries, topologies, and data files are described elsewhere.
+ * Returns the names that get a table row: this setting and its nested settings. Skips nested keys that the parent's
+ * summary already mentions. Also skips the keys of list entries, topologies, and data files, which are documented
+ * elsewhere.
  */
 function rowsFor(name: string): readonly string[] {
   const { meaning, accepts } = describeSetting(name);
   if (meaning.length === 0 || /\[\]|\*|\.topology\./.test(name) || isFileKey(name)) return [];
   const inner = namesUnder(name);
-  // A plain section such as `gossip.messages` only groups its settings.
-  const isGroup = inner.length > 0 && ownSummaryOf(name) === undefined && accepts.length === 1 && isPlainSection(name);
+  // A section that only groups other settings, such as `gossip.messages`, doesn't get its own row.
+  const isGroup =
+    inner.length > 0 &&
+    ownSummaryOf(name) === undefined &&
+    accepts.length === 1 &&
+    isPlainSection(name);
   if (isGroup) return inner.flatMap(rowsFor);
-  const mentioned = summaryOf(name).match(/`[^`]+`/g)?.join(' ').split(/\W+/) ?? [];
-  const isCovered = (one: string): boolean => mentioned.includes(keyOf(one)) && ownSummaryOf(one) === undefined;
+  const mentioned =
+    summaryOf(name)
+      .match(/`[^`]+`/g)
+      ?.join(' ')
+      .split(/\W+/) ?? [];
+  const isCovered = (one: string): boolean =>
+    mentioned.includes(keyOf(one)) && ownSummaryOf(one) === undefined;
   return [name, ...inner.filter((one) => !isCovered(one)).flatMap(rowsFor)];
 }
 
@@ -78,7 +100,7 @@ function isPlainSection(name: string): boolean {
   return definitionsOf(name).every(({ node }) => node.properties !== undefined);
 }
 
-/** Whether a setting is part of a reference to a data file. */
+/** Whether a setting is one of the options for reading a data file, such as `delimiter`. */
 function isFileKey(name: string): boolean {
   const { parent } = describeSetting(name);
   const file = definitionsOf(parent)
@@ -96,7 +118,10 @@ function table(within: string, names: readonly string[]): string {
   return markdownTable(['Setting', 'Default', 'Description'], rows);
 }
 
-/** Returns a mark or a sentence that says which kinds of experiments have a setting, unless all in its section do. */
+/**
+ * Returns a footnote symbol or a sentence that says which kinds of experiments support a setting. Both are empty if the
+ * setting is supported wherever its section is.
+ */
 function kindLimitOf(name: string, within: string): readonly [mark: string, note: string] {
   const { kinds } = describeSetting(name);
   const possible = within === '' ? KIND_NAMES : describeSetting(within).kinds;
@@ -104,7 +129,7 @@ function kindLimitOf(name: string, within: string): readonly [mark: string, note
   if (missing.length === 0) return ['', ''];
   const mark = MARKS[kinds.join()];
   if (mark !== undefined) return [mark, ''];
-  // The fault matrix shows these.
+  // Fault settings need no note, because the fault matrix already shows which experiments support them.
   if (within === 'faults') return ['', ''];
   return [
     '',
@@ -135,15 +160,26 @@ function topologies(): string {
 
 function fileKeyTable(): string {
   const names = [...allSettings().keys()].filter(isFileKey);
-  const firsts = names.filter((name) => names.find((other) => keyOf(other) === keyOf(name)) === name);
-  return markdownTable(['Key', 'Description'], firsts.map((name) => [code(keyOf(name)), summaryOf(name)]));
+  const firsts = names.filter(
+    (name) => names.find((other) => keyOf(other) === keyOf(name)) === name,
+  );
+  return markdownTable(
+    ['Key', 'Description'],
+    firsts.map((name) => [code(keyOf(name)), summaryOf(name)]),
+  );
 }
 
-/** Returns the setting's `summary`, or else its first sentence and any default that's too long for the column. */
+/**
+ * Returns the setting's `summary` if it has one. Otherwise, returns the first sentence of its description, followed by
+ * its default if that's too long for the Default column.
+ */
 function summaryOf(name: string): string {
   const [first = ''] = sentencesOf(name);
   const stated = statedDefaultOf(name);
-  return ownSummaryOf(name) ?? (stated === undefined || isShort(stated) ? first : `${first} Default: ${stated}.`);
+  return (
+    ownSummaryOf(name) ??
+    (stated === undefined || isShort(stated) ? first : `${first} Default: ${stated}.`)
+  );
 }
 
 function ownSummaryOf(name: string): string | undefined {
@@ -155,20 +191,24 @@ function ownSummaryOf(name: string): string | undefined {
 function defaultOf(name: string): string {
   const { defaults, isAlternative } = describeSetting(name);
   const texts = defaults.map(({ text }) => text);
-  if (texts.every((text) => text === REQUIRED_SETTING)) return isAlternative ? '' : REQUIRED_SETTING;
+  if (texts.every((text) => text === REQUIRED_SETTING))
+    return isAlternative ? '' : REQUIRED_SETTING;
   const value = texts.find((text) => text !== '' && text !== REQUIRED_SETTING);
   if (value !== undefined) return asYaml(value);
   const stated = statedDefaultOf(name);
   return stated !== undefined && isShort(stated) ? stated : '';
 }
 
-/** Rewrites a JSON value in code font the way that a user would type it. */
+/** Converts a backtick-quoted JSON value to the YAML that a user would type. */
 function asYaml(value: string): string {
   const text = value.replaceAll('"', '').replaceAll(/[:,]/g, '$& ');
   return /^`\d+(?:\.\d+)?`$/.test(text) ? text.slice(1, -1) : text;
 }
 
-/** Some defaults are applied after validation, so only the description has them. */
+/**
+ * Extracts the default from a setting's description. Defaults that are applied after validation don't appear anywhere
+ * else in the schema.
+ */
 function statedDefaultOf(name: string): string | undefined {
   return sentencesOf(name)
     .map((sentence) => /^Default: (.*)\.$/.exec(sentence)?.[1])
@@ -184,14 +224,20 @@ function sentencesOf(name: string): readonly string[] {
 }
 
 function withLinksFromPage(text: string): string {
-  return text.replaceAll(/\]\(([\w/-]+\.md)(#[\w-]+)?\)/g, (_, path: string, anchor: string | undefined) => {
-    const target = path === PAGE && anchor !== undefined ? '' : posix.relative(posix.dirname(PAGE), path);
-    return `](${target}${anchor ?? ''})`;
-  });
+  return text.replaceAll(
+    /\]\(([\w/-]+\.md)(#[\w-]+)?\)/g,
+    (_, path: string, anchor: string | undefined) => {
+      const target =
+        path === PAGE && anchor !== undefined ? '' : posix.relative(posix.dirname(PAGE), path);
+      return `](${target}${anchor ?? ''})`;
+    },
+  );
 }
 
 function markdownTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [markdownRow(header), `|${'---|'.repeat(header.length)}`, ...rows.map(markdownRow)].join('\n');
+  return [markdownRow(header), `|${'---|'.repeat(header.length)}`, ...rows.map(markdownRow)].join(
+    '\n',
+  );
 }
 
 function markdownRow(cells: readonly string[]): string {

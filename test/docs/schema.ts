@@ -16,12 +16,18 @@ export function editorSchema(): z.core.JSONSchema.BaseSchema {
   );
 }
 
-/** These are only for the manual and for advice. They aren't JSON Schema keywords, so strict validators reject them. */
+/**
+ * Identifies our custom annotations, which only the manual and help messages use. We strip them because strict
+ * validators reject keywords that aren't part of JSON Schema.
+ */
 function isSummary(key: string, value: unknown): boolean {
   return ['summary', 'keywords', 'example'].includes(key) && typeof value === 'string';
 }
 
-/** Draft 7 ignores everything beside `$ref`, including descriptions, so this moves such a reference into `allOf`. */
+/**
+ * Wraps a `$ref` in `allOf` if it has sibling keys, such as `description`, because JSON Schema draft 7 would otherwise
+ * ignore those keys.
+ */
 function withoutSiblingsOfRef(value: unknown): unknown {
   if (!isRecord(value) || !('$ref' in value) || Object.keys(value).length === 1) return value;
   const { $ref, ...rest } = value;

@@ -23,7 +23,7 @@ describe('worstCaseSpread for sync-crash', () => {
   ];
   for (const rule of AVERAGES) {
     for (const [n, f] of sizes) {
-      it(`matches an exhaustive search of all runs of ${rule} with n = ${n}, f = ${f}`, () => {
+      it(`matches the worst spread found by exhaustive search for the "${rule}" rule with n = ${n}, f = ${f}`, () => {
         const given = setting('sync-crash', rule, n, f);
         for (let rounds = 1; rounds <= f + 1; rounds++) {
           const [found, proven] = [worstRun(given, rounds), worstCaseSpread(given, rounds)!];

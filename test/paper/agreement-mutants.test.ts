@@ -40,7 +40,7 @@ const caught = (given: AgreementSetting, mutant: Mutant, crashing = given.f): bo
 };
 
 describe('mutation testing with the exhaustive adversary', () => {
-  it('accepts a correct reimplementation of select', () => {
+  it('accepts a correct reimplementation of the "select" rule', () => {
     for (const model of STEADY_MODELS) {
       for (const given of settingsUpTo(12, model, 'select')) {
         expect(caught(given, select(0, 0)), label(given)).to.equal(false);
@@ -72,7 +72,7 @@ describe('mutation testing with the exhaustive adversary', () => {
   ];
   for (const [name, mutant] of wrongSteps) {
     for (const model of STEADY_MODELS) {
-      it(`catches a select rule that ${name}, in at least one ${model} setting`, () => {
+      it(`catches a "select" rule that ${name}, in at least one ${model} setting`, () => {
         const settings = settingsUpTo(12, model, 'select').filter(({ f }) => f >= 2);
         expect(settings.some((given) => caught(given, mutant))).to.equal(true);
       });
@@ -80,12 +80,12 @@ describe('mutation testing with the exhaustive adversary', () => {
   }
 
   for (const rule of ['mean', 'select'] as const) {
-    it(`catches a ${rule} rule that omits the node's own value, in at least one async-crash setting`, () => {
+    it(`catches a "${rule}" rule that omits the node's own value, in at least one async-crash setting`, () => {
       const settings = settingsUpTo(12, 'async-crash', rule);
       expect(settings.some((given) => caught(given, ownLeftOut))).to.equal(true);
     });
 
-    it(`catches a ${rule} rule that counts the node's own value twice, in at least one async-crash setting`, () => {
+    it(`catches a "${rule}" rule that counts the node's own value twice, in at least one async-crash setting`, () => {
       const settings = settingsUpTo(12, 'async-crash', rule);
       expect(settings.some((given) => caught(given, doubled))).to.equal(true);
     });

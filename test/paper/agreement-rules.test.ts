@@ -38,7 +38,7 @@ const N_MAX = 16;
 describe('the exhaustive adversary', () => {
   for (const model of REPEATING_MODELS) {
     for (const rule of AVERAGES) {
-      it(`finds exactly the proven factor for ${rule} in ${model}, for n <= ${N_MAX}`, () => {
+      it(`finds a worst case equal to the "${rule}" rule's proven factor in ${model}, for n <= ${N_MAX}`, () => {
         for (const given of settingsUpTo(N_MAX, model, rule)) {
           const found = worstRound(given, builtInNextValue(given));
           const proven = provenFactor(given) ?? ONE;
@@ -50,7 +50,7 @@ describe('the exhaustive adversary', () => {
   }
 
   for (const rule of AVERAGES) {
-    it(`finds exactly the proven factor for ${rule} in sync-crash, for any number of crashes in a round`, () => {
+    it(`finds a worst case equal to the "${rule}" rule's proven factor in sync-crash, with 0 to f crashes per round`, () => {
       for (let f = 1; f <= 7; f++) {
         for (let alive = 2; alive <= N_MAX; alive++) {
           for (let crashing = 0; crashing <= Math.min(f, alive - 1); crashing++) {
@@ -66,7 +66,7 @@ describe('the exhaustive adversary', () => {
     });
   }
 
-  it('prevents median from converging in sync-byzantine, unless f = 1 and n is even', () => {
+  it('prevents the "median" rule from converging in sync-byzantine, unless f = 1 and n is even', () => {
     for (const given of settingsUpTo(N_MAX, 'sync-byzantine', 'median')) {
       const found = toText(worstRound(given, builtInNextValue(given)).factor);
       const exception = given.f === 1 && given.n % 2 === 0;
@@ -111,7 +111,7 @@ describe('provenFactor', () => {
     });
   }
 
-  it('equals 1/(ceil(n/f) - 1) for select in async-crash', () => {
+  it('returns 1/(ceil(n/f) - 1) for the "select" rule in async-crash', () => {
     for (const given of settingsUpTo(N_MAX, 'async-crash', 'select')) {
       const want = fraction(1n, BigInt(Math.ceil(given.n / given.f) - 1));
       expect(provenFactor(given), label(given)).to.deep.equal(want);
@@ -119,7 +119,7 @@ describe('provenFactor', () => {
   });
 });
 
-describe('mixed-mode trimming', () => {
+describe('the sync-mixed algorithm', () => {
   it('has proven factors that match an exhaustive search, across fault mixes with up to 12 nodes', () => {
     let cells = 0;
     for (const rule of ['mean', 'midpoint', 'select'] as const) {
@@ -139,7 +139,7 @@ describe('mixed-mode trimming', () => {
     expect(cells).to.be.above(300);
   });
 
-  it("can't guarantee agreement with n = 3a + 2s + b (asymmetric, symmetric, and benign faults)", () => {
+  it("can't guarantee agreement when n is only 3a + 2s + b, for a asymmetric, s symmetric, and b benign faults", () => {
     for (const mixed of mixes(3).filter(({ asymmetric }) => asymmetric > 0)) {
       const { asymmetric, symmetric, benign } = mixed;
       const f = asymmetric + symmetric + benign;
@@ -163,7 +163,7 @@ function mixes(most: number): readonly FaultMix[] {
 describe('an adversary that splits the nodes into two fixed groups', () => {
   for (const model of STEADY_MODELS) {
     for (const rule of ['mean', 'midpoint', 'select'] as const) {
-      it(`attains the proven factor for ${rule} in every round of ${model}`, () => {
+      it(`attains the "${rule}" rule's proven contraction factor in every round of ${model}`, () => {
         for (const given of settingsUpTo(13, model, rule)) {
           const correct = given.n - (model === 'async-crash' ? 0 : given.f);
           const best = Array.from({ length: correct - 1 }, (_, index) => ratios(given, index + 1));
@@ -192,7 +192,7 @@ describe('the estimation round', () => {
       }
     });
 
-    it(`can leave a node's observed range in ${model} if it trims one value too few`, () => {
+    it(`can produce a value outside a node's observed range in ${model} if it trims one value too few`, () => {
       for (let n = 2; n <= 12; n++) {
         for (let f = 1; f <= maxTolerableFaults(model, n, 'local'); f++) {
           const given = setting(model, 'mean', n, f);
@@ -242,7 +242,9 @@ function ratios(given: AgreementSetting, m: number): string[] {
   return seen;
 }
 
-/** Whether every possible next value lies in the range of every possible view. */
+/**
+ * Whether every value that a node could compute lies within the range of every set of values that a node could receive.
+ */
 function staysInEveryRange(given: AgreementSetting, next: NextValue, crashing = given.f): boolean {
   const cached = nextValueByView(next);
   return scenariosOf(given, crashing).every(({ views }) => {

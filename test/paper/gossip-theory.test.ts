@@ -92,14 +92,14 @@ describe('infectAndDieReach', () => {
       expect(reach.coverage).closeTo(coverage, 1e-6);
       expect(reach.all).closeTo(all, 1e-6);
     }
-    // In large networks, the coverage pi satisfies pi = 1 - e^(-f pi).
+    // In large networks, the coverage c satisfies c = 1 - e^(-fanOut * c), which gives 0.99908 for a fan-out of 7.
     expect(infectAndDieReach({ n: 2000, fanOut: 7, loss: 0 }).coverage).closeTo(0.99908, 2e-5);
   });
 });
 
 describe('roundsToInformAll', () => {
   for (const mode of MODES) {
-    it(`matches brute-force enumeration for ${mode} with up to five nodes`, () => {
+    it(`matches brute-force enumeration for ${mode} gossip with up to five nodes`, () => {
       for (let n = 2; n <= 5; n++) {
         const byHand = bruteForceRounds(mode, n, 30);
         const chain = roundsToInformAll({ mode, n, loss: 0 }).slice(0, 31);
@@ -110,7 +110,7 @@ describe('roundsToInformAll', () => {
       }
     });
 
-    it(`matches an exact inclusion-exclusion calculation for ${mode} with up to 100 nodes`, () => {
+    it(`matches an exact inclusion-exclusion calculation for ${mode} gossip with up to 100 nodes`, () => {
       for (const n of [10, 20, 50, 100]) {
         const chain = roundsToInformAll({ mode, n, loss: 0 });
         expect(
@@ -222,7 +222,7 @@ function sigmaOf(distribution: Probabilities): number {
 /** The residue in the limit of many nodes: the smallest solution of s = e^{-(k+1)(1-s)}. */
 function asymptoticResidue(k: number): number {
   let missed = 0;
-  // Each step multiplies the error by (k + 1) s, at most 0.41.
+  // Fixed-point iteration. Each step multiplies the error by (k + 1) s, which is at most 0.41, so 50 steps are enough.
   for (let step = 0; step < 50; step++) missed = Math.exp(-(k + 1) * (1 - missed));
   return missed;
 }

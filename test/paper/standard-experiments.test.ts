@@ -7,7 +7,7 @@ import { parseSweepJson } from '../../pkg/lab/sweep/report.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { temporaryFolders } from '../support/temporary.ts';
 
-/** For each metric, the expected mean of each combination, and the tolerance as a fraction of that mean. */
+/** Maps each experiment and metric to the expected means (one per sweep combination) and a relative tolerance. */
 const EXPECTED: Readonly<
   Record<string, Readonly<Record<string, readonly [readonly number[], number]>>>
 > = {
@@ -20,13 +20,14 @@ const EXPECTED: Readonly<
     residue: [[0.175, 0.036, 0.011], 0.08],
     payloadsPerDelivery: [[1.75 / 0.825, 3.3 / 0.964, 4.53 / 0.989], 0.02],
   },
-  // With crashes, these come from the Poisson approximation of the number of nodes that a rumor misses.
+  // For the combinations with crashes, the expected values use a Poisson approximation of the number of nodes that a
+  // rumor misses.
   bimodal: { all: [[0.03, 0, 0.65, 0.28, 0.94, 0.79], 0.1] },
   swim: { firstSuspicionMs: [[500, 500, 500], 0.2] },
   'push-sum': { varianceFactor: [[0.432, 0.513, 0.615], 0.03] },
 };
 
-describe('a standard experiment', () => {
+describe("the commands in a standard experiment's header comment", () => {
   const folder = temporaryFolders();
   const files = ['examples/papers', 'test/fixtures/papers'].flatMap((base) =>
     readdirSync(join(REPO_ROOT, base)).map((name) => join(REPO_ROOT, base, name)),
@@ -34,13 +35,13 @@ describe('a standard experiment', () => {
 
   for (const file of files) {
     const name = basename(file, '.yaml');
-    it(`runs and plots ${name}.yaml with the two commands in its header`, () => {
+    it(`run ${name}.yaml and plot its results`, () => {
       const cwd = folder();
       for (const part of ['cmd', 'examples', 'test'])
         symlinkSync(join(REPO_ROOT, part), join(cwd, part));
       const commands = readFileSync(file, 'utf8').match(/(?<=^# {3})node .*/gm)!;
       const codes = commands.map((command) => spawnSync(command, { cwd, shell: true }).status);
-      // Plain averaging is meant to fail against the attacker.
+      // Expect exit code 1 for attacker.yaml, which demonstrates that plain averaging fails under attack.
       expect(codes).to.deep.equal([name === 'attacker' ? 1 : 0, 0]);
       expect(readFileSync(join(cwd, `${name}.svg`), 'utf8')).to.match(/^<svg/);
       for (const [metric, [means, share]] of Object.entries(EXPECTED[name] ?? {})) {

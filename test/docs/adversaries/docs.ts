@@ -28,7 +28,7 @@ function adversariesTable(): string {
   );
 }
 
-/** Lists the adversaries that attain each model's proven factor with all of its rules. */
+/** For each model, lists the adversaries that attain the proven contraction factor under every averaging rule. */
 function attacksTable(rows: readonly Row[]): string {
   return table(
     ['Model', 'Attacks'],
@@ -61,7 +61,7 @@ Each column is a model and an averaging rule. Each cell shows the largest fracti
 Each cell takes the higher result from two simulated runs. One run uses the worst-case inputs for the rule. The other uses random inputs and, in asynchronous models, random delays. Byzantine strategies control f nodes, and schedulers run without any faulty nodes.
 `;
 
-/** The tables of measurements, in order, with the text that follows each one. */
+/** Maps each measurement table's heading to the note printed below it, in display order. */
 const NOTES = {
   'Synchronous Byzantine faults': `In \`sync-byzantine\`, staying silent is as effective as the best forged value, because each node substitutes its own value for a missing one.
 

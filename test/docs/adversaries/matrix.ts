@@ -43,14 +43,22 @@ export interface Row {
 interface Size {
   readonly n: number;
   readonly f: number;
-  /** Extra settings for an algorithm that has no per-round factor below 1 to derive its round count from. */
+  /**
+   * Extra `agreement` settings, for algorithms whose round count can't be derived from a per-round contraction factor.
+   */
   readonly agreement?: object;
 }
 
-/** When no factor determines the number of rounds, the run continues until the master observes agreement. */
+/**
+ * Settings that keep a run going until the master observes agreement. We use them when there's no contraction factor to
+ * derive a round count from.
+ */
 const UNTIL_NEAR = { stop: 'master', epsilon: '1/16', maxRounds: 60 };
 
-/** At these sizes, the rules have different proven factors, so one rule can't be mistaken for another. */
+/**
+ * The cluster size for each model. We chose sizes at which the averaging rules have different proven factors, so that
+ * their results can be told apart.
+ */
 const SIZES: Readonly<Record<Model, Size>> = {
   'sync-crash': { n: 7, f: 3 },
   'async-crash': { n: 8, f: 3 },
@@ -91,7 +99,10 @@ export async function allRows(): Promise<readonly Row[]> {
   ];
 }
 
-/** Lists the algorithms that tolerate the given kind of fault, once for each rule under which they converge. */
+/**
+ * Returns a column for each algorithm that tolerates the given kind of fault, paired with each averaging rule under
+ * which it converges.
+ */
 function columnsOf(tolerates: Row['tolerates']): readonly Column[] {
   return Object.values(ALGORITHMS).flatMap((algorithm) => {
     if ((algorithm.tolerates === 'crashes') !== (tolerates === 'crashes')) return [];
@@ -161,8 +172,8 @@ async function crashRows(columns: readonly Column[]): Promise<readonly Row[]> {
 }
 
 /**
- * For `mean`, the worst first round has all f nodes crash at once. For the other rules, one crash per round is just as
- * bad and affects more rounds.
+ * Returns how many nodes to crash in each round for the slowest convergence. For `mean`, all f nodes crash in the first
+ * round. For the other rules, a single crash slows a round just as much, so we spread the crashes over f rounds.
  */
 function worstLadder({ rule, f }: AgreementSetting): readonly number[] {
   return rule === 'mean' ? [f] : Array.from({ length: f }, () => 1);
@@ -200,7 +211,8 @@ function stageOf(setting: AgreementSetting): {
 }
 
 /**
- * Random inputs from 0, 0.01, ..., 1, or just 0 and 1 for async-binary. More digits would only lengthen the fractions.
+ * Picks random inputs from 0, 0.01, ..., 1, or just 0 and 1 for `async-binary`. We use two decimal places to keep the
+ * exact fractions short.
  */
 function drawn({ model, n }: AgreementSetting): readonly number[] {
   const random = Random.fromSeed(SEED).fork('inputs');

@@ -51,22 +51,25 @@ function omissionLows({ rule, n, f }: AgreementSetting): { sound: number; faulty
 
 /** Returns how many non-Byzantine nodes start with 0. The rest start with 1. */
 function lowNodes(setting: AgreementSetting): number {
-  // After trimming, the low side sees only 0s, while a node that receives every value sees both 0 and 1.
+  // With this split, nodes in the low group see only 0s after trimming, while a node that receives every value sees
+  // both 0 and 1.
   if (setting.model === 'async-witness') return setting.n - 2 * setting.f;
-  // A forged value is accepted only if it's close to this many correct values.
+  // Start n - 2f nodes at 0, because a forged value is accepted only if it's close to that many correct values.
   if (setting.model === 'sync-fca') return setting.n - 2 * setting.f;
   const honest = ALGORITHMS[setting.model].tolerates === 'lies' ? setting.n - setting.f : setting.n;
   return {
-    // The lowest value is always selected, but the highest is selected only if the step lands on it.
+    // A single 0 is enough, because `select` always picks the lowest value. It picks the highest only if its stride
+    // lands there.
     select: 1,
     midpoint: 1,
-    // Two nodes' views can differ in this many values. Make them all low for one side and high for the other.
+    // Use as many 0s as the number of values in which two nodes' views can differ. One group then sees 0s where the
+    // other sees 1s.
     mean: ALGORITHMS[setting.model].selectStep(setting) || setting.f,
     median: Math.floor(honest / 2),
-    // With an even split, each node's neighbors keep it on its own side.
+    // Split the nodes evenly, so that each node's neighbors hold it near its own group's value.
     'w-msr': Math.floor(honest / 2),
     iabc: Math.floor(honest / 2),
-    // No known split is the worst case for every custom rule.
+    // Default to an even split, because the worst case for a custom rule is unknown.
     own: Math.floor(honest / 2),
   }[setting.rule];
 }

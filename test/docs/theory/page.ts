@@ -1,4 +1,4 @@
-/** `docs/reference/algorithms.md` is written by hand, except for its sections between markers. */
+/** Regenerates the marked sections of `docs/reference/algorithms.md`, and leaves the rest of the page unchanged. */
 import { adversarySections } from '../adversaries/docs.ts';
 import { allRows } from '../adversaries/matrix.ts';
 import { withSections } from '../sections.ts';

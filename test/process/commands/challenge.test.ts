@@ -25,7 +25,7 @@ function gradesIn(cwd: string): readonly Grade[] {
 describe('the challenge and grade commands', () => {
   const folder = temporaryFolders();
 
-  /** A folder with a teacher's copy of `rounds`. */
+  /** Creates a folder with a customized copy of the `rounds` challenge, as a teacher might make. */
   function withCopy(change = 'runs: 3,'): string {
     const cwd = folder();
     mkdirSync(cwd, { recursive: true });
@@ -34,7 +34,7 @@ describe('the challenge and grade commands', () => {
     return cwd;
   }
 
-  it("explain the starter file's failure with a hint, and pass the file once it's fixed", async () => {
+  it("give a hint when the starter file fails, and report a pass once it's fixed", async () => {
     const cwd = withCopy();
     expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(0);
     const failed = await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1');
@@ -68,7 +68,7 @@ describe('the challenge and grade commands', () => {
     expect(readFileSync(join(cwd, 'out/grades.csv'), 'utf8').trim().split('\n')).to.have.length(7);
   });
 
-  it("accept any file name, folders, and zip files, and mark submissions that can't run as inconclusive", async () => {
+  it("accept folders, zip files, and unusual file names, and mark submissions that can't run as inconclusive", async () => {
     const cwd = folder();
     const [js, py] = ['mjs', 'py'].map((ending) =>
       readFileSync(join(REPO_ROOT, `examples/challenges/1-hello/solution.${ending}`)),
@@ -101,7 +101,7 @@ describe('the challenge and grade commands', () => {
     expectMentions(gradesIn(cwd)[9]!.reason, 'typo.py:1', 'SyntaxError');
   });
 
-  it("write one row per student in a course platform's export, naming the file that was graded", async () => {
+  it("grade a course platform's export with one row per student, and name the file that was graded", async () => {
     const cwd = folder();
     const files = {
       'moodle_1/hw1.zip': zipSync({ 'work/hello.mjs': fileOfHello('solution.mjs') }),

@@ -16,7 +16,7 @@ const SEARCH =
 const runCase = (cwd: string) =>
   call('run', ['--config', 'case/shrunk.yaml', '--out', 'again'], { cwd });
 
-describe('stored runs', () => {
+describe('code and data tracking for stored runs', () => {
   const folder = temporaryFolders();
   const project = (code = RIGHT): string => {
     const path = join(folder(), 'project');
@@ -42,7 +42,7 @@ describe('stored runs', () => {
     ['part.mjs', BROKEN, 'part.mjs'],
     ['inputs.csv', 'value\n1\n2\n4\n', 'nodes.inputs'],
   ] as const) {
-    it(`aren't reused by a sweep after ${file} changes, and the error names the change`, async () => {
+    it(`prevents a sweep from resuming after ${file} changes, and reports what changed`, async () => {
       const cwd = project();
       expect((await commands.sweep(cwd, '--out', 'same')).code).to.equal(0);
       writeFileSync(join(cwd, file), text);
@@ -53,7 +53,7 @@ describe('stored runs', () => {
   }
 
   for (const [name, command] of Object.entries(commands)) {
-    it(`merge across ${name} shards in different folders only if the code is identical`, async () => {
+    it(`allows ${name} shards from different folders to be merged only if their code is identical`, async () => {
       const [one, other] = [project(), project()];
       await command(one, '--shard', '1/2', '--out', 'part');
       await command(other, '--shard', '2/2', '--out', 'part');
@@ -66,7 +66,7 @@ describe('stored runs', () => {
     });
   }
 
-  it('replay a shrunk test case against the code in the checkout that contains it', async () => {
+  it("replays a copied project's shrunk test case with the copy's code, not the original's", async () => {
     const [first, second] = [project(BROKEN), join(folder(), 'copy')];
     expect((await commands.search(first, '--out', 'case')).code).to.equal(1);
     expect(readFileSync(join(first, 'case/shrunk.yaml'), 'utf8')).to.include('file: ../mine.mjs');

@@ -18,7 +18,7 @@ describe('the explore command', () => {
   const start = (...args: string[]) =>
     bench.start(process.execPath, [join(REPO_ROOT, 'cmd/murmuration.js'), 'explore', ...args]);
 
-  it("prints a command that replays the counterexample, even if it's saved with a BOM and CRLF line endings", async () => {
+  it('prints a replay command that works even if counterexample.txt has a BOM and CRLF line endings', async () => {
     const args = ['--config', example('two-phase'), '--set', 'protocol.settings.bug=impatient'];
     const first = start(...args, '--json', '--out', 'found');
     expect((await first.end()).code).to.equal(1);

@@ -1,4 +1,4 @@
-/** `report --to svg` makes figures for a paper. */
+/** Tests `report --to svg`, which exports figures for use in papers. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,7 +44,7 @@ describe('report --to svg', () => {
     expect(b! - a!).to.be.closeTo(c! - b!, 0.2);
   });
 
-  it('puts the chosen setting on the x axis', async () => {
+  it('uses the setting named by --x for the x axis', async () => {
     const svg = await svgOf('sweep --y rounds --x nodes.count');
     expect(placeOf(svg, '32')).to.be.above(placeOf(svg, '16'));
     expect(svg).to.include('rewire = 0.01');
@@ -73,7 +73,7 @@ describe('report --to svg', () => {
     ['--width 8', '85mm'],
     ['--figure 9', 'by rewire'],
   ]) {
-    it(`rejects ${options} and suggests a valid value`, async () => {
+    it(`rejects "${options}" and suggests a valid value`, async () => {
       const { code, stderr } = await command(`report sweep --to svg ${options}`);
       expect(code).to.equal(64);
       expect(stderr).to.include(hint);

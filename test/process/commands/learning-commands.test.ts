@@ -18,7 +18,7 @@ describe('the murmuration command', () => {
     return command.stdout;
   }
 
-  it('passes a correct algorithm with `explore`', async () => {
+  it('reports PASS when `explore` checks a correct algorithm', async () => {
     const file = bench.experiment('small.yaml', {
       experiment: 'agreement',
       nodes: { inputs: [0, 0.5, 1] },
@@ -32,7 +32,7 @@ describe('the murmuration command', () => {
     expectMentions(await lab(1, 'challenge', 'crash', 'mine.mjs', '--seed', '1'), 'Hint');
   });
 
-  it('gives an incorrect solution no points with `grade`', async () => {
+  it('awards no points when `grade` is given an incorrect solution', async () => {
     const wrong = join(REPO_ROOT, 'test/fixtures/submissions/wrong.mjs');
     await lab(0, 'grade', 'rounds', wrong, '--seed', '1', '--out', 'out');
     const { grades } = JSON.parse(readFileSync(bench.path('out/grades.json'), 'utf8'));

@@ -10,7 +10,7 @@ import { REPO_ROOT } from '../../support/repository.ts';
 import { call, type InProcessOutput } from '../../support/processes/tcp-run-command.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
-/** Some of these runs fail, because one or two rounds aren't always enough. */
+/** A sweep in which some runs fail, because one or two rounds aren't always enough to reach agreement. */
 const SWEEP = `
 experiment: agreement
 engine: sim
@@ -21,7 +21,7 @@ sweep: { repeat: 5, agreement.maxRounds: [1, 2, 30] }
 `;
 
 const SPLIT = join(REPO_ROOT, 'examples/controls/async-crash-split.yaml');
-/** This search finds a failure after several seeds. */
+/** Arguments for a `sim` command that finds a failure after several seeds. */
 const SEARCH = ['--config', SPLIT, '--check', 'epsilon-agreement', '--seed', '2', '--runs', '60'];
 
 /** One worker is enough for a few runs, and it starts faster than several. */
@@ -67,7 +67,7 @@ describe('sharding', () => {
     const part = (runs: number, out: string) =>
       here('sim', [...args, '--runs', `${runs}`, '--shard', '1/2', '--out', out]);
     await part(120, 'unbroken');
-    // Imitate a killed 60-seed shard, which leaves behind only a checkpoint of its first seeds.
+    // Imitate a shard that was killed after 20 of its 60 seeds, leaving a checkpoint but no search.json.
     await part(40, 'killed');
     const checkpoint = JSON.parse(text('killed', 'checkpoint.json'));
     writeFileSync(
@@ -85,7 +85,7 @@ describe('sharding', () => {
     expect(JSON.parse(text('killed', 'search.json')).seconds).to.be.below(500);
   });
 
-  it('produces the same files after merging as an unsharded sweep does', async () => {
+  it('merges sweep shards into the same files that an unsharded sweep produces', async () => {
     const whole = await run('--out', 'whole');
     expect(whole.code, whole.stderr).to.equal(1);
     for (const of of quickOrLong([2], [2, 4])) {
@@ -144,7 +144,7 @@ describe('sharding', () => {
     expect(merged.stdout).to.match(VERDICT_LINES.pass);
   });
 
-  it('finds the same shrunk test case after merging as an unsharded sim command does', async () => {
+  it('merges "sim" shards into the same shrunk test case that an unsharded "sim" command finds', async () => {
     const whole = await here('sim', [...SEARCH, '--out', 'searched']);
     expect(whole.code, whole.stderr).to.equal(1);
     for (const of of quickOrLong([2], [2, 3])) {

@@ -45,7 +45,7 @@ async function opened(...args: readonly string[]): Promise<PlayLaunch> {
 describe('murmuration play', () => {
   const folder = temporaryFolders();
 
-  it('serves an experiment file, along with the command to run it, until Ctrl-C', async () => {
+  it('serves a page with the experiment file and the command to run it, and exits on Ctrl-C', async () => {
     const args = ['cmd/murmuration.js', 'play', 'config.yaml'];
     const child = spawn(process.execPath, args, { cwd: REPO_ROOT });
     let said = '';

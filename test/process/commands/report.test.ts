@@ -8,7 +8,7 @@ import { ProcessWorkspace, fiveNodes } from '../../support/processes/lab-process
 import { call, type InProcessOutput } from '../../support/processes/tcp-run-command.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
-describe('report.html', () => {
+describe('HTML report generation', () => {
   let bench: ProcessWorkspace;
   let file: string;
   const path = process.env['PATH'];
@@ -28,7 +28,7 @@ describe('report.html', () => {
     return said;
   }
 
-  it("is listed in the terminal output, and uses the run's summary as its title", async () => {
+  it("prints the path of report.html, and uses the run's summary as the page title", async () => {
     const { stdout } = await run('named');
     expectMentions(/^ +Report:.*/m.exec(stdout)?.[0] ?? '', 'named/report.html');
     const { summary }: { summary: string } = JSON.parse(
@@ -38,7 +38,7 @@ describe('report.html', () => {
     expect(page).to.include(`<title>${summary}</title>`);
   });
 
-  it("can't be regenerated when result.json is missing a required field", async () => {
+  it('fails with ERR_NO_RUN when result.json is missing a required field', async () => {
     await run('changed');
     const result = bench.path('changed', 'result.json');
     const { checks: _, ...rest } = JSON.parse(readFileSync(result, 'utf8'));
@@ -48,7 +48,7 @@ describe('report.html', () => {
     expectMentions(stderr, 'ERR_NO_RUN', 'changed');
   });
 
-  it("opens in the system's default browser with --open", async () => {
+  it('opens the report in the default browser when --open is passed', async () => {
     // Stub the programs that open files on Linux and macOS.
     const opened = bench.path('opened.txt');
     mkdirSync(bench.path('bin'));
@@ -61,14 +61,14 @@ describe('report.html', () => {
     expect(readFileSync(opened, 'utf8')).to.equal(`${bench.path('a folder', 'report.html')}\n`);
   });
 
-  it("has its path printed when --open can't find a browser", async () => {
+  it("prints the report's path when --open can't find a browser", async () => {
     process.env['PATH'] = bench.path('nothing');
     const { stderr } = await run('alone', '--open', '--quiet');
     expect(stderr.trimEnd().split('\n')).to.have.length(1);
     expectMentions(stderr, bench.path('alone', 'report.html'));
   });
 
-  it("causes a one-line warning, but doesn't change the verdict, when it can't be written", async () => {
+  it("prints a one-line warning, without changing the verdict, when report.html can't be written", async () => {
     mkdirSync(bench.path('full', 'report.html', 'in the way'), { recursive: true });
     const { stdout, stderr } = await run('full', '--quiet');
     expect(stdout).to.match(VERDICT_LINES.pass);

@@ -1,4 +1,4 @@
-/** Repeating a command with the same `--out` folder, as Slurm does when it requeues a job. */
+/** Tests rerunning a command with the same `--out` folder, as Slurm does when it requeues a job. */
 import { readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -33,7 +33,7 @@ describe('the folder of an interrupted run', () => {
   }
 
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
-    it(`can be reused after ${signal}, but only by the same experiment and not while it's running`, async () => {
+    it(`stays locked until ${signal} stops the run, and can then be reused only by the same experiment`, async () => {
       const out = bench.path('out');
       const first = run('tcp', 20_000);
       await first.said(/nodes joined/);

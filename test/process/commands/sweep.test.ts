@@ -125,7 +125,7 @@ describe('a sweep on the command line', () => {
     expect(runs()).to.have.length(known.length + 2);
   });
 
-  it('is rejected by sim and master, which suggest the run command instead', async () => {
+  it('is rejected by the "sim" and "master" commands, which suggest "run" instead', async () => {
     for (const name of ['sim', 'master'] as const) {
       const { code, stderr } = await call(name, ['--config', bench.path('small.yaml')]);
       expect(code, name).to.equal(65);

@@ -1,4 +1,7 @@
-/** Runs every command that writes a folder against a user's files that have the same names as its output. */
+/**
+ * Checks that no command overwrites a user's files, even when its output folder contains files with the names that it
+ * would write.
+ */
 import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
@@ -24,7 +27,10 @@ nodes: { inputs: [1, 2] }
 
 const SWEEP = 'run mine.yaml --engine sim --set sweep.repeat=2 --jobs 1';
 
-/** Each command, and whether it can be repeated over its own output. The folder is the last argument. */
+/**
+ * Each command, and whether it can be rerun in a folder that holds its earlier output. The test appends the folder as
+ * the last argument.
+ */
 const COMMANDS = [
   ['run mine.yaml --out', false],
   ['run mine.yaml --engine sim --out', false],
@@ -45,7 +51,7 @@ function contentsOf(folder: string): Record<string, string> {
   return Object.fromEntries(files.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
 }
 
-describe("a folder with the user's files", () => {
+describe('overwrite protection', () => {
   const newFolder = temporaryFolders();
   let cwd = '';
   const type = (command: string, ...more: string[]) =>
@@ -70,10 +76,10 @@ describe("a folder with the user's files", () => {
   });
 
   for (const [command, canRepeat] of COMMANDS) {
-    it(`keeps those files intact when it's the target of "${command}"`, async () => {
+    it(`preserves the user's files in DIR when running "${command} DIR"`, async () => {
       const own = newFolder();
       const first = await type(command, own);
-      // An existing `secret` is used as it is.
+      // Skip `secret`, because the command reuses an existing secret file instead of reporting a conflict.
       const names = Object.keys(contentsOf(own)).filter((name) => name !== 'secret');
       expect(names, first.stderr).to.not.have.length(0);
       if (canRepeat)
@@ -108,20 +114,20 @@ describe("a folder with the user's files", () => {
     ['sim mine.yaml --shard 1/2 --out', 'search.lock'],
     [`maelstrom test -w echo --bin ${join(REPO_ROOT, 'cmd/glomers/echo.js')} --out`, 'results.edn'],
   ] as const) {
-    it(`keeps the user's ${name} when the ${command.split(' ', 1).join('')} command needs that file name`, async () => {
+    it(`preserves the user's ${name} when the "${command.split(' ', 1).join('')}" command needs that file name`, async () => {
       const folder = folderWith([name]);
       expectMentions((await type(command, folder)).stderr, name);
       expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
     });
   }
 
-  it('keeps a report.html that the user put in a run folder', async () => {
+  it('stops the "report" command from replacing a report.html that the user wrote', async () => {
     writeFileSync(join(cwd, 'run/report.html'), USER_TEXT);
     expectMentions((await type('report run')).stderr, 'report.html');
     expect(contentsOf(join(cwd, 'run'))).to.include({ 'report.html': USER_TEXT });
   });
 
-  it('keeps a backup of shrunk.yaml when a second sim command reuses the folder', async () => {
+  it('backs up shrunk.yaml when a second "sim" command reuses the folder', async () => {
     const folder = newFolder();
     await type('sim mine.yaml --runs 1 --jobs 1 --out', folder);
     const first = contentsOf(folder)['shrunk.yaml'];
@@ -129,7 +135,7 @@ describe("a folder with the user's files", () => {
     expect(contentsOf(folder)).to.include({ 'shrunk.yaml.old': first });
   });
 
-  it('lets an export replace a file that the user named', async () => {
+  it('lets an export overwrite a file that --out names explicitly', async () => {
     const folder = folderWith(['mine.json']);
     expect((await type('report run --to trace --out', join(folder, 'mine.json'))).code).to.equal(0);
     expect(contentsOf(folder)['mine.json']).to.include('traceEvents');

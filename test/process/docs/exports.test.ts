@@ -17,7 +17,7 @@ const snippets = (language: string): string =>
 describe('the exported CSV files', () => {
   const folder = temporaryFolders();
 
-  it('have the columns that the manual lists and uses', async () => {
+  it("contain only documented columns, including every column that the manual's pandas example uses", async () => {
     const run = join(folder(), 'run');
     const options = ['--engine', 'sim', '--seed', '7', '--set', 'trace.level=full'];
     await call('run', ['--config', 'config.yaml', ...options, '--out', run]);
@@ -30,9 +30,9 @@ describe('the exported CSV files', () => {
       const row = lines.find((line) => line.startsWith(`| \`${file}\``)) ?? '';
       for (const column of columnsOf(file)) expect(row, file).to.include(`\`${column}\``);
     }
-    const used = [
-      ...snippets('python').matchAll(/\["(\w+)"\]|groupby\("(\w+)"\)/g),
-    ].flatMap((match) => match.slice(1).filter((name) => name !== undefined));
+    const used = [...snippets('python').matchAll(/\["(\w+)"\]|groupby\("(\w+)"\)/g)].flatMap(
+      (match) => match.slice(1).filter((name) => name !== undefined),
+    );
     expect(used).to.include.members(['value', 'sent_ms']);
     expect([...columnsOf('messages.csv'), ...columnsOf('rounds.csv')]).to.include.members(used);
   });

@@ -1,4 +1,4 @@
-/** Every command in the manual runs as printed, and prints what the page says. */
+/** Runs the commands in the manual, and checks that their output matches what each page shows. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { DOCUMENTS, blocksOf } from '../../support/documents.ts';

@@ -1,4 +1,4 @@
-/** The manual's tests are useful only if they catch mistakes in a page. */
+/** Tests the checker for the manual's examples by giving it pages with and without deliberate mistakes. */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect } from 'chai';
@@ -41,10 +41,14 @@ describe("the checker for the manual's examples", () => {
       block('sh', 'echo FAIL x'),
       block('text', 'FAIL x'),
     ],
-    ['an outdated quote from an example', 1, block('yaml', '# config.yaml', 'name: other')],
+    [
+      'an excerpt that no longer matches its example file',
+      1,
+      block('yaml', '# config.yaml', 'name: other'),
+    ],
     ["a diff that doesn't apply to the file", 1, SAVE, block('diff', '-console.log(2);')],
     [
-      'output that reflects an earlier diff',
+      'output that depends on applying a diff shown earlier on the page',
       0,
       SAVE,
       block('diff', '-console.log(1);', '+console.log(2);'),
@@ -55,7 +59,9 @@ describe("the checker for the manual's examples", () => {
     it(`${problems === 0 ? 'accepts' : 'reports'} ${name}`, async () => {
       const page = join(folder(), 'page.md');
       writeFileSync(page, blocks.join('\n'));
-      expect(await new Reader(folder()).follow(relative(REPO_ROOT, page), true)).to.have.length(problems);
+      expect(await new Reader(folder()).follow(relative(REPO_ROOT, page), true)).to.have.length(
+        problems,
+      );
     });
   }
 });

@@ -1,4 +1,7 @@
-/** Runs the services reference's example and the programs that the pages link to. `manual.test.ts` runs the guide. */
+/**
+ * Runs the example in the services reference, and the programs that the services pages link to. `manual.test.ts` checks
+ * the commands in the services guide.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -13,7 +16,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 describe('the services documentation', () => {
   const folder = temporaryFolders();
 
-  it('shows four programs that agree on a value', async () => {
+  it('shows the real output of four sensor.mjs processes that agree on a value', async () => {
     const ports = await freePorts(4);
     const blocks = blocksOf('docs/guides/services.md');
     const [program = '', script = '', output] = blocks
@@ -33,7 +36,7 @@ describe('the services documentation', () => {
     expect({ code, stdout, stderr }).to.deep.equal({ code: 0, stdout: output, stderr: '' });
   });
 
-  it('has a tour of templates, gossip, stubs, agreement, and crash detection', async () => {
+  it('has a tour example (services-tour.mjs) that runs and prints the expected output', async () => {
     const { code, stdout, stderr } = await runModule(read('examples/services-tour.mjs'));
     expect({ code, stderr }).to.deep.equal({ code: 0, stderr: '' });
     expect(stdout.trimEnd().split('\n')).to.deep.equal([

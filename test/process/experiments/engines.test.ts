@@ -39,9 +39,9 @@ describe('a run over TCP', () => {
     ['when a partition starts before the first message', 'at-zero'],
     ['when a pause starts before the first message', 'at-zero', 'faults.schedule[0].fault=pause'],
     ["when a crash hits a node that's waiting to restart", 'down-twice'],
-    ['with a crash while a receiver is paused', 'late-death'],
-    ['with a crash just before the end', 'crash-at-end'],
-    ['with a restart just before the end', 'restart-at-end'],
+    ['when a node crashes while a receiver is paused', 'late-death'],
+    ['when a node crashes just before the run ends', 'crash-at-end'],
+    ['when a node restarts just before the run ends', 'restart-at-end'],
     ['when megabytes of messages are queued for a node during a long pause', 'pause-with-traffic'],
     ['when a node is paused during startup', 'pause-while-booting'],
     ['when the setup message is larger than a frame', 'frame-setup'],
@@ -58,7 +58,7 @@ describe('a run over TCP', () => {
     });
   }
 
-  it("restarts a node on its fixed port after it's killed during startup", async () => {
+  it('restarts a node on its fixed port when the node is killed during startup', async () => {
     const nodes = (await freePorts(3)).map((port, i) => ({ id: `n${i + 1}`, port, input: i }));
     const { code, out, said } = await run('restart-fixed-port', `nodes=${JSON.stringify(nodes)}`);
     expect(code, said).to.equal(0);

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
 
 describe('gossip on a graph over TCP', () => {
-  it('keeps a rumor from crossing a cut edge', async () => {
+  it('doesn\'t spread a rumor over an edge that a "cut" fault has removed', async () => {
     const { measures } = await run<'gossip'>({
       experiment: 'gossip',
       nodes: { count: 4 },
@@ -25,8 +25,9 @@ describe('gossip on a graph over TCP', () => {
       nodes: { count: 4, inputs: [0, 1, 2, 5] },
       averaging: { protocol: 'push-sum', topology: 'ring', tolerance: 0.02 },
     });
-    // The tolerance allows 0.1 (2% of the range), but a delayed message can still move an estimate after the master has
-    // decided to stop. test/sim/gossip/graphs.test.ts asserts the exact limit.
+    // Allow an error of 0.5, although the configured tolerance is 0.1 (2% of the range), because a delayed message can
+    // still move an estimate after the master has decided to stop. test/sim/gossip/graphs.test.ts asserts the exact
+    // limit.
     expect(measures.averaging?.distance).to.be.below(0.5);
     expect(measures.averaging?.settled).to.be.closeTo(2, 0.5);
   });

@@ -1,4 +1,7 @@
-/** Over TCP, each receive in a trace must have the ID of its send, even though each end derives IDs by counting. */
+/**
+ * In a TCP trace, each "receive" record must have the same message ID as its "send" record, even though the sender and
+ * receiver derive IDs independently by counting messages.
+ */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -10,7 +13,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 describe('message IDs over TCP', () => {
   const folder = temporaryFolders();
 
-  it('match each receive to its send, even when both nodes restart and messages are duplicated', async () => {
+  it('link each "receive" record to its "send" record, despite node restarts and duplicated messages', async () => {
     const schedule = [
       { fault: 'restart', nodes: ['n1'], atMs: 50, forMs: 50 },
       { fault: 'restart', nodes: ['n2'], atMs: 60, forMs: 100 },

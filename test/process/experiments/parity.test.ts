@@ -16,10 +16,13 @@ const INPUTS = [0.3, 0.4, 0.5, 0.9, 0.1, 0.75, 0.2];
 const nodes = (count: number) => ({ count, inputs: INPUTS.slice(0, count) });
 const crash = (afterSends: number) => ({ plan: [{ node: 'n2', afterSends }] });
 
-/** Each case has a description, the record kinds that prove it exercised that scenario, and the experiment. */
+/**
+ * Each case has a description, the record kinds that must appear in its trace to show that the scenario occurred, and
+ * the experiment.
+ */
 const CASES: readonly (readonly [name: string, occurs: readonly string[], experiment: object])[] = [
   [
-    'exact async-crash with duplicates, reordering, and a crash',
+    'async-crash with exact arithmetic, duplicates, reordering, and a crash',
     ['crash'],
     {
       nodes: nodes(5),
@@ -29,7 +32,7 @@ const CASES: readonly (readonly [name: string, occurs: readonly string[], experi
     },
   ],
   [
-    'async-crash with stop: master',
+    'async-crash with "stop: master"',
     ['crash'],
     {
       nodes: nodes(5),
@@ -39,7 +42,7 @@ const CASES: readonly (readonly [name: string, occurs: readonly string[], experi
     },
   ],
   [
-    'async-crash with stop: local',
+    'async-crash with "stop: local"',
     [],
     {
       nodes: nodes(7),

@@ -11,7 +11,7 @@ b;0;900;0
 c;300;600;900
 `;
 
-/** The same delays, listed by link. They differ enough to be distinguishable even on a busy machine. */
+/** The delays in `TABLE`, listed by link. They differ enough to be distinguishable even on a busy machine. */
 const LINKS = [
   ['n1', 'n2', 300],
   ['n1', 'n3', 600],
@@ -33,7 +33,7 @@ describe('messages between regions', () => {
     expect(verdict, cause).to.equal('pass');
   }
 
-  /** How long each message took. */
+  /** Returns the latency, in milliseconds, of each message from `sender` to `receiver`. */
   function times(out: string, sender: string, receiver: string): readonly number[] {
     const records = readTrace(bench.path(out));
     const came = records.filter(
@@ -58,14 +58,15 @@ describe('messages between regions', () => {
       };
       await pass(bench.experiment('regions.yaml', experiment), 'out');
       for (const [from, to, ms] of LINKS) {
-        // The processes' clocks are aligned only to within about a millisecond.
+        // Allow a message to appear up to 5 ms early, because the processes' clocks are aligned only to within about a
+        // millisecond.
         const shortest = Math.min(...times('out', from, to));
         expect(shortest, `${from} to ${to}`).to.be.within(ms - 5, ms + 250);
       }
     });
   }
 
-  it('have the same delays when the run is repeated after the CSV file is deleted', async () => {
+  it('keep the same delays in a rerun of the saved config.yaml, even if the CSV file has been deleted', async () => {
     writeFileSync(bench.path('latencies.csv'), TABLE);
     const experiment = {
       experiment: 'gossip',

@@ -27,13 +27,14 @@ describe('nodes whose clocks are seconds apart', () => {
     else process.env['NODE_OPTIONS'] = usual;
   });
 
-  it("have their timestamps corrected, so that rumors don't appear to arrive before they're sent", async () => {
+  it('have their timestamps corrected, so that no rumor appears to arrive 400 ms or more before it was sent', async () => {
     const out = join(folder(), 'run');
     const messages = { count: 30, perSecond: 60 };
     const experiment = { experiment: 'gossip', nodes: { count: 4 }, gossip: { messages } } as const;
     const result = await run<'gossip'>(experiment, { seed: 5, out });
     expect(result.verdict, result.summary).to.equal('pass');
-    // Even on a busy machine, the remaining error is smaller than the injected skew.
+    // Allow an error of up to 400 ms, which is the smallest skew that we inject. Corrected timestamps stay within that
+    // limit even on a busy machine.
     for (const { atMs, lastMs } of result.rumors) expect(atMs - lastMs!).below(400);
     const clocks = readTrace(out).find(({ kind }) => kind === 'clocks');
     const offsets = Object.values(clocks?.['offsets'] as Record<string, { offsetMs: number }>);

@@ -27,10 +27,15 @@ import {
 import { isFree, occupyPort } from '../../support/network/ports.ts';
 import { PROGRESS } from '../../support/texts.ts';
 
-/** An interrupted run ends within 1 s on an idle machine. */
+/**
+ * How long a run may take to exit after an interrupt. It needs at most 1 s on an idle machine, and we allow twice that.
+ */
 const INTERRUPTED_MS = 2000;
 
-/** Caps the cluster size. If the machine has enough cores for this many nodes, their priority isn't lowered. */
+/**
+ * The maximum cluster size for the CPU overload test. On a machine with enough cores for this many nodes, the nodes
+ * keep their normal priority.
+ */
 const LARGE_SCALE_MAX = 40;
 
 /** A run that's slow enough to interrupt, because every message takes 300 ms and epsilon is tiny. */
@@ -83,7 +88,8 @@ describe("a TCP run that's interrupted or hits an error", () => {
     expect(readTrace(bench.path('out')).map(({ kind }) => kind)).to.deep.equal(['run', 'end']);
   });
 
-  // One signal is usually enough, because a separate test checks that `listenForInterrupt` handles them all.
+  // The quick suite tests only SIGTERM, because a separate test checks that `listenForInterrupt()` handles all three
+  // signals.
   for (const signal of quickOrLong(
     ['SIGTERM'] as const,
     ['SIGINT', 'SIGTERM', 'SIGHUP'] as const,
@@ -112,7 +118,8 @@ describe("a TCP run that's interrupted or hits an error", () => {
   it('exits and kills its nodes on a second Ctrl-C', async () => {
     const run = start(ENDLESS);
     await run.said(PROGRESS.round(1));
-    // Pausing a node makes the shutdown wait at least 0.3 s for its message counts.
+    // Pause a node to leave time for the second Ctrl-C. The shutdown then waits at least 0.3 s for that node's message
+    // counts.
     process.kill(pidOf(run, 'n2'), 'SIGSTOP');
     run.kill('SIGINT');
     await run.said(PROGRESS.ending);
@@ -122,7 +129,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     expect(readResult(bench.path('out')).verdict).to.equal('unknown');
   });
 
-  it('responds to Ctrl-C when the nodes overload the CPU, because they run at a lower priority', async () => {
+  it("lowers the nodes' priority when they would overload the CPU, and still responds to Ctrl-C", async () => {
     const processors = availableParallelism();
     const count = Math.min(8 * processors + 1, LARGE_SCALE_MAX);
     const run = start({ ...ENDLESS, nodes: { count, inputs: { uniform: { min: 0, max: 1 } } } });
@@ -213,7 +220,10 @@ if (process.argv[1].endsWith('run.js')) {
   };
 }`;
 
-/** Nodes wait 2 s for a lost master, and then 1 s for their peer links to close. */
+/**
+ * How long orphaned nodes may take to exit: 2 s waiting for the lost master, 1 s for their peer links to close, and 2 s
+ * of slack.
+ */
 const orphansMs = (): number => 5000 * cpuSlowdownFactor();
 
 describe('a master that is killed', () => {
@@ -242,7 +252,8 @@ describe('a master that is killed', () => {
     expect(trace.filter(({ kind }) => kind === 'round')).to.have.length.above(5);
     for (const node of ['n1', 'n5']) {
       const log = readFileSync(bench.path('out', 'logs', `${node}.log`), 'utf8');
-      // The logged reason depends on whether the node first noticed the lost connection or the parent's exit.
+      // Accept either reason, because the node may first notice either the lost connection to the master or its parent
+      // process's exit.
       expect(log).to.match(/"level":"error".*"why":".*\b(master|process)\b/);
     }
   });

@@ -9,7 +9,7 @@ import { REPO_ROOT } from '../../support/repository.ts';
 
 const fixture = (name: string): string => join(REPO_ROOT, 'test/fixtures/verdicts', `${name}.yaml`);
 
-describe('verdicts under faults over TCP', () => {
+describe('the verdicts of a TCP run with faults', () => {
   const cases = [
     ['for agreement with a permanently paused node', 'after-the-end-agreement'],
     ['for gossip with a permanently paused node', 'paused-for-good'],

@@ -41,7 +41,8 @@ describe('messages in flight', () => {
   }
 
   it("reach a paused receiver after their sender's planned crash", async () => {
-    // The last of the four sends in each round goes to n5.
+    // n2 sends four messages per round, and the last goes to n5. Crashing after 12 sends means that it has sent n5
+    // three messages.
     const [sent, came] = await flow([{ node: 'n2', afterSends: 12 }], []);
     expect(sent).to.equal(3);
     expect(came).to.equal(sent);
@@ -50,7 +51,8 @@ describe('messages in flight', () => {
   it('reach a paused receiver after their sender is killed', async () => {
     const [sent = 0, came] = await flow([], [{ fault: 'crash', nodes: ['n2'], atRound: 3 }]);
     expect(sent).to.be.above(1);
-    // A send is reported to the master before it happens, so the node may be killed in between.
+    // Allow one missing message, because the node reports each send to the master first and may be killed before it
+    // actually sends.
     expect(came).to.be.within(sent - 1, sent);
   });
 });

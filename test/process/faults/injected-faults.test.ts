@@ -64,7 +64,7 @@ describe('faults injected during a run', () => {
     expect(result.config.faults.schedule).to.deep.equal(schedule);
   });
 
-  it('mark the run as outside its model when they exceed the fault budget', async () => {
+  it('mark the result as outsideModel when they exceed the fault budget', async () => {
     const few = fiveNodes({
       agreement: { model: 'sync-crash', f: 0, epsilon: 0.001, stop: 'master' },
       network: { roundMs: 200 },

@@ -17,7 +17,7 @@ import {
 import { freePort } from '../../support/network/ports.ts';
 import { PROGRESS } from '../../support/texts.ts';
 
-/** Seven rounds of 250 ms leave time to signal a node in the middle, even on a busy machine. */
+/** Slows the run to seven rounds of 250 ms, which leaves time to signal a node mid-run, even on a busy machine. */
 const SLOW = { network: { delayMs: 250 } };
 
 describe('a killed node', () => {
@@ -62,9 +62,9 @@ describe('a killed node', () => {
     expectMentions(JSON.stringify(gone[0]?.['cause']), 'SIGKILL');
   });
 
-  it('is tolerated with stop: master, because the master stops waiting for it', async () => {
+  it('doesn\'t prevent the run from passing when agreement.stop is "master"', async () => {
     const agreement = { model: 'async-crash', rule: 'select', f: 2, epsilon: 1e-6 };
-    // The values can be equal after one round, which ends the run, so the kill must come earlier.
+    // Kill the node during round 0, because the nodes may agree after a single round, which would end the run.
     const run = await runningLab({ agreement, network: { delayMs: 1500 } }, 0);
     process.kill(pidOf(run, 'n1'), 'SIGKILL');
     const result = await ending(run, 0);
@@ -73,7 +73,7 @@ describe('a killed node', () => {
 
   it('is recorded as an unplanned crash when the kill follows a scheduled restart', async () => {
     const schedule = [{ fault: 'restart', nodes: ['n3'], atRound: 1, forMs: 1 }];
-    // The run has to outlast the start of a new process.
+    // Use a long message delay so that the run is still going when the restarted node comes back.
     const run = await runningLab({ faults: { schedule }, network: { delayMs: 1000 } });
     const back = (): boolean => readTrace(bench.path('out')).some(({ kind }) => kind === 'back');
     await until('n3 is back', back);
@@ -112,7 +112,7 @@ describe('a killed node', () => {
     ]);
   });
 
-  it('ends the run when the fault budget is exceeded, with a message that names the limit and the nodes', async () => {
+  it('ends the run when the fault budget is exceeded, with an error that lists the limit and the killed nodes', async () => {
     const run = await runningLab({});
     const pids = ['n1', 'n2', 'n3'].map((node) => pidOf(run, node));
     for (const pid of pids) process.kill(pid, 'SIGKILL');
@@ -123,7 +123,7 @@ describe('a killed node', () => {
     expect(result.faults.map(({ kind }) => kind)).to.deep.equal(['killed', 'killed', 'killed']);
   });
 
-  it('ends the run when it and the planned crashes together exceed the fault budget', async () => {
+  it('counts toward the same fault budget as planned crashes, so the run ends when their total exceeds it', async () => {
     // The planned crashes come after the kill, in about round 4 of 7, with each round taking 250 ms.
     const plan = [
       { node: 'n1', afterSends: 18 },
@@ -149,7 +149,7 @@ describe("a node that's frozen by an external SIGSTOP", () => {
   afterEach(() => bench.clear());
 
   it('is treated as killed, and is tolerated within the fault budget', async () => {
-    // This imitates a host that loses power, because no connections are closed.
+    // SIGSTOP imitates a host that loses power: the node goes silent without closing its connections.
     const file = bench.experiment('test.yaml', fiveNodes(SLOW));
     const run = bench.lab('run', ['--config', file, '--out', 'silent']);
     await run.said(PROGRESS.round(0));
