@@ -1,6 +1,7 @@
 /**
- * esbuild starts its processes in the working directory in which it was loaded. If a test loaded it in a temporary
- * folder, later tests of the same process would fail with `spawn esbuild ENOENT`. Loaded by `.mocharc.yaml`.
+ * `.mocharc.yaml` loads this file so that esbuild is loaded before any test changes the working directory. esbuild
+ * spawns its processes in the directory where it was first loaded. If that were a temporary folder, later tests in the
+ * same process would fail with `spawn esbuild ENOENT` once the folder was removed.
  */
 import { createRequire } from 'node:module';
 

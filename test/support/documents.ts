@@ -85,9 +85,9 @@ function cells(line: string): string[] {
 export interface Block {
   readonly language: string;
   readonly code: string;
-  /** The file name in the comment on its first line, if it has one. */
+  /** The file name, if the code block's first line is a comment that names a file. */
   readonly file: string | undefined;
-  /** The instructions in the `<!-- test: A; B -->` comment above it. */
+  /** The instructions in the `<!-- test: A; B -->` comment above the code block. */
   readonly notes: readonly string[];
   readonly line: number;
 }

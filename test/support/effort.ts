@@ -14,7 +14,10 @@ export function quickOrLong<T>(usual: T, long: T): T {
   return isLong ? long : usual;
 }
 
-/** Runs a scenario with `count` seeds under `test:long`. Otherwise, it uses a fifth of them, but at least four. */
+/**
+ * Runs a scenario once per seed. It uses `count` seeds under `test:long`, and otherwise a fifth as many (but at least
+ * four, if `count` allows).
+ */
 export function forSeeds(count: number, run: (seed: number, random: Random) => void): void {
   const seeds = quickOrLong(Math.min(count, Math.max(4, Math.ceil(count / 5))), count);
   for (let seed = 1; seed <= seeds; seed++) {

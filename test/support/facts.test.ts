@@ -1,11 +1,11 @@
-/** Tests the helper that other tests use to match messages, to make sure that it can fail. */
+/** Many tests rely on `textMentions()` to check messages, so make sure that it rejects text that doesn't match. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { textMentions } from './facts.ts';
 
 const SENTENCE = 'n12 noticed after 2.6 s that n3 had stopped (agreement.f = 4, 19 % of 1,000)';
 
-describe('the message matcher', () => {
+describe('textMentions()', () => {
   it('matches names as whole words, and numbers in any unit', () => {
     for (const fact of ['n12', 'n3', 'agreement.f', 2600, 2.6, 4, 0.19, 1000]) {
       expect(textMentions(SENTENCE, fact), String(fact)).to.equal(true);

@@ -11,15 +11,15 @@ export type Mention = string | number;
 /** Matches standalone numbers, but not digits in names such as `n2`. */
 const NUMBERS = /(?<![\w.])([-+]?\d[\d,]*(?:\.\d+)?(?:e[-+]?\d+)?)\s?(%|ms\b|s\b|min\b)?/gi;
 
-/** The factors that convert each unit to the ones used internally: milliseconds and fractions. */
+/** Conversion factors from the units in messages to the internal units, which are milliseconds and fractions of 1. */
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, min: 60_000, '%': 0.01 };
 
 /** The relative tolerance, because messages round numbers to three significant digits. */
 const ROUNDING = 0.005;
 
 /**
- * Asserts that the text mentions every item in `facts`, which must not be empty. To test only a verdict or code, omit
- * this call.
+ * Asserts that the text mentions every item in `facts`. The list must not be empty, because the assertion would then
+ * check nothing.
  */
 export function expectMentions(sentence: string, ...facts: readonly Mention[]): void {
   expect(facts, 'facts to look for').to.not.have.length(0);

@@ -1,4 +1,4 @@
-/** Fakes for a host's dependencies: a clock that tests advance, and a transport that they inspect. */
+/** Fakes for the dependencies of a `Host`: a manually advanced clock, and a transport that records what it sends. */
 import { millis, nodeId, type Millis, type NodeId } from '../../pkg/core/ids.ts';
 import type { Clock, Transport, TransportHandlers } from '../../pkg/host/transport.ts';
 

@@ -6,8 +6,8 @@ import type { TopologySpec } from '../../pkg/algorithms/topology/spec.ts';
 import { idsOf } from './agreement/plans.ts';
 
 /**
- * Returns the outgoing neighbors of each of n nodes. Given f, it also returns the rounds needed to propagate across the
- * graph, which must tolerate f Byzantine nodes.
+ * Returns the outgoing neighbors of each of n nodes. If you pass f, it also returns the number of rounds that values
+ * need to propagate across the graph. In that case, the graph must tolerate f Byzantine nodes.
  */
 export function topologyPlanFields(
   spec: TopologySpec,

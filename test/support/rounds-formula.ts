@@ -1,4 +1,7 @@
-/** The published formulas that tests and the manual compare the exact distribution with. */
+/**
+ * Published formulas for the number of rounds that a rumor needs to reach every node. Tests and the manual compare them
+ * with the exact distribution.
+ */
 import type { MongeringMode } from '../../pkg/algorithms/gossip/mongering/settings.ts';
 
 /**

@@ -1,4 +1,4 @@
-/** Runs that violate no property, but whose result shouldn't be a silent pass. */
+/** Runs that violate no property but still look suspicious, so they must get a note or an "unknown" verdict. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
@@ -51,7 +51,7 @@ describe('a compare-and-set that returns false', () => {
     });
   }
 
-  it('makes a simulation test unknown if no swap ever succeeds', async () => {
+  it('makes simulation testing report "unknown" if no swap ever succeeds', async () => {
     const protocol = {
       load: { rate: 50, forMs: 200, keys: 1, operations: { read: 1, write: 1, cas: 2 } },
     };

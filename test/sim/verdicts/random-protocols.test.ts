@@ -1,6 +1,6 @@
 /**
- * Compares random protocol experiments with an independent checker. To run thousands, use `npm run random -- --kind
- * protocol`.
+ * Runs random protocol experiments and compares the results with those of an independent checker. To run thousands, use
+ * `npm run random -- --kind protocol`.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -23,7 +23,7 @@ describe('random protocol experiments', () => {
   });
 
   for (let seed = 1; seed <= quickOrLong(3, 30); seed++) {
-    it(`give the same results in single runs, a simulation test, its shards, and a sweep (seed ${seed})`, async () => {
+    it(`give the same results when run individually, in simulation testing, in shards, or in a sweep (seed ${seed})`, async () => {
       expect((await tryMany(drawProtocolExperiment(seed), folder())).found).to.deep.equal([]);
     });
   }

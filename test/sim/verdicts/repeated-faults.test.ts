@@ -52,7 +52,7 @@ describe('agreement with repeated faults on one node', () => {
     }
   }
 
-  it('counts the node once against f, and brings it back after each crash', async () => {
+  it('counts a node that crashes repeatedly as one faulty node, and restarts it each time', async () => {
     const crashLoop = [20, 60, 100, 140].map((atMs) => entry('restart', atMs, 15));
     const ran = await run(crashLoop);
     expect(ran.judgement.verdict).to.equal('pass');

@@ -29,7 +29,7 @@ function rumorOf(count: number, gossip: object, more: object = {}): object {
 }
 
 describe('the message counts of a simulated run', () => {
-  it('equal those of its full trace, even if nodes are killed and restarted', async () => {
+  it('match the counts in the full trace, even if nodes crash and restart', async () => {
     let lost = 0;
     for (let seed = 1; seed <= quickOrLong(60, 1000); seed++) {
       const random = Random.fromSeed(seed);
@@ -128,7 +128,7 @@ describe("the advice in a run's result", () => {
   };
 
   for (const [check, experimentOf] of Object.entries(CASES)) {
-    it(`suggests valid settings that resolve the "${check}" check`, async () => {
+    it(`suggests settings that fix a failed or inconclusive "${check}" check`, async () => {
       let advised = 0;
       for (let seed = 1; seed <= quickOrLong(12, 200); seed++) {
         const experiment = experimentOf(Random.fromSeed(seed));
@@ -148,7 +148,7 @@ describe("the advice in a run's result", () => {
   }
 });
 
-describe('a rumor that takes longer than five seconds', () => {
+describe('a rumor that takes more than five seconds to spread', () => {
   for (const level of ['facts', 'sums']) {
     const line = (gossip: object) =>
       simulate(
@@ -172,14 +172,14 @@ describe('a rumor that takes longer than five seconds', () => {
     });
   }
 
-  it('is simulated until it reaches every node with reliable gossip', async () => {
+  it('is simulated until it reaches every node (reliable gossip)', async () => {
     const { result } = await simulate(
       rumorOf(60, { mode: 'reliable', fanOut: 2 }, { network: { delayMs: 2000 } }),
     );
     expect(result).to.have.nested.property('measures.rumors.coverage', 1);
   });
 
-  it("isn't confused with one that died out before the time limit", async () => {
+  it("is distinguished from a rumor that dies out early, which isn't marked as truncated", async () => {
     for (const level of ['facts', 'sums']) {
       for (const gossip of [
         { mode: 'spec', fanOut: 1 },
@@ -257,13 +257,13 @@ describe('the theoretical prediction for a rumor', () => {
 });
 
 describe('averaging with overlapping exchanges', () => {
-  it('is unknown rather than failing if two nodes swap their values', async () => {
+  it('gets the verdict "unknown" instead of "fail" if two nodes swap their values', async () => {
     const fields = { experiment: 'gossip', nodes: { inputs: [0, 1] }, averaging: {} };
     const { result } = await simulate({ ...fields, network: { delayMs: 24 } });
     expect(result.verdict).to.equal('unknown');
   });
 
-  it('ends when it diverges on a graph, and suggests a longer cycle', async () => {
+  it('stops and suggests a larger averaging.cycleMs when the values diverge on a ring', async () => {
     const { result } = await simulate({
       experiment: 'gossip',
       nodes: { count: 20, inputs: INPUTS },
@@ -278,7 +278,7 @@ describe('a Byzantine node on a graph', () => {
   const circle = { kind: 'chord', offsets: [1, 2, 3, 4, 5] };
 
   for (const strategy of ['split-brain', 'equivocate', 'fringe']) {
-    it(`uses the ${strategy} strategy on nodes that it receives no messages from`, async () => {
+    it(`applies the "${strategy}" strategy even if its receivers never send it messages`, async () => {
       const { result } = await simulate({
         experiment: 'agreement',
         nodes: { count: 12, inputs: INPUTS },
@@ -290,7 +290,7 @@ describe('a Byzantine node on a graph', () => {
     });
   }
 
-  it('sends the extremes of all inputs with split-brain, not only those of its neighbors', async () => {
+  it('sends the lowest and highest inputs in the cluster, not just among its neighbors, under "split-brain"', async () => {
     const { records } = await simulate({
       experiment: 'agreement',
       nodes: { inputs: [4, 5, 6, 0, 10, 9, 5] },

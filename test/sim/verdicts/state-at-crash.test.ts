@@ -1,4 +1,7 @@
-/** Checks see a node's state at the point where it crashed, whichever way a handler orders its sends and assignments. */
+/**
+ * When a node crashes partway through a handler, checks must see its state as of the crash, whether the handler updates
+ * the state before or after it sends.
+ */
 import { expect } from 'chai';
 import { verdictOfCheck } from '../../../pkg/checkers/check.ts';
 import { explore, run } from '../../../pkg/lab/index.ts';
@@ -7,7 +10,7 @@ import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 const SEND = "node.send('n2', 1); node.send('n3', 1);";
 const ASSIGN = 'node.state.isDone = true;';
 
-/** n1 marks itself as done and tells the others, who are then done too. */
+/** Builds a protocol in which n1 marks itself as done and notifies the other nodes, which then do the same. */
 const protocolWith = (handler: string, group: string, property: string): string => `export default {
   state: () => ({ isDone: false }),
   start: (node) => node.id === 'n1' && node.after(10, 'go'),
@@ -25,36 +28,42 @@ const UNIFORM = '!n1 || living.every(({ state }) => state.isDone)';
 
 const CASES = [
   [
-    'passes a node that tells everyone before it delivers',
+    'passes a node that broadcasts a message before delivering it',
     SEND + ASSIGN,
     'checks',
     UNIFORM,
     'pass',
   ],
-  ['fails a node that delivers before it tells everyone', ASSIGN + SEND, 'checks', UNIFORM, 'fail'],
   [
-    'passes a node that releases a lock before sending it',
+    'fails a node that delivers a message before broadcasting it',
+    ASSIGN + SEND,
+    'checks',
+    UNIFORM,
+    'fail',
+  ],
+  [
+    'passes a node that releases a lock before granting it to a peer',
     ASSIGN + SEND,
     'invariants',
     '!n2 || n1',
     'pass',
   ],
   [
-    'passes a node that releases a lock just after sending it',
+    'passes a node that releases a lock just after granting it to a peer',
     SEND + ASSIGN,
     'invariants',
     '!n2 || n1',
     'pass',
   ],
   [
-    'passes a final check on a node that releases a lock just after sending it',
+    'passes an end-of-run check if a node releases a lock just after granting it to a peer',
     SEND + ASSIGN,
     'checks',
     '!n2 || n1',
     'pass',
   ],
   [
-    'fails a node that sends a lock and keeps it',
+    'fails a node that grants a lock to a peer but never releases it',
     `${SEND} node.state.other = 1;`,
     'invariants',
     '!n2 || n1',

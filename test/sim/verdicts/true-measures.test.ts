@@ -1,5 +1,6 @@
 /**
- * Metrics must match their definitions and cover all nodes for the whole run. Bounds apply only where they're proven.
+ * Metrics must match their definitions and cover all nodes for the whole run. Checks may enforce a theoretical bound
+ * only when the assumptions of its proof hold.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -72,7 +73,7 @@ describe('gossip experiments', () => {
     expect(factor).to.be.closeTo(3 - 2 * Math.exp(1 / 4), 0.03);
   });
 
-  it('reach the coverage that fanOut.missing specifies despite message loss', async () => {
+  it('meet the coverage target set by fanOut.missing, even with 30% message loss', async () => {
     const { measures } = await simulated('gossip', {
       nodes: { count: 80 },
       network: { loss: 0.3 },
@@ -94,8 +95,8 @@ describe('gossip experiments', () => {
   });
 });
 
-describe('verdicts', () => {
-  it('name the setting that ended a flood too early', async () => {
+describe('the built-in checks', () => {
+  it('report "unknown" and name broadcast.recoveryMs when the run ends before flooding finishes', async () => {
     const result = await simulated('broadcast', {
       nodes: { count: 3 },
       broadcast: { variant: 'flood', topology: 'line', rate: 20, loadMs: 500, recoveryMs: 0 },
@@ -105,7 +106,7 @@ describe('verdicts', () => {
     expectMentions(detailOf(result, 'nothing-lost'), 'broadcast.recoveryMs');
   });
 
-  it("don't enforce a contraction bound that's only proven for fewer Byzantine nodes", async () => {
+  it("don't enforce the contraction bound when more than f nodes are Byzantine", async () => {
     const result = await simulated('agreement', {
       nodes: { inputs: [0, 0, 0, 1, 1, 1, 0, 0, 0, 0] },
       agreement: { model: 'sync-byzantine', rule: 'mean', f: 1 },
@@ -115,7 +116,7 @@ describe('verdicts', () => {
     expectMentions(detailOf(result, 'contraction'), 2, 1);
   });
 
-  it('pass integrity when a partition keeps other nodes from confirming a gradecast value', async () => {
+  it('report no integrity violation when a partition keeps nodes from confirming a gradecast value', async () => {
     const result = await simulated('agreement', {
       nodes: { inputs: [0, 1, 2, 3] },
       agreement: {
@@ -136,7 +137,7 @@ describe('verdicts', () => {
     expect(result.checks.find(({ name }) => name === 'synchrony')).to.include({ skipped: true });
   });
 
-  it('fail termination when the nodes are undecided and no further event is possible', async () => {
+  it('report a termination failure when the nodes are undecided and no further event is possible', async () => {
     const result = await simulated('agreement', {
       nodes: { inputs: [0, 1, 1] },
       agreement: { model: 'async-binary', f: 1, outsideModel: 'label' },
@@ -156,7 +157,7 @@ describe('verdicts', () => {
     expect(result.verdict).to.equal('pass');
   });
 
-  it('hold for the mean and midpoint rules when most nodes omit messages', async () => {
+  it('pass for the "mean" and "midpoint" rules when two of three nodes omit messages', async () => {
     for (const rule of ['mean', 'midpoint']) {
       const result = await simulated('agreement', {
         nodes: { inputs: [0, 1, 0.5] },

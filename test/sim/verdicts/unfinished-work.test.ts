@@ -12,7 +12,10 @@ function findingOf({ checks }: Result, check: string): Finding {
   return finding;
 }
 
-/** A store with one copy, on n1. The repeating timer makes a run time out if a request gets no response. */
+/**
+ * An unreplicated store on n1. Its repeating timer prevents quiescence, so the run times out if a request gets no
+ * response.
+ */
 const SINGLE_COPY = `
 function serve(node, request) {
   if (node.self !== 'n1') return node.send('n1', request);
@@ -31,10 +34,10 @@ const partitioned = (fields: object = {}) => ({
   faults: { schedule: [{ fault: 'partition', nodes: ['n2'], atMs: 200, forMs: 500 }] },
 });
 
-describe('linearizability with unanswered requests', () => {
+describe('the linearizability check with unanswered requests', () => {
   const protocol = inlineProtocols();
 
-  it('is unknown for a store that never responds', async () => {
+  it('is inconclusive for a store that never responds', async () => {
     const result = await run(
       protocol('export default { request() {} };', { protocol: { forMs: 2000, load: LOAD } }),
     );
@@ -59,7 +62,7 @@ describe('linearizability with unanswered requests', () => {
     expectMentions(finding.detail, 4, 7);
   });
 
-  it('passes a correct store whose run timed out, and suggests protocol.forMs', async () => {
+  it('passes a correct store whose run timed out, while the termination check suggests protocol.forMs', async () => {
     const result = await run(protocol(SINGLE_COPY, partitioned()));
     expect(findingOf(result, 'linearizable').verdict).to.equal('pass');
     const termination = findingOf(result, 'termination');
@@ -78,7 +81,7 @@ describe('linearizability with unanswered requests', () => {
     expect(findingOf(result, 'linearizable').verdict).to.equal('fail');
   });
 
-  it('gets a definite verdict when simulation testing selects only that check', async () => {
+  it("passes a correct store when it's the only check selected for simulation testing", async () => {
     const found = await search(protocol(SINGLE_COPY, partitioned()), {
       check: 'linearizable',
       runs: 5,
@@ -102,14 +105,14 @@ export default {
 describe('the advice to set protocol.forMs', () => {
   const protocol = inlineProtocols();
 
-  it("isn't given for a deadlock, which it would hide", async () => {
+  it("isn't given for a deadlock, because the setting would hide the bug", async () => {
     const termination = findingOf(await run(protocol(DEADLOCK)), 'termination');
     expect(termination.verdict).to.equal('fail');
     expect(termination).not.to.have.property('advice');
     expect(termination.detail).not.to.include('forMs');
   });
 
-  it("isn't given for a request that gets no response although there was no fault", async () => {
+  it("isn't given when a request goes unanswered in a fault-free run", async () => {
     const requests = [{ atMs: 0, node: 'n1', name: 'get' }];
     const result = await run(
       protocol('export default { request() {} };', { protocol: { requests } }),
@@ -119,7 +122,7 @@ describe('the advice to set protocol.forMs', () => {
     expect(termination).not.to.have.property('advice');
   });
 
-  it('is given if the protocol never calls decide', async () => {
+  it('is given if the protocol never calls decide()', async () => {
     const result = await run(
       protocol(`export default { start: (node) => node.broadcast('hi'), message() {} };`),
     );

@@ -55,8 +55,8 @@ export function meetsByzantineCondition(graph: Graph, f: number, threshold: numb
 }
 
 /**
- * Returns the worst-case number of rounds for one group of honest nodes to propagate to the other, over all sets of at
- * most f Byzantine nodes and all ways to split the rest.
+ * Splits the honest nodes into two groups and counts the rounds that one group's values need to reach the whole other
+ * group, in the faster direction. Returns the worst case over all splits and all sets of at most f Byzantine nodes.
  */
 export function bruteForcePropagationRounds(graph: Graph, f: number): number {
   const [ONE_PART, OTHER, LIAR] = [0, 1, 2];

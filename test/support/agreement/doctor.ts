@@ -1,4 +1,4 @@
-/** Corrupts traces on purpose, to show that the checks detect it. The original records aren't modified. */
+/** Corrupts copies of traces on purpose, so that tests can verify that the checks detect the corruption. */
 import type { Json, JsonObject } from '../../../pkg/core/json.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
@@ -40,7 +40,7 @@ export function declareDead(trace: Trace, node: string, planned: boolean): Trace
   return insert(trace, { kind: 'run' }, { kind: 'gone', id: node, planned, cause: 'SIGKILL' });
 }
 
-/** Marks the trace as that of a run interrupted by SIGTERM. */
+/** Edits the trace so that the run appears to have been interrupted by SIGTERM. */
 export function interrupt(trace: Trace): TraceRecord[] {
   return edit(trace, { kind: 'end' }, { orderly: false, cause: 'interrupted (SIGTERM)' });
 }

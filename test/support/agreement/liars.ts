@@ -71,7 +71,10 @@ export const value = (number: number | string, round = 0): Message => ({
 /** Builds the message that starts a broadcast. */
 export const init = (round = 0): Message => ({ kind: 'init', origin: n(9), round, value: 0.25 });
 
-/** Returns the value that a strategy sends to one node instead of 0.25, using floating-point arithmetic. */
+/**
+ * Returns the value that a strategy forges for the node `to` when the honest value is 0.25. Uses floating-point
+ * arithmetic.
+ */
 export function forgedValueFor(
   name: StrategyName,
   values: readonly number[],

@@ -21,8 +21,8 @@ export class Oracle {
   }
 
   /**
-   * @param round The only round with new values. Omit it after a crash, when any round could be the first with
-   * agreement.
+   * @param round The round that has new values, which is then the only one checked. After a crash, omit it to recheck
+   * every round, because the surviving nodes may have agreed earlier.
    */
   ask(living: readonly NodeId[], round?: number): number | undefined {
     const agreed = (values: ReadonlyMap<NodeId, Rational> | undefined): boolean => {

@@ -107,7 +107,10 @@ export const graphRounds: Scenario = scenario({
   }),
 });
 
-/** async-binary, where n7 is Byzantine. Every node ends round 0 with both values, and each later round with one. */
+/**
+ * async-binary, where n7 is Byzantine. Every node ends round 0 holding both 0 and 1, and ends each later round holding
+ * a single value.
+ */
 export const binaryRounds: Scenario = scenario({
   plan: planOf({
     inputs: [0, 1, 0, 1, 0, 1, 0],
@@ -120,7 +123,7 @@ export const binaryRounds: Scenario = scenario({
   }),
 });
 
-/** sync-fca, where n6 and n7 are Byzantine and the honest inputs span 4/5. */
+/** sync-fca, where n6 and n7 are Byzantine and the honest inputs are up to 0.8 apart. */
 export const fcaRounds: Scenario = scenario({
   strategy: 'random',
   plan: planOf({
@@ -136,7 +139,7 @@ export const fcaRounds: Scenario = scenario({
   }),
 });
 
-/** async-delphi, where n7 is Byzantine and the inputs are up to 4/5 apart. */
+/** async-delphi, where n7 is Byzantine and the inputs are up to 0.8 apart. */
 export const delphiRounds: Scenario = scenario({
   strategy: 'split-brain',
   plan: planOf({

@@ -4,12 +4,13 @@ import { branches } from '../../../pkg/config/schema.ts';
 import type { ConfigIssue } from '../../../pkg/core/errors.ts';
 import type { Setting } from './schema-walk.ts';
 
-/** New values by setting path. `undefined` removes a setting. */
+/** Maps each setting's path to its new value. `undefined` removes the setting. */
 export type Change = Readonly<Record<string, unknown>>;
 
 /**
- * Returns one change for each alternative that names a value. Advice such as "raise this limit" doesn't name one.
- * @param settings The experiment's settings, with the one that the user just changed first.
+ * Returns one change for each concrete fix that the error suggests. Ignores advice that gives no value, such as "raise
+ * this limit".
+ * @param settings The experiment's settings, starting with the one that the user just changed.
  */
 export function suggestedChanges(
   { path, message }: ConfigIssue,

@@ -1,4 +1,4 @@
-/** Small experiments that cover every kind, and the variants of a kind that read different settings. */
+/** Small experiments of every kind. A kind appears more than once if its variants use different settings. */
 import { join } from 'node:path';
 import type { ExperimentInput } from '../../../pkg/lab/index.ts';
 import { REPO_ROOT } from '../repository.ts';

@@ -33,14 +33,15 @@ export function itGivesVerdicts<R>(
   }
 }
 
-/** Returns a function that declares a table of tests for one of an experiment kind's checks. */
+/** Returns a function that takes a check's name and a table of cases, and declares one test per row. */
 export function tablesOf<R, H extends { readonly damage: string | undefined }>(
   historyOf: (run: R) => H,
   judge: (history: H) => Judgement,
 ): (check: string, rows: readonly LimitRow<R>[]) => void {
   const findingOf = (check: string, run: R): Outcome | undefined => {
     const history = historyOf(run);
-    // A malformed trace would make every check unknown, so rows that expect that verdict would pass by accident.
+    // Make sure that the trace is well formed. A malformed trace makes every check report "unknown", so rows that
+    // expect "unknown" would pass by accident.
     expect(history.damage).to.equal(undefined);
     return judge(history).checks.find(({ name }) => name === check);
   };
@@ -53,7 +54,9 @@ export function plannedAs<K extends KindName>(experiment: K, fields: object): Ex
   return planRun(config, 1).setup.plan as ExperimentPlan<K>;
 }
 
-/** Converts lines to records in time order. If there's no `end` line, appends an orderly end after the last line. */
+/**
+ * Converts `Line` tuples to trace records in time order. If there's no `end` line, appends one for a clean shutdown.
+ */
 export function recordsOf(lines: readonly Line[]): readonly TraceRecord[] {
   const trace = new Trace();
   const sorted = lines.toSorted((a, b) => (a[3] ?? 0) - (b[3] ?? 0));

@@ -46,9 +46,13 @@ export function configErrorLines(text: string, overrides: Overrides = {}): reado
 }
 
 /**
- * An expected configuration issue: its location and value, followed by what its message must mention. For example, `5:
- * agreement.f = 4` is on line 5, `6:1` is at line 6, column 1, `nodes` has no line number, and '' means the whole file.
- * An issue caused by a command-line option starts with that option, as in `--seed -1: seed = -1`.
+ * An expected configuration issue: a string with its location and value, followed by what its message must mention. The
+ * string takes these forms:
+ * - `5: agreement.f = 4` for a setting on line 5
+ * - `6:1` for line 6, column 1
+ * - `nodes` for a setting with no line number
+ * - `--seed -1: seed = -1` for a setting from a command-line option
+ * - an empty string for the whole file
  */
 export type Issue = readonly [place: string, ...facts: readonly Mention[]];
 

@@ -5,14 +5,17 @@ import type { ExperimentInput } from '../../../pkg/lab/index.ts';
 import { temporaryFolders } from '../temporary.ts';
 
 export interface InlineFields {
-  /** Everything except `protocol.file`. */
+  /** The `protocol` section, except for `protocol.file`. */
   readonly protocol?: object;
   readonly nodes?: object;
   readonly network?: object;
   readonly faults?: object;
 }
 
-/** Returns a function that saves a module to a temporary file. By default, its experiment simulates two nodes. */
+/**
+ * Returns a function that saves protocol source code to a temporary file and builds an experiment for it. By default,
+ * the experiment simulates two nodes.
+ */
 export function inlineProtocols(): (code: string, fields?: InlineFields) => ExperimentInput {
   const folder = temporaryFolders();
   return (code, { protocol, ...fields } = {}) => {

@@ -18,7 +18,7 @@ export interface SavedSimulation extends RunReport {
   readonly folder: string;
 }
 
-/** @param folder Where to save the run. Nothing may exist there yet. */
+/** @param folder Where to save the run. This path must not exist yet. */
 export async function simulateAndSave(
   config: ExperimentConfig,
   seed: number,

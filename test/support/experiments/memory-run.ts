@@ -189,7 +189,9 @@ class Experiment {
     return lyingProcess(honest, { self: id, plan, adversary: { strategy }, random });
   }
 
-  /** Creates a transport with FIFO links. It never pauses, because the hosts in this harness always keep up. */
+  /**
+   * Creates a transport with FIFO links. It applies no backpressure, because the hosts in this harness always keep up.
+   */
   #transportOf(from: NodeId): Transport<AgreementMessage> {
     const latency = this.#options.latency ?? ((_from, _to, random) => random.float());
     const random = this.#random.fork(`latency:${from}`);

@@ -14,7 +14,7 @@ export interface ProtocolRun extends Partial<ProtocolPlan> {
   readonly clock?: 'wall';
 }
 
-/** The plan is a literal because calling the planner would bundle a protocol file. */
+/** We write the plan out by hand, because the planner would need a real protocol file to bundle. */
 const PLAN: ProtocolPlan = {
   experiment: 'protocol',
   ids: ['n1', 'n2', 'n3'].map(nodeId),

@@ -24,7 +24,7 @@ export class Trace {
   }
 }
 
-/** Returns a complete action of this kind, as it appears in a `fault` record. */
+/** Builds a fault action of this kind with all its required fields, as it appears in a `fault` record. */
 export function actionOf(kind: string): JsonObject {
   const sizes: Readonly<Record<string, JsonObject>> = {
     partition: { direction: 'both' },

@@ -21,16 +21,16 @@ export interface TableSettings {
   readonly loss?: boolean;
   readonly duplicate?: boolean;
   readonly restart?: boolean;
-  /** Peers get `down` and `back` notices for a restart. They always get `down` for a permanent crash. */
+  /** Whether peers get `down` and `back` notices when a node restarts. They always get `down` for a permanent crash. */
   readonly notices?: boolean;
-  /** The node that each request goes to, in the order of the requests' times. */
+  /** The target node of each request, in chronological order. */
   readonly requests?: readonly string[];
 }
 
 interface Node {
   life: 'new' | 'on' | 'off' | 'dead';
   timers: [name: string, ticks: number][];
-  /** A crashed node keeps its state at the crash point, but only when we collect states for `referenceMoments`. */
+  /** The protocol's state. A crash clears it, except in `referenceMoments()`, which needs the state as of the crash. */
   state: unknown;
   decision: unknown;
   saved?: unknown;
@@ -49,8 +49,8 @@ interface World {
 }
 
 /**
- * Each millisecond is subdivided so that a message can arrive between two whole milliseconds, or between two such
- * arrivals.
+ * We divide each millisecond into three ticks, so that two messages can arrive at different times between one whole
+ * millisecond and the next.
  */
 const TICKS_PER_MS = 3;
 
@@ -73,7 +73,8 @@ function search(settings: TableSettings, keepsStates: boolean) {
   const moments = new Set<string>();
   const ids = Array.from({ length: settings.n }, (_, i) => `n${i + 1}`);
   const [seen, found] = [new Set<string>(), new Set<string>()];
-  // Packets in the same queue arrive in order. Notices about a node always do, but independently of its messages.
+  // Assign each packet to a FIFO queue. `down` and `back` notices about a node have a separate queue, so they stay in
+  // order with each other, but not with that node's messages.
   const queueOf = ([from, to, body]: World['net'][number]) =>
     [from, to, typeof body === 'string' ? 'notice' : settings.ordered ? 'message' : body].join();
   const add = (world: World): void => {

@@ -1,4 +1,4 @@
-/** Assertions for errors, which have a code for scripts and a message for people. */
+/** Assertions for a `LabError`, which has a machine-readable code and a human-readable message. */
 import { expect } from 'chai';
 import { LabError } from '../../../pkg/core/errors.ts';
 import { expectMentions, type Mention } from '../facts.ts';

@@ -62,5 +62,8 @@ export function deadIn(records: readonly TraceRecord[]): unknown[] {
   return [...dead];
 }
 
-/** The faults that every kind of experiment supports. Only custom protocols read the time of day or run as twins. */
+/**
+ * The faults that every kind of experiment supports. This excludes `clock` and `twins`, which apply only to custom
+ * protocols.
+ */
 export const COMMON_FAULTS = ACTION_KINDS.filter((kind) => kind !== 'clock' && kind !== 'twins');

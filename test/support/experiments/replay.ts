@@ -15,7 +15,10 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 
 const NO_HOLD = millis(0);
 
-/** Strips the fields of a record that depend on clocks, links, or omitted records. */
+/**
+ * Strips the fields that a replay can't reproduce or doesn't need: timestamp, sequence number, node, message ID, and
+ * copy count.
+ */
 export function stripRecordMetadata({
   seq: _seq,
   at: _at,

@@ -20,7 +20,7 @@ export const connected = (id: string, count: number, of: number): RunEvent => ({
   of,
 });
 
-/** Returns the events from the first launch to the start of the experiment. */
+/** Returns the startup events for a cluster: the master listens, every node joins and connects, and the run starts. */
 export function startUp(of: number): RunEvent[] {
   const numbers = Array.from({ length: of }, (_, index) => index + 1);
   return [
@@ -48,8 +48,8 @@ export function round(number: number, values: Readonly<Record<string, Json>>): R
 export const ending = (cause: string): RunEvent => ({ kind: 'ending', cause });
 
 /**
- * Asserts that there's one line per expectation, in order. Each is either a pattern or a list of things that the line
- * must mention.
+ * Asserts that there's one line per expectation, in order. An expectation is either a regular expression or a list of
+ * things that the line must mention.
  */
 export function expectLines(
   lines: readonly string[],

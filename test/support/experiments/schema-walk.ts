@@ -12,8 +12,8 @@ export interface Setting {
 }
 
 /**
- * Lists the settings in every section that the experiment has. A list or an omitted section counts as one setting. A
- * union counts as one setting too, and if the experiment uses one of its mappings, so does each field of that mapping.
+ * Lists the settings in every section of the experiment. A list, a union, or an omitted section counts as one setting.
+ * If a union's current value is an object, that object's fields are listed too.
  */
 export function settingsOf(config: ExperimentConfig): readonly Setting[] {
   return fieldsOf(experimentJsonSchema(), config, '');
@@ -25,7 +25,7 @@ function fieldsOf(section: SchemaNode, data: unknown, prefix: string): readonly 
     .flatMap((branch) => branchesFor(branch, data))
     .find(({ properties }) => properties && Object.keys(data).every((key) => key in properties));
   return Object.entries(mapping?.properties ?? {}).flatMap(([key, schema]) => {
-    // A constant only selects a branch of a union, so it can't be changed by itself.
+    // Skip constants. A constant only identifies a branch of a union, so it can't be changed by itself.
     if (typeof schema !== 'object' || schema.const !== undefined) return [];
     const setting = { path: `${prefix}${key}`, schema, value: data[key] };
     const fields = fieldsOf(schema, setting.value, `${setting.path}.`);
@@ -33,7 +33,7 @@ function fieldsOf(section: SchemaNode, data: unknown, prefix: string): readonly 
   });
 }
 
-/** Lists the path of every setting of an experiment kind, without entering unions and lists. */
+/** Lists the paths of all settings for one kind of experiment, without descending into unions or lists. */
 export function pathsOfKind(experiment: string): readonly string[] {
   return branchesFor(experimentJsonSchema(), { experiment }).flatMap((kind) => pathsIn(kind, ''));
 }
@@ -47,7 +47,7 @@ function pathsIn({ properties = {} }: SchemaNode, prefix: string): readonly stri
   });
 }
 
-/** Proposes other values for a number, a boolean, or an enum. The schema doesn't suggest any for other types. */
+/** Proposes alternative values for a number, boolean, or enum setting. Returns an empty list for other types. */
 export function otherValues({ schema, value }: Setting): readonly unknown[] {
   const values = branches(schema)
     .flatMap(branches)
@@ -60,7 +60,7 @@ export function otherValues({ schema, value }: Setting): readonly unknown[] {
   return [...new Set(values)].filter((other) => !isSameJson(other, value));
 }
 
-/** Smaller numbers come first, because they usually make for shorter runs. */
+/** Proposes values for a numeric setting. Smaller values generally come first, because they make for shorter runs. */
 function numbers(schema: SchemaNode, value: unknown): readonly number[] {
   const { minimum = -Infinity, maximum = Infinity, exclusiveMaximum, type } = schema;
   if (type === 'number' && Number(exclusiveMaximum ?? maximum) <= 1) return [0.3, 0.01, 0.9];

@@ -8,7 +8,7 @@ export function setting(model: Model, rule: RuleName, n: number, f: number): Agr
   return { model, rule, n, f };
 }
 
-/** The models in which the worst case can occur in every round. */
+/** The fault models in which an adversary can force worst-case convergence in every round. */
 export const STEADY_MODELS = [
   'async-crash',
   'sync-byzantine',
@@ -30,7 +30,7 @@ export const PLAIN_MODELS = [
   'sync-omission',
 ] as const satisfies readonly Model[];
 
-/** Returns every setting that the model allows with at least one fault and at most `nMax` nodes. */
+/** Returns a setting for every (n, f) pair that the model allows, where f is at least 1 and n is at most `nMax`. */
 export function settingsUpTo(nMax: number, model: Model, rule: RuleName): AgreementSetting[] {
   return Array.from({ length: nMax }, (_, index) => index + 1).flatMap((n) =>
     Array.from({ length: maxTolerableFaults(model, n, 'rounds') }, (__, index) =>

@@ -44,7 +44,7 @@ export const AGREEMENT = {
   },
 };
 
-/** Rumors spread among five nodes. */
+/** A gossip experiment that spreads six rumors among five nodes. */
 export const GOSSIP = {
   experiment: 'gossip',
   nodes: { count: 5 },

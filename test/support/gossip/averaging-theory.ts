@@ -11,20 +11,20 @@
 export const PUSH_PULL_FACTOR = 1 / (2 * Math.sqrt(Math.E));
 
 /**
- * Returns the factor for pairwise averaging. Each of the `contacts` exchanges removes E((x - y)^2) / 2, taken over all
- * pairs. For any n, that's exactly 1/(n - 1) of the sum of squared distances from the mean.
+ * Returns the factor for pairwise averaging after `contacts` exchanges. Each exchange reduces the sum of squared
+ * distances from the mean by E((x - y)^2) / 2, averaged over all pairs. For any n, that's exactly 1/(n - 1) of the sum.
  */
 export function pairwiseFactor(n: number, contacts: number): number {
   return (1 - 1 / (n - 1)) ** contacts;
 }
 
 /**
- * The factor for push-sum when the node order is reshuffled every cycle. It applies to the sum of squares of
- * u = mass - weight * mean.
+ * The factor for push-sum when the node order is reshuffled every cycle. It applies to the sum of u^2 over all nodes,
+ * where u = mass - weight * mean.
  *
- * Suppose that a fraction x of the nodes have sent. A node that hasn't sent yet holds a(x) = a(0) e^(x/4), because
- * others send to it. A sender keeps a quarter of its square and gives a quarter to a random node. If the nodes that
- * have sent hold S in total, then dS = a (1 + x) / 4 dx, so S(1) = (3 - 2 e^(1/4)) a(0).
+ * A sender halves its u, so it keeps a quarter of its u^2 and adds a quarter to a random node's. After a fraction x of
+ * the nodes have sent, a node that has only received therefore has an expected u^2 of a(x) = a(0) e^(x/4). If S is the
+ * total for the nodes that have sent, then dS = a (1 + x) / 4 dx, so S(1) = (3 - 2 e^(1/4)) a(0).
  */
 export const PUSH_SUM_FACTOR = 3 - 2 * Math.exp(1 / 4);
 
@@ -37,7 +37,7 @@ export function fixedOrderFactor(n: number): number {
   let variances = Array.from({ length: n }, () => 1);
   let factor = 0;
   for (let cycle = 0; cycle < 40; cycle++) {
-    // Node j's variance is scale * at[j] + shift, so updating every node only takes changing two numbers.
+    // Store node j's variance as scale * at[j] + shift, so that we can update all nodes by changing just two numbers.
     const at = variances;
     let [scale, shift] = [1, 0];
     let sum = at.reduce((total, variance) => total + variance, 0);

@@ -29,7 +29,7 @@ export interface GossipRigOptions<M extends HostMessage> {
   readonly fanOut?: FanOutPolicy;
   readonly latencyMs?: { readonly min: number; readonly max: number };
   readonly faults?: Partial<NetworkFaults>;
-  /** Passes messages without serializing them, and only counts events unless `keepsFacts` is set. */
+  /** Skips message serialization. Events are counted but not stored, unless `keepsFacts` is set. */
   readonly fast?: boolean;
   readonly keepsFacts?: boolean;
   /** Returns the extra delay for a message, in milliseconds. */
@@ -63,7 +63,7 @@ export class GossipRig<M extends HostMessage> {
   readonly ids: readonly NodeId[];
   readonly network: SimNetwork<M>;
   readonly nodes = new Map<NodeId, GossipNode<M>>();
-  /** All recorded events, in order. This stays empty if events are only counted. */
+  /** All recorded events, in order. In `fast` mode, this stays empty unless `keepsFacts` is set. */
   readonly facts: ObservedGossipEvent[] = [];
   readonly #about = new Map<RumorId, ObservedGossipEvent[]>();
   /** The number of events of each kind. */

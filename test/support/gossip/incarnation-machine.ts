@@ -22,7 +22,7 @@ import {
 
 const STATES: readonly MemberState[] = ['alive', 'suspect', 'dead', 'left'];
 
-/** A claim encoded as 4 * incarnation + rank, or -1 if nothing is known. */
+/** A claim encoded as 4 * incarnation + the state's index in `STATES`, or -1 if nothing is known. */
 export type Code = number;
 
 export const NOTHING: Code = -1;
@@ -30,7 +30,7 @@ export const NOTHING: Code = -1;
 export const codeOf = (claim: MemberClaim | undefined): Code =>
   claim === undefined ? NOTHING : 4 * claim.incarnation + STATES.indexOf(claim.state);
 
-/** All claims whose codes fit in a 32-bit set. */
+/** The claims with codes 0 to 31, indexed by code. A 32-bit mask can represent any set of them. */
 const CLAIMS: readonly MemberClaim[] = Array.from({ length: 32 }, (_, code) => ({
   state: STATES[code % 4]!,
   incarnation: Math.floor(code / 4),
@@ -56,10 +56,7 @@ export interface Step {
   readonly heard?: Code;
 }
 
-/**
- * Initially, the subject is in its first incarnation. Neither observer knows about it yet, but either may be told about
- * it.
- */
+/** The initial state. The subject is alive in its first incarnation, and neither observer has heard of it yet. */
 export const START: MachineState = {
   own: codeOf({ state: 'alive', incarnation: 1 }),
   views: [NOTHING, NOTHING],

@@ -272,7 +272,7 @@ export class MembershipRig {
     });
   }
 
-  /** Returns the events that reported a member in `about` as being in this state, from time `since` onward. */
+  /** Returns the events at or after time `since` that report any member listed in `about` as being in `state`. */
   states(
     state: string,
     { since = 0, about = this.ids }: { since?: number; about?: readonly NodeId[] } = {},

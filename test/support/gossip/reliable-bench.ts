@@ -10,7 +10,7 @@ import {
 
 export const [A, B, C, D] = ['a', 'b', 'c', 'd'].map(nodeId) as [NodeId, NodeId, NodeId, NodeId];
 
-/** The process of node `a`, which knows `b` and `c`. */
+/** Runs reliable gossip on node `a`, whose peers are `b` and `c`. */
 export class ReliableGossipDriver {
   readonly process: ReliableGossip;
   now = 0;
@@ -57,7 +57,7 @@ export function rumor(counter: number, more: object = {}): ReliableMessage {
 
 export const ids = (origin: string, ...runs: readonly number[]) => [{ origin, runs }];
 
-/** Formats each send as `to kind` and each emitted event as `! kind`. */
+/** Formats each send as `<receiver> <kind>` and each emitted event as `! <kind>`. */
 export function formatGossipEffects(effects: readonly Effect<ReliableMessage>[]): string[] {
   return effects.flatMap((effect) => {
     if (effect.kind === 'send') return [`${effect.to} ${effect.body.kind}`];

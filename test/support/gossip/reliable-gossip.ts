@@ -78,7 +78,7 @@ export function expectNoEarlyCompletion(rig: Rig, rumor: RumorId, by: readonly N
   }
 }
 
-/** Returns a function that measures the payload messages per delivery since its previous call. */
+/** Returns a function that reports how many rumor copies were sent per delivery since it was last called. */
 export function copiesPerDelivery(rig: Rig): () => number {
   const now = (): [number, number] => [rig.count('rumor'), rig.counted.get('deliver') ?? 0];
   let [copies, deliveries] = now();

@@ -9,10 +9,10 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { detailsOf, expectMentions, type Mention } from '../facts.ts';
 import { simulateGossip, type SimulatedGossip } from './simulate-gossip.ts';
 
-/** Simulates a run on first use, and caches it. */
+/** Returns a function that simulates the experiment on its first call and caches the result. */
 function once(fields: object): () => Promise<SimulatedGossip> {
   let run: Promise<SimulatedGossip> | undefined;
-  // JSON is valid YAML.
+  // The loader expects YAML, but JSON is valid YAML, so we can serialize the experiment as JSON.
   const text = JSON.stringify({ experiment: 'gossip', engine: 'sim', ...fields });
   return () => (run ??= simulateGossip(text, 7));
 }

@@ -1,7 +1,7 @@
 /**
- * Computes gossip's expected behavior from first principles, as a reference for both the implementation and its theory
- * code. For small clusters, it enumerates every case. For larger ones, it uses exact integer arithmetic and derivations
- * that the implementation doesn't use.
+ * Computes gossip's expected behavior from first principles, as a reference for both the gossip protocols and
+ * Murmuration's theoretical predictions. For small clusters, it enumerates every case. For larger ones, it uses exact
+ * integer arithmetic and independent derivations.
  */
 
 type Mode = 'push' | 'pull' | 'push-pull';
@@ -41,7 +41,8 @@ function choose(n: number, k: number): bigint {
  */
 export function exactReachDistribution(n: number, fanOut: number, lost = 0): number[] {
   const f = Math.min(fanOut, n - 1);
-  // The probabilities for b surviving edges have a common denominator: 10^f times the product of all C(n - 1, b).
+  // To stay in integers, put the probabilities of b surviving edges (b = 0 to f) over a common denominator, which is
+  // 10^f times the product of all C(n - 1, b).
   const ways = Array.from({ length: f + 1 }, (_, b) => choose(n - 1, b));
   const unit = ways.reduce((product, way) => product * way, 10n ** BigInt(f));
   const weight = ways.map((way, b) => {
@@ -134,8 +135,8 @@ export function exactRoundsDistribution(mode: Mode, n: number, roundsMax: number
 }
 
 /**
- * Computes the distribution of rounds by enumerating every node's call in each round. Both requests and rumors can be
- * lost.
+ * Computes the distribution of the number of rounds needed to inform every node, by enumerating every node's choice of
+ * peer in each round. Both pull requests and rumors can be lost.
  */
 export function bruteForceRounds(mode: Mode, n: number, roundsMax: number, loss = 0): number[] {
   const all = 2 ** n - 1;

@@ -21,7 +21,10 @@ const STATEMENTS = [
   'if (!node.state.done) { node.state.done = true; node.decide(node.input); }',
 ];
 
-/** Each handler mixes assignments and effects in a random order, and starts by logging its call. */
+/**
+ * Generates a protocol from a seed. Each handler logs its own invocation, and then runs state assignments and effects
+ * in a random order.
+ */
 export function drawScenario(seed: number): Scenario {
   const random = Random.fromSeed(seed);
   const body = (...required: string[]) =>
@@ -89,7 +92,7 @@ export function experimentFor(
   );
 }
 
-/** Records the argument of every invariant and check call during `task`, without consecutive repeats. */
+/** Records the argument passed to each invariant and check while `task` runs, skipping consecutive duplicates. */
 export async function spyOnChecks(task: () => unknown): Promise<SeenArguments> {
   const seen: SeenArguments = { moments: [], ends: [] };
   const original = Reflect.get(CheckModule.prototype, 'call');
@@ -110,7 +113,10 @@ export async function spyOnChecks(task: () => unknown): Promise<SeenArguments> {
   }
 }
 
-/** Runs an experiment, and reads its schedule from the trace without looking at any recorded state. */
+/**
+ * Runs an experiment and returns the arguments that its checks received, along with the schedule of handler calls and
+ * crashes. The schedule is rebuilt from the trace without using any recorded node state.
+ */
 export async function observeRun(config: ExperimentConfig, seed: number, logFolder?: string) {
   const records: TraceRecord[] = [];
   const engine = await engineFor(config, logFolder, undefined);

@@ -1,11 +1,11 @@
 /**
- * A reference interpreter for custom protocols that shares no code with the product. It calls handlers directly on live
- * objects, and crashes a node by throwing out of its handler.
+ * A reference interpreter for custom protocols that shares no code with Murmuration's engines. It calls handlers
+ * directly on mutable state objects, and simulates a crash by throwing an exception inside the handler.
  */
 import { runInThisContext } from 'node:vm';
 
 export interface Scenario {
-  /** The source of the object that holds the handlers. */
+  /** JavaScript source for an object literal that contains the protocol's handlers. */
   readonly source: string;
   readonly inputs: Readonly<Record<string, number>>;
 }
@@ -14,7 +14,7 @@ export interface Action {
   readonly node: string;
   /** A handler's name and arguments. If omitted, the node crashes between two steps. */
   readonly call?: readonly [handler: string, ...args: unknown[]];
-  /** The node crashes just after this many sends, saves, and decisions. */
+  /** The node crashes just after this many effects. Each send, save, or decision counts as one. */
   readonly crashAfter?: number;
 }
 
@@ -56,7 +56,7 @@ export class Interpreter {
     return { nodes: Object.fromEntries(nodes), saved: {}, pending: [] };
   }
 
-  /** Performs an action, and returns the number of points at which it could have crashed. */
+  /** Performs an action, and returns the number of points during it at which the node could have crashed. */
   perform(world: World, { node: id, call, crashAfter }: Action): number {
     const own = world.nodes[id]!;
     const crash = () => {
@@ -103,7 +103,7 @@ export class Interpreter {
     return points;
   }
 
-  /** Returns what an invariant or a check should receive, as text. */
+  /** Returns the argument that an invariant or a check should receive in this state, serialized as JSON. */
   argumentIn(world: World, kind: 'invariant' | 'check'): string {
     const all = Object.values(world.nodes);
     const started = all.filter(({ state }) => state !== null);
@@ -118,7 +118,10 @@ export class Interpreter {
     });
   }
 
-  /** Returns the arguments that a schedule produces, without consecutive repeats. */
+  /**
+   * Runs a schedule and returns the arguments that invariants and checks should receive, skipping consecutive
+   * duplicates.
+   */
   follow(schedule: readonly Action[]): SeenArguments {
     const world = this.newWorld();
     const moments: string[] = [];
@@ -130,7 +133,10 @@ export class Interpreter {
     return { moments, ends: [this.argumentIn(world, 'check')] };
   }
 
-  /** Returns the arguments from every schedule with at most one crash and one restart. */
+  /**
+   * Explores every schedule with at most one crash and one restart, and returns all arguments that invariants and
+   * checks could receive.
+   */
   exploreAll(): SeenArguments {
     const [visited, moments, ends] = [new Set<string>(), new Set<string>(), new Set<string>()];
     const visit = (world: World, gone: string | undefined, hasRestarted: boolean): void => {

@@ -1,4 +1,4 @@
-/** Generates the report's explanation for a Maelstrom run from its history and messages. */
+/** Generates the failure explanation in a Maelstrom report, given the run's history and messages. */
 import { expect } from 'chai';
 import type { BigJson, BigJsonObject } from '../../../pkg/maelstrom/json.ts';
 import { checkAvailability, checkStats } from '../../../pkg/maelstrom/workbench/results.ts';
@@ -56,7 +56,7 @@ export function expectEvidence(lines: readonly string[], ...facts: readonly Ment
   expect(found, `${facts.join(', ')} in:\n${lines.join('\n')}`).to.not.have.length(0);
 }
 
-/** Returns the text after the first sentence, which explains how the failure happened. */
+/** Drops an explanation's first sentence and returns the rest, which describes how the failure happened. */
 export function afterFirstSentence(text = ''): string {
   const [, ...story] = text.split(/(?<=\.) /);
   return story.join(' ');

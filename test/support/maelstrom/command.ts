@@ -7,7 +7,7 @@ export interface MaelstromExit {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** The time from the first match of `until` until the process exited. */
+  /** The time between sending the signal (see `RunOptions.until`) and the process exiting. */
   readonly endedMs: number;
   readonly cwd: string;
 }

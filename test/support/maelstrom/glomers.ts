@@ -84,7 +84,10 @@ export function runGlomer(
   };
 }
 
-/** A quantile of the stable latencies, in ms. */
+/**
+ * Returns the median or maximum of Maelstrom's `stable-latencies` (how long a value takes to appear in all reads), in
+ * milliseconds.
+ */
 export function stableLatency({ result }: GlomerRun, quantile: '0.5' | '1'): number {
   return numberIn(result['stable-latencies'], quantile);
 }

@@ -2,7 +2,7 @@
 import type { Body } from '../../../pkg/maelstrom/message.ts';
 import type { MessageJournal, JournalEvent } from '../../../pkg/maelstrom/workbench/journal.ts';
 
-/** A message's outcome, and its time in milliseconds. */
+/** Whether a message was received, was lost, or is still in flight. Times are in milliseconds. */
 export type End =
   | { readonly received: number }
   | { readonly lost: number; readonly reason?: 'partition' | 'loss' | 'dead' }

@@ -31,7 +31,8 @@ export function writeNode(folder: string, behaviour: NodeHandlerSource = ECHO): 
 }
 
 /**
- * Writes a wrapper script like those that students use. It starts a node, plus a process that would outlive the node.
+ * Writes a shell script that wraps a node, as students often do. The script also starts a background process that
+ * outlives the node unless the runner kills it.
  */
 export function writeShell(folder: string, marker: string): string {
   const node = writeNode(folder);

@@ -11,7 +11,7 @@ import type { Workload } from '../../../pkg/maelstrom/workbench/workloads/worklo
 /** The actions available to a simulated node. */
 export interface NodeHandle {
   readonly id: string;
-  /** Writes a message. */
+  /** Sends a message by writing it to the node's output as JSON. */
   send(dest: string, body: Body): void;
   reply(request: Message, body: Body): void;
   /** Writes an arbitrary line of output. */

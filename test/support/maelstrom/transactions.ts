@@ -5,8 +5,8 @@ import type { OperationHistory } from '../../../pkg/maelstrom/workbench/history.
 import { historyOf, type Step } from './histories.ts';
 
 /**
- * Parses micro-operations. `r x 1` reads 1 from x, `r x 1,2` reads a list, and `r x _` reads null. `a x 3` appends 3,
- * and `w x 3` writes it.
+ * Parses micro-operations. `r x 1` reads 1 from key x, `r x 1,2` reads a list, and `r x _` reads null. `a x 3` appends
+ * 3 to x, and `w x 3` sets x to 3.
  */
 export function microOps(text: string): readonly BigJson[] {
   return text.split(/\s*;\s*/).map((step): BigJson => {

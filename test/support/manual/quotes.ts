@@ -1,14 +1,15 @@
-/** Compares the output that a page quotes with the real output. */
+/** Compares the output quoted in a documentation page with the command's real output. */
 
 /** Text that differs between two runs of the same command: folder timestamps, ports, and elapsed seconds. */
 const UNSTABLE = /\d{8}-\d{6}|(?<=127\.0\.0\.1:)\d+|\d[\d.]*(?= s\b)/g;
-/** A progress line, which only a slow machine prints in the middle of a passage. */
+/** Matches progress lines. We ignore them, because a slow machine can print one in the middle of the quoted output. */
 const PROGRESS = /: run \d+ of \d+$/;
 const NUMBER = / *-?\d[\d.,]*(?:e[+-]?\d+)? */g;
 
 /**
- * Quoted lines must be complete and consecutive, except that a `[...]` line stands for any number of lines.
- * @returns the first quoted line that doesn't match, or undefined if they all do.
+ * Looks for the quoted lines in the output. They must match whole, consecutive lines, except that `[...]` stands for
+ * any number of lines.
+ * @returns The first quoted line that doesn't match, or undefined if they all do.
  */
 export function missingLine(
   quote: string,

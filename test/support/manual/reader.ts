@@ -89,7 +89,10 @@ export class Reader {
       : `The output doesn't have this line here:\n${missing}\n--- Actual output:\n${this.#output}`;
   }
 
-  /** A file that the page didn't create, such as an example, must contain the quoted text. */
+  /**
+   * Saves a code block to its file. If the file comes from elsewhere, such as `examples/`, checks that it contains the
+   * block's text instead.
+   */
   #saveOrCompare(file: string, code: string): string | undefined {
     const path = join(this.#folder, file);
     if (!this.#saved.has(path) && (existsSync(path) || file.startsWith('examples/'))) {

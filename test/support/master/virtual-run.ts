@@ -21,7 +21,7 @@ export type Intervention = readonly [
 export interface VirtualRun extends RunOutcome {
   readonly nodes: ScriptedNodes;
   readonly records: readonly TraceRecord[];
-  /** The crashes and restarts, such as `gone n1` and `back n1`. An unplanned crash ends in `!`. */
+  /** The crashes (`gone n1`) and restarts (`back n1`), in order. An unplanned crash has a trailing `!`. */
   readonly fates: readonly string[];
   /** When the experiment started, when the master started shutting it down, and when cleanup finished. */
   readonly times: { running?: number; ending?: number; over?: number };

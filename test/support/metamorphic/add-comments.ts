@@ -1,4 +1,4 @@
-/** Adds comments that look like code with a special meaning to Murmuration. */
+/** Adds comments to a protocol that Murmuration's source analysis could mistake for code. */
 import type { AnyNode } from 'acorn';
 import { chooseOne, chooseSome } from './choose.ts';
 import type { Change } from './subject.ts';
@@ -19,7 +19,10 @@ const TEXTS = [
   'größer als 値',
 ];
 
-/** esbuild drops most comments, but keeps those that start with `!` and those inside literals and calls. */
+/**
+ * The comment styles to insert. We include one that starts with `!` because esbuild keeps those. It drops most other
+ * comments, except inside literals and calls.
+ */
 const STYLES: readonly ((text: string) => string)[] = [
   (text) => `// ${text}\n`,
   (text) => `/* ${text} */ `,
@@ -37,7 +40,7 @@ export const addComments: Change = ({ source, experiment }, random) => {
   return { experiment, source: applyEdits(source, edits), description };
 };
 
-/** Lists the children that can follow a line break without changing the meaning. */
+/** Lists the children of an AST node that we can safely put a comment and a line break in front of. */
 function itemsOf(node: AnyNode): readonly AnyNode[] {
   if (node.type === 'ObjectExpression' || node.type === 'ObjectPattern') return node.properties;
   if (node.type === 'CallExpression') return node.arguments;

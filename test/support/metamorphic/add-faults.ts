@@ -1,8 +1,11 @@
-/** Adds a fault that can't have caused a failing run's violation, and so must not excuse it. */
+/** Adds an unrelated fault to a failing run. The fault can't have caused the violation, so the run must still fail. */
 import { chooseOne } from './choose.ts';
 import { withSettings, type Change, type Changed, type Subject } from './subject.ts';
 
-/** None of these faults makes its target send anything that it wouldn't have sent otherwise. */
+/**
+ * Faults for a bystander, which is a node that plays no part in the violation. None of them makes the node send
+ * anything that it wouldn't have sent otherwise.
+ */
 const BYSTANDER_FAULTS = [
   { fault: 'partition' },
   { fault: 'partition', direction: 'out' },
@@ -27,15 +30,16 @@ export const disturbBystander: Change = (subject, random, { bystander, check }) 
   const fault = { ...chooseOne(random, BYSTANDER_FAULTS), nodes: [bystander] };
   const atMs = 5 + random.integer(40);
   if (fault.fault === 'crash') return schedule(allowCrash(subject), { ...fault, atMs });
-  // A permanent fault excuses `termination`, because Murmuration can't tell which nodes the others wait for.
-  // In membership, it's the other way around: a node that comes back can spread its wrong suspicions.
+  // Always heal the fault if the failing check is `termination`. Murmuration can't tell which nodes the others are
+  // waiting for, so it would blame a permanent fault instead of the protocol. Never heal it in a membership experiment,
+  // because a node that recovers can spread its false suspicions.
   const isMembership = subject.experiment.protocol === undefined;
   const heals = check === 'termination' || (!isMembership && random.chance(0.5));
   return schedule(subject, { ...fault, atMs, ...(heals && { forMs: 10 + random.integer(150) }) });
 };
 
 export const addLateFault: Change = (subject, random, { checker, violatedByMs }) => {
-  // The model checker ignores a fault's time, so no fault is late there.
+  // Skip model checking cases. The checker ignores fault times, so it could inject the fault before the violation.
   if (checker === 'explore' || violatedByMs === undefined) return undefined;
   return schedule(subject, {
     ...chooseOne(random, LATE_FAULTS),
@@ -55,7 +59,10 @@ export const crashAfterViolation: Change = (subject, _, { lastSend }) => {
   };
 };
 
-/** The new fault goes last, because each fault's random stream depends on its position. */
+/**
+ * Adds a fault to the end of the schedule. Each fault's random stream depends on its position, so appending leaves the
+ * existing faults unchanged.
+ */
 function schedule(subject: Subject, fault: object): Changed {
   const faults = [...(subject.experiment.faults?.schedule ?? []), fault];
   return {

@@ -3,7 +3,7 @@ import { chooseOne, chooseSome } from './choose.ts';
 import type { Change } from './subject.ts';
 import { applyEdits, insert, nodesIn, parseModule } from './syntax.ts';
 
-/** Evaluating these expressions has no effect. The keys become the names of the variables. */
+/** Expressions with no side effects, keyed by the name of the variable that will hold them. */
 const UNUSED = Object.entries({
   unusedIsSet: '(x) => x instanceof Set || x instanceof Map',
   unusedCoin: '() => (Math.random() < 0.5 ? 0 : 1)',
@@ -29,7 +29,7 @@ export const addUnusedCode: Change = ({ source, experiment }, random) => {
     const declaration = `const ${name} = ${value};\n`;
     if (blocks.length > 0 && random.chance(0.25))
       return { what: `local ${name}`, at: chooseOne(random, blocks).start + 1, text: declaration };
-    // esbuild removes most unused top-level code, unless it's exported.
+    // Export the declaration most of the time, because esbuild would usually remove it as unused otherwise.
     const prefix = random.chance(0.8) ? 'export ' : '';
     const at = chooseOne(random, program.body).start;
     return { what: prefix + name, at, text: prefix + declaration };

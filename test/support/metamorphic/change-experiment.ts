@@ -7,10 +7,11 @@ const IDS = `a_1 constructor default hasOwnProperty isPrototypeOf length name no
   then toString true undefined valueOf ${'z'.repeat(32)}`.split(/\s+/);
 
 export const renameNodes: Change = ({ source, experiment }, random, { checker, anySchedule }) => {
-  // Random streams are derived from node IDs, so the simulator picks a different schedule after a rename.
+  // Skip simulated cases whose verdict depends on the schedule. Random streams are derived from node IDs, so renaming
+  // the nodes changes the schedule.
   if (checker === 'sim' && !anySchedule) return undefined;
   const { count, inputs } = experiment.nodes;
-  // The new IDs have the same order as the old IDs, because protocols compare IDs to break ties.
+  // Sort the new IDs to preserve the nodes' relative order, because protocols compare IDs to break ties.
   const ids = random
     .shuffle(IDS)
     .slice(0, count ?? (inputs as readonly unknown[]).length)

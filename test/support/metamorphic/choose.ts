@@ -5,7 +5,7 @@ export function chooseOne<T>(random: Random, items: readonly T[]): T {
   return items[random.integer(items.length)]!;
 }
 
-/** Chooses from 1 to `countMax` items, in random order. */
+/** Chooses between 1 and `countMax` items, and returns them in random order. */
 export function chooseSome<T>(random: Random, items: readonly T[], countMax: number): T[] {
   return random.shuffle(items).slice(0, 1 + random.integer(countMax));
 }

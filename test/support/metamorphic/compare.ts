@@ -28,7 +28,8 @@ export async function expectSameVerdicts(
   }
 
   const differs = (variant: Variant, after: Outcome): boolean =>
-    // An added fault can affect other checks, such as `accounting`, so only the violation has to stay.
+    // If the variant adds a fault, require only that the same check still fails, because the fault can affect other
+    // checks, such as `accounting`.
     variant.addsFault
       ? !isKnownVerdict(known, after)
       : after.verdict !== before.verdict || !isDeepStrictEqual(after.checks, before.checks);
@@ -37,7 +38,8 @@ export async function expectSameVerdicts(
     let variant = applyChanges(known, original, seed, chooseChanges(known, original, seed));
     let after = await judge(variant);
     if (!differs(variant, after)) continue;
-    // Leave out each change that isn't needed, so that the report points to the cause.
+    // Shrink the variant by dropping each change that isn't needed to reproduce the difference, so that the report
+    // points to the cause.
     for (const change of variant.changes) {
       const others = variant.changes.filter((other) => other !== change);
       if (others.length === 0) break;
@@ -62,7 +64,9 @@ function isKnownVerdict({ verdict, check }: Case, outcome: Outcome): boolean {
   return outcome.verdict === verdict && (check === undefined || outcome.checks[check] === 'fail');
 }
 
-/** Saves a subject in a folder that's kept after the tests, and returns instructions for running it. */
+/**
+ * Saves an experiment and its source code in a folder that outlasts the tests, and returns instructions for running it.
+ */
 function keep(known: Case, subject: Subject, label: string): string {
   const folder = join('runs/metamorphic', nameOf(known).replaceAll(/\W+/g, '-'), label);
   saveSubject(subject, join(REPO_ROOT, folder));

@@ -24,7 +24,7 @@ export const destructure: Change = ({ source, experiment }, random) => {
   const chosen = chooseSome(random, bindings, 2 * bindings.length);
   const edits = chosen.flatMap(({ node, target, value }) => {
     const [open, close] = chooseOne(random, BRACKETS);
-    // `void` keeps an assignment from starting its statement with a bracket.
+    // Wrap an assignment in `void (...)`, because a statement that starts with `[` or `{` could be parsed differently.
     const [before, after] = node.type === 'AssignmentExpression' ? ['void (', ')'] : ['', ''];
     return [
       insert(target.start, before + open),
@@ -38,7 +38,10 @@ export const destructure: Change = ({ source, experiment }, random) => {
   return { experiment, source: applyEdits(source, edits), description };
 };
 
-/** An assignment counts only if it's a whole statement, because destructuring changes its value. */
+/**
+ * Returns the declaration or assignment in an AST node, if any. Assignments inside larger expressions are skipped,
+ * because destructuring would change what they evaluate to.
+ */
 function bindingsOf(node: AnyNode): Binding[] {
   if (node.type === 'VariableDeclarator' && node.init)
     return [{ node, target: node.id, value: node.init }];

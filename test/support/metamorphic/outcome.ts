@@ -1,4 +1,7 @@
-/** Saves a subject to a folder, runs it in the simulator or the model checker, and collects its verdicts. */
+/**
+ * Saves an experiment and its source code to a folder, runs it in the simulator or the model checker, and collects its
+ * verdicts.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
@@ -6,7 +9,10 @@ import { errorText } from '../../../pkg/core/errors.ts';
 import { explore, run, type ExperimentInput } from '../../../pkg/lab/index.ts';
 import { SOURCE_FILE, type Checker, type Subject } from './subject.ts';
 
-/** Several times the size of the largest case, so that a change that multiplies the states fails quickly. */
+/**
+ * The model checker's state limit. It's several times what the largest case needs, but low enough that a variant with a
+ * state explosion fails quickly.
+ */
 const STATES_MAX = 20_000;
 
 export interface Outcome {
@@ -14,7 +20,9 @@ export interface Outcome {
   readonly verdict: string;
   /** The verdict of each check. The model checker reports only the violated check. */
   readonly checks: Readonly<Record<string, string>>;
-  /** Murmuration's explanations for anything but a pass. They're shown but never compared. */
+  /**
+   * Murmuration's explanations for verdicts other than "pass". They appear in failure messages, but aren't compared.
+   */
   readonly reasons: readonly string[];
 }
 
@@ -61,7 +69,7 @@ function modelCheck(experiment: ExperimentInput, baseFolder: string): Outcome {
     const reasons = stoppedBy === undefined ? leftOut : [`Stopped by: ${stoppedBy}`, ...leftOut];
     return { verdict, checks: {}, reasons };
   }
-  // A violation has no field for its check, but its text starts with the check's name.
+  // Parse the check's name from the start of the violation's text, because there's no separate field for it.
   const [check = ''] = violation.text.split(':');
   return { verdict, checks: { [check]: 'fail' }, reasons: [violation.text] };
 }

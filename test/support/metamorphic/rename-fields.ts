@@ -11,10 +11,16 @@ import {
   shorthandsIn,
 } from './syntax.ts';
 
-/** Inherited names such as `toString` would change the meaning, because a missing field must read as undefined. */
+/**
+ * The new field names. We avoid inherited names such as `toString`, because a missing field must still read as
+ * undefined.
+ */
 const NAMES = ['größe', 'étape', 'тип', '値', '$ref', '__tag', 'random', 'after', 'now', 'stack'];
 
-/** Properties of the node API and of the arguments to checks. A message field can share a name with one of them. */
+/**
+ * Property names in the node API and in the arguments to checks. We don't rename a message field that has one of these
+ * names, because that would rename the API property too.
+ */
 const API_NAMES = new Set(
   `id ids self peers up input inputs settings state f n start message timer request down back name args answer
    send broadcast after cancel decide emit save pick random now log
@@ -55,17 +61,19 @@ function messageFields(nodes: readonly AnyNode[]): string[] {
     .flatMap((message) => message.properties.flatMap((field) => propertyNameOf(field)?.name ?? []));
 }
 
-/** Lists the names that something other than a property in the source could refer to. */
+/**
+ * Lists the names that aren't safe to rename, because the API, the experiment, or a string literal may refer to them.
+ */
 function reservedNames(experiment: Experiment, nodes: readonly AnyNode[]): ReadonlySet<string> {
   const { protocol, faults } = experiment;
   return new Set([
     ...API_NAMES,
     ...(JSON.stringify(experiment).match(/\w+/g) ?? []),
-    // A string can be used as a computed key.
+    // Reserve every string literal, because it could be used as a computed key.
     ...nodes.flatMap((node) => (node.type === 'Literal' ? String(node.value) : [])),
-    // Generated requests have these arguments.
+    // Reserve the argument names of the requests that `protocol.load` generates.
     ...(protocol?.load === undefined ? [] : ['key', 'value', 'from', 'to']),
-    // Byzantine strategies and random restarts look at a message's type.
+    // Reserve `kind` and `type`, because Byzantine strategies and random restarts read those message fields.
     ...((faults?.liars ?? faults?.random) === undefined ? [] : ['kind', 'type']),
   ]);
 }

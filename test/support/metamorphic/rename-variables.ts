@@ -23,12 +23,12 @@ export const renameVariables: Change = ({ source, experiment }, random) => {
   const { scopes } = analyze(program as never, { ecmaVersion: 2022, sourceType: 'module' });
   const variables = scopes.flatMap((scope) => scope.variables).filter(({ defs }) => defs.length);
 
-  // A name that the file doesn't use yet can't shadow anything or be shadowed.
+  // Choose only names that the file doesn't use yet, so that renaming can't introduce shadowing.
   const references = scopes.flatMap((scope) => scope.references);
   const taken = [...variables, ...references.map(({ identifier }) => identifier)];
   const free = NAMES.filter((name) => !taken.some((other) => other.name === name));
 
-  // Parameters outnumber the variables that can hold state, so half of the time we leave them alone.
+  // Exclude parameters half of the time. They'd otherwise crowd out the less numerous variables that can hold state.
   const declared = variables.filter(({ defs }) => defs[0]?.type !== 'Parameter');
   const candidates = declared.length > 0 && random.chance(0.5) ? declared : variables;
   const oldNames = candidates.map(({ name }) => name);

@@ -1,4 +1,7 @@
-/** Defines a case with a known verdict, and loads it as an experiment and source code that a change can edit. */
+/**
+ * Defines a test case with a known verdict, and loads it as a `Subject`: the experiment and source code that the
+ * metamorphic tests transform.
+ */
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { parse } from 'yaml';
@@ -20,7 +23,7 @@ export interface Case {
   readonly set?: Readonly<Record<string, unknown>>;
   /** The seed of the run. Default: 1. */
   readonly seed?: number;
-  /** Whether the simulator gives these verdicts for every schedule. */
+  /** Whether the simulator gives the same verdicts regardless of the schedule. */
   readonly anySchedule?: true;
   /** Whether the nodes are still active at `protocol.forMs`. */
   readonly neverQuiescent?: true;
@@ -32,7 +35,7 @@ export interface Case {
   readonly lastSend?: { readonly node: string; readonly afterSends: number };
 }
 
-/** The parts of an experiment file that the changes look at. */
+/** The parts of an experiment file that the `Change` functions read. */
 export interface Experiment {
   readonly experiment: string;
   readonly nodes: { readonly count?: number; readonly inputs?: unknown };
@@ -53,7 +56,7 @@ export interface Experiment {
 
 export interface Subject {
   readonly experiment: Experiment;
-  /** The JavaScript of the custom protocol or rule. Built-in algorithms have none. */
+  /** The JavaScript source of the custom protocol or rule. It's unset for built-in algorithms. */
   readonly source?: string;
 }
 
@@ -64,7 +67,7 @@ export interface Changed extends Subject {
 /** Makes a change that can't affect the verdict. Returns undefined if there's no such change for this case. */
 export type Change = (subject: Subject, random: Random, known: Case) => Changed | undefined;
 
-/** The name under which a subject's experiment refers to its source. */
+/** The file name that `Subject.source` is saved under, and that the experiment refers to. */
 export const SOURCE_FILE = 'source.mjs';
 
 export function nameOf({ file, bug, check, checker }: Case): string {
@@ -93,7 +96,7 @@ export function loadSubject({ file, bug, set, seed = 1 }: Case): Subject {
   };
 }
 
-/** Returns a copy of an experiment with settings such as `{ 'protocol.f': 1 }`. */
+/** Returns a copy of an experiment with some settings overridden by path, as in `{ 'protocol.f': 1 }`. */
 export function withSettings(
   experiment: Experiment,
   settings: Readonly<Record<string, unknown>>,

@@ -11,7 +11,7 @@ export function parseModule(source: string): Program {
   return parse(source, { ecmaVersion: 'latest', sourceType: 'module', ranges: true });
 }
 
-/** Lists a node and all its descendants. */
+/** Lists an AST node and all its descendants. */
 export function nodesIn(root: AnyNode): AnyNode[] {
   const children = Object.values(root)
     .flat()
@@ -19,7 +19,7 @@ export function nodesIn(root: AnyNode): AnyNode[] {
   return [root, ...children.flatMap(nodesIn)];
 }
 
-/** Returns the name of the property that a node reads or defines, unless the name is computed or private. */
+/** Returns the name of the property that an AST node reads or defines, unless the name is computed or private. */
 export function propertyNameOf(node: AnyNode): Identifier | undefined {
   if (!('computed' in node) || node.computed) return undefined;
   const key = node.type === 'MemberExpression' ? node.property : node.key;

@@ -1,4 +1,4 @@
-/** Generates a variant of a case by composing several changes from a seed. */
+/** Generates a variant of a test case by applying several changes, which are chosen at random using a seed. */
 import { Random } from '../../../pkg/core/random.ts';
 import { addComments } from './add-comments.ts';
 import { addLateFault, crashAfterViolation, disturbBystander } from './add-faults.ts';
@@ -13,8 +13,9 @@ import { nameOf, type Case, type Change, type Subject } from './subject.ts';
 const FAULT_CHANGES = [disturbBystander, addLateFault, crashAfterViolation];
 
 /**
- * Changes apply in this order. Faults name nodes by their original IDs, fields are renamed before unused code adds
- * properties of its own, and comments come last so that reformatting doesn't remove them.
+ * The changes, in the order in which they're applied. Faults are added before nodes are renamed, because they use the
+ * original IDs. Fields are renamed before unused code introduces more properties. Comments come last so that
+ * reformatting doesn't remove them.
  */
 const CHANGES: readonly Change[] = [
   ...FAULT_CHANGES,
@@ -45,7 +46,10 @@ export function chooseChanges(known: Case, original: Subject, seed: number): rea
   }
 }
 
-/** Each change has its own random stream, so that leaving out a change disturbs the others as little as possible. */
+/**
+ * Applies the changes in order. Each has its own random stream, so that omitting one affects the others as little as
+ * possible.
+ */
 export function applyChanges(
   known: Case,
   original: Subject,

@@ -9,7 +9,10 @@ import type { Random } from '../../../pkg/core/random.ts';
 export interface CuttingProxyOptions {
   readonly targetPort: number;
   readonly random: Random;
-  /** Every connection is cut after 1 to this many bytes, counted over both directions. */
+  /**
+   * The maximum number of bytes, in both directions combined, that a connection carries before it's cut. The minimum is
+   * 1.
+   */
   readonly cutBytesMax: number;
   /** The number of cuts after which new connections are left intact. */
   readonly cuts: number;
@@ -65,9 +68,9 @@ export class CuttingProxy {
         left -= chunk.length;
         if (left > 0) return;
         this.cuts += 1;
-        // The receiver still gets the last bytes, but the sender is reset without warning.
+        // Close the receiver's side gracefully so that it gets the last bytes, and then reset the sender's side.
         to.end();
-        // Node leaks the handle of a socket that is reset while it is shutting down.
+        // Don't reset a socket that's already shutting down, because Node.js would leak its handle. Destroy it instead.
         if (from.writableEnded) from.destroy();
         else from.resetAndDestroy();
       };

@@ -28,7 +28,10 @@ export function isFree(ip: string, port: number): Promise<boolean> {
   });
 }
 
-/** Distinct free ports. They're below the ephemeral range, so the system won't hand them to another test meanwhile. */
+/**
+ * Returns distinct free ports. They're below the ephemeral range, so the OS won't assign them to another test before
+ * the caller binds them.
+ */
 export async function freePorts(length: number): Promise<number[]> {
   const ports = new Set<number>();
   while (ports.size < length) {

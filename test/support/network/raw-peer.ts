@@ -71,7 +71,7 @@ export class RawPeer {
     return type === FRAME.refuse ? parseRefusal(payload).code : `a frame of type ${type}`;
   }
 
-  /** Waits for the next frame and returns its acknowledged count, or -1 if it isn't an acknowledgment. */
+  /** Waits for the next frame and returns the count that it acknowledges, or -1 if it isn't an `ack` frame. */
   async ack(): Promise<number> {
     const { type, payload } = await this.next();
     return type === FRAME.ack ? payload.readDoubleBE() : -1;

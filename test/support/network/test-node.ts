@@ -6,7 +6,9 @@ import type { Transport } from '../../../pkg/host/transport.ts';
 import { Mesh } from '../../../pkg/net/mesh.ts';
 import type { MeshOptions } from '../../../pkg/net/mesh-options.ts';
 
-/** Nothing in these tests sleeps, so only a failing test should reach this timeout. */
+/**
+ * How long `until()` waits for a condition. These tests never sleep, so only a failing test should reach this timeout.
+ */
 const PATIENCE_MS = 60_000;
 
 export interface LogEntry {

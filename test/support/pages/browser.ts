@@ -1,6 +1,7 @@
 /**
- * Starts headless Chromium for browser tests. It's found on the PATH, unless `CHROMIUM` names an executable. If there's
- * no browser, the tests are skipped, or fail if `REQUIRE_BROWSER` is set.
+ * Starts headless Chromium for browser tests, using the executable in the `CHROMIUM` environment variable or else
+ * searching the PATH. If there's no browser, the tests are skipped, unless `REQUIRE_BROWSER` is set, in which case they
+ * fail.
  */
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -45,7 +46,7 @@ export async function startBrowser(test: Pick<Context, 'skip'>): Promise<Browser
     process.stderr.write(`  skipped: ${message}\n`);
     test.skip();
   }
-  // Chromium's sandbox doesn't work when running as root.
+  // Disable Chromium's sandbox when running as root, where it doesn't work.
   const chromiumSandbox = process.getuid?.() !== 0;
   return await chromium.launch({ executablePath, args: ARGUMENTS, chromiumSandbox });
 }
@@ -69,7 +70,7 @@ export async function openPage(
   });
   page.on('pageerror', (error) => complaints.push(error.message));
   page.on('request', (request) => {
-    // A blob is part of the page itself.
+    // Don't count `blob:` URLs as external requests, because the page creates them itself.
     if (!request.url().startsWith(own) && !request.url().startsWith('blob:'))
       complaints.push(`asks for ${request.url()}`);
   });

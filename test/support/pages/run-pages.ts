@@ -24,7 +24,7 @@ export async function simulatePage(config: ExperimentConfig, seed: number): Prom
   return { page: pageOf(result, plan, records), result, plan, records };
 }
 
-/** Returns the figure at index `place` among those of this kind. By default, that's the first one. */
+/** Returns the page's first figure of this kind, or a later one if you pass its zero-based index as `place`. */
 export function figureOf<K extends Figure['kind']>(
   { figures }: Pick<Page, 'figures'>,
   kind: K,
@@ -39,7 +39,8 @@ export function figureOf<K extends Figure['kind']>(
 
 /** Asserts the invariants that the rendering code relies on. */
 export function expectValidPage(page: Page): void {
-  // JSON can't represent NaN or Infinity. We collect the bad fields because one assertion per number would be slow.
+  // Reject NaN and Infinity, which JSON can't represent. We collect the bad fields and assert once, because one
+  // assertion per number would be slow.
   const wrong: string[] = [];
   JSON.stringify(page, (name, value: unknown) => {
     if (typeof value === 'number' && !Number.isFinite(value)) wrong.push(name);
@@ -65,7 +66,8 @@ function expectLines({ series, areas = [], plane, title, y, marks = [] }: LinesF
   for (const { points } of series) {
     for (const [, value] of points) {
       if (y.logarithmic === true && value !== null) expect(value, title).to.be.at.least(0);
-      // On a categorical axis, a point may be offset slightly above or below its label.
+      // Round the value to find its label, because a point on a categorical axis may be offset slightly from that
+      // label.
       if (y.names !== undefined && value !== null)
         expect(y.names[Math.round(value)]).to.be.a('string');
     }

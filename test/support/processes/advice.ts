@@ -1,4 +1,4 @@
-/** Follows the advice in a message, the way a user would. */
+/** Runs the command that an error message suggests, the way a user would. */
 import { execSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -7,7 +7,7 @@ export interface CommandExit {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** The time from the signal until the process exited, in milliseconds. */
+  /** The time between sending SIGINT and the process exiting, in milliseconds. */
   readonly afterMs: number;
 }
 

@@ -36,8 +36,8 @@ export class InProcessCommand {
     const streams = { stdout: this.#stream('stdout'), stderr: this.#stream('stderr') };
     this.ended = speaking.run(streams, async () => {
       const code = await main(name, args);
-      // A standalone node sets this global. If we left it, code shipped to another node would mistake it for its own
-      // node.
+      // Delete the `distribution` global that a standalone node sets. Otherwise, code shipped to another node in this
+      // process would use the wrong node's API.
       Reflect.deleteProperty(globalThis, 'distribution');
       this.hasEnded = true;
       return { code, signal: null };
@@ -110,20 +110,24 @@ export function inProcessCommands(): (name: Name, args: readonly string[]) => In
   };
 }
 
-/** Simulates Ctrl-C for all in-process commands. A command that's interrupted a second time exits the test process. */
+/**
+ * Simulates Ctrl-C for all in-process commands. Don't interrupt a command twice, because that exits the whole test
+ * process.
+ */
 export function interruptInProcess(): void {
   process.emit('SIGINT', 'SIGINT');
 }
 
 /**
- * Wraps the body of a test that mostly waits, such as for a 2 s timeout on the master. The body starts before the
- * suite's first test and runs concurrently with the others. Put these tests last.
+ * Runs a mostly idle test in the background, such as one that waits for a 2 s timeout in the master. Its body starts
+ * before the suite's first test and runs concurrently with the other tests. Declare these tests last so that they don't
+ * hold up the others.
  */
 export function backgroundTest(body: () => Promise<void>): () => Promise<void> {
   let begun: Promise<void> | undefined;
   before(() => {
     begun = body();
-    // The test reports the error when it awaits this promise.
+    // Prevent an unhandled rejection. The test still reports the error later, when it awaits this promise.
     begun.catch(() => undefined);
   });
   return async () => begun;

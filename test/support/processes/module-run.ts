@@ -16,7 +16,7 @@ export async function runModule(
   text: string,
   extension: 'mjs' | 'cjs' = 'mjs',
 ): Promise<CommandExit> {
-  // The file must be inside the package for the package's name to resolve.
+  // Write the program inside the package's folder, so that it can import the package by name.
   const folder = mkdtempSync(join(REPO_ROOT, 'dist/program-'));
   const file = join(folder, `program.${extension}`);
   writeFileSync(file, text);

@@ -13,7 +13,7 @@ export interface ProcessEntry {
 
 /** This user's live processes. Don't print entries that include the environment, because it may contain secrets. */
 export function processTable({ withEnvironment = false } = {}): ProcessEntry[] {
-  // The options have no dash because `-e` means "every process", not "with the environment".
+  // Use BSD-style options without a dash, because `e` shows the environment, while `-e` selects every process.
   const args = [withEnvironment ? 'xeww' : 'xww', '-o', 'pid=', '-o', 'state=', '-o', 'command='];
   const output = execFileSync('ps', args, { encoding: 'latin1', maxBuffer: Infinity });
   return [...output.matchAll(/^ *(\d+) +(\S+) +(.*)$/gm)]
@@ -25,7 +25,7 @@ export function processTable({ withEnvironment = false } = {}): ProcessEntry[] {
     }));
 }
 
-/** Returns undefined if the process has exited. */
+/** Looks up a process by its PID, and returns undefined if it has exited. */
 export function processEntry(
   pid: number,
   options?: { readonly withEnvironment: boolean },

@@ -1,6 +1,7 @@
 /**
- * Runs commands inside the test process to check their output and files. They can still launch nodes, but avoid half a
- * second of startup time. To test exit codes and signals in a real process, use `command.ts` or `lab-process.ts`.
+ * Runs commands inside the test process, which saves half a second of startup time, so that tests can check their
+ * output and files. The commands can still launch nodes. To test exit codes and signals in a real process, use
+ * `command.ts` or `lab-process.ts`.
  */
 import type { CommandName, PROGRAM } from '../../../pkg/cli/invocation.ts';
 import { main } from '../../../pkg/cli/main.ts';

@@ -15,6 +15,7 @@ export async function tcpRun(
   options: Omit<RunOptions, 'engine' | 'out'> = {},
 ): Promise<Result> {
   const given = experiment as ExperimentInput | string;
-  // For other kinds of experiments, tests look up the kind-specific result fields by name.
+  // Cast to the agreement result type for convenience. Tests of other experiment kinds look up their result fields by
+  // name.
   return (await run(given, { ...options, engine: 'tcp', out })) as Result;
 }

@@ -22,14 +22,17 @@ const PAUSE_MS_MAX = 25_000;
 const CUT_MS_MAX = 20_000;
 const QUIET_MS = 40_000;
 
-/** The time limit for `spawn`, which boots a node and should wait only briefly for the other members. */
+/** The time limit for `status.spawn()`, which boots a node and should wait only briefly for the other members. */
 const SPAWN_MS_MAX = 2500;
 
-/** A process may receive a message that was sent up to this many milliseconds before it started. */
+/**
+ * A process shouldn't receive gossip that was sent before it started, but we allow a margin of this many milliseconds.
+ */
 const CLOSE_MS = 50;
 
 /**
- * A service that runs on the other nodes. It can call the test's global function because they all share one process.
+ * A service that reports each gossip message that a member receives. It can call the test's global `heardNews()`
+ * function because all simulated nodes run in the test process.
  */
 const ear = {
   hear(news: number): void {
@@ -65,7 +68,9 @@ class Run {
   readonly stopped = new Map<string, NodeInfo>();
   /** The latest version of each service sent to the group, or undefined if the service was removed. */
   readonly versions = new Map<string, number | undefined>();
-  /** The short IDs in the group `team`, which is defined only on the members of `crew`. */
+  /**
+   * The short IDs of the expected members of the `team` group. Only the nodes in the `crew` group know about `team`.
+   */
   team: Set<string> | undefined;
   readonly news: News[] = [];
   readonly wrong: string[] = [];
@@ -114,8 +119,8 @@ class Run {
   }
 
   /**
-   * Sends an update to the group from a random client. Paused nodes don't respond.
-   * @returns False if the whole call failed with a single error because there were no members to update.
+   * Has a random client send an update to the group. Paused nodes don't respond, so per-node errors are ignored.
+   * @returns False if the whole call failed because there were no members to update.
    */
   async tell(service: 'routes' | 'groups', method: string, ...args: unknown[]): Promise<boolean> {
     const teller = this.tellers[this.random.integer(this.tellers.length)] ?? this.first;
@@ -138,9 +143,9 @@ class Run {
   }
 
   /**
-   * Returns whether it's safe to kill a member. Each client learns of the other's updates from the members, so a member
-   * that's old enough to have them must survive. If only one client is left, this first waits for every member to catch
-   * up.
+   * Returns whether we can kill a member without losing updates. Each client learns of the other client's updates
+   * through the members, so at least one surviving member must have been up long enough to receive them. If only one
+   * client is left, this method first waits for every member to catch up.
    */
   async mayLose(): Promise<boolean> {
     const old = [...this.living.values()].filter(({ begunAt }) => begunAt + CUT_MS_MAX < this.now);
@@ -209,7 +214,10 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     run.cluster.sim.pause(process.node);
     return Promise.resolve(`${sid} for ${ms} ms`);
   },
-  /** Both clients stay on the same side of the partition, because the first one spawns nodes. */
+  /**
+   * Partitions a random set of members from the rest. The two clients always stay on the same side, because the first
+   * client spawns the nodes.
+   */
   async cut(run) {
     const sids = [...run.living.keys()].filter(() => run.random.integer(2) > 0);
     if (run.isCut || sids.length === 0) return undefined;
@@ -289,7 +297,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     const { error } = await run.ask('gossip.send', (take) =>
       services(run.first, GID).gossip.send([news], remote, take),
     );
-    // A single error means that the client considers every member dead, so no deliveries are expected.
+    // Expect no deliveries if the whole call failed, which means that the client considers every member dead.
     if (error instanceof Error) readers.clear();
     return `${news}`;
   },
@@ -349,7 +357,8 @@ export async function runAgreement(
     await valueOf(cluster, (take) => local.groups.put(GID, {}, take));
   const done: string[] = [];
   for (let i = 0; i < 3; i++) done.push(`spawn ${await OPERATIONS['spawn']?.(run)}`);
-  // Install the service from the client that spawns nodes, so new nodes get it even if no other node is reachable.
+  // Have the client that spawns nodes install the service, so that it can pass the service on to new nodes even if no
+  // other node is reachable.
   await run.ask('routes.put', (take) => services(run.first, GID).routes.put(ear, 'ear', take));
   const names = Object.keys(OPERATIONS);
   for (let step = 0; step < steps; step++) {

@@ -1,4 +1,6 @@
-/** The cluster interface and helpers that let the services suites run on either simulated or real nodes. */
+/**
+ * A cluster interface and helpers that let the services library's test suites run on either simulated or real nodes.
+ */
 import { expect } from 'chai';
 import type { GroupServices, LocalServices, MemberChange } from '../../../pkg/services/api.ts';
 import type { Template } from '../../../pkg/services/built-in-parts.ts';
@@ -10,7 +12,7 @@ import type { Callable } from '../../../pkg/wire/values/callable.ts';
 export type CurrentClusterGetter = () => Cluster;
 
 export interface ClusterOptions {
-  /** Default: true. */
+  /** Whether nodes may send each other code (`security.shippedCode`). Default: true. */
   readonly shippedCode?: boolean;
   /** Called when a node in this process observes a change in another node's membership. */
   readonly onMember?: (observer: NodeInfo, change: MemberChange) => void;
@@ -115,7 +117,7 @@ export async function errorOf(
   return error as Error;
 }
 
-/** Starts `count` nodes, and registers a group that contains all of them on each node. */
+/** Starts `count` nodes and puts them all in one group, which every node registers. */
 export async function startGroupedNodes(
   cluster: Cluster,
   count: number,

@@ -17,7 +17,7 @@ import { expectMentions } from '../facts.ts';
 type Done = (error: unknown, value?: unknown) => void;
 
 export function codeSuite(current: CurrentClusterGetter): void {
-  it('rejects calls that contain code before sending anything, and names security.shippedCode', async () => {
+  it('rejects a call that contains code without sending it, and mentions security.shippedCode in the error', async () => {
     const cluster = current();
     const { members, first, crew } = await startGroupedNodes(cluster, 2);
     const other = members[1] ?? first;

@@ -1,4 +1,4 @@
-/** Tests the gossip service: infect-and-die (`spec`), reliable gossip, and periodic functions. */
+/** Tests the gossip service: infect-and-die (`spec`), reliable gossip, and periodic tasks. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
@@ -15,8 +15,8 @@ import { installRumorListeners, sendRumorAndWait } from './rumor-ears.ts';
 import { expectMentions } from '../facts.ts';
 
 export function gossipSuite(current: CurrentClusterGetter): void {
-  describe('<gid>.gossip.send in spec mode', () => {
-    it('sends to as many peers as subset returns, and each peer delivers the rumor once', async () => {
+  describe('<gid>.gossip.send in infect-and-die ("spec") mode', () => {
+    it('uses the fan-out that subset() returns, and delivers the rumor once on each peer', async () => {
       const cluster = current();
       const { members, first } = await startGroupedNodes(cluster, 4);
       const asked: unknown[] = [];
@@ -42,7 +42,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       expect(asked[0], 'what subset is given').to.have.members(others.map(({ sid }) => sid));
     });
 
-    it("uses each group's own subset function, or the default fan-out if it has none", async () => {
+    it("uses each group's subset() function, or the default fan-out if the group has none", async () => {
       const cluster = current();
       const { members, first } = await startGroupedNodes(cluster, 5);
       const heard = await installRumorListeners(cluster, members);
@@ -68,7 +68,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       expect(Object.keys(told), 'the number of the handout').to.have.length(3);
     });
 
-    it("rounds down and clamps the result of subset, and rejects a result that isn't a number", async () => {
+    it("rounds down and clamps the fan-out that subset() returns, and rejects one that isn't a number", async () => {
       const cluster = current();
       const { members, first } = await startGroupedNodes(cluster, 4);
       const toldWith = async (count: unknown) => {
@@ -103,7 +103,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       await valueOf(cluster, (take) => first.local.groups.put(config, groupOf(members), take));
       const remote = { service: 'status', method: 'get' };
       const told = new Set<string>();
-      // The chance that all 40 rumors go to the same two of the four peers is about 1 in 10^11.
+      // Send 40 rumors, so that the chance of randomly reaching fewer than three of the four peers is below 1 in 10^11.
       for (let i = 0; i < 40; i++) {
         const { value } = await awaitResponse(cluster, (take) => {
           services(first, 'ones').gossip.send(['nid'], remote, take);
@@ -113,7 +113,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       expect(told.size).to.be.at.least(3);
     });
 
-    it("responds to a duplicate rumor with fresh: false, and doesn't deliver it again", async () => {
+    it("responds to a duplicate rumor with { fresh: false } and doesn't deliver it again", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const heard = await installRumorListeners(cluster, [b]);
@@ -153,7 +153,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       await cluster.until(() => heard.length === 2);
     });
 
-    it('can gossip a comm.send call that makes every other node call the sender once', async () => {
+    it('can spread a comm.send() call as a rumor, so that each receiver calls the origin back once', async () => {
       const cluster = current();
       const { members, first, crew } = await startGroupedNodes(cluster, 4);
       let count = 0;
@@ -170,7 +170,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
   });
 
   describe('<gid>.gossip.at', () => {
-    it('runs a function periodically until another node cancels it by passing its ID to del', async () => {
+    it('runs a task periodically until another node cancels it with gossip.del()', async () => {
       const cluster = current();
       const { members, first, crew } = await startGroupedNodes(cluster, 2);
       const other = members[1] ?? first;
@@ -191,7 +191,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       expect(ran).to.equal(before);
     });
 
-    it('reports the error that a function threw when the function is canceled', async () => {
+    it('keeps running a task that throws, and reports the error in the result of gossip.del()', async () => {
       const cluster = current();
       const { first, crew } = await startGroupedNodes(cluster, 1);
       let ran = 0;
@@ -206,7 +206,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       expect(Object(ended).error).to.have.property('message', 'no tea today');
     });
 
-    it('runs and cancels functions independently, including one scheduled without a callback', async () => {
+    it('runs and cancels tasks independently, including a task scheduled without a callback', async () => {
       const cluster = current();
       const { crew } = await startGroupedNodes(cluster, 1);
       const ran = [0, 0];
@@ -225,7 +225,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
     it("rejects an invalid period or a task that isn't a function", async () => {
       const cluster = current();
       const { crew } = await startGroupedNodes(cluster, 1);
-      // Node.js fires a timer immediately if its delay is 2^31 ms or more.
+      // 2^31 ms must be rejected too, because Node.js fires a timer immediately if its delay is that long.
       for (const ms of [0, -1, NaN, Infinity, 2 ** 31, '5', undefined]) {
         const error = await errorOf(cluster, (take) => crew.gossip.at(ms as number, () => 0, take));
         expect(error.code, String(ms)).to.equal('ERR_BAD_SHAPE');
@@ -235,7 +235,7 @@ export function gossipSuite(current: CurrentClusterGetter): void {
       expectMentions(error.message, 'rpc');
     });
 
-    it('fails with ERR_NO_NODE when del gets an ID that belongs to no node in the group', async () => {
+    it('fails with ERR_NO_NODE when gossip.del() is given a task ID that belongs to no node in the group', async () => {
       const cluster = current();
       const { crew } = await startGroupedNodes(cluster, 1);
       for (const id of ['zzzzz:1:1', '', 'constructor:1:1', '__proto__']) {

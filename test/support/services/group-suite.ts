@@ -81,7 +81,7 @@ export function groupSuite(current: CurrentClusterGetter): void {
       }
     });
 
-    it('sums the values from the surviving nodes when one node has crashed', async () => {
+    it("returns a total and the surviving nodes' values, plus an error for a node that has crashed", async () => {
       const cluster = current();
       const { members, crew } = await startGroupedNodes(cluster, 3);
       const [, , last] = members;
@@ -109,7 +109,7 @@ export function groupSuite(current: CurrentClusterGetter): void {
   });
 
   describe('<gid>.routes', () => {
-    it('installs a callable service on every node and removes it again', async () => {
+    it('installs a callable service on every node with put(), and removes it with rem()', async () => {
       const cluster = current();
       const { members, crew } = await startGroupedNodes(cluster, 3);
       const service = { double: (x: number, done: Done) => done(null, 2 * x), seven: () => 7 };
@@ -125,7 +125,7 @@ export function groupSuite(current: CurrentClusterGetter): void {
     });
   });
 
-  it('returns a single error from every group method when the group is empty or deleted', async () => {
+  it('fails each group method with one Error instead of per-node errors when the group is empty or deleted', async () => {
     const cluster = current();
     const { first, crew, members } = await startGroupedNodes(cluster, 2);
     const methods: ((group: GroupServices, take: Done) => unknown)[] = [
@@ -161,7 +161,7 @@ export function groupSuite(current: CurrentClusterGetter): void {
     expect([stop.code, spawn.code]).to.deep.equal(['ERR_NO_GROUP', 'ERR_NO_GROUP']);
   });
 
-  describe('templates', () => {
+  describe('service templates', () => {
     it('create separate service instances for each group', async () => {
       const cluster = current();
       const { first } = await startGroupedNodes(cluster, 1, 'one');
@@ -175,7 +175,7 @@ export function groupSuite(current: CurrentClusterGetter): void {
       expect(services(first, 'one').comm, 'fresh when put again').to.not.equal(one.comm);
     });
 
-    it("add a custom service to every group created later, passing it the group's configuration", async () => {
+    it("add a custom service only to groups created afterward, and receive the group's configuration", async () => {
       const cluster = current();
       const { first, members } = await startGroupedNodes(cluster, 2, 'before');
       first.templates['size'] = ({ gid }) => ({
