@@ -21,7 +21,8 @@ export const KINDS = [
 export type Kind = (typeof KINDS)[number];
 
 /**
- * The kinds that an engine supports. Processes on one machine share a clock, so clock experiments need the simulator.
+ * Returns the kinds of experiment that an engine supports. Clock experiments need the simulator, because processes on
+ * one machine share a clock.
  */
 export function kindsOn(engine: ExperimentConfig['engine']): readonly Kind[] {
   return KINDS.filter((kind) => engine === 'sim' || kind !== 'clocks');
@@ -72,7 +73,8 @@ const BASE = experimentOf({
 });
 
 function drawAgreement(seed: number, engine: ExperimentConfig['engine'], random: Random): object {
-  // The generator's one-hour timeout is meant for virtual time, and is too long to wait for a stuck TCP run.
+  // Over TCP, lower the timeout to one minute. The generator's one-hour timeout is meant for virtual time, and is too
+  // long to wait for a stuck run.
   const { master, ...drawn } = swarm(BASE, seed + random.integer(1000) * 1_000_000);
   return { ...drawn, master: { ...master, ...(engine === 'tcp' && { runMs: 60_000 }) } };
 }
@@ -153,7 +155,7 @@ function drawBroadcast(random: Random): object {
     experiment: 'broadcast',
     nodes: { count: 2 + random.integer(12) },
     broadcast: {
-      // The other variants make no guarantees under message loss.
+      // Use only the variants that guarantee delivery under message loss.
       variant: pick(['direct', 'batched', 'star', 'tree', 'topology'], random),
       topology: pick(['grid', 'line', 'total'], random),
       rate: pick([10, 100], random),

@@ -106,7 +106,7 @@ async function countRelations(): Promise<void> {
 }
 
 async function countPairs(): Promise<void> {
-  // Clocks exist only in the simulator.
+  // Skip clock experiments, because they can't run over TCP.
   const pairKinds = smallKinds.filter((kind) => kind !== 'clocks');
   const tally = new Map<string, number>();
   const pairLane = async (): Promise<void> => {
@@ -133,7 +133,8 @@ async function countProtocols(): Promise<void> {
   const tally = new Map<string, number>();
   for (let seed = first; seed < first + Number(values.runs); seed++) {
     const drawn = drawProtocolExperiment(seed);
-    // 19 is coprime with the number of protocols, so every protocol gets a turn.
+    // Every 19th experiment also runs as a simulation test and as a sweep. Because 19 is coprime with the number of
+    // protocols, this covers every protocol.
     const attempts =
       seed % 19 === 0 ? { run: tryRun, 'search and sweep': tryMany } : { run: tryRun };
     for (const [name, attempt] of Object.entries(attempts)) {

@@ -48,7 +48,7 @@ export async function runPair(fields: Fields, hasFixedPorts: boolean): Promise<P
     'tcp',
   );
   const found = faults.filter(({ name }) => name !== 'wrong verdict');
-  // Over TCP, a late or missing response never counts as a failure.
+  // Over TCP, a late or missing response makes a run inconclusive instead of failing it, so accept that verdict too.
   if (sim.has('fail') && fields.protocol?.['load'] !== undefined) sim.add('unknown');
   if (sim.size === 1 && !sim.has(verdict)) {
     found.push({ name: 'other verdict', detail: `simulator: ${[...sim].join()}; TCP: ${said}` });
@@ -61,7 +61,7 @@ async function simulateVariant(fields: Fields, variant: number): Promise<string>
   const draw = new Draw(Random.fromSeed(variant));
   for (const entry of variant === 0 ? [] : (changed.faults.schedule ?? [])) {
     if (entry.atMs > 0) entry.atMs = Math.max(0, entry.atMs + draw.int(-20, 20));
-    // A real process takes time to boot.
+    // Lengthen each restart by up to 600 ms to model the time that a real process takes to boot.
     if (entry.fault === 'restart') entry.forMs = (entry.forMs ?? 0) + draw.int(0, 600);
   }
   const seed = (fields.seed ?? 1) + (variant % 2) * variant;

@@ -92,7 +92,8 @@ function damageTrace({ result, records, plan, draw, demand }: Subject): void {
   );
   const index = draw.random.integer(records.length);
   const record = records[index]!;
-  // Any run can lose a crashed node's last records, so don't remove a node's last record.
+  // Don't remove a node's last record. That would look like the normal loss of records in a crash, so the checks might
+  // not notice.
   const isLast = !records.slice(index + 1).some(({ node }) => node === record.node);
   if (!isLast) {
     const damaged = records.toSpliced(index, 1);
@@ -186,7 +187,8 @@ async function addHarmlessFaults(subject: Subject): Promise<void> {
     ...(first.ms !== undefined && { ms: 0 }),
   };
   await add('a fault inside the same fault', { ...first, ...weak, atMs: first.atMs + 1, forMs: 1 });
-  // A restart ends a pause, but the second half of a split pause would pause the node again.
+  // Don't split the fault in two if the schedule has a restart. A restart ends a pause, but the second half of a split
+  // pause would pause the node again.
   if (schedule.some(({ fault }) => fault === 'restart')) return;
   const half = Math.floor(first.forMs / 2);
   const halves = [
@@ -196,7 +198,8 @@ async function addHarmlessFaults(subject: Subject): Promise<void> {
   await compare(subject, {
     relation: 'a fault in two halves',
     change: (f) => (f.faults.schedule = [...halves, ...schedule.slice(1)]),
-    // Overlapping loss faults consume random numbers in the order they started, so splitting one can change the run.
+    // For a loss fault, compare the runs only if their traffic is the same. Overlapping loss faults consume random
+    // numbers in the order they started, so splitting one can change which messages are lost.
     applies: (run) => first.fault !== 'loss' || isSameRun(run),
   });
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { EXIT } from '../../pkg/cli/exit-codes.ts';
 import { ProcessWorkspace, running } from '../support/processes/lab-process.ts';
 
-/** Far longer than any generated experiment takes, even on a busy machine. */
+/** A run that takes this long is considered hung. Generated experiments finish much sooner, even on a busy machine. */
 const HANG_MS = 180_000;
 
 export interface Fault {

@@ -8,7 +8,10 @@ type Demand = (relation: string, holds: boolean, seen: unknown) => void;
 /** Asserts a condition on every message that matches `pattern`. `holds` receives the captured numbers. */
 type Says = (name: string, pattern: RegExp, holds: (...numbers: number[]) => boolean) => void;
 
-/** An empty list of names prints as "no node". This matches it, except in the messages that say so on purpose. */
+/**
+ * Detects an accidentally empty list of node names, which prints as "no node". Messages that use the phrase on purpose
+ * don't match.
+ */
 export const EMPTY_NAMES =
   /\bno node\b(?! (?:in|had started|started|could learn|finished|survived|was wrongly|was available|decided|came back)\b)/;
 

@@ -75,7 +75,7 @@ export class Draw {
     }));
   }
 
-  /** Up to three faults of these kinds, on the last two nodes. */
+  /** Generates up to three faults of the given kinds. Faults that target a node use one of the last two nodes. */
   schedule(n: number, kinds: readonly string[], ms: number): Entry[] {
     return Array.from({ length: this.int(0, 3) }, () => {
       const fault = this.oneOf(...kinds);

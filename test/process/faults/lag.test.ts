@@ -32,7 +32,7 @@ describe('a TCP run on a slow machine', () => {
     [false, 'pass'],
     [true, 'fail'],
   ]) {
-    it(`waits for late work, so the bank example ${bug === true ? 'exposes its bug' : 'passes'} as it does in the simulator`, async () => {
+    it(`waits for lagging nodes, so the bank example ${bug === true ? 'exposes its bug' : 'passes'} as it does in the simulator`, async () => {
       const { verdict, details } = await runWith(
         { LAG_MS: '50' },
         fixture('bank.yaml'),
@@ -44,7 +44,7 @@ describe('a TCP run on a slow machine', () => {
       ]);
     });
 
-    it(`reports the lag instead of a ${expected} if the nodes can't catch up`, async () => {
+    it(`is inconclusive and reports the lag if the nodes can't catch up (verdict without lag: ${expected})`, async () => {
       const { verdict, details } = await runWith(
         { LAG_MS: '250' },
         fixture('bank.yaml'),
@@ -75,7 +75,7 @@ describe('a TCP run on a slow machine', () => {
     ['a timer firing', "name === 'phase' && ++node.state.phases > 2"],
     ['the clock advancing', 'node.now > 700'],
   ]) {
-    it(`doesn't pass a check that depends on ${what} after the planned end`, async () => {
+    it(`doesn't pass if its check holds only because of ${what} after the run's planned end`, async () => {
       const file = experimentWith(
         'overrun',
         `export default {
@@ -90,7 +90,7 @@ describe('a TCP run on a slow machine', () => {
     });
   }
 
-  it('passes a protocol that never becomes quiescent', async () => {
+  it('passes with a correct protocol that never becomes quiescent', async () => {
     const { verdict, details } = await runWith(
       { LAG_MS: '20' },
       fixture('rally.yaml'),
@@ -100,7 +100,7 @@ describe('a TCP run on a slow machine', () => {
     expect(verdict, details).to.equal('pass');
   });
 
-  it('waits for a restart that was due at the very end', async () => {
+  it("waits for a restart that's scheduled just before the run ends", async () => {
     const { verdict, details } = await runWith({ LAG_MS: '50' }, fixture('forget.yaml'));
     expect(verdict, details).to.equal('fail');
     expect(details).to.include('n2 forgot');

@@ -32,7 +32,7 @@ if ((process.argv[1] ?? '').endsWith('node.cjs')) process.on('SIGUSR2', () => {
 `;
 
 describe('a node whose host loses its network for a while', () => {
-  it('is declared dead during the outage without failing any check', async () => {
+  it("is declared dead by its peers, but doesn't cause any check to fail", async () => {
     const bench = new ProcessWorkspace();
     try {
       writeFileSync(bench.path('outage.cjs'), OUTAGE);

@@ -45,10 +45,10 @@ describe('a node that fails more than once over TCP', () => {
     expect(births()).to.include('n1');
   });
 
-  // The simulator tests cover each fault separately.
+  // These runs combine several kinds of fault, because the simulator tests already cover each kind separately.
   for (const [index, name] of Object.keys(experimentsWith(1)).entries()) {
     const kinds = faultsFor(index);
-    it(`is tolerated by ${name} when each of these faults occurs twice: ${kinds.join(', ')}`, async () => {
+    it(`is tolerated by the ${name} experiment when each of these faults occurs twice: ${kinds.join(', ')}`, async () => {
       const experiment = experimentsWith(kinds.length + 2)[name];
       const schedule = kinds.flatMap((fault, node) => twice(fault, `n${node + 1}`));
       const result: AnyResult = await tcpRun({ ...experiment, faults: { schedule } }, out);
@@ -62,9 +62,9 @@ describe('a node that fails more than once over TCP', () => {
 });
 
 /**
- * Chooses an experiment's faults, each for a different node. Agreement gets all of them, because it waits for every
- * node and so exposes any fault that doesn't heal. The other experiments split the faults between them, except under
- * `test:long`, where each gets them all.
+ * Chooses the kinds of fault to inject into an experiment, one kind per node. The agreement experiment gets every kind,
+ * because it waits for every node and so exposes any fault that doesn't heal. The other experiments each get a crash
+ * and a share of the remaining kinds. Under `test:long`, every experiment gets every kind.
  */
 function faultsFor(experiment: number): readonly (typeof COMMON_FAULTS)[number][] {
   const [crash = 'crash', ...others] = COMMON_FAULTS;

@@ -1,4 +1,7 @@
-/** Ctrl-C and Ctrl-Z reach every process of a run, as they do in a terminal. A slow node affects only itself. */
+/**
+ * Verdicts of runs that are interrupted, suspended, or delayed by a slow node. Signals go to every process of the run,
+ * as they do when you press Ctrl-C or Ctrl-Z in a terminal.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -32,7 +35,7 @@ describe('a run over TCP', () => {
   }
 
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    it(`doesn't blame an external program for ${signal}`, async () => {
+    it(`is inconclusive instead of failing when ${signal} stops both the run and its external programs`, async () => {
       const args = ['examples/protocol/maximum.yaml', '--set', 'protocol.forMs=20000'];
       const { verdict, cause } = await resultOf(args, (group) => process.kill(group, signal));
       expect(verdict).to.equal('unknown');

@@ -19,7 +19,10 @@ import { VERDICT_LINES } from '../../support/texts.ts';
 /** The line in which the launcher says that it's building, or waiting for another process to build. */
 const NOTICE = /^.*\bbuilding\b.*\n/i;
 
-/** Asserts that a run passes and prints only its verdict, plus a build notice that's required if `builds` is set. */
+/**
+ * Asserts that a run passes and prints nothing but its verdict and an optional build notice. If `builds` is true, the
+ * notice is required.
+ */
 async function expectRun(command: Command, { builds }: { builds: boolean }): Promise<void> {
   const { code } = await command.end(3 * HANG_TIMEOUT_MS);
   expect(code, command.transcript()).to.equal(0);
@@ -87,7 +90,7 @@ describe('a source tree without dist/', () => {
     expect(readdirSync(top)).to.not.include('node_modules');
   });
 
-  it("asks for a reinstall instead of installing dependencies if it's an installed package", async () => {
+  it("tells the user to reinstall Murmuration if it's an installed package instead of a clone", async () => {
     const top = freshClone();
     for (const name of ['build.js', 'install.js', 'lock.js', 'update.js'])
       unlinkSync(join(top, 'cmd', name));

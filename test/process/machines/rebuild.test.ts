@@ -31,7 +31,7 @@ async function succeeded(command: Command): Promise<Command> {
   return command;
 }
 
-describe('a clone with a build', () => {
+describe("a clone that's already built", () => {
   let bench: ProcessWorkspace;
   let top: string;
   let clones = 0;
@@ -42,7 +42,10 @@ describe('a clone with a build', () => {
     return bench.lab(name, args, { top, env });
   }
 
-  /** Makes every command print a word. The file has the same size and modification time for both words. */
+  /**
+   * Edits a source file so that every command prints `word`. The file's size and modification time are the same for
+   * either word.
+   */
   function edit(word: 'one' | 'two'): void {
     const file = join(top, 'pkg/cli/start.ts');
     writeFileSync(file, `${read('pkg/cli/start.ts')}console.log('${word}');\n`);
@@ -72,7 +75,7 @@ describe('a clone with a build', () => {
   });
   after(() => bench.clear());
 
-  it("doesn't rebuild after it's copied, and doesn't need the lock", async () => {
+  it("doesn't rebuild or take the build lock after it's copied to another folder", async () => {
     writeFileSync(join(top, 'dist/lock'), '');
     const { stdout, stderr } = await succeeded(start());
     expect([stdout.split('\n')[0], stderr]).to.deep.equal(['one', '']);
@@ -131,7 +134,7 @@ describe('a clone with a build', () => {
     expect((await succeeded(start())).stdout).to.match(/^two\n/);
   });
 
-  it('reinstalls once if the lock file names another version', async () => {
+  it('reinstalls its dependencies once if a version in package-lock.json changes', async () => {
     const file = join(top, 'package-lock.json');
     const lock = JSON.parse(readFileSync(file, 'utf8'));
     lock.packages['node_modules/yaml'].version = '99.0.0';
@@ -141,11 +144,11 @@ describe('a clone with a build', () => {
     expect(readFileSync(join(top, 'installs'), 'utf8')).to.equal('ran\n');
   });
 
-  describe('but without node_modules', () => {
+  describe('but has no node_modules', () => {
     const CUSTOM = 'examples/average/average-fixed.yaml';
     beforeEach(() => rmSync(join(top, 'node_modules')));
 
-    it('installs the dependencies once, and keeps the build', async () => {
+    it('installs the dependencies once, without rebuilding', async () => {
       const { stderr } = await succeeded(run(CUSTOM));
       expectMentions(stderr, 'npm ci');
       expect(stderr).to.not.include(BUILDING);
@@ -153,7 +156,7 @@ describe('a clone with a build', () => {
       expect(readFileSync(join(top, 'installs'), 'utf8')).to.equal('ran\n');
     });
 
-    it('runs built-in algorithms if npm fails, and says what custom protocols need', async () => {
+    it('still runs built-in algorithms if the install fails, but asks for "npm ci" to run a custom protocol', async () => {
       writeFileSync(join(top, 'offline'), '');
       await succeeded(run('config.yaml'));
       const custom = run(CUSTOM);
@@ -163,13 +166,13 @@ describe('a clone with a build', () => {
     });
   });
 
-  it("doesn't reinstall if the installed packages already match a changed lock file", async () => {
+  it("doesn't reinstall if package-lock.json changes but still matches the installed packages", async () => {
     appendFileSync(join(top, 'package-lock.json'), '\n');
     await succeeded(start());
     expect(existsSync(join(top, 'installs'))).to.equal(false);
   });
 
-  it("doesn't rebuild in the processes that a running command starts", async () => {
+  it("doesn't rebuild in a command's child process if the sources change while the command is running", async () => {
     const script = `
       import { execFileSync } from 'node:child_process';
       import { rmSync } from 'node:fs';

@@ -43,7 +43,7 @@ function hostsIn(folder: string): readonly string[] {
 
 /** Returns the PID of a host's agent, which is the process that starts nodes there. */
 function agentOf(run: Command, host: string): number {
-  // The run continues during the search, so read the process table only once.
+  // Read the process table only once, because the run could finish during a slower search.
   const signs = [run.mark, '--import', `HOST_NAME=${host}`];
   const found = processTable({ withEnvironment: true }).find(
     ({ text }) =>
@@ -53,7 +53,10 @@ function agentOf(run: Command, host: string): number {
   return found.pid;
 }
 
-/** Removes the suggested test from a message, because it repeats the launch command. */
+/**
+ * Removes the suggested diagnostic command from an error message. It repeats the launch command, whose text could match
+ * an assertion by accident.
+ */
 const withoutCommand = (cause: string): string => cause.replace(/`.*`/, '');
 
 describe('--launch', () => {
@@ -137,7 +140,7 @@ describe('--launch', () => {
     await expectNothingLeft(run);
   });
 
-  it('leaves no processes or files when an agent is terminated externally, as with scancel', async () => {
+  it("leaves no processes or files when a host's agent gets SIGTERM, as it would from Slurm's scancel", async () => {
     const run = lab(fiveNodes({ ...THREE, ...SLOW }));
     await run.said(PROGRESS.round(1));
     const agent = agentOf(run, 'beta');

@@ -134,7 +134,7 @@ describe('the version check between master and nodes', () => {
     ['{}', true],
     [JSON.stringify({ version: OWN }), false],
   ] as const) {
-    it(`makes a node exit on the setup message ${setup}, after it ignores malformed messages`, async () => {
+    it(`makes a node ignore malformed messages, but exit on the incomplete setup message ${setup}`, async () => {
       const run = runName(SECRET);
       const master = (await TestNode.open('master', { run, secret: SECRET })).bind();
       const n1 = nodeId('n1');
@@ -153,7 +153,7 @@ describe('the version check between master and nodes', () => {
     });
   }
 
-  it('makes the master exit when a node joins without a version, after it ignores malformed messages', async () => {
+  it('makes the master ignore malformed messages, but exit when a node joins without a version', async () => {
     const port = await freePort();
     const master = start('master', port, ['--out', 'out']);
     await master.said(PROGRESS.listening);

@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'mocha';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
-describe('a downloaded copy', () => {
+describe('a downloaded package with CRLF line endings and no executable permissions', () => {
   let bench: ProcessWorkspace;
   before(() => {
     bench = new ProcessWorkspace();

@@ -15,7 +15,7 @@ const folder = temporaryFolders();
 const SHORT = ['--time-limit', '0.5', '--recovery-time', '0', '--seed', '1'];
 
 describe('a Maelstrom-compatible node', () => {
-  it('can generate 64-bit IDs and respond to init with extra fields', async () => {
+  it('can generate 64-bit IDs and include extra fields in its response to "init"', async () => {
     const bin = writeNode(
       folder(),
       `const text = '{"type":"generate_ok","in_reply_to":' + body.msg_id + ',"id":' +
@@ -54,7 +54,7 @@ describe('a command line written for Maelstrom', () => {
     expect(log.filter((text) => text.includes(':ok\t:echo')).length).to.be.above(5);
   });
 
-  it('prints the path of the stored results for the serve command', async () => {
+  it('prints the path of the stored results when the subcommand is "serve"', async () => {
     const cwd = realpathSync(folder());
     const { code, stdout } = await call('maelstrom', ['serve', '-p', '8080'], { cwd });
     expect(code).to.equal(0);

@@ -15,7 +15,7 @@ describe('a missing temporary folder', () => {
     ['test', '-w', 'echo', '--bin', join(REPO_ROOT, 'cmd/glomers/echo.js')],
     ['compare'],
   ]) {
-    it(`is reported by maelstrom ${args[0]}`, async () => {
+    it(`is reported by "maelstrom ${args[0]}"`, async () => {
       const command = bench.lab('maelstrom', args, { env: { TMPDIR: bench.path('gone') } });
       expect((await command.end()).code, command.transcript()).to.equal(2);
       expectMentions(command.stderr, 'TMPDIR', bench.path('gone'));

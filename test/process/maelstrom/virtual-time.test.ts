@@ -21,7 +21,8 @@ function simulate(top: string, handlers: string, options: string, nodeOptions = 
 
 async function simulateFile(name: string, source: string, options: string) {
   const cwd = folder();
-  // Node ignores this file, so it mustn't make a CommonJS program strict.
+  // Add a strict tsconfig.json. Node.js ignores this file, so the simulator mustn't let it put a CommonJS program in
+  // strict mode.
   writeFileSync(join(cwd, 'tsconfig.json'), '{ "compilerOptions": { "strict": true } }');
   writeFileSync(join(cwd, name), source, { mode: 0o755 });
   const args = shellWords(`test --engine sim --bin ${name} --seed 1 --out out ${options}`);
@@ -42,7 +43,7 @@ const PARTITIONS =
   '-w broadcast --node-count 3 --time-limit 20 --rate 5 --nemesis partition --runs 20';
 
 describe('maelstrom test --engine sim', () => {
-  it('prints a timeout, then its consequence, then the results', async () => {
+  it('reports a timed-out request first, then the anomaly that it caused, and then the full results', async () => {
     const { stdout } = await simulate(
       'const logs = {};',
       `node.on('send', ({ key, msg }) => ({ type: 'send_ok', offset: (logs[key] ??= []).push(msg) - 1 }));
@@ -138,9 +139,9 @@ describe('a Maelstrom simulation test with vacuous runs', () => {
   const CORRECT = proxy('store.cas(key, from, to)');
   const rejecting = (code: number): string => proxy(`({ type: 'error', code: ${code} })`);
 
-  // With seed 24, every cas expects the wrong value.
+  // Seed 24 gives a vacuous run, because no `cas` request happens to match the stored value.
   for (const seed of [23, 24]) {
-    it(`counts the vacuous runs separately and passes, starting from seed ${seed}`, async () => {
+    it(`passes and counts the vacuous run separately when the first seed is ${seed}`, async () => {
       const { code, stdout } = await simulate('', CORRECT, `${STORE} --seed ${seed} --runs 2`);
       expect(code, stdout).to.equal(0);
       expect(stdout).to.include('1 valid run and 1 vacuous run');
@@ -155,10 +156,10 @@ describe('a Maelstrom simulation test with vacuous runs', () => {
 
   for (const [what, error, options] of [
     ['with an unrelated error', 11, ''],
-    ['although the key was written', 20, ''],
-    ['more often than chance allows', 22, '--rate 100'],
+    ['with "key does not exist" although the key was written', 20, ''],
+    ['with "precondition failed" when some should have succeeded', 22, '--rate 100'],
   ] as const) {
-    it(`still fails a node that rejects every cas ${what}`, async () => {
+    it(`still fails a node that rejects every "cas" request ${what}`, async () => {
       expect((await simulate('', rejecting(error), `${STORE} ${options}`)).code).to.equal(1);
     });
   }
@@ -232,7 +233,7 @@ describe('a program in virtual time', () => {
     for (const line of lines.slice(0, 3)) expect(line).to.include('12n').and.include('Circular');
   });
 
-  it('sees a realistic date, so an ID that overflows 53 bits repeats', async () => {
+  it('gets a realistic Date.now(), so timestamp-based IDs that overflow 53 bits collide', async () => {
     const id = 'Date.now() * 1e6 + (count++ % 10) * 2 + node.ids.indexOf(node.id)';
     expect((await simulate('let count = 0;', generating(id), IDS)).code).to.equal(1);
   });
@@ -242,7 +243,7 @@ describe('a program in virtual time', () => {
     ['node.cjs', "'use strict'; const { runNode } = require('murmuration/maelstrom');", 1],
     ['node.mjs', "import { runNode } from 'murmuration/maelstrom';", 1],
   ] as const) {
-    it(`exits with ${code} for an undeclared variable after ${header}`, async () => {
+    it(`makes the run exit with ${code} if it assigns to an undeclared variable and starts with: ${header}`, async () => {
       const source = `#!/usr/bin/env node
         ${header} runNode((node) => { ${generating('id', 'id = Math.random()')} });`;
       expect((await simulateFile(name, source, IDS)).code).to.equal(code);
@@ -254,20 +255,20 @@ describe('a program in virtual time', () => {
     ['{ seed: Date.now() }', 0],
     ['{ seed: 7 }', 1],
   ] as const) {
-    it(`${code === 0 ? 'gets new' : 'repeats its'} random numbers after a restart with ${options}`, async () => {
+    it(`${code === 0 ? 'gets new' : 'repeats its'} random numbers after a restart when the runNode() options are ${options}`, async () => {
       const handler = generating('String(node.random.float())');
       expect((await simulate('', handler, KILLS, options)).code).to.equal(code);
     });
   }
 
-  it('is rejected for not calling runNode before any other problem is reported', async () => {
+  it('gets only the error about a missing runNode() call, even if it also uses top-level await', async () => {
     const { code, stderr } = await simulateFile('node.ts', '#!/usr/bin/env node\nawait 1;', IDS);
     expect(code).to.equal(2);
     expect(stderr).to.include('runNode').and.not.include('await');
   });
 
   for (const latency of [0, 10]) {
-    it(`fails early in a message storm, with a latency of ${latency} ms`, async () => {
+    it(`fails early if it causes a message storm (latency: ${latency} ms)`, async () => {
       const { code, problem } = await simulate(
         '',
         `const spread = () => node.others.forEach((peer) => node.send(peer, { type: 'rumor' }));
@@ -312,7 +313,7 @@ describe('the explanation of a typical mistake', () => {
     expect(Number(answer), problem).to.be.below(Number(newest));
   });
 
-  it("says that a no-op cas doesn't prevent a stale read", async () => {
+  it('says that a "cas" request that changes nothing doesn\'t prevent a stale read', async () => {
     const { problem } = await simulate(
       'let own = 0;',
       `
@@ -329,7 +330,7 @@ describe('the explanation of a typical mistake', () => {
     expectMentions(problem, 'cas that changes nothing');
   });
 
-  it('blames neither a harmless write nor a stale read for adds that were dropped', async () => {
+  it('doesn\'t blame an unrelated write or a stale read when a node loses "add" requests', async () => {
     const { problem } = await simulate(
       'let writes = 0;',
       `
@@ -375,7 +376,7 @@ describe('the explanation of a typical mistake', () => {
     });
   }
 
-  it('reports replies that a node sent to a service, which ignores them', async () => {
+  it('reports that a node sent replies to lin-kv, which only accepts requests', async () => {
     const { problem, cwd } = await simulate(
       '',
       `

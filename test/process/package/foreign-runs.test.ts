@@ -1,4 +1,7 @@
-/** Code in someone else's run folder can check the run, but can't do anything else on this machine. */
+/**
+ * When you open someone else's run folder, its custom checks run in a sandbox, so they can't write files or start
+ * processes.
+ */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';

@@ -16,7 +16,7 @@ async function errorOf(promise: Promise<unknown>): Promise<unknown> {
   throw new Error('it did not fail');
 }
 
-/** Runs in a child process. */
+/** Prints a line that looks like JSON but isn't, and then exits. It runs as a child's `onStart`. */
 function dieWithABrace(): void {
   process.stderr.write('{ a: 1 }\n');
   process.exit(3);
@@ -35,19 +35,19 @@ async function end(here: Distribution): Promise<void> {
   await here.node.ended;
 }
 
-describe('a node that is misused', () => {
+describe('a node whose API is misused', () => {
   let here: Spoken;
   beforeEach(async () => {
     here = await started();
   });
   afterEach(() => end(here));
 
-  it("reports a child's exit code and last output when that output only resembles a JSON log line", async () => {
+  it("reports a failed child's exit code and last output, even if that output is malformed JSON", async () => {
     const child = { ip: '127.0.0.1', port: 0, onStart: dieWithABrace };
     expectMentions(String(await errorOf(here.local.status.spawn(child))), 3, '{ a: 1 }');
   });
 
-  it('rejects status.stop and gossip.at on an empty group, and keeps running', async () => {
+  it('rejects status.stop() and gossip.at() on an empty group, and keeps running', async () => {
     await here.local.groups.put('none', {});
     for (const call of [
       here['none']!.status.stop(),
@@ -58,7 +58,7 @@ describe('a node that is misused', () => {
     expect(await here.local.status.get('sid')).to.be.a('string');
   });
 
-  it("rejects a second start, both while it's running and after it has stopped", async () => {
+  it("rejects a second start() call, both while it's running and after it has stopped", async () => {
     expect(await errorOf(here.node.start())).to.have.property('code', 'ERR_STARTED');
     await here.local.status.stop();
     await here.node.ended;
@@ -99,7 +99,7 @@ describe('createDistribution', () => {
     expect(create).to.throw(/shipedCode.*shippedCode/);
   });
 
-  it('exposes util before the node starts, and the bound port in node.config afterward', async () => {
+  it('provides the "util" helpers before the node starts, and sets node.config.port once it\'s listening', async () => {
     const here = createDistribution(HERE);
     expect(here.util.deserialize(here.util.serialize([1]))).to.deep.equal([1]);
     const { address } = await here.node.start();
@@ -134,7 +134,7 @@ describe('a node that has a child', () => {
     expect(await here.local.comm.send(['rack'], remote)).to.equal(7);
   });
 
-  it('wraps a string that a remote method passes as its error in an Error', async () => {
+  it("wraps a remote method's error in an Error object if the error is a plain string", async () => {
     const service = { fail: (callback: (error: unknown) => void) => callback('a mere text') };
     await here['one']!.routes.put(service, 'failing');
     const remote = { service: 'failing', method: 'fail' };
@@ -159,7 +159,7 @@ describe('a node that has a child', () => {
     const put = { node: other, service: 'routes', method: 'put' };
     await here.local.comm.send([die, 'deadly'], put);
     await errorOf(here.local.comm.send([], { node: other, service: 'deadly', method: 'die' }));
-    // The test's timeout bounds this loop.
+    // Poll until the child is removed. If that never happens, the test times out.
     while (sid in (await here.local.groups.get('all'))) {
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -181,7 +181,7 @@ describe('node configuration validation', () => {
     });
   }
 
-  it('accepts user data in fields that are named like the listen and launch options', async () => {
+  it('accepts arbitrary user data in fields named "listen" and "launch"', async () => {
     const data = { listen: 'to me', launch: { at: 'dawn' } };
     const node = createDistribution({ ...HERE, ...data });
     let told: unknown;

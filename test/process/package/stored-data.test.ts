@@ -21,7 +21,7 @@ const RELEASED = join(REPO_ROOT, 'test/fixtures/released');
 /** Run folders from the simulator. Rerunning their experiments must give the same verdict. */
 const SIMULATED = ['agreement', 'averaging', 'broadcast', 'clocks', 'gossip', 'vectors'];
 
-describe('compatibility with data from the first release', () => {
+describe('the current version, given data from the first release,', () => {
   let bench: ProcessWorkspace;
   beforeEach(() => {
     bench = new ProcessWorkspace();
@@ -62,7 +62,7 @@ describe('compatibility with data from the first release', () => {
     });
   });
 
-  it('completes a stored sweep, and keeps its old journal', async () => {
+  it('completes an unfinished sweep, and keeps the original journal as runs.jsonl.old', async () => {
     const folder = copied('sweep');
     const runs = join(folder, 'runs.jsonl');
     const lines = readFileSync(runs, 'utf8').trimEnd().split('\n');
@@ -95,7 +95,7 @@ describe('compatibility with data from the first release', () => {
       return bench.start('/bin/sh', [join(folder, name), ...more], { env });
     });
     expect(await master?.end(), master?.transcript()).to.deep.equal({ code: 0, signal: null });
-    // Some nodes crash, as the experiment specifies.
+    // The experiment crashes up to two of its seven nodes, so at least five must exit cleanly.
     const endings = await Promise.all(nodes.map((node) => node.end()));
     expect(endings.filter(({ code }) => code === 0)).to.have.length.within(5, 7);
   });

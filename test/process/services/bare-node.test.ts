@@ -24,7 +24,7 @@ describe('a standalone node', () => {
     expect(await node.end(), node.transcript()).to.include({ code: 0 });
   });
 
-  it('lets --port override --config, and exposes the distribution global to onStart', async () => {
+  it('lets --port override --config, and exposes the "distribution" global to onStart', async () => {
     const { util } = createDistribution({ ...HERE, port: 1 });
     const onStart = util.deserialize(
       JSON.stringify({

@@ -12,7 +12,10 @@ type Done = (error: null, value: string) => void;
 
 const folder = temporaryFolders();
 
-/** A service for another node that creates a marker file once it has sent its response. */
+/**
+ * A service that runs on the child node. It sends its response and then creates a marker file, which the blocked caller
+ * can see.
+ */
 const witness = {
   answer: (mark: string, done: Done): void => {
     setTimeout(() => {
@@ -32,7 +35,7 @@ describe('a caller that blocks its event loop', () => {
     const mark = join(folder(), 'answered');
     const remote = { node: child, service: 'witness', method: 'answer', timeoutMs: 50 };
     const answer = awaitResponse(cluster, (take) => local.comm.send([mark], remote, take));
-    // After 10 ms, the request has been sent but the response hasn't arrived.
+    // Start blocking after 10 ms, when the request has been sent but the response hasn't arrived.
     setTimeout(() => {
       const begun = performance.now();
       const isOver = (): boolean => existsSync(mark) && performance.now() - begun > 100;

@@ -1,4 +1,4 @@
-/** Spawned nodes that crash, hang, or never start must leave nothing behind. */
+/** Spawned nodes that crash, hang, or never start mustn't leak processes, ports, or handles. */
 import { expect } from 'chai';
 import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
 import { long } from '../../support/effort.ts';
@@ -66,7 +66,7 @@ function nobody(command: Command): Promise<number> {
   return until('no process is left', () => childrenOf(command).length === 0);
 }
 
-describe("status.spawn with a child that can't start", () => {
+describe("status.spawn() with a child that can't start", () => {
   /** Failing `onStart` functions, each with the details that the error must mention. */
   const FAILING: Readonly<Record<string, readonly [onStart: string, ...tells: Mention[]]>> = {
     throws: ["() => { throw new Error('not in this weather'); }", 'not in this weather'],
@@ -131,14 +131,15 @@ describe("status.spawn with a child that can't start", () => {
     expectFailure('a taken port', port);
   });
 
-  it('fails when the host name is invalid or onStart is too long', () => {
+  it('fails when the host name is invalid or the source code of onStart is too large', () => {
     expectFailure('no host', '-x');
     expectFailure('too long', 1_500_000, 'onStart');
   });
 
   it("explains the limit when the configuration exceeds the system's 1 MiB environment size", async () => {
     const text = `${SPAWNING} spawn('large', long(600_000), () => d.local.status.stop(() => {}));`;
-    // Linux allows a quarter of the stack size, and macOS always allows 1 MiB.
+    // Set a 4 MiB stack to limit the environment to 1 MiB. Linux allows a quarter of the stack size, and macOS always
+    // allows 1 MiB.
     const limited = program(bench, text, ['/bin/sh', '-c', 'ulimit -s 4096; exec "$@"', 'sh']);
     await answered(limited, 1);
     const { code, message = '' } = answers(limited).get('large')?.error ?? {};
@@ -184,7 +185,7 @@ describe('spawned node processes', () => {
     await nobody(parent);
   });
 
-  it("fail with the signal's name if killed while booting, and exit if the parent is killed while they boot", async () => {
+  it("make spawn() report the signal if they're killed during boot, and exit if their parent is killed during boot", async () => {
     const then = "() => { spawn('second', hanging); spawn('third', {}); }";
     const parent = program(bench, `${SPAWNING} spawn('first', hanging, ${then});`);
     // Read the PID only once. A second lookup could miss the child, and PID 0 would signal the test runner's own
@@ -212,7 +213,7 @@ describe('spawned node processes', () => {
     await nobody(parent);
   });
 
-  it('log only problems to stderr, labeled with the ports that they bound', async () => {
+  it('log only problems to stderr, and label each line with their listening address', async () => {
     const text = `
       const config = { ip: '127.0.0.1', port: 0 };
       const d = createDistribution(config);

@@ -51,6 +51,6 @@ async function crowd(count: number): Promise<MembershipFixture> {
 }
 
 describe('services library membership over TCP', () => {
-  // Failures are detected within 3 s unless the machine is busy with other tests.
+  // Failures are normally detected within 3 s, but allow much longer in case the machine is busy with other tests.
   membershipSuite(crowd, HANG_TIMEOUT_MS);
 });

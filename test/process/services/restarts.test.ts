@@ -8,7 +8,10 @@ import { quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { SECRET } from '../../support/services/real.ts';
 
-/** Each method responds with its PID, its argument, and how many times it has seen that argument. */
+/**
+ * A node whose methods each return the node's PID, the call's argument, and the number of calls with that argument so
+ * far.
+ */
 const PROGRAM = `
   import { createDistribution } from 'murmuration';
   const config = { ip: '127.0.0.1', port: Number(process.argv[1]), secret: '${SECRET}', log() {} };
@@ -82,7 +85,7 @@ describe('a process that restarts on the same port', () => {
   }
 
   for (const how of ['kill', 'stop'] as const) {
-    it(`gets responses as a client after a ${how}`, async () => {
+    it(`gets responses to its calls after each ${how} and restart`, async () => {
       let [server, client] = await Promise.all([start(), start()]);
       for (let life = 0; life < 3; life++) {
         await expectResponses(client, [server]);
@@ -91,7 +94,7 @@ describe('a process that restarts on the same port', () => {
     });
   }
 
-  it('executes every call exactly once after any sequence of restarts', async () => {
+  it('executes every call exactly once after each restart in a random sequence', async () => {
     const peers = await Promise.all([start(), start(), start()]);
     const step = fc.record({
       restarted: fc.subarray([0, 1, 2], { minLength: 1 }),

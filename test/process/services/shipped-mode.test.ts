@@ -31,7 +31,7 @@ describe('code sent to other nodes', () => {
     ['program.mjs', `import { createDistribution } from ${from};`, 'strict: undeclared is not'],
     ['program.cjs', `const { createDistribution } = require(${from});`, 'sloppy'],
   ] as const) {
-    it(`keeps the strict or sloppy mode of ${file}`, async () => {
+    it(`runs in the same mode (strict or sloppy) as its sender, ${file}`, async () => {
       writeFileSync(bench.path(file), load + PROGRAM);
       const program = bench.start(process.execPath, [bench.path(file)]);
       await program.end();

@@ -63,7 +63,7 @@ describe('nodes in real processes', () => {
   }
 
   for (const how of ['SIGSTOP', 'a stalled link'] as const) {
-    it(`keep agreeing while a member is unresponsive, and drop expired calls to it (${how})`, async () => {
+    it(`still reach agreement while a member is unresponsive, and drop expired calls to that member (${how})`, async () => {
       const membership = how === 'SIGSTOP';
       const members = [
         await start({ membership }),
@@ -95,7 +95,7 @@ describe('nodes in real processes', () => {
       endings.push(() => setSilent(false));
       const random = Random.fromSeed(1);
       let [round, afterStall] = [0, 0];
-      // A link is considered stalled after 10 s.
+      // A link counts as stalled after 10 s, so keep going for 11 s and then run 100 more agreements.
       for (const began = performance.now(); afterStall < 100; round++) {
         const ballast = 'x'.repeat(round === 0 || random.float() < 0.02 ? 1_500_000 : 10);
         const call = api.local.comm.send([ballast], { node, ...STATUS, timeoutMs: 20 });
@@ -112,7 +112,7 @@ describe('nodes in real processes', () => {
 
   it('agree when the group lists them by an alias address, even after one restarts and another stops', async () => {
     const members = [await start(), await start(), await start(), await start()];
-    // `127.1` resolves to 127.0.0.1, as a host name would.
+    // `127.1` stands in for a host name, because it's a different string that resolves to 127.0.0.1.
     const group = Object.fromEntries(members.map(({ port }) => ({ ip: '127.1', port })).entries());
     const agree = async (name: string) => {
       for (const { api } of members) await api.local.groups.put('room', group as never);
@@ -146,7 +146,7 @@ describe('nodes in real processes', () => {
     expect(await spawn(here, { host: 'beta' })).to.include({ host: 'beta' });
   });
 
-  it('fail to spawn, naming the host and the required version, when its Node.js is too old', async () => {
+  it('fail to spawn on a host whose Node.js is too old, and the error names the host and the required version', async () => {
     const old = join(folder(), 'old.cjs');
     writeFileSync(old, 'delete process.getBuiltinModule;');
     const here = await start({ launch: `env HOST={host} NODE_OPTIONS=--require=${old}` });

@@ -42,7 +42,7 @@ describe('remote calls', () => {
     return here;
   }
 
-  it("match direct calls for a class's optional parameters, getters, and arrow functions", async () => {
+  it('return the same results as direct calls when a class uses optional parameters, getters, or arrow functions', async () => {
     const [here, there] = [await start(), await start()];
     const node = there.node.config;
     await here.local.groups.put('room', { node });

@@ -1,10 +1,13 @@
-/** Compares what invariants and checks receive over TCP with a reference interpreter. */
+/** Checks that invariants and checks get the same arguments over TCP as they do in a reference interpreter. */
 import { expect } from 'chai';
 import { drawScenario, experimentFor, observeRun } from '../../support/interpreter/executions.ts';
 import { Interpreter } from '../../support/interpreter/interpreter.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** Lists each node's distinct records. Steps on different nodes overlap in real time, so their order isn't defined. */
+/**
+ * Lists the distinct node snapshots. They're sorted because steps on different nodes overlap in real time, so their
+ * original order isn't defined.
+ */
 function recordsIn(moments: readonly string[]): string[] {
   return [
     ...new Set<string>(
@@ -23,7 +26,7 @@ describe('the arguments of invariants and checks over TCP', () => {
     'a scheduled crash': { schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1000 }] },
     'a restart': { schedule: [{ fault: 'restart', nodes: ['n1'], atMs: 700, forMs: 10 }] },
   }).entries()) {
-    it(`match the interpreter's after ${fault}`, async () => {
+    it(`match those in the reference interpreter after ${fault}`, async () => {
       const [scenario, folder] = [drawScenario(seed), newFolder()];
       const { seen, schedule } = await observeRun(
         experimentFor(scenario, folder, { engine: 'tcp', faults }),

@@ -1,4 +1,4 @@
-/** A state's types must survive the trip from a node's process to the master. */
+/** The values in a node's state must keep their types when they're sent from the node's process to the master. */
 import { describe, it } from 'mocha';
 import { quickOrLong } from '../../support/effort.ts';
 import { SEEDS_FOR_ALL_SHAPES } from '../../support/states/generate.ts';
@@ -13,7 +13,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 describe('predicates on generated states over TCP', () => {
   const folder = temporaryFolders();
 
-  it('get the same verdict as on the live object', async () => {
+  it("give the same verdict for the master's copy of a state as for the original object", async () => {
     const seeds = seedsUpTo(quickOrLong(5, 12 * SEEDS_FOR_ALL_SHAPES));
     expectLiveVerdicts(await compareVerdicts(singleRun('tcp'), seeds, folder));
   });

@@ -18,7 +18,7 @@ const EXPERIMENT = {
 const detailOf = ({ checks }: Result, name: string): string =>
   checks.find((check) => check.name === name)?.detail ?? '';
 
-// Over TCP, nodes may run a few more rounds before the master stops them.
+// Compare only the first 60 rounds, because over TCP, nodes may run a few more before the master stops them.
 const valuesIn = ({ rounds }: Result) => rounds.slice(0, 60).map(({ values }) => values);
 
 describe('custom averaging rules over TCP', () => {
@@ -38,7 +38,7 @@ describe('custom averaging rules over TCP', () => {
     );
     expect(result.verdict).to.equal('pass');
     expectMentions(detailOf(result, 'contraction'), 0.5);
-    // These are the possible midpoints of any three inputs.
+    // Each node uses three of the four inputs, so its midpoint must be 1, 1.5, or 2.
     const values = Object.values(result.rounds[1]?.values ?? {});
     expect(values).to.have.length(4);
     for (const value of values) expect(value).to.be.oneOf([1, 1.5, 2]);
@@ -61,7 +61,7 @@ describe('custom averaging rules over TCP', () => {
     expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
   });
 
-  it('fail the run with the node and source line when they throw', async () => {
+  it('fail the run when they throw, and the error names the node and source line', async () => {
     const result = await run(
       'export default (values: readonly number[]): number => {\n' +
         "  if (values[0]! > 0 && values.at(-1)! > 1) throw new Error('too large');\n" +

@@ -42,7 +42,7 @@ describe('protocol error reports over TCP', () => {
   });
 
   it('say that undecided nodes are still alive when the run times out', async () => {
-    // This limit is too short to rule out a slow machine.
+    // A slow machine could also miss a 200 ms limit, so the run is inconclusive instead of failing.
     const { verdict, cause } = await run(fixture('never-decides.mjs'), { master: { runMs: 200 } });
     expect(verdict).to.equal('unknown');
     expectMentions(cause, 200, 'n1', 'n2', 'alive');

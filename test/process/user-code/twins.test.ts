@@ -15,7 +15,7 @@ const BELIEVE = `export default {
 describe('the twins strategy over TCP', () => {
   const folder = temporaryFolders();
 
-  it('shows a different copy of the Byzantine node to each side of the partition', async () => {
+  it('connects each side of the partition to a different copy of the Byzantine node', async () => {
     const baseFolder = folder();
     writeFileSync(join(baseFolder, 'believe.mjs'), BELIEVE);
     const { nodes } = await run(

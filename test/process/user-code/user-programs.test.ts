@@ -22,7 +22,7 @@ describe('a Python program', () => {
   const runProtocol = protocolRunner();
   const simulate = (code: string) => runProtocol(code, { files, nodes: { count: 2 } });
 
-  it('sends a snapshot of a message that it later mutates, and preserves numeric keys', async () => {
+  it("sends a copy of each message, so later mutations don't affect it, and preserves numeric keys", async () => {
     const result = await simulate(
       python('m = {7: 1}; self.broadcast(m); m[7] = 2', 'assert message == {7: 1}; self.decide()'),
     );
@@ -68,7 +68,7 @@ describe('user code', () => {
   for (const [where, name, code] of [
     ['after await', 'run', 'export default { async start() { await 0;\nfor (;;) {} } };'],
     ['at the top of its file', 'run', '\nfor (;;) {}\nexport default { start() {} };'],
-    ['under explore', 'explore', 'export default { start() {\nfor (;;) {} } };'],
+    ['in the model checker', 'explore', 'export default { start() {\nfor (;;) {} } };'],
   ] as const) {
     it(`is interrupted when it loops forever ${where}`, async () => {
       const { stdout, stderr } = await lab(experimentWith(code), name, '--config', 'x.yaml');
@@ -93,7 +93,7 @@ describe('user code', () => {
       .and.not.to.include('\u001b');
   });
 
-  it("can't reach the process object during report --check", async () => {
+  it('can\'t access the "process" global during "report --check"', async () => {
     const check =
       "({ ids }) => `reached ${typeof ids.constructor.constructor('return process')()}`";
     const cwd = experimentWith(

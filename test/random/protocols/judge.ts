@@ -140,7 +140,7 @@ class JudgedRun {
       ['crashes', 'crash'],
     ] as const) {
       const drawn = countOf(scheduled, kind) - countOf(faults.schedule ?? [], kind);
-      // Crashes listed in the experiment file take priority, and may use up the fault budget f.
+      // Don't expect random crashes if the crashes listed in the experiment file already use up the fault budget f.
       const isSpent =
         kind === 'crash' &&
         (faults.plan?.length ?? 0) + countOf(faults.schedule ?? [], kind) >= protocol.f;
@@ -148,7 +148,8 @@ class JudgedRun {
         yield `promise: as many ${field} as named`;
     }
     const isFitted = !('forMs' in faults.random) && faults.schedule === undefined;
-    // Skip runs with random crashes, because their fault window is based on a run in which the crashes differ.
+    // Skip this check if nodes crash at random. Faults are scheduled to fit a trial run whose crashes differ, so the
+    // real run may end before any fault starts.
     if (isFitted && faults.crash === undefined && scheduled.length > 0 && this.#begun.length === 0)
       yield 'promise: random faults fall inside the run';
     const dead = this.#result.nodes.filter(
@@ -194,8 +195,8 @@ class JudgedRun {
   }
 
   /**
-   * The requests that never reached a node, excluding those that a crash explains. A waiting client loses one request
-   * per restart.
+   * The requests that never reached a node, excluding those lost to a crash. A client that waits for each response can
+   * lose one request each time its node restarts.
    */
   get #unsent(): readonly Data[] {
     const sent = new Set(this.#of('request').map(({ id }) => id));
@@ -241,7 +242,7 @@ export function testedNothing({ verdict, checks }: Data): boolean {
 
 /**
  * Checks the summary of a simulation test or sweep against individual runs with the same seeds.
- * @param said `verdict`, `tally`, and `exercised`, as in `search.json`.
+ * @param said The summary to check, with the `verdict`, `tally`, and `exercised` fields of `search.json`.
  */
 export function judgeMany(drawn: Drawn, said: Data, results: readonly Data[]): readonly string[] {
   const found: string[] = [];

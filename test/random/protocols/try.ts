@@ -24,8 +24,8 @@ function write(folder: string, name: string, fields: object): string {
 }
 
 /**
- * Strips advice from a result. Advice names settings in the file that was run, and the stored `config.yaml` has a
- * schedule instead of `faults.random`.
+ * Removes the suggested fixes from a result so that it can be compared with its replay. The suggestions differ because
+ * the stored `config.yaml` replaces `faults.random` with an explicit schedule.
  */
 function withoutAdvice(result: object): unknown {
   return JSON.parse(JSON.stringify(result).replaceAll(/To start one in time, add [^"]*/g, ''));

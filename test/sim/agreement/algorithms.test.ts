@@ -117,7 +117,8 @@ describe('Byzantine agreement with too few nodes (n = 3f)', () => {
 
   it('stops converging in async-delphi under the withhold-and-split attack', async () => {
     const runs = await runsOfSix('async-delphi', 'withhold-and-split');
-    // The outcome depends on message order. In some runs, the Byzantine nodes' first messages arrive too late.
+    // Only some runs have to fail, because the attack doesn't work when the Byzantine nodes' first messages arrive too
+    // late.
     const still = runs.filter(({ verdict }) => verdict === 'fail');
     expect(still.length).to.be.above(3);
     const factors = still.map((run) => new Set(run.factors.map(toText)));

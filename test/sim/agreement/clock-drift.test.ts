@@ -44,7 +44,7 @@ async function missed(drift: number): Promise<number> {
 }
 
 describe('clock drift', () => {
-  it("doesn't affect asynchronous agreement, even with retransmissions", async () => {
+  it("doesn't break asynchronous agreement, even with retransmissions", async () => {
     const text = `experiment: agreement
 engine: sim
 ${NODES}
@@ -57,7 +57,7 @@ network: {clockDrift: 0.5, loss: 0.2, resendMs: 20}
     }
   });
 
-  it('violates synchrony once it exceeds the slack in a synchronous round', async () => {
+  it("violates the synchrony assumption when it's large enough to make messages miss their round", async () => {
     expect(await missed(0)).to.equal(0);
     expect(await missed(0.5)).to.be.above(0);
   });

@@ -34,7 +34,7 @@ const CASES = {
 };
 
 for (const [name, { inputs, agreed, fields }] of Object.entries(CASES)) {
-  describe(`agreement on ${name}`, () => {
+  describe(`the output of an agreement run on ${name}`, () => {
     let run: PlayedRun;
     before(async () => {
       const config = configOf({ engine: 'sim', ...fields(inputs) }, { folder: '.' });

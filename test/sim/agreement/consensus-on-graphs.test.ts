@@ -57,7 +57,7 @@ describe('mixing weights', () => {
     ['G8', G8, { step: 0.2 }, 0.7793, '4.5, which is the mean', 23],
     ['G8', G8, { matrix: maximumDegreeMatrix() }, 0.7743, '4.5, which is the mean', 22],
   ] as const) {
-    it(`converge on ${name} in ${rounds} rounds (rho = ${rho}) to ${limit}`, async () => {
+    it(`make graph ${name} converge in ${rounds} rounds (rho = ${rho}) to ${limit}`, async () => {
       const outcome = await outcomeOf(experimentOf(fieldsOf(inputs, { topology, weights })));
       expect(outcome).to.include({ verdict: 'pass', rounds });
       expect(outcome.said('limit')).to.include(limit);
@@ -71,7 +71,7 @@ describe('mixing weights', () => {
     [{ topology: { file: 'w.csv', format: 'matrix', reversed: true } }, 10],
     [{ topology: { file: 'w.csv', format: 'matrix', directed: true } }, 40],
   ] as const) {
-    it(`converge to ${limit} with ${JSON.stringify(agreement)}`, async () => {
+    it(`make the nodes converge to ${limit} when configured as ${JSON.stringify(agreement)}`, async () => {
       const place = folder();
       writeFileSync(join(place, 'w.csv'), LISTENS);
       const fields = { experiment: 'agreement', ...fieldsOf([10, 20, 30, 40], agreement) };
@@ -114,7 +114,7 @@ describe('mixing weights', () => {
     );
   });
 
-  it('can be swept by file name, and the sweep can resume even if the stored notes about the file differ', () => {
+  it("can be swept by file name, and a change in the file's stored description doesn't prevent resuming", () => {
     const config = withMatrix('1,1,0\n1,1,1\n0,1,1', {
       sweep: { 'agreement.weights.file': ['w.csv'] },
     });
@@ -128,7 +128,7 @@ describe('mixing weights', () => {
     expect(said('limit')).to.include('predicted limit, 1000000.25,');
   });
 
-  it("require stop: master, and don't allow Byzantine nodes when f = 0", () => {
+  it('require "stop: master", and don\'t allow Byzantine nodes when f = 0', () => {
     const rounds = fieldsOf([0, 1, 2], { weights: 'metropolis', stop: 'rounds' });
     expectThrowsLabError(
       () => experimentOf(rounds),
@@ -189,7 +189,7 @@ describe('mixing weights', () => {
       'negative',
     ],
     [
-      'two leaders',
+      'two nodes that each ignore all other nodes',
       upTo(2),
       {
         weights: {

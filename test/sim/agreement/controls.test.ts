@@ -90,7 +90,7 @@ describe('negative controls', () => {
     );
   }
 
-  it('name the resilience bound that they violate', () => {
+  it('are labeled with the resilience bound that they violate', () => {
     const bounds: readonly (readonly [string, ...Mention[]])[] = [
       ['chord', 'agreement.topology', 2, '{n1, n2}'],
       ['two-cliques', 'agreement.topology', 1, '{n1}'],

@@ -15,7 +15,10 @@ import { experimentOf, simulate, type Simulated } from '../../support/experiment
 
 const NEIGHBOUR_RULES: readonly NeighbourRuleName[] = ['w-msr', 'iabc'];
 
-/** The negative controls, each with the sets that its error names and the groups that the attack holds at 0 and 1. */
+/**
+ * The negative controls. Each entry lists the node sets that the validation error must name, followed by the groups
+ * that the attack keeps at 0 and at 1.
+ */
 const CUTS: readonly (readonly [
   file: string,
   named: readonly [liars: string, ...groups: string[]],
@@ -71,7 +74,7 @@ describe('a graph that Byzantine nodes can split', () => {
       });
     }
 
-    it(`tolerates the same Byzantine nodes once it's made complete (${file})`, async () => {
+    it(`tolerates the same Byzantine nodes once every pair of nodes is connected (${file})`, async () => {
       const sets = ['agreement.topology=complete', 'agreement.outsideModel=refuse'];
       const more = ['agreement.stop=master', 'agreement.maxRounds=200'];
       const config = agreementConfig({ file: path, overrides: { sets: [...sets, ...more] } });
@@ -127,9 +130,9 @@ describe("graph agreement with a Byzantine node that doesn't equivocate", () => 
 describe('agreement on a graph that tolerates f Byzantine nodes', () => {
   for (const { topology, count, f, liars } of SOUND) {
     for (const rule of NEIGHBOUR_RULES) {
-      it(`passes against every well-formed Byzantine strategy (${topology.kind}, ${rule})`, async () => {
+      it(`passes against every Byzantine strategy except "malformed" (${topology.kind}, ${rule})`, async () => {
         for (const strategy of usableStrategies('sync-graph')) {
-          // A malformed message breaks the link that carried it, which has nothing to do with the topology.
+          // Skip this strategy, because a malformed message breaks the link that carried it regardless of the topology.
           if (strategy === 'malformed') continue;
           const config = experimentOf({
             nodes: { count, inputs: Array.from({ length: count }, (_, i) => i % 2) },
@@ -146,7 +149,7 @@ describe('agreement on a graph that tolerates f Byzantine nodes', () => {
     }
   }
 
-  it('runs for the proven number of rounds with stop: rounds', async () => {
+  it('runs for the proven number of rounds with "stop: rounds"', async () => {
     const config = experimentOf({
       nodes: { count: 7, inputs: [0, 0, 0, 1, 1, 1, 1] },
       agreement: {
@@ -161,7 +164,8 @@ describe('agreement on a graph that tolerates f Byzantine nodes', () => {
       faults: { liars: { nodes: ['n7'], strategy: 'split-brain' } },
     });
     const run = await simulate(config, 1);
-    // It takes 18 blocks of 2 rounds, because (7/8)^18 is the first power of 7/8 below 1/10.
+    // The proven bound shrinks by a factor of 7/8 every 2 rounds. (7/8)^18 is the first power below 1/10, so the run
+    // takes 36 rounds.
     expect(run.plan.setup.plan.rounds).to.equal(36);
     expect(run.judgement.verdict).to.equal('pass');
   });

@@ -37,7 +37,7 @@ function roundsOf({ plan: { setup }, records }: Simulated): { used: number; enou
 const contractionOf = ({ judgement }: Simulated): string =>
   detailsOf(judgement.checks.find(({ name }) => name === 'contraction')!);
 
-describe('stop: local', () => {
+describe('agreement with "stop: local"', () => {
   const TENTHS = [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
   for (const inputs of [TENTHS, TENTHS.map(() => 0.1)]) {
     it(`terminates against every Byzantine strategy with the inputs ${inputs.join(', ')}`, async () => {
@@ -66,7 +66,7 @@ describe('stop: local', () => {
         const crash = { probability: 0.02 };
         const run = await simulate(experiment({ model }, { uniform }, { crash }), seed);
         const { used, enough } = roundsOf(run);
-        // The estimate takes one extra round.
+        // Allow one extra round, which the nodes use to estimate the round count.
         expect(used, `${model}, seed ${seed}`).to.be.at.most(enough + 1);
         expectMentions(contractionOf(run), used, enough + 1);
       }

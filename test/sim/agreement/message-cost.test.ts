@@ -29,7 +29,8 @@ const CASES: readonly Case[] = [
     formula: 3 * 7,
     more: { topology: { kind: 'chord', offsets: [1, 2, 3] }, epsilon: 0.1 },
   },
-  // A broadcast costs 6 + 2 * 42 messages, but a node that delivers before hearing from the origin doesn't echo.
+  // Each reliable broadcast costs up to 6 + 2 * 42 messages. It can cost less, because a node skips its echo if it
+  // delivers the value before hearing from the origin.
   { model: 'async-witness', rule: 'midpoint', formula: 7 * (6 + 2 * 42) + 42, spared: true },
 ];
 

@@ -154,7 +154,7 @@ describe('sync-byzantine with n > 3f under equivocation', () => {
   });
 });
 
-describe('async-byzantine with stop: local', () => {
+describe('async-byzantine with "stop: local"', () => {
   const config = experiment(
     [...zeros(2), ...ones(9)],
     { model: 'async-byzantine', rule: 'midpoint', f: 2, stop: 'local' },

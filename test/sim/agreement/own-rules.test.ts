@@ -117,7 +117,7 @@ describe('a custom averaging rule', () => {
     return loadConfig({ file: join(here, 'x.yaml'), text: JSON.stringify(experiment) });
   }
 
-  it('receives the sorted, trimmed values along with n, f, own, and heard', async () => {
+  it('receives the sorted, trimmed values and a context of { n, f, own, heard }', async () => {
     const demanding = `export default (values, { n, f, own, heard }) => {
       const isSorted = heard.every((value, i) => i === 0 || heard[i - 1] <= value);
       const isLeft = heard.slice(f, n - f).join() === values.join();
@@ -149,14 +149,14 @@ describe('a custom averaging rule', () => {
     });
   }
 
-  it('stays valid on equal inputs, even if their floating-point mean rounds up', async () => {
+  it('passes the validity check on identical inputs, even if their floating-point mean rounds up', async () => {
     const nodes = { nodes: { count: 5, inputs: [0.1, 0.1, 0.1, 0.1, 0.1] } };
     expect((0.1 + 0.1 + 0.1) / 3).to.be.above(0.1);
     expect((await findings(load(MEAN, {}, nodes)))['validity']).to.match(/^pass/);
   });
 
   describe('that claims a contraction factor', () => {
-    it('terminates with stop: rounds or stop: local when the claim holds', async () => {
+    it('terminates with "stop: rounds" or "stop: local" when the claim holds', async () => {
       for (const stop of ['rounds', 'local']) {
         const config = load(MIDPOINT, { ...claiming('1/2'), stop, epsilon: 0.1 });
         const { termination, contraction } = await findings(config);
@@ -166,7 +166,7 @@ describe('a custom averaging rule', () => {
       }
     });
 
-    it('decides after exactly the rounds that the claimed factor needs with stop: rounds', async () => {
+    it('runs for exactly as many rounds as that factor requires with "stop: rounds"', async () => {
       // The spread has to shrink from 4 to 0.1, which takes ceil(log(40) / log(1 / factor)) rounds.
       for (const [factor, rounds] of [
         ['1/2', 6],
@@ -183,7 +183,7 @@ describe('a custom averaging rule', () => {
       const { contraction } = await findings(load(MIDPOINT, claiming(0.25)));
       expect(contraction).to.match(/^fail/);
       expectMentions(contraction, 0.25, 0.5);
-      // The honest nodes' values, followed by the values that two of them receive.
+      // The counterexample lists the honest nodes' values, and then the values that two of those nodes receive.
       expectMentions(contraction, '0, 0, 0, 1', '0, 0, 0, 0, 1', '0, 0, 0, 1, 1');
     });
 
@@ -198,14 +198,15 @@ describe('a custom averaging rule', () => {
       expect((await findings(again))['contraction']).to.match(/^fail/);
     });
 
-    it('gets its sync-crash round count from that factor alone', async () => {
+    it('uses only that factor to determine the number of rounds in sync-crash', async () => {
       const fields = { ...claiming('1/2'), model: 'sync-crash', stop: 'rounds', epsilon: 0.1 };
       const { plan } = planRun(load(MIDPOINT, fields), 1).setup;
-      // 4 / 2^6 is the first spread below 0.1. The built-in rules need only f + 1 = 2 rounds.
+      // Halving the spread from 4 to below 0.1 takes 6 rounds. The f + 1 = 2 round bound applies only to built-in
+      // rules.
       expect(plan.experiment === 'agreement' && plan.rounds).to.equal(6);
     });
 
-    it('skips the search for a worst-case round in a large cluster', async () => {
+    it("isn't searched for a counterexample to the claim if the cluster is large", async () => {
       const nodes = { nodes: { count: 40, inputs: { uniform: { min: 0, max: 1 } } } };
       const { contraction } = await findings(load(MIDPOINT, claiming(0.5), nodes));
       expect(contraction).to.match(/^pass/);
@@ -213,7 +214,7 @@ describe('a custom averaging rule', () => {
     });
   });
 
-  it('passes with stop: master but rejects stop: rounds if it claims no contraction factor', async () => {
+  it('passes with "stop: master" but is rejected with "stop: rounds" if it claims no contraction factor', async () => {
     const { contraction } = await findings(load(MIDPOINT));
     expect(contraction).to.match(/^pass/);
     expectMentions(contraction, 0.5);
@@ -221,7 +222,7 @@ describe('a custom averaging rule', () => {
     expectThrowsLabError(counted, 'ERR_CONFIG', 'agreement.stop', 'factor');
   });
 
-  it('fails validity when it leaves the range of the honest values', async () => {
+  it('fails the validity check when its result is outside the range of the honest values', async () => {
     const { validity } = await findings(load('export default (values) => values.at(-1) + 1;'));
     expect(validity).to.match(/^fail: .*\bn\d\b/);
     expectMentions(validity, 5, 0, 4);
@@ -254,7 +255,10 @@ describe('a custom averaging rule', () => {
     });
   }
 
-  /** Asserts that the rule's failure on a node ends the run, and that integrity and termination both name that node. */
+  /**
+   * Asserts that the rule's failure on a node ends the run, and that the `integrity` and `termination` checks both name
+   * that node.
+   */
   async function expectEnded(code: string, ...facts: readonly Mention[]): Promise<void> {
     const { integrity, termination } = await findings(load(code));
     const [, node = 'none'] = /^fail: .*?\b(n\d)\b/.exec(integrity) ?? [];
@@ -263,7 +267,7 @@ describe('a custom averaging rule', () => {
     expectMentions(termination, node);
   }
 
-  it('ends the run with the node and source line if it throws mid-run', () =>
+  it('ends the run if it throws mid-run, and the error names the node and source line', () =>
     expectEnded(LATE, 'mine.mjs:2:30', 'Error: too late'));
 
   describe('that never returns', () => {
@@ -275,7 +279,7 @@ describe('a custom averaging rule', () => {
       expectMentions(refusal, userCodeTimeouts.stepMs, '[1, 2, 3]');
     });
 
-    it('ends the run with the node and source line if it hangs mid-run', () =>
+    it('ends the run if it hangs mid-run, and the error names the node and source line', () =>
       expectEnded(LATE_ENDLESS, 'mine.mjs:3', userCodeTimeouts.stepMs));
   });
 
@@ -329,8 +333,8 @@ describe('a custom averaging rule', () => {
     expect(cells.map(({ values }) => values[0]?.value)).to.deep.equal(rules);
     const details = [];
     for (const cell of cells) details.push((await findings(cell.config))['contraction']);
-    // The proven factor guarantees agreement in 12 rounds, and the claimed factor in 8. Without a factor, there's no
-    // bound.
+    // The built-in rule's factor of 1/2 guarantees agreement in 12 rounds. The second rule claims no factor, so it has
+    // no bound. The third claims 1/3, which gives 8 rounds.
     expectMentions(details[0]!, 0.5, 12);
     expect(textMentions(details[1]!, 12)).to.equal(false);
     expectMentions(details[2]!, '1/3', 8);

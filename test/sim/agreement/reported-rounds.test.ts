@@ -29,7 +29,7 @@ const errorOf = (promise: Promise<unknown>) =>
 describe('roundsToAgreement', () => {
   const folder = temporaryFolders();
 
-  it('is the first round within epsilon, and rounds after the last decision are marked partial', async () => {
+  it('is the first round whose spread is within epsilon, and rounds after the last decision are marked partial', async () => {
     let partial = 0;
     for (let seed = 1; seed <= 10; seed++) {
       const { rounds, roundsToAgreement, nodes } = await simulate({ f: 1, epsilon: 0.001 }, seed);
@@ -72,7 +72,7 @@ const valuesWith = async (seed: number) => {
 };
 
 describe('an averaging rule with settings and random numbers', () => {
-  it('follows its recurrence if no link fails', async () => {
+  it('computes the expected weighted average when its link failure probability is 0', async () => {
     const { rounds } = await simulate(onRing({ step: 0.25, failure: 0 }), 1);
     const expected = INPUTS.map((x, i) => x / 2 + (INPUTS.at(i - 1)! + INPUTS[(i + 1) % 6]!) / 4);
     expect(Object.values(rounds[1]!.values)).to.deep.equal(expected);
@@ -110,7 +110,7 @@ const sizesOf = async (agreement: object) =>
   );
 
 describe('a random graph in an agreement experiment', () => {
-  it('differs between runs only with seed: run', async () => {
+  it('is the same in every run unless the topology has "seed: run"', async () => {
     expect((await sizesOf(onGraph(0.8))).size).to.equal(1);
     expect((await sizesOf(onGraph(0.8, { seed: 'run' }))).size).to.be.above(1);
   });

@@ -64,12 +64,14 @@ describe('a custom averaging rule', () => {
       readFileSync(join(out, 'runs.csv'), 'utf8'),
       { header: true, skipEmptyLines: true },
     );
-    // A ban left over from an earlier run would exclude an honest node, and agreement would take longer.
+    // The rule bans nodes that it distrusts. If a ban carried over from an earlier run, it would exclude an honest
+    // node, and agreement would take more than one round.
     expect(data.map((row) => row['rounds'])).to.deep.equal(['1', '1', '1', '1']);
   });
 
   it('loses its state when its node restarts, and still passes the integrity check', async () => {
-    // A node moves halfway toward the mean on its first call, and stays where it is on the next nine.
+    // The rule moves halfway toward the mean on its first call, and keeps its value on the next nine. Only a node that
+    // loses its state can move twice in ten rounds.
     const file = saved(
       'rule.mjs',
       `let calls = 0;
@@ -94,7 +96,7 @@ describe('a custom averaging rule', () => {
     expect(['n1', 'n2', 'n3', 'n4'].map(moves)).to.deep.equal([2, 1, 1, 1]);
   });
 
-  it("is rejected by explore if it's stateful, and accepted otherwise", () => {
+  it("is rejected by the model checker if it's stateful, and accepted otherwise", () => {
     const midpoint = '(values[0] + values.at(-1)) / 2';
     expect(
       exploreRule(saved('rule.mjs', `export default (values) => ${midpoint};`)).verdict,

@@ -75,7 +75,8 @@ describe('vector agreement with a Byzantine node', () => {
     expect(nodes.at(-1)).to.deep.include({ id: 'n7', fate: 'byzantine', decision: null });
     expect(faults).to.deep.equal([{ kind: 'liar', node: 'n7', strategy: 'equivocate', lies: 48 }]);
     expect(outsideHull).to.deep.equal([]);
-    // Including the Byzantine node's input (9, 9) would make the diameter larger.
+    // The initial diameter covers only the honest inputs. Including the Byzantine node's input (9, 9) would make it
+    // larger.
     expect(rounds[0]?.diameter).to.equal(Math.sqrt(32));
   });
 
@@ -83,7 +84,8 @@ describe('vector agreement with a Byzantine node', () => {
     const broken = await control();
     const failed = broken.checks.filter(({ verdict }) => verdict === 'fail');
     expect(failed.map(({ name }) => name)).to.deep.equal(['validity']);
-    // All honest inputs have x + y + z = 1.
+    // All honest inputs lie on the plane x + y + z = 1, so the message should cite that plane as proof of the
+    // violation.
     expectMentions(failed[0]?.detail ?? '', '(1, 1, 1)', 1);
     const inModel = 'vectors.outsideModel=refuse';
     const safe = await control('vectors.rule=safe-area', inModel);

@@ -23,7 +23,7 @@ async function lastWorld(folder: string, program: string, runs: number): Promise
 }
 
 for (const [name, folder] of builtInChallengeFolders()) {
-  describe(`the ${name} challenge`, () => {
+  describe(`the "${name}" challenge`, () => {
     for (const [ending, runs] of [
       ['.mjs', quickOrLong(8, 200)],
       ['.py', quickOrLong(8, 120)],
@@ -37,7 +37,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
         expect(verdict, reason).to.equal('pass');
       });
 
-      it(`has a ${ending} starter program that fails a check for which there are hints`, async () => {
+      it(`has a ${ending} starter program that fails a check, and provides hints for that check`, async () => {
         const challenge = await loadChallenge(folder);
         const { verdict, check, reason } = await lastWorld(
           folder,
@@ -50,7 +50,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
     }
 
     for (const file of readdirSync(join(folder, 'wrong'))) {
-      it(`fails wrong/${file} on the expected check`, async () => {
+      it(`rejects the solution wrong/${file} with the expected failed check`, async () => {
         const program = join(folder, 'wrong', file);
         const [, check] = /Breaks: (.*)/.exec(readFileSync(program, 'utf8'))!;
         const result = await lastWorld(folder, program, 60);
@@ -61,7 +61,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
 }
 
 describe('docs/guides/teaching.md', () => {
-  it('matches the output of npm run docs', async () => {
+  it('matches the output of "npm run docs"', async () => {
     const page = read('docs/guides/teaching.md');
     expect(await teachingMarkdown(page)).to.equal(page);
   });

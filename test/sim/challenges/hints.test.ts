@@ -1,4 +1,7 @@
-/** A hint describes only what happened in the shrunk failing run, which may no longer have its scenario's faults. */
+/**
+ * A hint must describe only what happened in the shrunk failing run, so it can't mention a fault that shrinking
+ * removed.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -14,7 +17,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const CASES = [
   { name: 'crash', what: "doesn't blame a timer or slow node when a message triggered the decision", world: 'one node is very slow', from: '- node.f', to: '- node.f - 1', says: /How many numbers/, omits: /slow node|timeout/ },
-  { name: 'crash', what: 'ignores a sort() in a comment', world: 'no node fails', from: /- node\.f(.*)/, to: '- node.f - 1$1 // heard.sort()', says: /How many numbers/, omits: /sort/ },
+  { name: 'crash', what: "doesn't mention sorting when sort() appears only in a comment", world: 'no node fails', from: /- node\.f(.*)/, to: '- node.f - 1$1 // heard.sort()', says: /How many numbers/, omits: /sort/ },
   { name: 'rounds', what: "doesn't mention a crash that shrinking removed", world: 'one node dies while it sends', from: 'node.decide(state.value);', to: 'return;', says: /waiting for/, omits: /node crashed|are ahead/ },
   { name: 'liar', what: "doesn't mention a duplicate message that shrinking removed", world: 'inputs differ, and some messages arrive twice', from: '.slice(f, values.length - f)', to: '', says: /could be false/, omits: /same (?:lie|message)/ },
   { name: 'liar', what: "doesn't mention forged values when no node is Byzantine", world: 'one node dies while it sends', from: '/ left.length', to: '/ values.length', says: /Which numbers went into/, omits: /be false/ },
@@ -27,7 +30,7 @@ describe('a challenge hint', () => {
   const folder = temporaryFolders();
 
   for (const { name, what, world, from, to, says, omits } of CASES) {
-    it(`${what} (${name} challenge)`, async () => {
+    it(`${what} ("${name}" challenge)`, async () => {
       const whole = await loadChallenge(builtInChallengeFolders().get(name)!);
       const challenge = { ...whole, worlds: { [world]: whole.worlds[world]! } };
       const source = readFileSync(join(whole.folder, 'solution.mjs'), 'utf8').replace(from, to);

@@ -65,7 +65,7 @@ const RIGHT: Readonly<Record<string, readonly Mutation[]>> = {
 }; // prettier-ignore
 
 for (const [name, source] of builtInChallengeFolders()) {
-  describe(`the ${name} challenge`, () => {
+  describe(`the "${name}" challenge`, () => {
     const folder = temporaryFolders();
 
     async function judge([, from, to]: Mutation): Promise<ScenarioResult | undefined> {

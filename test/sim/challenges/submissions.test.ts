@@ -31,13 +31,13 @@ describe('challenge grading', () => {
     ['stop', 'stop-adopt.mjs', 'fail', 'adopts any final value'],
     ['rumor', 'rumor-once.mjs', 'fail', 'never retries'],
   ] as const) {
-    it(`gives a "${verdict}" verdict to a solution to the ${name} challenge that ${behavior}`, async () => {
+    it(`gives a "${verdict}" verdict to a solution that ${behavior} ("${name}" challenge)`, async () => {
       for (const seed of [4711, 9000])
         expect(await submit(name, join(FOLDER, file), seed)).to.include({ verdict });
     });
   }
 
-  it('hints at the cut link when a program waits for every peer to confirm a crash', async () => {
+  it('hints that a link is cut when a solution waits for every peer to confirm a crash', async () => {
     const {
       challenge,
       world,
@@ -74,10 +74,10 @@ describe('challenge grading', () => {
       `${python}def start(self, saved): len()\nrun(Mine)`,
       /given\)\.$/,
     ],
-    ['a missing call to run', 'a.py', `${python}pass`, /never called run/],
+    ['a missing call to run()', 'a.py', `${python}pass`, /never called run/],
     ['a syntax error', 'a.mjs', 'export default { a b }', /^a\.mjs:1:/],
     [
-      'an event without a node ID',
+      'a "dead" event whose value isn\'t a node ID',
       'a.mjs',
       "export default { start: (node) => node.emit('dead', { id: 'n2' }) }",
       /\{"id":"n2"\}.*node ID/,

@@ -69,7 +69,7 @@ describe('the run() API in the simulator', () => {
     expect(gossip.experiment).to.equal('gossip');
   });
 
-  it('infers the node count from vectors.inputs, but requires nodes for agreement', async () => {
+  it('infers the node count from vectors.inputs, but requires a "nodes" section for agreement', async () => {
     const inputs = [
       [0, 1],
       [1, 0],
@@ -148,7 +148,7 @@ describe('the run() API in the simulator', () => {
     await rejection(run(experiment, { baseFolder, signal }));
   }).timeout(60_000);
 
-  it("writes a run folder to the out path, and won't overwrite an existing one", async () => {
+  it('writes a run folder to the path in the "out" option, and won\'t overwrite an existing folder', async () => {
     const out = join(folder(), 'kept');
     const result = await run(FIVE, { out });
     expect(JSON.parse(readFileSync(join(out, 'result.json'), 'utf8'))).to.deep.equal(

@@ -52,7 +52,7 @@ const total = (records: readonly TraceRecord[], field: string): number =>
 
 describe('message IDs', () => {
   for (const [name, fields] of Object.entries(CASES)) {
-    it(`link each receive to its send when messages are ${name}`, async () => {
+    it(`link each "receive" record to its "send" record when messages are ${name}`, async () => {
       for (const seed of [1, 2, 3]) {
         const records = await recordsOf(fields, seed);
         expect(expectReceivesMatchSends(records).received).to.be.above(100);

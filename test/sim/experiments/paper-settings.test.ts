@@ -38,7 +38,7 @@ const changing = (sequence: readonly unknown[], more = {}) => ({
 });
 
 describe('agreement on a time-varying graph', () => {
-  it('reaches the exact mean in three rounds with chord offsets 1, 2, and 4, without a timeout', async () => {
+  it('reaches the exact mean in three rounds with chord offsets 1, 2, and 4, and no round times out', async () => {
     const { verdict, rounds, nodes, timing } = await agree(changing(chords([1], [2], [4])));
     expect(verdict).to.equal('pass');
     expect(rounds.slice(1, 4).map(({ spread }) => spread)).to.deep.equal([60, 40, 0]);
@@ -47,7 +47,7 @@ describe('agreement on a time-varying graph', () => {
   });
 
   for (const weights of ['equal', 'metropolis']) {
-    it(`takes 33 rounds on a ring's alternating matchings with ${weights} weights`, async () => {
+    it(`takes 33 rounds with ${weights} weights when it alternates between a ring's odd and even edges`, async () => {
       const matchings = [0, 1].map((shift) =>
         [1, 3, 5, 7].map((i) => `n${i + shift} <> n${((i + shift) % 8) + 1}`),
       );
@@ -59,7 +59,7 @@ describe('agreement on a time-varying graph', () => {
   }
 
   for (const strategy of ['split-brain', 'extreme', 'premature-halt', 'silent']) {
-    it(`tolerates the ${strategy} strategy if one graph in the sequence does`, async () => {
+    it(`tolerates the ${strategy} strategy if at least one graph in the sequence is robust enough`, async () => {
       const result = await agree({
         ...changing(chords([1, 2, 3, 4, 5], [7]), { f: 1 }),
         faults: { liars: { nodes: 1, strategy } },
@@ -97,7 +97,7 @@ describe('a run of fixed length', () => {
   for (const level of ['facts', 'sums'])
     for (const topology of [null, 'hypercube'])
       for (const after of [2, 1500]) {
-        it(`lasts exactly ${after} cycles with ${topology ?? 'no'} topology at trace level ${level}`, async () => {
+        it(`lasts exactly ${after} cycles with ${topology ?? 'no'} topology (trace.level=${level})`, async () => {
           const { verdict, traffic } = await gossip({
             trace: { level },
             averaging: { protocol: 'push-sum', topology, stop: { after } },
@@ -107,7 +107,7 @@ describe('a run of fixed length', () => {
       }
 });
 
-describe('f: max', () => {
+describe('the setting "f: max"', () => {
   for (const [agreement, f] of [
     [{ model: 'sync-crash' }, 7],
     [{ model: 'async-crash' }, 3],
@@ -116,7 +116,7 @@ describe('f: max', () => {
     [{ model: 'sync-graph', topology: 'ring' }, 0],
     [{ model: 'sync-graph', topology: { kind: 'core', size: 3 } }, 1],
   ] as const) {
-    it(`is ${f} for 8 nodes with ${JSON.stringify(agreement)}`, () => {
+    it(`resolves to ${f} for 8 nodes with ${JSON.stringify(agreement)}`, () => {
       expect(load({ agreement: { ...agreement, f: 'max' } })).to.deep.equal(
         load({ agreement: { ...agreement, f } }),
       );
@@ -131,10 +131,10 @@ describe('f: max', () => {
   });
 });
 
-describe('a fault on 0 nodes', () => {
+describe('a fault that targets zero nodes', () => {
   const none = { fault: 'crash', nodes: 0, atMs: 0 };
 
-  it('gives the same experiment as no fault', () => {
+  it('is equivalent to omitting the fault', () => {
     expect(
       load({ agreement: { f: 1 }, faults: { liars: { nodes: 0 }, schedule: [none] } }),
     ).to.deep.equal(load({ agreement: { f: 1 } }));
@@ -147,7 +147,7 @@ describe('a fault on 0 nodes', () => {
   });
 });
 
-describe('a connected random graph', () => {
+describe('a random graph with "connected: true"', () => {
   it('has one component for every seed', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { measures } = await gossip(
@@ -158,7 +158,7 @@ describe('a connected random graph', () => {
     }
   });
 
-  it('is rejected if it is far too sparse', () => {
+  it("is rejected if it's too sparse to be connected", () => {
     expect(() =>
       load(changing([{ kind: 'erdos-renyi', probability: 0.001, connected: true }])),
     ).to.throw('denser');
@@ -168,7 +168,7 @@ describe('a connected random graph', () => {
 describe('gossip.peersPerRound', () => {
   for (const level of ['facts', 'sums'])
     for (const mode of ['push', 'pull']) {
-      it(`floods a grid in as many rounds as its diameter, with ${mode} at trace level ${level}`, async () => {
+      it(`floods a grid in as many rounds as the grid's diameter when set to 4 (${mode}, trace.level=${level})`, async () => {
         const { measures, verdict } = await gossip({
           trace: { level },
           gossip: { mode, peersPerRound: 4, topology: 'grid', messages: { count: 1 } },

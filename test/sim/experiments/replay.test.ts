@@ -31,12 +31,12 @@ describe('a run replayed from its folder', () => {
     expect(readFileSync(join(left, 'config.yaml'), 'utf8')).to.include('file: ./mode.js');
   });
 
-  it("is identical for a model that doesn't allow crashes", async () => {
+  it("matches the original run in a model that doesn't allow crashes", async () => {
     const agreement = { model: 'sync-mixed', rule: 'midpoint', f: 1 };
     await expectSame(experimentOf({ nodes: { count: 4, inputs: [0, 1, 2, 3] }, agreement }), 1);
   });
 
-  it('keeps its outside-model label even if random faults hit fewer nodes than they could have', async () => {
+  it('keeps its outside-model label even if the randomly chosen faults happen to stay within the fault budget', async () => {
     const partition = { fault: 'partition', nodes: 'one', atMs: 0 };
     const config = experimentOf({
       nodes: { count: 5, inputs: [0, 1, 2, 3, 4] },

@@ -19,7 +19,10 @@ import {
   type Setting,
 } from '../../support/experiments/schema-walk.ts';
 
-/** The values to try where the schema doesn't suggest any, or suggests only mild ones or an implied default. */
+/**
+ * Explicit values to try for some settings. We need these when the schema yields no values, or only values that are too
+ * mild to have an effect or that equal the default.
+ */
 const VALUES: Readonly<Record<string, readonly unknown[]>> = {
   'nodes.inputs': [{ uniform: { min: 5, max: 9 } }],
   'network.delayMs.min': [19],
@@ -52,7 +55,7 @@ const VALUES: Readonly<Record<string, readonly unknown[]>> = {
   'protocol.load.operations': [{ write: 1 }],
 };
 
-/** The settings that we don't change at all, by reason. A section includes all of its settings. */
+/** The settings that these tests skip, grouped by the reason. Listing a section skips all of its settings. */
 const NOT_TRIED: Readonly<Record<string, readonly string[]>> = {
   'They only name things or choose what is written.': [
     'name',
@@ -89,7 +92,10 @@ const NOT_TRIED: Readonly<Record<string, readonly string[]>> = {
   'A single run has no sweep.': ['sweep'],
 };
 
-/** The settings that the code does read, but that make no difference in the matching base experiments. */
+/**
+ * Settings that may have no effect and no warning in the base experiments that match `bases`. The code does read them,
+ * but they make no difference in those runs.
+ */
 const EXEMPTIONS: readonly { path: string; bases: RegExp; reason: string }[] = [
   {
     path: 'network.ordered',
@@ -156,7 +162,10 @@ async function resultOf(base: ExperimentInput, set: Changes = {}): Promise<objec
   return result;
 }
 
-/** Returns the setting that a warning says has no effect, if that's the given setting or contains it. */
+/**
+ * Looks for a "has no effect" warning about this setting or a section that contains it, and returns the path that the
+ * warning names.
+ */
 function warnedSetting(config: ExperimentConfig, path: string): string | undefined {
   return settingNotes(config)
     .flatMap((note) => /^(.*) ha(?:s|ve) no effect/.exec(note)?.[1]?.split(/,? /) ?? [])
@@ -168,7 +177,10 @@ function valuesFor(setting: Setting): readonly unknown[] {
   return values.filter((value) => !isSameJson(value, setting.value));
 }
 
-/** Runs every value that causes a warning, and tries the other values until one changes the result. */
+/**
+ * Classifies the effect of changing a setting. Every value that triggers a no-effect warning is run to verify the
+ * warning. Other values are run only until one changes the result.
+ */
 async function outcomeOf(
   base: ExperimentInput,
   before: object,
@@ -181,7 +193,7 @@ async function outcomeOf(
   let reference: object | undefined;
   for (const value of values) {
     const config = loadIfValid(base, { [path]: value });
-    // Skip another way to write the same experiment, such as `f: max`.
+    // Skip invalid values, and values that resolve to the base experiment, as `f: max` can.
     if (config === undefined || isDeepStrictEqual(config, load(base))) continue;
     const warned = warnedSetting(config, path);
     if (warned === undefined && seen.has('changes')) continue;
@@ -190,7 +202,8 @@ async function outcomeOf(
       seen.add(isDeepStrictEqual(result, before) ? 'silent' : 'changes');
       continue;
     }
-    // Compare with a run without the setting. If the setting is required, compare its ignored values with each other.
+    // To verify the warning, compare with a run that omits the setting. If the setting can't be omitted, compare with
+    // the first value that triggered the warning.
     const without = { [warned]: null };
     reference ??= loadIfValid(base, without) === undefined ? result : await resultOf(base, without);
     seen.add(isDeepStrictEqual(result, reference) ? 'warned' : 'false warning');
@@ -205,7 +218,7 @@ async function walk(base: ExperimentInput): Promise<ReadonlyMap<string, Outcome>
   const outcomes = new Map<string, Outcome>();
   for (const setting of settings.filter(({ path }) => isTried(path))) {
     const outcome = await outcomeOf(base, before, setting);
-    // A union doesn't need values of its own if we change its fields.
+    // Don't report a setting as having no values to try if its nested fields are tested separately.
     const hasFields = settings.some(({ path }) => path.startsWith(`${setting.path}.`));
     if (outcome !== 'no values' || !hasFields) outcomes.set(setting.path, outcome);
   }
@@ -243,12 +256,13 @@ describe('changing one setting', () => {
   }
 
   for (const [kind] of KIND_LIST) {
-    it(`covers every setting of ${kind} experiments`, async () => {
+    it(`is tested for every setting of ${kind} experiments`, async () => {
       const bases = BASES.filter(({ base }) => base.experiment === kind);
       const reached = new Set<string>();
       for (const { outcomes } of bases)
         for (const path of (await outcomes()).keys()) reached.add(path);
-      // Every kind shares the code for random faults, which `tolerated-faults.test.ts` tries in each of them.
+      // Require coverage of `faults.random.*` only for protocol experiments. All kinds of experiment share that code,
+      // and `tolerated-faults.test.ts` covers the other kinds.
       const isShared = (path: string): boolean =>
         kind !== 'protocol' && path.startsWith('faults.random.');
       const missed = pathsOfKind(kind)
@@ -260,7 +274,7 @@ describe('changing one setting', () => {
   }
 
   for (const { path, bases } of EXEMPTIONS) {
-    it(`has no effect for ${path} in an exempt experiment, but does have one elsewhere`, async () => {
+    it(`has no effect in an exempt experiment, but changes the result of another experiment (${path})`, async () => {
       const matching = BASES.filter(({ name }) => bases.test(name));
       expect(await pathsWith('silent', matching)).to.include(path);
       expect(await pathsWith('changes', BASES)).to.include(path);

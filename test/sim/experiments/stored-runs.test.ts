@@ -44,7 +44,7 @@ describe('a stored run', () => {
 
   for (const name of readdirSync(RELEASED)) {
     if (['scripts', 'search', 'sweep'].includes(name)) continue;
-    it(`is rechecked from its trace alone when the first release wrote it (${name})`, () => {
+    it(`can be rechecked from its trace alone, even if the first release wrote it (${name})`, () => {
       const copy = join(folder(), name);
       cpSync(join(RELEASED, name), copy, { recursive: true });
       writeFileSync(join(copy, 'config.yaml'), 'no experiment at all');
@@ -59,7 +59,7 @@ describe('a stored run', () => {
     });
   }
 
-  it("exports a CSV row for each message copy, each node's round, and each rumor delivery", async () => {
+  it('exports one CSV row per message copy, one per node per round, and one per rumor delivery', async () => {
     const run = await store(configOf(AGREEMENT), 1, folder());
     const records = [...run.records()];
     const tables = tablesOf(exportTables(run));
@@ -100,7 +100,7 @@ describe('a stored run', () => {
     return store(configOf(fields), 1, here);
   }
 
-  it("shows that the protocol's code differs when compared with a run of different code", async () => {
+  it('shows which code files differ when compared with a run of a modified protocol', async () => {
     const [a, same, b] = [await decided(1), await decided(1), await decided(2)];
     expect(compareRuns(a, same).code).to.deep.equal([]);
     const comparison = compareRuns(a, b);

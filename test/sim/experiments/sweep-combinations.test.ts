@@ -1,4 +1,7 @@
-/** A sweep's combination must be exactly the experiment that its reproduction command runs. */
+/**
+ * Each combination in a sweep must be exactly the experiment that you'd get by running its printed reproduction
+ * command.
+ */
 import { expect } from 'chai';
 import { configOf } from '../../../pkg/config/load.ts';
 import { combinationText } from '../../../pkg/config/validate.ts';
@@ -11,7 +14,10 @@ import { otherValues, settingsOf } from '../../support/experiments/schema-walk.t
 const load = (data: object, sets: readonly string[] = []) =>
   configOf(data, { folder: '.', overrides: { sets } });
 
-/** Compares each combination with what `--set` gives, and returns the number of valid combinations. */
+/**
+ * Asserts that each combination equals the experiment that `--set` produces for the same values. Returns the number of
+ * valid combinations.
+ */
 function compareCombinations(base: object, sweep: object): number {
   const file = { ...base, sweep: { skipInvalid: true, ...sweep } };
   const { cells, skipped } = expandSweep(load(file));
@@ -31,7 +37,7 @@ const UNSWEEPABLE =
 
 describe("a sweep's combinations", () => {
   for (const [name, base] of Object.entries(BASE_EXPERIMENTS)) {
-    it(`match --set for every setting of ${name}`, () => {
+    it(`match the equivalent --set overrides for every sweepable setting (${name})`, () => {
       const random = Random.fromSeed(92).fork(name);
       for (const setting of settingsOf(load(base)).filter(({ path }) => !UNSWEEPABLE.test(path))) {
         const values = [
@@ -61,7 +67,7 @@ describe("a sweep's combinations", () => {
       },
     ],
     [
-      'the complete graph',
+      'the meaning of "topology: complete"',
       { ...BASE_EXPERIMENTS['gossip push'], gossip: { topology: 'complete' } },
       { 'gossip.mode': ['reliable', 'push'] },
     ],

@@ -43,7 +43,7 @@ const load = (name: string, faults: object) =>
 describe('a tolerated fault', () => {
   for (const [name, list] of Object.entries(TOLERATED)) {
     for (const faults of list) {
-      it(`causes no failure in ${name}, and replays from the stored experiment: ${JSON.stringify(faults)}`, async () => {
+      it(`causes no failure in "${name}", and replays from the stored experiment: ${JSON.stringify(faults)}`, async () => {
         const config = load(name, faults);
         let tested = 0;
         for (let seed = 1; seed <= SEEDS; seed++) {
@@ -76,7 +76,7 @@ describe('a fault outside the fault model', () => {
       'agreement.f',
     ],
   ] as const) {
-    it(`is rejected by ${name} with a reason that mentions "${reason}"`, () => {
+    it(`is rejected in the "${name}" experiment with an error that mentions "${reason}"`, () => {
       for (const each of faults) expect(() => load(name, each)).to.throw(reason);
     });
   }
