@@ -89,7 +89,7 @@ const CASES: readonly { mode: SecurityMode; plain: string; replayed: string; hal
     },
   ];
 
-describe('Mesh, when an unauthenticated client keeps resending its hello', () => {
+describe('Mesh, when an unauthenticated client keeps resending its "hello" frame', () => {
   afterEach(closeNodes);
 
   it('still closes the connection at the handshake timeout', async () => {
@@ -117,7 +117,7 @@ describe('Mesh, when an unauthenticated client keeps resending its hello', () =>
 });
 
 for (const { mode, plain, replayed, halfOpen } of CASES) {
-  describe(`Mesh under attack, in mode ${mode}`, () => {
+  describe(`Mesh under attack, in security mode "${mode}"`, () => {
     afterEach(closeNodes);
 
     it('rejects an HTTP request with an error code and keeps serving its peer', async () => {
@@ -147,7 +147,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       await new Promise((resolve) => server.close(resolve));
     });
 
-    it('rejects its own handshake when a proxy reflects it', async () => {
+    it('rejects the handshake when a proxy loops its connection back to itself', async () => {
       const node = await open('n2', mode);
       const { server, ends } = await tap(() => node.mesh.address.port);
       const address = { ip: '127.0.0.1', port: portOf(server) };

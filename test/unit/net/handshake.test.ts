@@ -31,7 +31,7 @@ const identity = (id: ProcessIdentity['id'], other: Partial<ProcessIdentity> = {
 const accepting = (party: Party): AcceptorHandshake =>
   new AcceptorHandshake(party, (session) => session === party.session);
 
-/** Returns a callback that gives the link position of a party that has received this many frames. */
+/** Returns a callback that reports the party's LinkPosition: its session and the given count of received frames. */
 const standing =
   ({ session }: Party, received: number) =>
   (): LinkPosition => ({ session, received, acked: 0 });
@@ -90,23 +90,48 @@ describe('handshake', () => {
   }
 
   const changes = [
-    ['a hello with the wrong magic string', 'hello', { magic: 'http' }, 'ERR_BAD_MAGIC'],
-    ['a hello with an invalid mode', 'hello', { mode: 0 }, 'ERR_BAD_HELLO'],
-    ['a hello with a different protocol version', 'hello', { version: 1 }, 'ERR_BAD_VERSION'],
-    ['a hello without a sender', 'hello', { from: '' }, 'ERR_BAD_HELLO'],
-    ['a hello whose sender was tampered with', 'hello', { from: 'n3' }, 'ERR_WRONG_SECRET'],
-    ['a hello whose session was tampered with', 'hello', { session: 's' }, 'ERR_WRONG_SECRET'],
-    ['a hello whose nonce was tampered with', 'hello', { nonce: 'x' }, 'ERR_WRONG_SECRET'],
-    ['a welcome whose sender was tampered with', 'welcome', { from: 'n3' }, 'ERR_WRONG_SECRET'],
+    ['a "hello" frame with the wrong magic string', 'hello', { magic: 'http' }, 'ERR_BAD_MAGIC'],
+    ['a "hello" frame with an invalid mode', 'hello', { mode: 0 }, 'ERR_BAD_HELLO'],
     [
-      'a welcome whose frame count was tampered with',
+      'a "hello" frame with a different protocol version',
+      'hello',
+      { version: 1 },
+      'ERR_BAD_VERSION',
+    ],
+    ['a "hello" frame without a sender', 'hello', { from: '' }, 'ERR_BAD_HELLO'],
+    ['a "hello" frame whose sender was tampered with', 'hello', { from: 'n3' }, 'ERR_WRONG_SECRET'],
+    [
+      'a "hello" frame whose session was tampered with',
+      'hello',
+      { session: 's' },
+      'ERR_WRONG_SECRET',
+    ],
+    ['a "hello" frame whose nonce was tampered with', 'hello', { nonce: 'x' }, 'ERR_WRONG_SECRET'],
+    [
+      'a "welcome" frame whose sender was tampered with',
+      'welcome',
+      { from: 'n3' },
+      'ERR_WRONG_SECRET',
+    ],
+    [
+      'a "welcome" frame whose "received" count was tampered with',
       'welcome',
       { received: 8 },
       'ERR_WRONG_SECRET',
     ],
-    ['a welcome with a negative frame count', 'welcome', { received: -1 }, 'ERR_BAD_HELLO'],
-    ['a proof whose frame count was tampered with', 'proof', { received: 8 }, 'ERR_WRONG_SECRET'],
-    ['a proof with an empty MAC', 'proof', { mac: '' }, 'ERR_WRONG_SECRET'],
+    [
+      'a "welcome" frame with a negative "received" count',
+      'welcome',
+      { received: -1 },
+      'ERR_BAD_HELLO',
+    ],
+    [
+      'a "proof" frame whose "received" count was tampered with',
+      'proof',
+      { received: 8 },
+      'ERR_WRONG_SECRET',
+    ],
+    ['a "proof" frame with an empty MAC', 'proof', { mac: '' }, 'ERR_WRONG_SECRET'],
   ] as const;
   for (const [name, frame, fields, code] of changes) {
     it(`rejects ${name}`, () => {
@@ -114,7 +139,7 @@ describe('handshake', () => {
     });
   }
 
-  it('rejects a proof replayed from an earlier connection', () => {
+  it('rejects a "proof" frame replayed from an earlier connection', () => {
     const [dialer, acceptor] = [identity(n1), identity(n2)];
     let [hello, proof]: Fields[] = [{}, {}];
     talk(
@@ -126,14 +151,14 @@ describe('handshake', () => {
     refused(() => answering.admit(payloadOf(proof ?? {})), 'ERR_WRONG_SECRET');
   });
 
-  it('rejects a welcome replayed from an earlier connection', () => {
+  it('rejects a "welcome" frame replayed from an earlier connection', () => {
     const [dialer, acceptor] = [identity(n1), identity(n2)];
     let welcome: Fields = {};
     talk({ dialer, acceptor }, { welcome: (sent) => (welcome = sent) });
     refused(() => talk({ dialer, acceptor }, { welcome: () => welcome }), 'ERR_WRONG_SECRET');
   });
 
-  it("rejects the acceptor's own MAC when it is reflected as a proof", () => {
+  it('rejects a "proof" frame that echoes the acceptor\'s own MAC', () => {
     const acceptor = identity(n2);
     const answering = accepting(acceptor);
     const hello = new DialerHandshake(
@@ -146,7 +171,7 @@ describe('handshake', () => {
     refused(() => answering.admit(reflected), 'ERR_WRONG_SECRET');
   });
 
-  it("rejects a proof sent before the hello, and a hello that isn't a JSON object", () => {
+  it('rejects a "proof" frame sent before "hello", and a "hello" frame that isn\'t a JSON object', () => {
     refused(() => accepting(identity(n2)).admit(Buffer.from('{}')), 'ERR_BAD_HELLO');
     const acceptor = identity(n2);
     for (const text of ['', '{', '[]', 'null', '"x"', '\u0000']) {
@@ -171,7 +196,7 @@ describe('handshake', () => {
     expect(told(new ExplainedRefusal(evil, 'x'.repeat(10_000)))).to.deep.equal(nothing);
   });
 
-  it('keeps every frame under 600 bytes with the longest allowed names', () => {
+  it('keeps every frame under 600 bytes, even with the longest allowed node and run IDs', () => {
     const run = 'r'.repeat(128);
     const [a, b] = [nodeId('a'.repeat(32)), nodeId('b'.repeat(32))];
     const dialer = new DialerHandshake(identity(a, { run }), b, randomToken());

@@ -5,7 +5,7 @@ import { HeldFrames } from '../../../pkg/net/inbound.ts';
 const TYPE = 16;
 const payload = (channel: number, value: number): Uint8Array => Uint8Array.of(channel, value);
 
-/** Holds one frame for each given channel, numbered from 1. */
+/** Returns a HeldFrames with one frame for each entry in `channels`. The frames' payloads are numbered from 1. */
 function held(channels: readonly number[]): HeldFrames {
   const frames = new HeldFrames();
   for (const [i, channel] of channels.entries()) frames.add(TYPE, payload(channel, i + 1), false);
@@ -13,7 +13,7 @@ function held(channels: readonly number[]): HeldFrames {
 }
 
 describe('HeldFrames', () => {
-  it('releases the frames of open channels in order and keeps count of the others', () => {
+  it('releases frames on open channels in order and holds the rest until their channel opens', () => {
     const frames = held([0, 1, 0, 1]);
     const open = new Set([1]);
     const seen: number[] = [];
@@ -29,7 +29,7 @@ describe('HeldFrames', () => {
     expect([seen, frames.count, frames.bytes]).to.deep.equal([[2, 4, 1, 3], 0, 0]);
   });
 
-  it('delivers older frames first when a receiver opens their channel during a release', () => {
+  it("preserves a channel's frame order when the channel opens in the middle of release()", () => {
     const frames = held([0, 1, 0]);
     const open = new Set([1]);
     const seen: number[] = [];
@@ -43,7 +43,7 @@ describe('HeldFrames', () => {
     expect(seen).to.deep.equal([2, 1, 3]);
   });
 
-  it("counts a delivered frame that follows a held frame but doesn't deliver it again", () => {
+  it("counts an already delivered frame that's queued behind a held frame, but doesn't redeliver it", () => {
     const frames = held([0]);
     frames.add(TYPE, payload(1, 2), true);
     expect(frames.count).to.equal(2);

@@ -33,7 +33,7 @@ describe('Inbound', () => {
     inbound.stop();
   });
 
-  it("acknowledges early enough that received frames can't fill the sender's queue", () => {
+  it("sends an acknowledgment before unacknowledged frames can fill the sender's queue", () => {
     for (const [queueBytesMax, frames] of [
       [1024, 256 / 7],
       [65_536, 16_384 / 7],
@@ -50,7 +50,7 @@ describe('Inbound', () => {
     }
   });
 
-  it('piggybacks an acknowledgment only after ackPiggybackMs but sends one immediately on request', () => {
+  it('piggybacks an acknowledgment only after ackPiggybackMs, but sends one immediately on ackNow()', () => {
     for (const [ackPiggybackMs, shouldPiggyback] of [
       [0, true],
       [60_000, false],

@@ -1,4 +1,4 @@
-/** Tests hosts over real TCP links that are all congested at the same time. */
+/** Tests that Host instances keep making progress when all of their real TCP links are congested at the same time. */
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import type { Effect, Process } from '../../../pkg/core/process.ts';

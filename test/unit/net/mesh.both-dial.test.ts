@@ -88,7 +88,7 @@ describe('Mesh, when both sides dial', () => {
       await a.until(() => a.received.length >= MESSAGES, `all of n2, seed=${seed}`);
       await b.until(() => b.received.length >= MESSAGES, `all of n1, seed=${seed}`);
       expect([a.bodies, b.bodies], `seed=${seed}`).to.deep.equal([numbers, numbers]);
-      // One proxied connection uses four sockets.
+      // Exactly one connection should remain. It uses four sockets, because it goes through a proxy.
       expect(await sockets(4), `seed=${seed}`).to.equal(4);
       cuts += atA.proxy.cuts + atB.proxy.cuts;
       await closeNodes();
@@ -113,7 +113,8 @@ describe('Mesh, when both sides dial', () => {
     a.mesh.removePeer(b.id);
     a.mesh.addPeer({ id: b.id, dial: false });
     await b.untilEvent('down n1');
-    // n2 would see n1 as a new session, which it isn't configured to accept, so it has to remove n1 first.
+    // n1 now has a new session, and n2 isn't configured to accept a new session from a known peer. n2 therefore has to
+    // remove n1 before dialing it.
     b.mesh.removePeer(a.id);
     b.mesh.addPeer({ id: a.id, dial: true, ...a.mesh.address });
     b.transport.send(a.id, 'after', NOW);
@@ -138,7 +139,7 @@ describe('Mesh, when both sides dial', () => {
     await a.until(() => a.received.length === 1, 'the message');
   });
 
-  it('rejects an incoming connection while its own dial is pending and accepts one after that fails', async () => {
+  it("rejects a peer's connection while it's dialing that peer, but accepts one after its own attempt fails", async () => {
     const held: Socket[] = [];
     const silent = createServer((socket) => held.push(socket.on('error', () => {})));
     const node = (await TestNode.open('n0')).bind();

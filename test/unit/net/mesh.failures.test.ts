@@ -20,7 +20,7 @@ describe('Mesh, when a peer misbehaves', () => {
     await b.untilEvent('down n1');
   });
 
-  it('reports a peer as failed asynchronously when its send queue overflows', async () => {
+  it('asynchronously reports a peer as failed when the send queue to that peer overflows', async () => {
     const [a, b] = await connectedPair({ queueBytesMax: 10_000 });
     b.transport.pause(true);
     for (const i of count(200)) a.transport.send(b.id, [i, 'x'.repeat(100)], NOW);
@@ -55,9 +55,10 @@ describe('Mesh, when a peer misbehaves', () => {
     await b.until(() => b.received.length === 2, 'n3 is still heard');
   });
 
-  it("rejects a second process with a peer's ID and gives it the first process's address", async () => {
+  it("rejects a second process that uses a peer's ID, with an error that includes the first one's address", async () => {
     const [a, b] = await connectedPair();
-    // The first process's frame count must not affect the error that the second one gets.
+    // Send a message first, so that the two processes have different frame counts. The second process must still get
+    // ERR_DUPLICATE_ID.
     a.transport.send(b.id, 1, NOW);
     await b.until(() => b.received.length === 1, 'the message');
     const twin = (await TestNode.open('n1')).bind();

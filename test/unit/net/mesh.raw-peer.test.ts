@@ -34,13 +34,14 @@ describe('Mesh, with a peer that sends raw frames', () => {
     expect(await first.ack()).to.equal(2);
     first.cut();
     await node.untilEvent('down n1');
-    // The first acknowledgment could have been lost. Without another, the sender would keep both frames forever.
+    // The node must acknowledge again after the reconnect. Otherwise, if the first acknowledgment was lost, the sender
+    // would keep both frames forever.
     const second = new RawPeer(node);
     (await second.greet())();
     expect(await second.ack()).to.equal(2);
   });
 
-  it('rejects a proof as stale when more frames arrived after the welcome, then accepts a retry', async () => {
+  it('rejects a handshake as stale if the old connection delivers a frame during it, then accepts a retry', async () => {
     const first = await connected();
     const second = new RawPeer(node);
     const prove = await second.greet();
@@ -54,7 +55,7 @@ describe('Mesh, with a peer that sends raw frames', () => {
     expect(await third.ack()).to.equal(1);
   });
 
-  it('rejects a proof as stale when the peer was removed and added again after the welcome', async () => {
+  it('rejects a handshake as stale if the peer is removed and added again before it completes', async () => {
     const first = await connected();
     const second = new RawPeer(node);
     const prove = await second.greet();
@@ -63,7 +64,7 @@ describe('Mesh, with a peer that sends raw frames', () => {
     prove();
     expect(await second.refusal()).to.equal('ERR_STALE');
     await node.until(() => node.turnedAway.includes('ERR_STALE'), 'it is turned away');
-    // The peer redials automatically, so there's no need for a warning.
+    // The peer redials automatically, so the rejection is logged at debug level instead of as a warning.
     expect(node.log.find(({ event }) => event === 'turned-away')?.level).to.equal('debug');
   });
 
@@ -81,14 +82,19 @@ describe('Mesh, with a peer that sends raw frames', () => {
     ['a data frame with no body', FRAME.data, Uint8Array.of(0), 'ERR_BAD_PAYLOAD'],
     ['an empty data frame', FRAME.data, new Uint8Array(0), 'ERR_BAD_FRAME'],
     ['a frame on an unknown channel', FRAME.data, Uint8Array.of(200, 5), 'ERR_BAD_FRAME'],
-    ['a truncated hold time', FRAME.heldData, Uint8Array.of(0, 1, 2), 'ERR_BAD_FRAME'],
     [
-      'a negative hold time',
+      'a "heldData" frame with a truncated hold time',
+      FRAME.heldData,
+      Uint8Array.of(0, 1, 2),
+      'ERR_BAD_FRAME',
+    ],
+    [
+      'a "heldData" frame with a negative hold time',
       FRAME.heldData,
       Buffer.concat([FIVE.subarray(0, 1), countOf(-1), FIVE.subarray(1)]),
       'ERR_BAD_FRAME',
     ],
-    ['a second hello', FRAME.hello, new Uint8Array(0), 'ERR_BAD_FRAME'],
+    ['a second "hello" frame', FRAME.hello, new Uint8Array(0), 'ERR_BAD_FRAME'],
     ['an ack for a frame that was never sent', FRAME.ack, countOf(1), 'ERR_BAD_ACK'],
     ['an ack with a count of NaN', FRAME.ack, countOf(NaN), 'ERR_BAD_ACK'],
     ['an ack of the wrong size', FRAME.ack, new Uint8Array(3), 'ERR_BAD_FRAME'],
@@ -107,7 +113,7 @@ describe('Mesh, with a peer that sends raw frames', () => {
     });
   }
 
-  it('marks the peer as failed when it reconnects claiming fewer frames than it acknowledged', async () => {
+  it('marks the peer as failed when it reconnects and reports fewer received frames than it already acknowledged', async () => {
     const first = await connected();
     for (const body of ['a', 'b', 'c']) node.transport.send(first.id, body, millis(0));
     for (let i = 0; i < 3; i++) expect((await first.next()).type).to.equal(FRAME.data);

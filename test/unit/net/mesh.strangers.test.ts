@@ -67,9 +67,9 @@ describe('Mesh, when an unauthenticated client connects', () => {
       code: 'ERR_BAD_FRAME',
     },
     { name: 'an unknown frame type', bytes: frame(99, ''), code: 'ERR_BAD_FRAME' },
-    { name: 'a malformed hello', bytes: frame(FRAME.hello, '\0{]'), code: 'ERR_BAD_HELLO' },
+    { name: 'a malformed "hello" frame', bytes: frame(FRAME.hello, '\0{]'), code: 'ERR_BAD_HELLO' },
     {
-      name: 'a proof sent before the hello',
+      name: 'a "proof" frame sent before "hello"',
       bytes: frame(FRAME.proof, '{}'),
       code: 'ERR_BAD_HELLO',
     },
@@ -111,7 +111,7 @@ describe('Mesh, when an unauthenticated client connects', () => {
     expect(node.turnedAway[0]).to.be.oneOf(['ECONNRESET', 'ERR_NO_HANDSHAKE']);
   });
 
-  it('rejects connections beyond unauthenticatedMax with ERR_BUSY', async () => {
+  it('responds with ERR_BUSY when the number of connections exceeds unauthenticatedMax', async () => {
     const calls = [1, 2, 3, 4, 5].map(() => call(node, new Uint8Array(0)));
     await Promise.all(calls.map(({ over }) => over));
     await node.until(() => node.turnedAway.length === 5, 'five log entries');

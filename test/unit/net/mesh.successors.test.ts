@@ -141,7 +141,7 @@ describe('Mesh, when a peer is removed and added again', () => {
     await b.until(() => b.received.length === 2, 'another message');
   });
 
-  it("doesn't report the old link's failure against the new link", async () => {
+  it("doesn't mark the peer as failed because of a queue overflow on the old link", async () => {
     const [a, b] = [await open('n1', { limits: { queueBytesMax: 100 } }), await open('n2')];
     a.dial(b);
     await a.untilEvent('up n2');
@@ -198,7 +198,7 @@ describe('Mesh, when a peer cannot be reached', () => {
 describe('Mesh, when its ID is derived from its address', () => {
   afterEach(closeNodes);
 
-  it('computes its ID from the bound port and identifies itself with it', async () => {
+  it('computes its ID from the bound port and presents that ID to peers', async () => {
     const byPort = { id: ({ port }: { port: number }) => nodeId(`p${port}`) };
     const a = await open('a', byPort);
     const b = await open('b', byPort);

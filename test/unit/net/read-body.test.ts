@@ -21,7 +21,7 @@ const outcome = (run: () => unknown): unknown => {
 };
 
 describe('readBody', () => {
-  it('matches the codec on valid bodies, including strings of any length in a Buffer or Uint8Array', () => {
+  it('returns the same value as decode() for valid bodies, including long strings in a Buffer or Uint8Array', () => {
     const lengths = [0, 1, 31, 32, 84, 85, 255, 256, 21_845, 65_535, 65_536, 200_000];
     for (const length of lengths) {
       for (const letter of ['x', 'é', '€', '𝄞']) {
@@ -40,10 +40,10 @@ describe('readBody', () => {
     );
   });
 
-  it('gives the same result or error as the codec for random bytes after a string header', () => {
+  it('gives the same result or error as decode() for a string header followed by random bytes', () => {
     const text = fc.uint8Array({ minLength: 1, maxLength: 60 }).map((rest) => {
       const bytes = Uint8Array.of(0xd9 + ((rest[0] ?? 0) % 3), ...rest);
-      // Set a matching length byte in about half of the cases, and leave it random in the rest.
+      // In about half of the cases, set the length byte to the string's actual length. Otherwise, leave it random.
       if (bytes.length % 2 === 0) bytes[1] = bytes.length - 2;
       return bytes;
     });

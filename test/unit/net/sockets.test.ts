@@ -15,7 +15,7 @@ describe('sockets', () => {
   afterEach(() => Object.assign(dns, { lookup }));
 
   for (const mode of ['auth', 'tls'] as const) {
-    it(`connect to localhost over IPv4 in ${mode} mode even when DNS returns only ::1`, async () => {
+    it(`connect to localhost over IPv4 in "${mode}" mode even when DNS returns only ::1`, async () => {
       const { server, address } = await openServer({ ip: 'localhost', port: 0 });
       server.on('connection', (accepted) => accepted.on('error', () => undefined).resume());
       Object.assign(dns, { lookup: onlyIpv6 });

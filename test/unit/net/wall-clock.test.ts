@@ -49,14 +49,14 @@ describe('WallClock', () => {
     expect({ called, waited }).to.deep.equal({ called: 1, waited: 60 * DAY_MS });
   });
 
-  it('waits again if Node wakes it early', () => {
+  it('sets a new timer for the remaining time if the Node.js timer fires early', () => {
     new WallClock().after(millis(10.5), never);
     waited = 10;
     timers.shift()?.callback();
     expect(timers.map(({ ms }) => ms)).to.deep.equal([0.5]);
   });
 
-  it('cancels a long delay both before and after its first underlying timer fires', () => {
+  it('can cancel a 60-day delay either before or after the first of its chained timers fires', () => {
     const clock = new WallClock();
     clock.after(millis(60 * DAY_MS), never)();
     expect(timers).to.deep.equal([]);

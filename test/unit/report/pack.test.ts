@@ -25,7 +25,7 @@ const message = fc.record({
   matters: fc.boolean(),
 });
 
-describe('a packed page', () => {
+describe('a packed report page', () => {
   it('unpacks to the original page for arbitrary messages', () => {
     fc.assert(
       fc.property(fc.array(message), (all) => {

@@ -17,7 +17,7 @@ describe('readLastError', () => {
     expect(readFileSync(log, 'utf8')).to.equal(text);
   });
 
-  it('returns nothing when the process exited successfully or was killed', () => {
+  it('returns an empty string when the process exited successfully or was killed', () => {
     const log = join(folder(), 'n1.log');
     writeFileSync(log, '');
     for (const code of [0, null]) expect(readLastError(log, code)).to.equal('');
@@ -29,7 +29,7 @@ describe('readLastError', () => {
     expectMentions(readLastError(folder(), 1), 'EISDIR');
   });
 
-  it("logs the exit code when the process logged no error, and doesn't report it for a later clean exit", () => {
+  it("writes a nonzero exit code to the log when the process logged no error, but doesn't return it as an error", () => {
     const log = join(folder(), 'n1.log');
     writeFileSync(log, '');
     expect(readLastError(log, 70)).to.equal('');

@@ -90,7 +90,7 @@ describe('a node behind an unreliable connection', () => {
     const relay = await relayTo(server.port);
     const remote = { ...STATUS, node: relay.node };
     await sensor.local.comm.send(['port'], remote);
-    // The rebooted machine sends nothing on the old connection, but resets it when data arrives.
+    // Simulate a rebooted machine, which sends nothing on the old connection but resets it when data arrives.
     const { near, far } = relay.pairs.at(-1)!;
     near.unpipe(far).destroy();
     far
@@ -99,13 +99,14 @@ describe('a node behind an unreliable connection', () => {
       .resume();
     await sensor.close();
     const next = await start({ port: sensor.port });
-    // The server's delayed acknowledgment would also reset the connection, but only after 5 s.
+    // Use a 4 s timeout so that the test can't pass just because of the server's delayed acknowledgment, which would
+    // reset the old connection after 5 s.
     expect(await next.local.comm.send(['port'], { ...remote, timeoutMs: 4000 })).to.equal(
       server.port,
     );
   });
 
-  it('rejects small calls once queueBytesMax is reached', async () => {
+  it('rejects calls with ERR_QUEUE_FULL once many small calls add up to queueBytesMax', async () => {
     const limits = { queueBytesMax: 2 ** 21, frameBytesMax: 2 ** 20 };
     const [far, here] = [await start({ limits }), await start({ limits })];
     const remote = { ...STATUS, node: { ip: '127.0.0.1', port: far.port } };
@@ -123,14 +124,14 @@ describe('a node behind an unreliable connection', () => {
     );
   });
 
-  it("isn't considered gone when Node abandons the connection attempt to one of its addresses", () => {
+  it("isn't considered down when Node.js times out on one of its addresses and the next one refuses", () => {
     expect(hasAbandonedAttempt(errorOf('ETIMEDOUT', 'ECONNREFUSED'))).to.equal(true);
     expect(hasAbandonedAttempt(errorOf('ECONNREFUSED', 'ECONNREFUSED'))).to.equal(false);
   });
 });
 
 describe('OutageTracker', () => {
-  it('keeps counting attempts if the connection is reported lost again', () => {
+  it("doesn't reset its count of failed connection attempts when connectionLost() is called again", () => {
     const [tracker, peer] = [new OutageTracker(() => false), nodeId('n1')];
     const reset = Object.assign(new Error('reset'), { code: 'ECONNRESET' });
     const verdicts = Array.from({ length: 5 }, () => {

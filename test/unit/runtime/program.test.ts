@@ -13,7 +13,8 @@ describe('the bundled node program', () => {
     expect(text).to.include('runSpawnedNode').and.include('LabNode');
   });
 
-  // Including the schemas would double the bundle's size and add as much startup time as Node.js itself takes.
+  // The bundle must leave out the configuration schemas and their libraries, which would double its size and add as
+  // much startup time as Node.js itself takes.
   for (const [name, word] of [
     ['zod', '$ZodError'],
     ['yaml', 'YAMLParseError'],

@@ -53,7 +53,7 @@ describe('TcpNode', () => {
     return node;
   }
 
-  it("applies the link's rules to every outgoing message", async () => {
+  it("applies a link's fault injection rules to every outgoing message", async () => {
     const asked: NodeId[] = [];
     let judged = 0;
     const counting: LinkRule = {
@@ -109,7 +109,7 @@ describe('TcpNode', () => {
     expect(error).to.have.property('code', 'ERR_TIMEOUT');
   });
 
-  it('releases its port before responding to a stop request', async () => {
+  it('releases its port before responding to a remote status.stop() call', async () => {
     const [from, to] = [await started(), await started()];
     const port = await portOf(to);
     const node = { ip: IP, port };
@@ -121,7 +121,7 @@ describe('TcpNode', () => {
     );
   });
 
-  it('can retry listening after its port was in use but rejects a second concurrent start', async () => {
+  it('can retry listen() after ERR_PORT_TAKEN, but rejects a second concurrent listen()', async () => {
     const taken = await occupyPort();
     const refused = await listening({ port: taken.port }).catch((why: unknown) => why);
     await taken.close();
@@ -150,7 +150,7 @@ describe('TcpNode', () => {
   describe('when addressed by an alias', () => {
     const askFor = { service: 'status', method: 'get' };
 
-    it('responds to interleaved calls to its alias and its own address', async () => {
+    it('responds to calls that alternate between its alias and its primary address', async () => {
       const [from, to] = [await started(), await started()];
       const port = await portOf(to);
       const calls = [alias(port), { ip: IP, port }, alias(port), { ip: IP, port }];
@@ -160,7 +160,7 @@ describe('TcpNode', () => {
       expect(later).to.equal(5);
     });
 
-    it('responds to its own calls', async () => {
+    it('responds to calls that it sends to itself', async () => {
       const node = await started();
       const port = await portOf(node);
       const remote = { node: alias(port), ...askFor };
@@ -169,7 +169,7 @@ describe('TcpNode', () => {
     });
 
     for (const mode of ['reliable', 'spec'] as const) {
-      it(`receives gossip in ${mode} mode`, async () => {
+      it(`receives gossip in "${mode}" mode`, async () => {
         const [from, to] = [await listening(), await listening()];
         const [near, far] = [
           asLocalServices(from.services.local),
@@ -213,7 +213,7 @@ describe('TcpNode', () => {
     });
   });
 
-  it('logs an error only when the caller neither awaits the result nor passes a callback', async () => {
+  it('logs a failed call only when the caller neither awaits the result nor passes a callback', async () => {
     const logged: unknown[] = [];
     const node = await listening({ log: (...line) => logged.push(line) });
     const { groups } = asLocalServices(node.services.local);
@@ -230,7 +230,7 @@ describe('TcpNode', () => {
     expect(logged).to.deep.equal([['warn', 'unheard-error', { code, message }]]);
   });
 
-  it("warns that it is ignoring the host option when it can't spawn a node on that host", async () => {
+  it('warns that it\'s ignoring the "host" option of spawn() when it can\'t start a node on that host', async () => {
     const logged: unknown[] = [];
     const node = await listening({ log: (...line) => logged.push(line.slice(0, 2)) });
     const { status } = asLocalServices(node.services.local);
@@ -268,7 +268,8 @@ describe('TcpNode', () => {
       return new WeakRef(fn);
     };
     const fn = made(1);
-    // A WeakRef keeps its target alive until the end of the current event loop turn.
+    // Wait before collecting garbage, because a WeakRef keeps its target alive until the end of the current event loop
+    // turn.
     await turn();
     collect();
     expect(fn.deref()).to.equal(undefined);

@@ -4,7 +4,9 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { REPO_ROOT } from '../../support/repository.ts';
 
-/** Counts the warnings from two nodes. They run in a separate process, because each process warns only once. */
+/**
+ * Starts two nodes and counts their warnings. Each call uses a new child process, because a process warns only once.
+ */
 async function warningsFor(config: object, child?: object): Promise<number> {
   const program = `
     import { createDistribution } from 'murmuration';
@@ -24,12 +26,12 @@ async function warningsFor(config: object, child?: object): Promise<number> {
 describe('the warning about unencrypted traffic', () => {
   const listen = '0.0.0.0';
 
-  it('appears once if a node or its child listens beyond loopback @slow', async () => {
+  it('appears once if a node, or a node that it spawns, listens on a non-loopback address @slow', async () => {
     expect(await warningsFor({ listen })).to.equal(1);
     expect(await warningsFor({}, { listen })).to.equal(1);
   });
 
-  it("doesn't appear on loopback, or if the user chose a mode @slow", async () => {
+  it("doesn't appear on a loopback address, or if the user sets a security mode explicitly @slow", async () => {
     expect(await warningsFor({})).to.equal(0);
     for (const mode of ['auth', 'tls'])
       expect(await warningsFor({ listen, security: { mode } }), mode).to.equal(0);

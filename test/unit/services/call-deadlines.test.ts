@@ -5,7 +5,10 @@ import { CallDeadlines } from '../../../pkg/services/call-deadlines.ts';
 import { PendingCalls } from '../../../pkg/services/pending-calls.ts';
 import { Timers } from '../../../pkg/services/timers.ts';
 
-/** Returns when two calls with a 1 s timeout expire if every timer fires `lateMs` late. */
+/**
+ * Calls a silent peer and a responsive peer, each with a 1 s timeout, while every timer fires `lateMs` late. Returns
+ * the time at which each call expires.
+ */
 function endsOfCalls(lateMs: number): ReadonlyMap<string, number> {
   let now = 0;
   let pending: { timer: string; at: number } | undefined;
@@ -35,7 +38,7 @@ function endsOfCalls(lateMs: number): ReadonlyMap<string, number> {
 }
 
 describe('CallDeadlines, in a node whose timers are always late', () => {
-  it('expires a call to a silent peer on schedule but allows an extra minute while a peer is responding', () => {
+  it('expires a call to a silent peer on time, but waits an extra minute if the peer is responding to other calls', () => {
     const endedAt = endsOfCalls(20);
     expect(endedAt.get('silent')).to.be.within(1000, 1100);
     expect(endedAt.get('answering')).to.be.within(61_000, 61_100);

@@ -69,12 +69,12 @@ function responseOf(source: string, fields = {}): Promise<unknown> {
   });
 }
 
-describe("a user's method", () => {
-  it('responds with undefined if it has no parameter for a callback', async () => {
+describe('a user-defined service method', () => {
+  it('responds with undefined if it returns nothing and has no callback parameter', async () => {
     expect(await responseOf('(x) => {}')).to.deep.equal([null, undefined]);
   });
 
-  it("gets only the caller's arguments if its service sets callbacks to false", async () => {
+  it('isn\'t passed a callback if its service sets "callbacks: false"', async () => {
     expect(await responseOf('(x, y) => Array.of(x, y)', { callbacks: false })).to.deep.equal([
       null,
       [21, undefined],

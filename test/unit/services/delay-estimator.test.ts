@@ -5,7 +5,7 @@ import { DelayEstimator } from '../../../pkg/services/delay-estimator.ts';
 
 const [ANNA, BEN] = [nodeId('anna'), nodeId('ben')];
 
-/** Anna's clock started 5 s after this node's clock. */
+/** The clock of the peer `ANNA` started 5 s after this node's clock, so this node's clock is 5 s ahead. */
 const AHEAD_MS = 5000;
 
 describe('DelayEstimator', () => {

@@ -22,17 +22,17 @@ function collides(act: () => unknown): void {
   expectMentions(error.message, addressText(A), addressText(A2));
 }
 
-describe('groups', () => {
+describe('Groups', () => {
   let groups: Groups;
   beforeEach(() => {
     groups = new Groups({ self: SELF, sidOf, keyOf: addressText });
   });
-  it('start with this node in "local" and "all"', () => {
+  it('starts with the local node in the "local" and "all" groups', () => {
     expect(groups.names).to.deep.equal([LOCAL, ALL]);
     expect([groups.get(LOCAL), groups.get(ALL)]).to.deep.equal([{ 1: SELF }, { 1: SELF }]);
   });
 
-  it('reject a short ID collision in add or put, including between two nodes in the same put', () => {
+  it('rejects a short ID collision in add() or put(), even between two nodes passed to the same put()', () => {
     groups.put('g', { 2: A });
     collides(() => groups.add('g', A2));
     collides(() => groups.put('h', { 2: A2 }));
@@ -46,13 +46,13 @@ describe('groups', () => {
     expect(groups.add('g', A2), 'once the other is gone').to.equal('2');
   });
 
-  it("update a node's metadata when it is added again", () => {
+  it("updates a node's metadata when the node is added again", () => {
     groups.put('g', { 2: A });
     expect(groups.add('g', { ...A, color: 'red' })).to.equal(undefined);
     expect(groups.get('g')['2']).to.deep.equal({ ...A, color: 'red' });
   });
 
-  it("throw from getNonEmpty when the group is empty or doesn't exist", () => {
+  it('throws when getNonEmpty() is called for an empty or unknown group', () => {
     groups.put('g', {});
     const empty = captureLabError(() => groups.getNonEmpty('g'));
     expect(empty.code).to.equal('ERR_EMPTY_GROUP');
@@ -64,7 +64,7 @@ describe('groups', () => {
     expect(groups.getNonEmpty('g')).to.deep.equal({ 2: A });
   });
 
-  it("keep custom keys from put and don't add the same node again under its short ID", () => {
+  it("preserves a custom key passed to put(), and doesn't duplicate that node on a later add()", () => {
     groups.put('g', { boss: A });
     expect(groups.add('g', A)).to.equal(undefined);
     expect(groups.get('g')).to.deep.equal({ boss: A });
@@ -72,7 +72,7 @@ describe('groups', () => {
     expect(groups.add('g', A)).to.equal('2');
   });
 
-  it('add a removed node back to "all" when it is put in another group', () => {
+  it('adds a node back to the "all" group when put() includes it in another group', () => {
     groups.put('g', { 2: A, 3: B });
     expect(groups.rem(ALL, '2')).to.equal(A);
     expect(groups.get('g'), 'each group for itself').to.deep.equal({ 2: A, 3: B });
@@ -80,7 +80,7 @@ describe('groups', () => {
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 2: A, 3: B });
   });
 
-  it('restore a lost node to only its original groups, with its key and metadata', () => {
+  it('restores a lost node, with its key and metadata, only to the groups that it belonged to', () => {
     const rich = { ...A, color: 'red' };
     groups.put('g', { boss: rich, 3: B });
     groups.put('h', { 3: B });
@@ -98,7 +98,7 @@ describe('groups', () => {
     expect(changed).to.deep.equal([ALL, 'g', ALL, 'g']);
   });
 
-  it("don't restore a node to a group that the user removed it from", () => {
+  it("doesn't restore a node to a group that the user removed it from", () => {
     for (const unwant of [
       () => groups.rem('g', '2'),
       () => groups.put('g', { 3: B }),
@@ -126,7 +126,7 @@ describe('groups', () => {
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 3: B });
   });
 
-  it('reject restoring a node whose short ID now belongs to another node', () => {
+  it('refuses to restore a node whose short ID now belongs to another node', () => {
     groups.put('g', { 2: A });
     groups.markLost(A);
     groups.put('g', { 2: A2 });
@@ -135,14 +135,14 @@ describe('groups', () => {
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 2: A2 });
   });
 
-  it('copy the member maps that they accept and return', () => {
+  it('copies the member maps that it accepts and returns', () => {
     const given: Record<string, NodeInfo> = { 2: A };
     const put = groups.put('g', given) as Record<string, NodeInfo>;
     for (const one of [given, put, groups.get('g') as Record<string, NodeInfo>]) delete one['2'];
     expect(groups.get('g')).to.deep.equal({ 2: A });
   });
 
-  it('allow "all" to be replaced or extended but not deleted', () => {
+  it('allows the "all" group to be replaced or extended but not deleted', () => {
     groups.put(ALL, { 2: A });
     expect(groups.get(ALL)).to.deep.equal({ 2: A });
     expect(groups.add(ALL, B)).to.equal('3');

@@ -202,7 +202,7 @@ describe('callUserFunction', () => {
     expect(await answersOf(throws)).to.deep.equal(['first']);
   });
 
-  it('responds with an Error when the function throws or rejects with any other kind of value', async () => {
+  it('responds with an Error when the function throws or rejects with a non-Error value', async () => {
     const thrown: readonly unknown[] = ['text', undefined, null, { a: 1 }];
     for (const what of thrown) {
       const [sync] = await answersOf((_x: unknown) => {
@@ -216,8 +216,8 @@ describe('callUserFunction', () => {
   });
 });
 
-describe('callbacks', () => {
-  it('are taken from the last argument if it is a function', () => {
+describe('callback handling', () => {
+  it("treats the last argument as the callback if it's a function", () => {
     const method = Object.assign(() => undefined, { fixedArguments: 0 });
     const done = (): void => undefined;
     expect(splitCallback(method, ['a', done])).to.deep.equal([['a'], done]);
@@ -226,14 +226,14 @@ describe('callbacks', () => {
     expect(splitCallback(method, [done, 'a'])).to.deep.equal([[done, 'a'], undefined]);
   });
 
-  it("are never taken from a method's required arguments", () => {
+  it("never treats one of a method's required arguments as the callback", () => {
     const method = Object.assign(() => undefined, { fixedArguments: 2 });
     const [fn, done] = [(): number => 1, (): number => 2];
     expect(splitCallback(method, [5, fn])).to.deep.equal([[5, fn], undefined]);
     expect(splitCallback(method, [5, fn, done])).to.deep.equal([[5, fn], done]);
   });
 
-  it('are called only once when wrapped with replyOnce', () => {
+  it("invokes a callback only once when it's wrapped with replyOnce()", () => {
     const answers: unknown[] = [];
     const reply = replyOnce((...answer) => answers.push(answer));
     reply(null, 1);
@@ -241,7 +241,7 @@ describe('callbacks', () => {
     expect(answers).to.deep.equal([[null, 1]]);
   });
 
-  it('receive the error that a method throws', () => {
+  it('passes an error thrown by the method to the callback', () => {
     const answers: unknown[] = [];
     const method = (): void => {
       throw new RangeError('bad');

@@ -24,7 +24,7 @@ const callOf = (fields: Partial<CallMessage>, id: number): CallMessage => ({
 });
 
 describe('StalledPeers', () => {
-  it('drops timed-out calls except those that the peer needs to catch up', () => {
+  it('drops timed-out calls, except those that carry group updates that the peer still needs', () => {
     const stalled = new StalledPeers({
       now: () => millis(0),
       isPending: () => false,

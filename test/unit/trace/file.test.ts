@@ -9,8 +9,8 @@ import { until } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /**
- * Records in the order that the master receives them. Only records from the same node or with the same timestamp are in
- * causal order.
+ * Sample records, in the order that the master receives them. Arrival order reflects causal order only for records that
+ * come from the same node or have the same timestamp.
  */
 const HEARD = new Trace()
   .add('n10', 'round', { round: 0 }, 3)
@@ -36,7 +36,7 @@ function lines(file: string): TraceRecord[] {
 describe('TraceFile', () => {
   const folder = temporaryFolders();
 
-  it('sorts records by time and causal order, with the run record first and the end record last', async () => {
+  it('sorts records by time and causal order, with the "run" record first and the "end" record last', async () => {
     const file = join(folder(), 'trace.jsonl');
     const trace = new TraceFile(file);
     for (const record of HEARD) trace.add(record);
@@ -89,7 +89,8 @@ describe('TraceFile', () => {
 
   it('writes the complete sorted file even if appending failed during the run', async () => {
     const file = join(folder(), 'trace.jsonl');
-    // Writing through the link fails, but the sorted file replaces the link itself.
+    // A dangling symlink makes appending fail. finish() still succeeds, because the sorted file replaces the symlink
+    // itself.
     symlinkSync(join('missing', 'trace.jsonl'), file);
     const trace = new TraceFile(file);
     for (const record of HEARD) trace.add(record);
@@ -113,7 +114,7 @@ describe('TraceFile', () => {
     },
   ];
   for (const { name: what, path, code } of UNWRITABLE) {
-    it(`keeps recording and reports the error from finish() when ${what}`, async () => {
+    it(`keeps recording in memory, and finish() rejects with the write error, when ${what}`, async () => {
       const trace = new TraceFile(path(folder()));
       for (const record of HEARD) trace.add(record);
       // Add records both before and after the stream detects the error.

@@ -5,7 +5,10 @@ import { describe, it } from 'mocha';
 import { linkFolder } from '../../../pkg/trace/folder.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** File names are limited to 255 bytes, so this folder name fits, but the name of its temporary link doesn't. */
+/**
+ * A folder name that makes linking fail. It fits within the 255-byte limit on file names, but the longer name of its
+ * temporary link doesn't.
+ */
 const LONGEST = 'x'.repeat(250);
 
 describe('linkFolder', () => {

@@ -21,7 +21,7 @@ function messagesOf(records: readonly TraceRecord[]): string[] {
 }
 
 describe('MessageReader', () => {
-  it('matches sends to receives by ID, treating each duplicate separately', () => {
+  it('pairs "send" and "receive" records by message ID, treating each duplicate separately', () => {
     const { records } = new Trace()
       .add('n1', 'send', { to: 'n2', id: 1, copies: 2, body: A }, 1)
       .add('n1', 'send', { to: 'n2', id: 3, body: A }, 2)
@@ -35,14 +35,14 @@ describe('MessageReader', () => {
     ]);
   });
 
-  it('matches a receive that appears before its send in the trace', () => {
+  it('pairs a "receive" record with a "send" record that appears later in the trace', () => {
     const { records } = new Trace()
       .add('n2', 'receive', { from: 'n1', id: 1, body: A }, 1)
       .add('n1', 'send', { to: 'n2', id: 1, body: A }, 1.1);
     expect(messagesOf(records)).to.deep.equal(['n1>n2 1.1..1 received']);
   });
 
-  it('classifies unhandled messages as dropped, lost, or open', () => {
+  it('classifies undelivered messages as "dropped", "lost", or "open" (still in flight)', () => {
     const { records } = new Trace()
       .add('n1', 'drop', { to: 'n2', body: A }, 1)
       .add('n1', 'send', { to: 'n2', id: 1, body: A }, 2)

@@ -19,7 +19,7 @@ function eventsOf(first: number, second: number): string[] {
 }
 
 describe('DeterminismCheck', () => {
-  it('reports two copies that differ only in the value that they save', () => {
+  it('reports nondeterminism when two copies of a process differ only in the value that they save', () => {
     expect(eventsOf(2, 2)).to.deep.equal(['save', 'save']);
     expect(eventsOf(2, 3)).to.deep.equal(['save', 'save', 'differs']);
   });

@@ -26,7 +26,7 @@ describe('MemoryDigest', () => {
   const digest = new MemoryDigest([]);
   const digests = (): readonly string[] => VALUES.map((code) => digest.of([runInNewContext(code)]));
 
-  it('distinguishes values that code can tell apart', () => {
+  it('gives different digests to observably different values, such as 0 and -0', () => {
     expect(new Set(digests()).size).to.equal(VALUES.length);
   });
 

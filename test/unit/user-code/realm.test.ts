@@ -1,4 +1,7 @@
-/** A rejection in user code must fail only that protocol, so we have to distinguish its promises from Murmuration's. */
+/**
+ * Tests that promises created by user code can be told apart from Murmuration's own. This matters because an unhandled
+ * rejection in user code must fail only that user's protocol.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Realm } from '../../../pkg/user-code/realm.ts';
@@ -6,19 +9,19 @@ import { isUserPromise } from '../../../pkg/user-code/rejections.ts';
 
 const CODE = 'exports.default = Promise.resolve();';
 
-describe('a realm', () => {
-  it('has its promises recognized as user promises when it is newly created', () => {
+describe('a realm for user code', () => {
+  it('creates promises that isUserPromise() recognizes', () => {
     expect(isUserPromise(Realm.fresh(CODE).load())).to.equal(true);
   });
 
-  it('has its promises recognized as user promises after it is evicted from the cache', () => {
+  it('still creates promises that isUserPromise() recognizes after the realm is evicted from the cache', () => {
     const realm = Realm.of(CODE);
     for (let i = 0; i < 20; i++) Realm.of(`${CODE} // ${i}`);
     expect(Realm.of(CODE)).to.not.equal(realm);
     expect(isUserPromise(realm.load())).to.equal(true);
   });
 
-  it('has instances of its Promise subclasses recognized as user promises', () => {
+  it('creates instances of Promise subclasses that isUserPromise() recognizes', () => {
     const code = 'exports.default = (class extends Promise {}).resolve();';
     expect(isUserPromise(Realm.of(code).load())).to.equal(true);
   });

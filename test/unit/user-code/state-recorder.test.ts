@@ -46,13 +46,13 @@ describe('StateRecorder', () => {
     expect(recorder.record({ log: [{ term: 1 }] })).to.equal(first);
   });
 
-  it('records no types for plain data', () => {
+  it('omits the "types" field when the state is plain data', () => {
     expect(new StateRecorder().record({ log: [1, 'a', null, { b: true }] }).types).to.equal(
       undefined,
     );
   });
 
-  it('notices a deleted field even if the object inherits an equal one', () => {
+  it('detects a deleted property even if the prototype has a property with the same name and value', () => {
     const entry = Object.assign(Object.create({ done: true }), { term: 1, done: true });
     const recorder = new StateRecorder();
     recorder.record([entry]);

@@ -103,7 +103,7 @@ describe('codec', () => {
     expect(roundTrip({ ...body })).to.deep.equal(body);
   });
 
-  it('encodes a body again if any part of it is mutable', () => {
+  it("doesn't reuse a cached encoding if any part of the body is mutable", () => {
     const open = { n: 1 };
     expect(roundTrip(open)).to.deep.equal({ n: 1 });
     open.n = 2;

@@ -27,7 +27,8 @@ function written(frames: readonly Frame[]): Uint8Array {
 }
 
 /**
- * Decodes the chunks and overwrites each one afterward. Frames are copied immediately because their memory is reused.
+ * Decodes the chunks and returns copies of their frames. Each chunk is overwritten after it's decoded, to simulate a
+ * reused read buffer.
  */
 function read(chunks: readonly Uint8Array[], decoder = new FrameDecoder(LIMIT)): Frame[] {
   const frames: Frame[] = [];
@@ -118,7 +119,8 @@ describe('FrameDecoder', () => {
     const bytes = new Uint8Array(10);
     new DataView(bytes.buffer).setUint32(0, announced);
     for (const decoder of decoders) read([bytes], decoder);
-    // The headers declare 50 GiB in total, but 50 buffers of 256 bytes plus temporary allocations are well below 1 MiB.
+    // The headers declare 50 GiB in total, but the decoders should allocate only 50 buffers of 256 bytes. Even with
+    // temporary allocations, that's well below 1 MiB.
     expect(process.memoryUsage().arrayBuffers - before).to.be.below(1_048_576);
   });
 

@@ -47,7 +47,7 @@ describe('shape validation', () => {
       tells: ['ids', 2, 3],
     },
     {
-      name: 'an unknown choice',
+      name: "a value that isn't one of the allowed choices",
       parse: () => shape.asOneOf('pull', 'kind', ['ping', 'push']),
       tells: ['kind', 'ping', 'push', 'pull'],
     },

@@ -50,19 +50,23 @@ describe('a schema', () => {
   });
 
   const table: readonly (readonly [name: string, change: object, path: string])[] = [
-    ['an unknown kind', { kind: 'get' }, 'kind'],
-    ['an inherited property as the kind', { kind: 'constructor' }, 'kind'],
+    ['an unknown message kind', { kind: 'get' }, 'kind'],
+    [
+      'the inherited property name "constructor" as a message kind',
+      { kind: 'constructor' },
+      'kind',
+    ],
     ['a missing field', { key: undefined }, 'key'],
     ['a string that is too long', { key: 'abcd' }, 'key'],
     ['a list that is too long', { entries: [0, 0, 0] }, 'entries'],
     ['a pair with one element', { entries: [['a']] }, 'entries[0]'],
     ['a pair with three elements', { entries: [['a', 1, 1]] }, 'entries[0]'],
-    ['an unknown choice', { entries: [['c', 1]] }, 'entries[0][0]'],
+    ["a value that isn't one of the allowed choices", { entries: [['c', 1]] }, 'entries[0][0]'],
     ['a number below the minimum', { entries: [['a', 0]] }, 'entries[0][1]'],
     ['a number above the maximum', { entries: [['a', 10]] }, 'entries[0][1]'],
     ['null for an optional field', { options: null }, 'options'],
     ['a list in place of an object', { options: [] }, 'options'],
-    ['a value that fails a guard', { options: { force: 1 } }, 'options.force'],
+    ['a value that fails a custom predicate', { options: { force: 1 } }, 'options.force'],
   ];
   for (const [name, change, path] of table) {
     it(`rejects ${name} and reports its path`, () => {
@@ -79,7 +83,7 @@ describe('a schema', () => {
 });
 
 describe('tryParse', () => {
-  it('returns undefined for malformed data only', () => {
+  it('returns the parsed value for valid data and undefined for malformed data', () => {
     const parse = tryParse(message);
     expect(parse(PUT)).to.deep.equal(PUT);
     fc.assert(fc.property(fc.anything(), (value) => parse(value) === undefined));

@@ -21,7 +21,8 @@ describe('HistoryWriter', () => {
       fc.string(),
       fc.constant(null),
     );
-    // Each read either extends the previous list or starts a new one. The lists are long enough to be packed.
+    // Each read either extends the previous list or starts a new one. The lists are long enough for the writer to store
+    // them in its compact form.
     const read = fc.record({
       node: fc.constantFrom('n0', 'n1'),
       fresh: fc.boolean(),
@@ -55,7 +56,7 @@ describe('HistoryWriter', () => {
     expect(writer.history.map(({ value }) => (value as number[]).length)).to.include(3000);
   });
 
-  it('numbers all operations but counts only client operations', () => {
+  it('gives every operation an index but excludes nemesis operations from its counts', () => {
     const writer = new HistoryWriter();
     writer.add({ process: 'nemesis', type: 'info', f: 'start-partition', value: null }, 0.5);
     writer.add({ process: 0, type: 'invoke', f: 'read', value: null }, 1.25);

@@ -24,7 +24,7 @@ describe('TaskScheduler', () => {
     expect([scheduler.now, scheduler.nextAt]).to.deep.equal([6, 9]);
   });
 
-  it("limits how far an overdue task's time is backdated after a stall", () => {
+  it('limits how far its clock lags behind the current time while it runs overdue tasks', () => {
     const scheduler = new TaskScheduler();
     const times: number[] = [];
     for (const at of [100, 200, 995]) scheduler.at(at, () => times.push(scheduler.now));

@@ -21,7 +21,7 @@ const cas = (key: BigJson, from: BigJson, to: BigJson, more = {}): Body => ({
   ...more,
 });
 
-/** Requests from a single client, each with its expected reply or error code. None depends on the seed. */
+/** Requests from a single client, each with its expected reply or error code. The replies don't depend on the seed. */
 const TABLE: readonly (readonly [Body, BigJson])[] = [
   [read('x'), 20],
   [cas('x', 1, 2), 20],
@@ -29,7 +29,7 @@ const TABLE: readonly (readonly [Body, BigJson])[] = [
   [read('x'), { type: 'read_ok', value: 1 }],
   [cas('x', 2, 3), 22],
   [cas('x', 1, { b: [1], a: null }), { type: 'cas_ok' }],
-  // Objects are equal regardless of key order.
+  // This `cas` succeeds because key order is ignored when objects are compared.
   [cas('x', { a: null, b: [1] }, 5), { type: 'cas_ok' }],
   [read('x'), { type: 'read_ok', value: 5 }],
   [write([1, 'k'], null), { type: 'write_ok' }],
@@ -40,7 +40,7 @@ const TABLE: readonly (readonly [Body, BigJson])[] = [
   [{ type: 'append', key: 'x' }, 10],
 ];
 
-/** A reply, or its code when it is an error. */
+/** Returns the error code of an error reply, or a copy of any other reply. */
 function told(reply: Body): BigJson {
   return reply.type === 'error' ? (reply['code'] ?? null) : JSON.parse(JSON.stringify(reply));
 }
@@ -56,7 +56,7 @@ for (const name of ['lin-kv', 'seq-kv']) {
       }
     });
 
-    it('creates a missing key on cas when create_if_not_exists is set', () => {
+    it('creates a missing key when a "cas" request sets create_if_not_exists', () => {
       const kv = service(name);
       const create = { create_if_not_exists: true };
       expect(told(kv('n0', cas('x', 0, 7, create)))).to.deep.equal({ type: 'cas_ok' });
@@ -97,12 +97,13 @@ describe('seq-kv', () => {
     expect(latest).to.be.greaterThan(5);
   });
 
-  it('rejects a cas that matches only a stale value', () => {
+  it('rejects a "cas" request that matches only a stale value', () => {
     for (let seed = 0; seed < 50; seed++) {
       const kv = service('seq-kv', seed);
       kv('n0', write('x', 1));
       kv('n0', write('x', 2));
-      // This cas could succeed on a stale state, but a request that changes the state is rerun on the latest one.
+      // This `cas` would succeed on a stale state. It must still fail, because the service reruns any state-changing
+      // request on the latest state.
       const reply = told(kv('n1', cas('x', 1, 9)));
       expect(reply).to.be.oneOf([20, 22]);
       expect(told(kv('n0', read('x')))).to.deep.equal({ type: 'read_ok', value: 2 });
@@ -120,7 +121,7 @@ describe('lww-kv', () => {
         const reply = kv('n0', read('x'));
         if (reply['value'] !== i) stale++;
       }
-      // Replicas merge only while handling requests.
+      // Replicas merge only while handling requests, so send unrelated reads to let them converge.
       for (let i = 0; i < 100; i++) kv('n1', read('y'));
       const first = kv('n0', read('x'));
       const rest = Array.from({ length: 20 }, () => kv('n0', read('x')));
@@ -129,7 +130,7 @@ describe('lww-kv', () => {
     expect(stale).to.be.greaterThan(50);
   });
 
-  it('ignores create_if_not_exists on cas', () => {
+  it('ignores create_if_not_exists in a "cas" request', () => {
     const create = { create_if_not_exists: true };
     expect(told(service('lww-kv')('n0', cas('x', 0, 7, create)))).to.equal(20);
   });

@@ -69,7 +69,7 @@ describe('a Maelstrom session', () => {
     expect(results['valid?']).to.equal(true);
   });
 
-  it('numbers clients in creation order: init, setup, then workers', () => {
+  it('numbers the "init" clients first, then the setup clients, then the workers\' clients', () => {
     const { session } = simulate(echoNode, { timeLimitMs: 1000 });
     const sent = session.recorder.journal().filter(({ kind }) => kind === 'send');
     const srcs = sent.map(({ message: { src } }) => src).filter((src) => src.startsWith('c'));
@@ -84,11 +84,12 @@ describe('a Maelstrom session', () => {
     ['total', 290.6, 100],
     ['tree4', 11.99, 600],
   ] as const) {
-    it(`matches Maelstrom's message count for flooding on the ${topology} topology`, () => {
+    it(`comes within 5% of Maelstrom's message count for flooding on the "${topology}" topology`, () => {
       const { results } = simulate(floodNode, { ...EFFICIENCY, topology, timeLimitMs: 3000 });
       const { net, workload } = numbers(results);
       const sent = operationsOf(results);
-      // The reference figures assume equal numbers of broadcasts and reads, but the mix varies between runs.
+      // Maelstrom's figures assume that half of the operations are broadcasts. The actual mix varies between runs, so
+      // normalize our count before comparing.
       const broadcasts = workload['attempt-count'];
       const normalized = (net.servers['msgs-per-op'] * sent) / (2 * broadcasts);
       expect(normalized / perOperation).to.be.closeTo(1, 0.05);
@@ -98,7 +99,7 @@ describe('a Maelstrom session', () => {
     });
   }
 
-  it('waits for recovery, then reads once on each worker', () => {
+  it('waits for the recovery period, then issues one final read per worker', () => {
     const { session } = simulate(floodNode, { workload: 'broadcast', timeLimitMs: 1000 });
     const finals = session.history.history.filter(({ type, final }) => type === 'invoke' && final);
     expect(finals.map(({ process }) => Number(process)).toSorted((a, b) => a - b)).to.deep.equal([
@@ -142,7 +143,7 @@ describe('a Maelstrom session', () => {
     expect(results['valid?']).to.equal(false);
   });
 
-  it("aborts and names the node that doesn't respond to init within 10 seconds", () => {
+  it('aborts and names the node that doesn\'t respond to "init" within 10 seconds', () => {
     const { session } = simulate((node) => {
       if (node.id === 'n3') node.reply = () => undefined;
       return () => undefined;
@@ -160,7 +161,7 @@ describe('a Maelstrom session', () => {
       };
     });
     expect(results['valid?']).to.equal(true);
-    // The malformed line is line 5, after the reply to init and three replies to requests.
+    // The malformed line is line 5, after the reply to `init` and three replies to requests.
     expect(session.oddities.summary()['n2']?.['malformed']).to.have.property('count', 1);
     expect(results).to.have.nested.property('nodes.n2.malformed.first').with.length(1);
     expectMentions(JSON.stringify(results['nodes']), 5, 'debug: hello', 'JSON');

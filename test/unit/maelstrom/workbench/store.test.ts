@@ -44,7 +44,7 @@ describe('createStoreFolder', () => {
     expect(readdirSync(first.path)).to.deep.equal(['node-logs']);
   });
 
-  it('links `current` immediately and `latest` only when linkLatest is called', () => {
+  it('creates the "current" symlink immediately, but "latest" only when linkLatest() is called', () => {
     const folder = createStoreFolder('echo', undefined, NOW);
     expect(readlinkSync('store/current')).to.equal(join('echo', NAME));
     expect(existsSync('store/latest')).to.equal(false);
@@ -53,7 +53,7 @@ describe('createStoreFolder', () => {
     expect(readlinkSync('store/echo/latest')).to.equal(NAME);
   });
 
-  it('uses an explicit output path without creating a store', () => {
+  it('uses an explicit output path without creating the "store" folder', () => {
     const folder = createStoreFolder('echo', 'a/b', NOW);
     folder.linkLatest();
     expect(folder.logs).to.equal(join(top, 'a', 'b', 'node-logs'));

@@ -35,27 +35,27 @@ function endings(history: readonly Op[]): Record<string, string[]> {
 
 describe('a worker', () => {
   for (const [what, workload, program, expected] of [
-    ['a definite error as fail', 'broadcast', error(11), { broadcast: ['fail'], read: ['fail'] }],
+    ['a definite error as "fail"', 'broadcast', error(11), { broadcast: ['fail'], read: ['fail'] }],
     [
-      'an indefinite error as info for a write and fail for a read',
+      'an indefinite error as "info" for a write and as "fail" for a read',
       'broadcast',
       error(13),
       { broadcast: ['info'], read: ['fail'] },
     ],
     [
-      'an unknown error code as info for a write and fail for a read',
+      'an unknown error code as "info" for a write and as "fail" for a read',
       'broadcast',
       error(1234),
       { broadcast: ['info'], read: ['fail'] },
     ],
     [
-      'a definite error as info when the workload ignores error codes',
+      'a definite error as "info" when the workload ignores error codes',
       'g-set',
       error(11),
       { add: ['info'], read: ['info'] },
     ],
     [
-      'a malformed reply as info',
+      'a malformed reply as "info"',
       'g-set',
       answering(() => ({ type: 'nonsense' })),
       { add: ['info'], read: ['info'] },
@@ -113,7 +113,8 @@ describe('a worker', () => {
   });
 
   it("doesn't send a burst of requests to catch up after a stall", () => {
-    // The only worker is blocked for the first 5 s. At 100 operations per second, it falls 500 behind.
+    // The node ignores the first request, which blocks the only worker for 5 s. At 100 operations per second, the
+    // worker falls 500 operations behind.
     let held = false;
     const { session } = simulate(
       (node) => (message) => {

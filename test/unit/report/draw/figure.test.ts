@@ -168,7 +168,7 @@ describe('the message diagram', () => {
     expect(layOutMessages(figure, 700, { fromMs: 6, untilMs: 8 }).inView).to.equal(0);
   });
 
-  it('draws a sample of 100,000 messages that includes every message marked as important', () => {
+  it("downsamples 100,000 messages but still draws every message that's marked as important", () => {
     const count = 100_000;
     const column = <T>(value: (i: number) => T): T[] =>
       Array.from({ length: count }, (_, i) => value(i));

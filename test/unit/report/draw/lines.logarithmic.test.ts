@@ -93,7 +93,7 @@ describe('a figure with two logarithmic axes', () => {
     expect([...heights.keys()])
       .to.include.members(['100', '10,000'])
       .and.not.include('10');
-    // Tick labels are 4 pixels below their grid lines.
+    // Tick labels are drawn 4 pixels below their grid lines, so subtract 4 to get the plot's bottom edge.
     const edge = (heights.get('100') ?? 0) - 4;
     const [negative = '', zero = '', tiny = '', whole = ''] = barsOf(body);
     for (const bar of [negative, zero, tiny]) {
@@ -103,7 +103,7 @@ describe('a figure with two logarithmic axes', () => {
   });
 });
 
-/** The legend labels of two panels with one curve each. */
+/** Draws one single-curve panel for each name, and returns the legend labels. */
 function legendOf(names: readonly string[]): readonly string[] {
   const panels = names.map((name, i) => ({ name: `panel ${i}`, series: [{ ...scaling, name }] }));
   const { body } = linesDrawing({ ...figure, series: [], panels }, 900);
@@ -112,8 +112,8 @@ function legendOf(names: readonly string[]): readonly string[] {
   );
 }
 
-describe('panels', () => {
-  it('share one legend, unless their curves have different names', () => {
+describe('a figure with several panels', () => {
+  it("shows one shared legend unless the panels' curves have different names", () => {
     expect(legendOf(['fanout = 1', 'fanout = 1'])).to.deep.equal(['fanout = 1']);
     expect(legendOf(['fanout = 1, n^1', 'fanout = 1, n^2'])).to.deep.equal([
       'fanout = 1, n^1',

@@ -15,7 +15,8 @@ describe('CoordinateRounds', () => {
         new CoordinateRounds(
           { self, ids, settings, input: [self === 'n1' ? 0 : 100] },
           {
-            // n1's messages never arrive in time, so it's the only node whose value changes.
+            // Drop n1's messages, as if they always arrived too late. The others never see its value, so only n1's
+            // value changes.
             send: (to, body) => void (self !== 'n1' && inFlight.push({ from: self, to, body })),
             decide: (value) => decisions.push(...value),
           },

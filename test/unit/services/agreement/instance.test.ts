@@ -102,7 +102,7 @@ function decisionsAmong(count: number, options: Options): number[] {
 }
 
 describe('an agreement instance', () => {
-  // Each algorithm at its minimum group size.
+  // `smallest` lists each algorithm at its minimum group size, for f = 1 and f = 2.
   const range = [0, 16] as const;
   const smallest = [1, 2].flatMap((f): Options[] => [
     { n: 2 * f + 1, f, tolerate: 'crashes', range },
@@ -120,7 +120,8 @@ describe('an agreement instance', () => {
       const decisions = decisionsAmong(n - f, options);
       expect(decisions).to.have.length(n - f);
       expect(Math.max(...decisions) - Math.min(...decisions)).to.be.at.most(0.5);
-      // The missing members could be running on the other side of a partition and decide on a different value.
+      // With one member fewer, nobody may decide, because the missing members could be on the other side of a partition
+      // and decide on a different value.
       expect(decisionsAmong(n - f - 1, options)).to.deep.equal([]);
     });
   }
@@ -158,7 +159,7 @@ describe('an agreement instance', () => {
     const liars = places(1, f);
 
     for (const lie of [-1000, 1000]) {
-      it(`waits for f + 1 honest decisions when Byzantine members repeatedly send ${lie} first (f = ${f})`, () => {
+      it(`waits for f + 1 honest decisions after Byzantine members repeatedly claim to have decided ${lie} (f = ${f})`, () => {
         const late = new Member(0, options);
         for (const liar of [...liars, ...liars]) late.hear(liar, { decision: [lie] });
         for (const honest of places(f + 1, f + 1)) {
@@ -169,7 +170,7 @@ describe('an agreement instance', () => {
       });
     }
 
-    it(`sends round messages until a late member can adopt a decision from honest members alone (f = ${f})`, () => {
+    it(`keeps sending round messages until enough honest members have decided for a late member to catch up (f = ${f})`, () => {
       const [early, late] = [new Member(0, options), new Member(5 * f, options)];
       for (const liar of liars) early.hear(liar, { decision: [5] });
       for (const honest of places(f + 1, 2 * f)) {
@@ -190,9 +191,9 @@ describe('an agreement instance', () => {
     });
   }
 
-  // With Byzantine faults and a known range, values are sent by reliable broadcast, and a round ends once there are n -
-  // f witnesses.
-  it('sends ready, reports, and decides exactly when each quorum is reached (n = 7, f = 2)', () => {
+  // With Byzantine faults and a known range, values are sent by reliable broadcast. A round ends once the member has n
+  // - f witnesses, which are members whose reported values it has also delivered.
+  it('sends "ready", sends "report", and decides exactly when each step\'s quorum is reached (n = 7, f = 2)', () => {
     const member = new Member(0, { n: 7, f: 2, tolerate: 'lies', range: [0, 0.25] });
     const heard = places(0, 7).fill(0);
     const tell = (from: number, body: object): void =>
@@ -205,13 +206,14 @@ describe('an agreement instance', () => {
       }
       expect(isDone(), JSON.stringify(body)).to.equal(true);
     };
-    // Sending `ready` takes more than (n + f)/2 echoes or f + 1 `ready` messages.
+    // The member sends `ready` after it receives more than (n + f)/2 `echo` messages, or f + 1 `ready` messages.
     needsAll(5, { kind: 'echo', origin: 'n2' }, () => said('"ready","origin":"n2"'));
     needsAll(3, { kind: 'ready', origin: 'n3' }, () => said('"ready","origin":"n3"'));
     const ids = ['n2', 'n3', 'n4', 'n5', 'n6'];
     for (const origin of ids.slice(0, 4))
       for (const from of places(1, 4)) tell(from, { kind: 'ready', origin });
-    // The member delivers the last of its n - f values after 2f + 1 `ready` messages, including its own.
+    // The member sends `report` once it has delivered n - f values. Delivering the last value takes 2f + 1 `ready`
+    // messages, including its own.
     needsAll(4, { kind: 'ready', origin: 'n6' }, () => said('"report"'));
     // A sender doesn't count as a witness if its report is too short or lists a value that hasn't been delivered.
     tell(5, { kind: 'report', ids: ids.slice(1) });
@@ -226,7 +228,7 @@ describe('an agreement instance', () => {
     expect(member.decision).to.equal(3);
   });
 
-  it('requests retransmissions from members that have decided only while it is still running rounds', () => {
+  it("asks every peer to retransmit while it's running rounds, but only undecided peers afterward", () => {
     const member = new Member(0, { n: 6, f: 1, tolerate: 'lies' });
     member.hear(1, { decision: [2] });
     expect(member.askAgain()).to.deep.equal(places(1, 5).map(idOf));

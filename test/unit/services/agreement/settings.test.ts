@@ -8,7 +8,7 @@ import {
 } from '../../../../pkg/services/agreement/settings.ts';
 
 describe('releaseQuorum', () => {
-  it('leaves enough honest decisions for a late member to adopt even if Byzantine members send it nothing', () => {
+  it('exceeds adoptionQuorum() by at least f, so a late member can decide even if Byzantine members stay silent', () => {
     for (const f of [1, 2, 3]) {
       const settings = asAgreeSettings({ f, epsilon: 1, tolerate: 'lies' }, 5 * f + 1, millis(1));
       expect(releaseQuorum(settings) - f).to.be.at.least(adoptionQuorum(settings));

@@ -68,7 +68,7 @@ describe('ResponseCollector', () => {
 });
 
 describe('PendingRumors', () => {
-  it('fails the direct send to a lost peer but still waits for indirect delivery unless isFinal is set', () => {
+  it('fails a direct send to a lost peer, but keeps waiting for its delivery receipt unless isFinal is set', () => {
     const pending = new PendingRumors();
     const [direct, all] = [answersOf([A]), answersOf([A, B])];
     pending.add('x:1', pendingRumor('g', direct, all));
@@ -85,7 +85,7 @@ describe('PendingRumors', () => {
     expect(others.replies).to.deep.equal([[{ sa: 'ERR_UNREACHABLE' }, { sb: true }]]);
   });
 
-  it('applies joins and leaves only to rumors in the affected group', () => {
+  it('applies a membership change only to rumors in the affected group', () => {
     const pending = new PendingRumors();
     const [one, other] = [answersOf([A, B]), answersOf([A, B])];
     pending.add('x:1', pendingRumor('g', answersOf([]), one));

@@ -5,7 +5,8 @@ import { StateGraph } from '../../../../pkg/sim/explore/traps.ts';
 
 describe('StateGraph', () => {
   it('finds the cyclic strongly connected components that have no outgoing edges', () => {
-    // State 7 was never expanded.
+    // Generate outgoing edges for states 0 to 6. An edge can also lead to state 7, which represents an unexplored
+    // state.
     const graphs = fc.array(fc.array(fc.nat(7), { maxLength: 2 }), { minLength: 7, maxLength: 7 });
     fc.assert(
       fc.property(graphs, (edges) => {

@@ -18,7 +18,7 @@ describe('the playground @slow', () => {
       expect(result.verdict).to.equal(name.includes('too early') ? 'unknown' : 'pass');
     });
 
-    it(`applies each control choice or rejects it with a ConfigError in "${name}"`, () => {
+    it(`either applies each option of each control or throws a ConfigError, in the experiment "${name}"`, () => {
       let refused = 0;
       let done = 0;
       for (const { field, value, choices } of controlsOf(playgroundConfigOf(text))) {
@@ -56,7 +56,7 @@ describe('the playground @slow', () => {
     });
   }
 
-  it('names only the nodes that actually crashed', async () => {
+  it('mentions only nodes that actually crashed, not those whose scheduled crash never happened', async () => {
     const text = (STARTERS[1]?.text ?? '').replace('afterSends: 9', 'afterSends: 9000');
     const { proven } = playSceneOf(playgroundConfigOf(text), await simulate(text));
     expect(proven.join(' ')).to.include('n7').and.not.include('n6');
@@ -69,7 +69,7 @@ describe('the playground @slow', () => {
     expect(models.length).to.be.above(10);
     for (const [place, from] of models.entries()) {
       const before = applyChoice(text, 'agreement.model', from.value);
-      // The next two models in the list, wrapping around at its end.
+      // To save time, a quick run switches only to the next two algorithms in the list, wrapping around at the end.
       const next = [...models, ...models].slice(place + 1, place + 3);
       for (const to of quickOrLong(next, models)) {
         const after = playgroundConfigOf(applyChoice(before, 'agreement.model', to.value));
@@ -78,7 +78,7 @@ describe('the playground @slow', () => {
     }
   });
 
-  it('shows agreement failing with one more Byzantine node than it tolerates', async () => {
+  it('shows a failure when there is one more Byzantine node than the algorithm tolerates', async () => {
     const text = applyChoice(STARTERS[0]?.text ?? '', 'faults.liars.nodes', '3');
     const { result } = await simulate(text);
     expect(result.verdict).to.equal('fail');

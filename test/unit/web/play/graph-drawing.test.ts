@@ -33,7 +33,7 @@ describe('graphDrawing', () => {
     expect([...nodesAt(100, 'stopped'), ...nodesAt(100, 'crashed')]).to.deep.equal([]);
   });
 
-  it('colors the ends of a line topology to show decisions far below and far above the mean @slow', async () => {
+  it('uses contrasting colors for nodes that decided far below and far above the mean @slow', async () => {
     const { graph, stage, nodesAt } = await simulateGraph(LINE);
     expect(graph.inputs).to.deep.equal({ low: 1, mean: 13, high: 25 });
     const decided = nodesAt(stage.endMs, 'decided');
@@ -41,7 +41,7 @@ describe('graphDrawing', () => {
     expect(decided.at(-1)).to.match(/--faulty\) [5-9]\d%/);
   });
 
-  it('uses the same random topology that the messages were sent over', async () => {
+  it('draws the same random topology that the simulation used', async () => {
     const { graph, page } = await simulateGraph(
       applyChoice(GRID, 'gossip.topology', 'imperfect-grid'),
     );

@@ -23,7 +23,7 @@ function tied(): unknown {
 }
 
 describe('canonicalText', () => {
-  it("writes a node's ip before its port, regardless of key order", () => {
+  it('writes a node\'s "ip" field before its "port" field, regardless of the original key order', () => {
     const text = '{"ip":"127.0.0.1","port":8080}';
     expect(canonicalText({ ip: '127.0.0.1', port: 8080 })).to.equal(text);
     expect(canonicalText({ port: 8080, ip: '127.0.0.1' })).to.equal(text);

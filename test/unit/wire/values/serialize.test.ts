@@ -148,7 +148,7 @@ describe('value serialization', () => {
     }
   });
 
-  it("copies only a view's own bytes, not its whole underlying buffer", () => {
+  it('copies only the bytes that a typed array or DataView covers, not its whole underlying buffer', () => {
     const memory = new Uint8Array(1000).fill(7).buffer;
     const copy = roundTripThroughString([
       new Uint16Array(memory, 10, 2),

@@ -10,7 +10,7 @@ import { quickOrLong } from '../../../support/effort.ts';
 import { expectMentions } from '../../../support/facts.ts';
 import { pack } from '../../../support/values.ts';
 
-/** Allows functions, but fails every attempt to resolve or compile one. */
+/** A FunctionPort that allows functions, but throws on every attempt to resolve or compile one. */
 const HELPLESS: FunctionPort = {
   referenceOf: () => 'stub',
   resolve: () => {
@@ -36,7 +36,10 @@ const nest = (open: string, close: string, levels = 200_000): string =>
 
 const marker = (kind: unknown, content?: unknown): unknown => ({ $: kind, v: content });
 
-/** A billion laughs payload: ten arrays that each reference the next ten times, or 10^10 items if expanded. */
+/**
+ * A "billion laughs" payload: ten arrays, each holding ten references to the next array. Fully expanded, it would have
+ * 10^10 items.
+ */
 const laughs = Array.from({ length: 10 }, (_, i) => Array(10).fill(marker('same', i + 1)));
 
 const MALFORMED: Readonly<Record<string, readonly unknown[]>> = {
@@ -135,7 +138,7 @@ describe('deserialization of untrusted input', () => {
     }
   });
 
-  it("doesn't expand the shared references in a billion laughs payload", () => {
+  it('doesn\'t expand the shared references in a "billion laughs" payload', () => {
     const before = process.memoryUsage().heapUsed;
     const value = unpack(marker('graph', [...laughs, ['ha']]));
     expect(value).to.have.length(10);
@@ -192,7 +195,7 @@ describe('deserialization of untrusted input', () => {
     expect(accepted).to.be.within(numRuns / 10, 0.9 * numRuns);
   });
 
-  it('throws only LabErrors when one value in a valid payload is replaced', () => {
+  it('throws nothing but LabError when one value in a valid payload is replaced with random data', () => {
     const shared = { x: [1] };
     const honest = {
       list: [shared, shared, undefined, -0, 7n, new Date(5), /a/g, Buffer.from('abcd')],

@@ -87,7 +87,7 @@ describe('checkKafka', () => {
       ['nonmonotonic-poll'],
     ],
     [
-      'lets a client reread a key after it is unassigned and assigned again',
+      'lets a client reread a key that was unassigned and then reassigned',
       steps(
         '0 send k 1 0',
         '0 send k 2 1',
@@ -137,7 +137,7 @@ describe('checkKafka', () => {
     });
   }
 
-  it('reports a lost write with its send and the poll that read past it', () => {
+  it('reports a lost write along with the send that wrote it and the poll that skipped it', () => {
     const result = checkKafka(historyOf(steps('0 send k 1 0', '0 send k 2 1', '1 poll k 1:2')));
     const [lost] = (result['lost-write'] as unknown as { errs: readonly BigJsonObject[] }).errs;
     expect(lost).to.deep.include({ key: 'k', value: 1, index: 0, 'max-read-index': 1 });

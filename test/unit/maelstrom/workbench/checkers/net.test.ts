@@ -46,7 +46,7 @@ describe('NetCounter', () => {
   });
 });
 
-/** The statistics of a whole journal. */
+/** Feeds a whole journal to a NetCounter and returns the resulting statistics. */
 function netStats(journal: readonly JournalEvent[], history: ReturnType<typeof historyOf>) {
   const counter = new NetCounter();
   for (const entry of journal) counter.observe(entry);

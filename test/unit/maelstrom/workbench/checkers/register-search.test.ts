@@ -21,7 +21,7 @@ function linearizable(calls: readonly RegisterCall[], value: number): boolean {
   });
 }
 
-/** Calls with random start and end times on a shared timeline. */
+/** Generates histories of up to six register calls with random start and end times. */
 const histories = array(
   record({
     kind: constantFrom('read', 'write', 'cas'),
@@ -75,7 +75,7 @@ describe('searchRegister', () => {
     expect(searchRegister([...doubtful, ...certain], 0)).to.deep.equal({ kind: 'linearizable' });
   });
 
-  it('returns gave-up when it reaches the step limit', () => {
+  it('returns "gave-up" when it reaches the step limit', () => {
     const writes = Array.from({ length: 12 }, (_, i): RegisterCall => ({
       from: undefined,
       to: i,

@@ -17,7 +17,9 @@ import { setFullByDefinition } from '../../../../support/maelstrom/set-full-by-d
 
 const BROADCAST = { add: 'broadcast' } as const;
 
-/** Returns the lost elements, given the final reads after 7 was broadcast. */
+/**
+ * Builds a history that broadcasts 7 and ends with the given final reads, and returns the elements reported as lost.
+ */
 const lostBy = (...reads: readonly (readonly number[])[]) => {
   const steps = sequence([
     [0, 'broadcast', 7],
@@ -36,7 +38,7 @@ describe('checkSetFull', () => {
     readonly expected: Readonly<Record<string, unknown>>;
   }[] = [
     {
-      name: 'returns unknown when nothing was added',
+      name: 'returns "unknown" when no elements were added',
       steps: sequence([[0, 'read', null, []]]),
       expected: { 'valid?': 'unknown', 'attempt-count': 0, 'stable-count': 0 },
     },
@@ -76,7 +78,7 @@ describe('checkSetFull', () => {
       expected: { 'valid?': true, 'stale-count': 1, stale: [7], 'stable-latencies': flat(3) },
     },
     {
-      name: 'reports an element as never-read when it is missing only from a read concurrent with the add',
+      name: 'reports an element as "never-read", not lost, when the only read is concurrent with the add',
       steps: [
         { process: 0, type: 'invoke', f: 'broadcast', value: 7 },
         { process: 1, type: 'invoke', f: 'read' },
@@ -110,7 +112,7 @@ describe('checkSetFull', () => {
     });
   }
 
-  it('requires an element to appear in every final read, regardless of their order', () => {
+  it('reports an element as lost if any of the final reads is missing it', () => {
     expect([lostBy([7], []), lostBy([], [7]), lostBy([7], [7])]).to.deep.equal([[7], [7], []]);
   });
 

@@ -103,7 +103,7 @@ describe('checkStats', () => {
     });
   });
 
-  it("doesn't require any crash operation to succeed", () => {
+  it('passes even if no "crash" operation succeeds', () => {
     const steps = [
       { process: 0, type: 'invoke', f: 'crash' },
       { process: 0, type: 'info', f: 'crash' },
@@ -128,13 +128,13 @@ describe('checkAvailability', () => {
     { required: undefined, valid: true },
   ] as const;
   for (const { required, valid } of cases) {
-    it(`${valid ? 'passes' : 'fails'} when 2 of 3 operations succeed and the requirement is ${required ?? 'unset'}`, () => {
+    it(`${valid ? 'passes' : 'fails'} when 2 of 3 operations succeed and the required availability is ${required ?? 'unset'}`, () => {
       const result = checkAvailability(twoOfThree, required);
       expect(result).to.deep.equal({ 'valid?': valid, 'ok-fraction': 0.6666667 });
     });
   }
 
-  it('reports total availability for an empty history', () => {
+  it('reports 100% availability for an empty history', () => {
     expect(checkAvailability([], 'total')).to.deep.equal({ 'valid?': true, 'ok-fraction': 1 });
   });
 });
@@ -152,7 +152,7 @@ describe('checkExceptions', () => {
     expect(classes).to.deep.equal(['2 timeout', '1 crash']);
   });
 
-  it('omits the list when there are no exceptions', () => {
+  it('omits the "exceptions" field when there are no exceptions', () => {
     expect(checkExceptions([])).to.deep.equal({ 'valid?': true });
   });
 });

@@ -16,17 +16,18 @@ describe('ActiveKeys', () => {
       const key = keys.draw();
       counts[key] = (counts[key] ?? 0) + 1;
     }
-    // The expected shares are 1/15, 2/15, 4/15, and 8/15. Four standard deviations come to at most 250.
+    // The expected shares are 1/15, 2/15, 4/15, and 8/15. The tolerance of 250 covers four standard deviations.
     for (const [i, count] of counts.entries()) {
       expect(count).to.be.within(1000 * 2 ** i - 250, 1000 * 2 ** i + 250);
     }
   });
 
-  it('replaces a key at its write limit and never writes the same value to a key twice', () => {
+  it('retires a key that reaches its write limit and never writes the same value to a key twice', () => {
     const keys = new ActiveKeys(3, 16, Random.fromSeed(2));
     const steps = Array.from({ length: 2000 }, () => keys.drawStep());
     const writes = steps.flatMap(({ key, value }) => (value === undefined ? [] : [{ key, value }]));
-    // 16 of every 17 generated writes are kept, so we expect 970 in 2,000 steps, with a standard deviation of 22.
+    // Reads and writes are equally likely, but 1 write in 17 is discarded for exceeding its key's limit. We therefore
+    // expect 970 writes in 2,000 steps, with a standard deviation of 22.
     expect(writes.length).to.be.within(880, 1060);
     expect(new Set(writes.map(({ key, value }) => `${key}=${value}`)).size).to.equal(writes.length);
     expect(Math.max(...writes.map(({ value }) => value))).to.equal(16);
@@ -61,7 +62,7 @@ describe('transactionSource', () => {
 });
 
 describe('registerGenerator', () => {
-  it('assigns one key to each group of 2n workers, half of which only read', () => {
+  it('assigns one key to each group of 2n workers (for n nodes) and makes half of the workers read-only', () => {
     const generator = registerGenerator(2, Random.fromSeed(4));
     const next = (index: number, process = index) => generator.next({ index, process, nowMs: 0 });
     const keys = Array.from({ length: 8 }, (_, index) => {
@@ -77,7 +78,7 @@ describe('registerGenerator', () => {
     expect(kinds(2)).to.deep.equal(new Set(['write', 'cas']));
   });
 
-  it('moves to the next key after every 20 processes', () => {
+  it('moves to the next key once 20 client processes have used the current one', () => {
     const generator = registerGenerator(1, Random.fromSeed(5));
     const keys = Array.from({ length: 50 }, (_, i) => {
       const next = generator.next({ index: 0, process: 2 * i, nowMs: 0 });

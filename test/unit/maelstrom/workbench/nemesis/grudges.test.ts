@@ -31,7 +31,7 @@ describe('a nemesis partition', () => {
     ['majorities-ring', 5, [3, 3, 3, 3, 3]],
     ['majorities-ring', 3, [2, 2, 2]],
   ] as const) {
-    it(`leaves ${n} nodes able to receive from ${expected.join(', ')} nodes when its kind is ${kind}`, () => {
+    it(`lets its ${n} nodes hear from [${expected.join(', ')}] nodes, respectively, when its kind is "${kind}"`, () => {
       for (let seed = 0; seed < 50; seed++) {
         const nodes = nodeNames(n);
         expect(heard(partitionGrudges(kind, nodes, Random.fromSeed(seed)), nodes)).to.deep.equal(
@@ -57,7 +57,7 @@ describe('a nemesis partition', () => {
     );
   });
 
-  it('gives every node two-way links to a majority when its kind is majorities-ring', () => {
+  it('gives every node two-way links to a majority when its kind is "majorities-ring"', () => {
     fc.assert(
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 6, max: 30 }) }),
@@ -74,7 +74,7 @@ describe('a nemesis partition', () => {
     );
   });
 
-  it('leaves the reverse direction open when it is one-way', () => {
+  it("cuts links in only one direction when it's a one-way partition", () => {
     fc.assert(
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 2, max: 30 }) }),
@@ -100,7 +100,7 @@ function sizes(n: number): number[] {
 
 describe('chooseTargets', () => {
   it("selects as many nodes as the target's name implies, and always at least one", () => {
-    // one, minority-third, minority, majority, all
+    // Each list gives the node counts for `one`, `minority-third`, `minority`, `majority`, and `all`, in that order.
     expect(sizes(1)).to.deep.equal([1, 1, 1, 1, 1]);
     expect(sizes(5)).to.deep.equal([1, 1, 2, 3, 5]);
     expect(sizes(7)).to.deep.equal([1, 2, 3, 4, 7]);

@@ -47,7 +47,7 @@ describe('the nemesis', () => {
       }
     }
     expect(Math.max(...gaps)).to.be.at.most(4 * SECONDS);
-    // There are about 3,000 gaps, uniform in [0, 4 s], so four standard errors come to 0.09 s.
+    // The tolerance covers four standard errors (0.09 s) for about 3,000 gaps that are uniform in [0, 4 s].
     const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length / SECONDS;
     expect(mean).to.be.closeTo(2, 0.1);
   });
@@ -61,7 +61,7 @@ describe('the nemesis', () => {
     }
   });
 
-  it('stays idle after the time limit until pending operations finish', () => {
+  it('stops toggling faults at the time limit and heals them only after pending operations finish', () => {
     const { session } = simulate(silent, {
       nemesis: ['loss'],
       nemesisIntervalMs: 200,

@@ -36,7 +36,7 @@ function rig({ latency = CONSTANT, seed = 1 }: { latency?: Latency; seed?: numbe
 }
 
 describe('message latency', () => {
-  it('applies to messages to services but not to messages to or from clients', () => {
+  it('delays a message sent to a service, but not client requests or replies', () => {
     const { scheduler, arrived, send } = rig();
     send('c0', 'n0', 'request');
     send('n1', 'c0', 'reply');
@@ -56,7 +56,8 @@ describe('message latency', () => {
       const drawn = Array.from({ length: 20_000 }, () =>
         sampleLatency(latency, 'n0', 'n1', random),
       );
-      // Rounding down lowers the mean by 0.5 ms. Four standard errors come to 1.4 ms.
+      // Latencies are rounded down, which lowers the mean of a random distribution by 0.5 ms. The tolerance of 1.4 ms
+      // is four standard errors.
       const mean = drawn.reduce((sum, ms) => sum + ms, 0) / drawn.length;
       expect(mean).to.be.closeTo(distribution === 'constant' ? 50 : 49.5, 1.4);
       expect(drawn.every((ms) => Number.isInteger(ms) && ms >= 0 && ms <= max)).to.equal(true);
@@ -87,7 +88,7 @@ describe('the Maelstrom network', () => {
     ]);
   });
 
-  it('delivers a message that stays queued behind another until the partition heals', () => {
+  it("delivers a message sent during a partition if the partition heals while it's still queued", () => {
     const { scheduler, network, arrived, send } = rig();
     send('lin-kv', 'n1', 'in-hand');
     network.cut('partition', new Map([['n1', new Set(['n0'])]]));
@@ -98,7 +99,7 @@ describe('the Maelstrom network', () => {
     expect(arrived).to.deep.equal(['100 n1 in-hand', '100 n1 waiting']);
   });
 
-  it('delays a client request behind a message that is already dequeued, as Maelstrom does', () => {
+  it("makes a client request wait for a message that's already being delivered, as Maelstrom does", () => {
     const { scheduler, arrived, send } = rig();
     send('n0', 'n1', 'in-hand');
     scheduler.advance(20);
@@ -134,7 +135,7 @@ describe('the Maelstrom network', () => {
     expect(arrived).to.deep.equal(['100 n1 through']);
   });
 
-  it('drops and duplicates only messages between nodes', () => {
+  it('applies loss and duplication only to messages between nodes', () => {
     const { scheduler, network, arrived, send, recorder } = rig();
     network.loss = 1;
     send('n0', 'n1', 'lost');
@@ -172,8 +173,9 @@ describe('the Maelstrom network', () => {
 });
 
 describe('MessageRecorder', () => {
-  it('counts all messages but keeps only the first and last events when the journal is full', () => {
-    // A page fits only one event, because the recorder reserves three bytes per character.
+  it('counts all messages but keeps only the oldest and newest events when the journal is full', () => {
+    // A 256-byte page fits only one event, because the recorder reserves three bytes per character. The journal
+    // therefore keeps the first two events and the last three.
     const recorder = new MessageRecorder(() => {}, { pageBytes: 256, first: 2, last: 3 });
     for (let id = 0; id < 10; id++) {
       const message = { src: 'n0', dest: 'n1', body: { type: 'x' } };

@@ -20,7 +20,7 @@ describe('abbreviateJson', () => {
     [[], 10, '[]'],
   ];
   for (const [value, max, text] of cases) {
-    it(`returns ${text} with a limit of ${max} characters`, () => {
+    it(`returns ${text} when the limit is ${max} characters`, () => {
       expect(abbreviateJson(value, max)).to.equal(text);
     });
   }

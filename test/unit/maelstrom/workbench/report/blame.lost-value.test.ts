@@ -20,7 +20,10 @@ function broadcastOf17(readAtN1: BigJson): OperationHistory {
   ]);
 }
 
-/** Explains a run in which n3 first learns values from `broadcast.message` and `gossip.values`. */
+/**
+ * Returns the explanation for a run, after prepending traffic that delivers the values 1 and 2. From that traffic,
+ * blame() infers that the fields `broadcast.message` and `gossip.values` carry broadcast values.
+ */
 function explain(history: OperationHistory, messages: readonly Sent[]): readonly string[] {
   const learning = [
     ...call('n0', 'broadcast', [10, 11], [1, 1]),
@@ -48,7 +51,7 @@ describe('the explanation of a lost broadcast value', () => {
   const given = message(100, 'c9', 'n0', { type: 'broadcast', message: 17, msg_id: 1 });
   const BROADCAST = '{"message":17}';
 
-  it('names the value, the node that acknowledged it and when, and the node that is missing it', () => {
+  it('states which value was lost, which node acknowledged it and when, and which node is missing it', () => {
     const [sentence = ''] = linesFor('broadcast', { history, messages: [given] });
     expectMentions(
       sentence.slice(0, sentence.indexOf(afterFirstSentence(sentence))),
@@ -67,7 +70,7 @@ describe('the explanation of a lost broadcast value', () => {
     expectEvidence(evidence, 0.911, 'n1', 'read', '[1,2]');
   });
 
-  it('ignores an equal number in a field that no node learned a value from', () => {
+  it('ignores a heartbeat whose round number happens to equal the lost value', () => {
     const lost = message(101, 'n0', 'n1', { type: 'broadcast', message: 17 }, { lost: 105 });
     const heartbeat = message(200, 'n2', 'n1', { type: 'alive', round: 17 });
     const lines = explain(history, [given, lost, heartbeat]);
@@ -75,13 +78,13 @@ describe('the explanation of a lost broadcast value', () => {
     expect(lines.join()).to.not.include('alive');
   });
 
-  it("blames no message if the history doesn't show which ones carry values", () => {
+  it("doesn't blame a message when the history doesn't reveal which message types carry values", () => {
     const heartbeat = message(200, 'n2', 'n1', { type: 'alive', round: 17 });
     const [sentence] = linesFor('broadcast', { history, messages: [given, heartbeat] });
     expect(afterFirstSentence(sentence)).to.not.match(/n\d/);
   });
 
-  it('blames no message if values also travel in an encoded form', () => {
+  it('doesn\'t blame a message when nodes send values in an encoded form, such as the range "1-2"', () => {
     const learned = historyOf([
       ...call('n0', 'broadcast', [10, 11], [1, 1]),
       ...call('n0', 'broadcast', [12, 13], [2, 2]),
@@ -97,7 +100,7 @@ describe('the explanation of a lost broadcast value', () => {
     ).to.not.match(/n\d/);
   });
 
-  it('ignores a read from before the value was broadcast', () => {
+  it('ignores a read that finished before the value was broadcast', () => {
     const early = historyOf([
       ...call('n2', 'read', [50, 51], [null, []]),
       ...call('n0', 'broadcast', [100, 102], [17, 17]),
@@ -107,7 +110,7 @@ describe('the explanation of a lost broadcast value', () => {
     expect(text).to.include('n1').and.not.include('n2');
   });
 
-  it('lists the nodes that had the value when none of them sent it to the node that is missing it', () => {
+  it('lists the nodes that had the value when it was never sent to the affected node', () => {
     const other = message(101, 'n0', 'n2', { type: 'gossip', values: [3, 17] });
     const [sentence] = explain(history, [given, other]);
     expectMentions(afterFirstSentence(sentence), 'n1', 'n0', 'n2');
@@ -152,7 +155,7 @@ describe('the explanation of a lost broadcast value', () => {
     expectMentions(afterFirstSentence(sentence), 'n1', 'n2', 0.916, 0.91);
   });
 
-  it('reports when a node last returned the value before losing it, and any crash in between', () => {
+  it("reports a node's last read that included the value, and any crash after that read", () => {
     const before = historyOf([
       ...call('n0', 'broadcast', [100, 102], [17, 17]),
       ...call('n1', 'read', [300, 301], [null, [17]]),

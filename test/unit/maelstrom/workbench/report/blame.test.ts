@@ -17,10 +17,10 @@ const SOUND = historyOf([
   ...call('n1', 'read', [910, 911], [null, [17]], { final: true }),
 ]);
 
-/** Evidence is indented. */
+/** Distinguishes an explanation's sentences from its evidence lines, which are indented. */
 const isSentence = (line: string): boolean => !line.startsWith(' ');
 
-describe('blame', () => {
+describe('blame()', () => {
   it('reports nothing for a valid run', () => {
     expect(linesFor('broadcast', { history: SOUND })).to.deep.equal([]);
   });
@@ -77,7 +77,7 @@ describe('blame', () => {
       expectEvidence(evidence, 'n0', 'seq-kv', 'write', write);
     });
 
-    it('names the node whose adds are missing without blaming a specific add', () => {
+    it('names the node whose "add" operations are missing, without blaming a specific operation', () => {
       const [sentence, ...evidence] = linesFor('g-counter', { history });
       expectMentions(afterFirstSentence(sentence), 'n0');
       expect(textMentions(afterFirstSentence(sentence), 'n1')).to.equal(false);
@@ -123,7 +123,7 @@ describe('blame', () => {
     expectEvidence(evidence, 'n1', 'write', '["k",2]');
   });
 
-  it('names the failed compare-and-set whose value a read returned', () => {
+  it('names the failed compare-and-set when a read returns the value that it tried to write', () => {
     const write = ['k', 0];
     const cas = ['k', [3, 4]];
     const history = historyOf([
@@ -151,7 +151,7 @@ describe('blame', () => {
     expect(evidence.filter((line) => /^ {2}T[23]: /.test(line))).to.have.length(2);
   });
 
-  it('names a lost Kafka message and the poll that read past it', () => {
+  it('names a lost Kafka message and the poll that skipped it', () => {
     const history = historyOf([
       ...call(
         'n0',
@@ -197,7 +197,7 @@ describe('blame', () => {
     ];
     const request = { type: 'broadcast', message: 3, msg_id: 1 };
     const next = message(12, 'n0', 'n1', { type: 'broadcast', message: 3 });
-    // This unrelated reply is sent at the same instant that the request arrives.
+    // This unrelated reply is sent at the same instant that the request arrives. It must not be quoted as evidence.
     const same = message(11, 'n0', 'c9', { type: 'init_ok', in_reply_to: 1 });
     const linesWith = (asked: Sent): readonly string[] =>
       linesFor('broadcast', { history: historyOf(steps), messages: [same, asked, next] });
@@ -219,7 +219,7 @@ describe('blame', () => {
     ['poll', ['poll'], 'commit_offsets'],
     ['assign', [], 'list_committed_offsets'],
   ] as const) {
-    it(`names the ${unanswered} request that made ${f} time out`, () => {
+    it(`names the unanswered "${unanswered}" request when the "${f}" operation times out`, () => {
       const history = historyOf(
         call('n0', f, [10, 5020], [null, null], { type: 'fail', error: ['timeout'] }),
       );
@@ -238,7 +238,7 @@ describe('blame', () => {
     });
   }
 
-  it("starts with the error and the node's last messages when a node crashes", () => {
+  it("reports a node's crash first, with the error and the node's last messages", () => {
     const messages = [message(10, 'c0', 'n1', { type: 'read', msg_id: 1 })];
     const more = {
       error: 'n1 crashed with exit status 3\nTypeError: x is not a function',

@@ -44,7 +44,7 @@ describe('the HTML report for a Maelstrom run', () => {
     ]);
   });
 
-  it('shows every message except init and marks the partitioned nodes', () => {
+  it('shows every message except "init" and marks the partitioned nodes', () => {
     const figure = page.figures.find(({ kind }) => kind === 'messages');
     expect(figure)
       .to.have.nested.property('messages.fate')

@@ -28,7 +28,7 @@ function refusing(errorFor: (body: Body, request: number) => number | undefined)
 }
 
 describe('the Kafka workload @slow', () => {
-  it('records a definite error as a failure and continues with the same process', () => {
+  it('records a definite error as a failure and keeps using the same client process', () => {
     const { results, session } = simulate(
       refusing(() => 10),
       SETTINGS,
@@ -61,12 +61,13 @@ describe('the Kafka workload @slow', () => {
     expect(results['workload'], printEdn(results)).to.include({ 'valid?': true });
   });
 
-  it('assigns a single log in about two-thirds of its assign operations', () => {
+  it('picks exactly one log in about two-thirds of its "assign" operations', () => {
     const { session } = simulate(logs(), { ...SETTINGS, rate: 1000 });
     const assigned = session.history.history
       .filter(({ f, type, final }) => f === 'assign' && type === 'invoke' && !final)
       .map(({ value }) => (value as readonly string[]).length);
-    // One in 64 operations is an assign. Two-thirds of those name a single log, with a standard deviation of 0.03.
+    // One in 64 operations is an `assign`. The fraction of those that name a single log has a mean of 2/3 and a
+    // standard deviation of 0.03.
     expect(assigned.length).to.be.within(230, 400);
     const single = assigned.filter((length) => length === 1).length / assigned.length;
     expect(single).to.be.within(0.55, 0.8);

@@ -96,7 +96,7 @@ describe('namedTopology', () => {
     });
   });
 
-  it('omits a lone node from a line topology but not from a grid', () => {
+  it('omits the only node of a one-node cluster from the "line" topology but not from "grid"', () => {
     expect(namedTopology('line', ['n0'])).to.deep.equal({});
     expect(namedTopology('grid', ['n0'])).to.deep.equal({ n0: [] });
   });

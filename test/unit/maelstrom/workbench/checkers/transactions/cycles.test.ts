@@ -72,7 +72,8 @@ describe('dependency cycle search', () => {
         }
         expect(cycles.length > 0).to.equal(expected.size > 0);
       }),
-      // The seed is fixed because every anomaly type must occur. The tests below use random seeds.
+      // Use a fixed seed, because the next assertion requires the generated graphs to cover every anomaly type. The
+      // tests below use random seeds.
       { numRuns: 1000, seed: 1 },
     );
     const names = [...seen.keys()].map((name) => name.replace('-realtime', ''));

@@ -7,7 +7,7 @@ import {
   violatedModels,
 } from '../../../../../../pkg/maelstrom/workbench/checkers/transactions/models.ts';
 
-describe('consistency models', () => {
+describe('the consistency model hierarchy', () => {
   const table: readonly (readonly [
     model: string,
     forbids: readonly Anomaly[],
@@ -36,13 +36,13 @@ describe('consistency models', () => {
     ['PL-SS', ['G2-item-realtime'], []],
   ];
   for (const [model, forbids, allows] of table) {
-    it(`define ${model} to forbid ${forbids.join(', ')} and allow ${allows.join(', ') || 'no anomalies'}`, () => {
+    it(`forbids ${forbids.join(', ')} and allows ${allows.join(', ') || 'no anomalies'} under ${model}`, () => {
       expect(forbids.filter((anomaly) => !isForbidden(anomaly, [model]))).to.deep.equal([]);
       expect(allows.filter((anomaly) => isForbidden(anomaly, [model]))).to.deep.equal([]);
     });
   }
 
-  it('are split into the weakest models that an anomaly violates and the stronger ones', () => {
+  it('lists the weakest models that an anomaly violates separately from the stronger ones', () => {
     expect(violatedModels(['G2-item']).not).to.deep.equal(['repeatable-read']);
     expect(violatedModels(['G1a']).not).to.have.members(['read-committed']);
     expect(violatedModels(['G1a']).alsoNot).to.include.members([
@@ -52,7 +52,7 @@ describe('consistency models', () => {
     expect(violatedModels([])).to.deep.equal({ not: [], alsoNot: [] });
   });
 
-  it('all forbid G0', () => {
+  it('forbids G0 under every model', () => {
     const lax = CONSISTENCY_MODELS.filter((model) => !isForbidden('G0', [model]));
     expect(lax).to.deep.equal([]);
   });
