@@ -116,7 +116,7 @@ for (const mode of AVERAGING_MODES) {
 }
 
 describe('the average check', () => {
-  it('prints the common value with enough digits for the tolerance', async () => {
+  it('prints the agreed average to the precision that the tolerance requires', async () => {
     const nodes = { inputs: [30_212, 30_213, 30_215] };
     const { checks } = await run(
       { experiment: 'gossip', nodes, averaging: {} },
@@ -126,9 +126,9 @@ describe('the average check', () => {
   });
 });
 
-describe('averaging that ends after one cycle', () => {
+describe('the average check after only one cycle', () => {
   for (const protocol of AVERAGING_MODES) {
-    it(`suggests more cycles instead of calling the nodes slow: ${protocol}`, async () => {
+    it(`suggests raising averaging.cycles: ${protocol}`, async () => {
       const experiment = {
         experiment: 'gossip',
         nodes: { count: 7, inputs: { uniform: { min: 0, max: 10 } } },

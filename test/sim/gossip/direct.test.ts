@@ -51,7 +51,7 @@ function mendedAfter(rig: Rig, random: Random): number {
 }
 
 describe('reliable gossip with a fan-out that covers every node', () => {
-  it('sends one payload and at most 1.15 messages per delivery', () => {
+  it('sends about one payload per delivery, and at most 1.15 messages of any type per delivery', () => {
     for (const n of [10, 20]) {
       const rig = directRig(1, { n });
       publishInTurn(rig, 50);
@@ -66,7 +66,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
     }
   });
 
-  it('completes a single rumor at its origin within 15 ms', () => {
+  it('notifies the origin within 15 ms that a single rumor has reached every node', () => {
     const rig = directRig(1, { n: 20 });
     rig.runFor(5000);
     const [rumor, at] = [rig.publish(pick(Random.fromSeed(1), rig.ids)), rig.now];
@@ -97,7 +97,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
     const copies = copiesPerDelivery(rig);
     publishInTurn(rig, 150);
     rig.runFor(5000);
-    // 10% of the payloads must be resent, and so must 10% of the retransmissions.
+    // 10% of the payloads must be resent, and so must 10% of the retransmissions, so expect at least 1.1 copies.
     expect(copies()).to.be.within(1.1, 1.25);
     expect(rig.of('complete').length).to.equal(200);
   });
@@ -110,12 +110,13 @@ describe('reliable gossip with a fan-out that covers every node', () => {
     });
   });
 
-  it("takes at most paceMsMax longer to repair a lost rumor at the end of one origin's stream", () => {
+  it('adds at most paceMsMax to the repair time when the last rumor in a steady stream is lost', () => {
     forSeeds(15, (seed, random) => {
       const rig = directRig(seed, { n: 20, settings: { syncMs: 1e9 } });
       const [origin = pick(random, rig.ids)] = rig.ids;
       publishMany(rig, origin, 50, 20);
-      // The origin requests acks once they're all due. It checks every 25 ms, and holds off for 25 ms after each ack.
+      // The origin requests missing acks once they're all due. The bound allows another 25 ms for its polling interval,
+      // and 25 ms for the quiet period after an ack.
       expect(mendedAfter(rig, random)).to.be.at.most(1.5 * askMs + paceMsMax + 6);
     });
   });
@@ -132,7 +133,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
       publishInTurn(rig, 20);
       const last = Math.max(...rig.of('deliver', rumor).map((heard) => heard.at));
       expectDeliveredOnce(rig, rumor, rig.ids);
-      // Up to eight rumors are batched together before they're announced.
+      // Announcements go out in batches of up to eight, so allow time for eight more rumors, published 20 ms apart.
       expect(last - at).to.be.at.most(8 * 20 + graftMs);
     });
   });
@@ -155,7 +156,7 @@ describe('reliable gossip with a fan-out that covers every node', () => {
     expect(reached).to.include(11);
   });
 
-  it('eventually reaches every node with rumors published while the origin knew only one peer', () => {
+  it('eventually delivers a rumor to every node even if its origin knew only one peer when publishing', () => {
     forSeeds(20, (seed, random) => {
       const rig = reliableRig(seed, { n: 10 });
       const pair = rig.ids.slice(0, 2);

@@ -43,7 +43,7 @@ for (const level of ['facts', 'sums']) {
       ['grid', 9, 'push-pull', 4.6868],
       ['star', 10, 'push', 25.4607],
     ] as const) {
-      it(`takes ${exact} rounds on average with ${mode} on a ${topology} of ${n} nodes`, async () => {
+      it(`takes ${exact} rounds on average in "${mode}" mode on a ${topology} of ${n} nodes`, async () => {
         const rounds: number[] = [];
         for (let seed = 1; seed <= quickOrLong(50, 1000); seed++) {
           const report = await reportOf(
@@ -76,7 +76,7 @@ for (const level of ['facts', 'sums']) {
     });
 
     for (const mode of ['push', 'pull', 'push-pull', 'spec']) {
-      it(`stops at a cut edge with ${mode}, and the report counts the unreachable nodes`, async () => {
+      it(`stops at a cut edge in "${mode}" mode, and the report counts the unreachable nodes`, async () => {
         const report = await run(
           nodes(12),
           rumor(`mode: ${mode}, topology: line`),
@@ -98,7 +98,7 @@ for (const level of ['facts', 'sums']) {
       ).to.equal(0);
     });
 
-    it("spreads through a node's final message, and doesn't count nodes as cut off when it dies out", async () => {
+    it("dies out on a star if each node sends it once, and the missed nodes aren't counted as unreachable", async () => {
       const report = await run(
         nodes(8),
         rumor('mode: push, topology: star, stop: {counter: 1, feedback: false}'),
@@ -163,7 +163,7 @@ for (const level of ['facts', 'sums']) {
       expect(report.measures.averaging?.graph?.cycles.at(-1)).to.be.below(10);
     });
 
-    it('reports the number of disconnected components when decisions are far from the mean', async () => {
+    it('reports the number of components when the graph is disconnected', async () => {
       const report = await run(nodes(4), pushSum('topology: ["n1 <> n2", "n3 <> n4"], stop: {}'));
       expectMentions(said(report), '2 disconnected components');
     });
@@ -186,7 +186,7 @@ const refusal = (...lines: string[]): string =>
   configErrorLines(textOf([nodes(5), ...lines])).join(' ');
 
 describe('gossip on a graph', () => {
-  it("counts redundant messages even though it doesn't simulate them", async () => {
+  it('includes redundant messages in the traffic total, even though the simulator skips them', async () => {
     const report = await reportOf([nodes(2000), rumor('mode: push, topology: line')]);
     // On average, half of the nodes know the rumor, and each of them sends one message per round.
     expect(report.traffic.sent / report.measures.rumors!.graph!.rounds!).to.be.closeTo(1000, 30);
@@ -265,7 +265,7 @@ describe('gossip on a graph', () => {
     expect(await graphOf(fixed, 1)).to.deep.equal(await graphOf(fixed, 2));
   });
 
-  it('rejects reliable gossip, membership, and cuts to unknown nodes, with an explanation', () => {
+  it('explains why it rejects the "reliable" mode, a membership section, or a cut to an unknown node', () => {
     expectMentions(refusal(rumor('topology: line')), 'reliable', 'push');
     expectMentions(refusal(rumor('mode: push, topology: line'), 'membership: {}'), 'membership');
     expectMentions(refusal(rumor('mode: push'), cut('edges: ["n1 <> n9"]')), 'n9');

@@ -1,4 +1,7 @@
-/** Averaging and membership numbers must describe the protocol, rather than how we run or record it. */
+/**
+ * Averaging and membership measurements must reflect the protocol's behavior, regardless of how a run is simulated or
+ * recorded.
+ */
 import { expect } from 'chai';
 import { AVERAGING_PROTOCOLS, type GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
 import { configOf } from '../../../pkg/config/load.ts';
@@ -42,7 +45,7 @@ describe('averaging measurements', () => {
 
   for (const protocol of AVERAGING_PROTOCOLS) {
     for (const graph of [{}, { topology: 'ring' }]) {
-      it(`don't change before a fault, for ${protocol} on ${graph.topology ?? 'a complete graph'}`, async () => {
+      it(`match a fault-free run until a fault starts: ${protocol} on ${graph.topology ?? 'a complete graph'}`, async () => {
         const averaging = { protocol, cycles: 40, ...graph };
         const expected = await firstCycles(averaging, []);
         for (const fault of faults)
@@ -54,7 +57,7 @@ describe('averaging measurements', () => {
     }
   }
 
-  it('show a restart in the cycle in which it happened', async () => {
+  it('show a jump in variance in the cycle when a node restarts', async () => {
     const schedule = [{ fault: 'restart', nodes: ['n3'], atMs: 2000, forMs: 150 }];
     const { measures } = await resultOf({ nodes, averaging: { cycles: 40 }, faults: { schedule } });
     const { variance } = measures.averaging!;
@@ -67,7 +70,7 @@ describe('averaging measurements', () => {
     [0.2, 0.513],
     [0.4, 0.615],
   ] as const) {
-    it(`give push-sum a variance factor of ${factor} at a loss of ${loss}`, async () => {
+    it(`show that push-sum multiplies the variance by ${factor} per cycle at a loss rate of ${loss}`, async () => {
       const { measures } = await resultOf({
         nodes: { ...nodes, count: 200 },
         averaging: { protocol: 'push-sum' },
@@ -93,10 +96,10 @@ describe('averaging measurements', () => {
   });
 });
 
-describe('membership measurements', () => {
+describe('a membership experiment', () => {
   const crash = { fault: 'crash', nodes: ['n5'], atMs: 3000 };
 
-  it('show less than twice the bytes per node with ten times as many nodes', async () => {
+  it('sends less than twice as many bytes per node with 100 nodes as with 10', async () => {
     const [few, many] = await Promise.all(
       [10, 100].map(async (count) => {
         const { traffic } = await resultOf({
@@ -110,7 +113,7 @@ describe('membership measurements', () => {
     expect(many).to.be.below(2 * few!);
   });
 
-  it("stay within 1.5 times memberlist's 7,121 messages when one node has 70% message loss", async () => {
+  it("sends under 1.5 times as many messages as HashiCorp's memberlist when one node has 70% loss", async () => {
     const { traffic, measures } = await resultOf({
       nodes: { count: 20 },
       forMs: 60_000,
@@ -124,7 +127,7 @@ describe('membership measurements', () => {
   });
 
   for (const hideDeaths of [true, false]) {
-    it(`show that nodes ${hideDeaths ? 'need' : "don't need"} a probe period to detect a crash if hideDeaths is ${hideDeaths}`, async () => {
+    it(`shows that nodes ${hideDeaths ? 'need' : "don't need"} a probe period to detect a crash if hideDeaths is ${hideDeaths}`, async () => {
       const membership = { probeMs: 2000, detectMs: 20_000, hideDeaths };
       const result = await resultOf({
         nodes: { count: 8 },
@@ -141,7 +144,7 @@ describe('membership measurements', () => {
     { fault: 'partition', forMs: 200 },
     { fault: 'loss', share: 0.02 },
   ]) {
-    it(`fail the detection check for a slow detector despite an unrelated ${other.fault} fault`, async () => {
+    it(`fails the detection check when detection is slow, even if another node has a ${other.fault} fault`, async () => {
       const schedule = [crash, { ...other, nodes: ['n9'], atMs: 4000 }];
       const result = await resultOf({
         nodes: { count: 10 },
@@ -152,7 +155,7 @@ describe('membership measurements', () => {
     });
   }
 
-  it("don't fail a detector that is still recovering from heavy loss", async () => {
+  it("doesn't fail the detection check when a node crashes just after a period of heavy loss", async () => {
     const schedule = [crash, { fault: 'loss', share: 0.8, atMs: 0, forMs: 2900 }];
     for (let seed = 1; seed <= 10; seed++) {
       const result = await resultOf(
@@ -163,7 +166,7 @@ describe('membership measurements', () => {
     }
   });
 
-  it('warn that churn stops early, unless its window is set', () => {
+  it('warns that churn stops before the run ends, unless faults.random.forMs is set', () => {
     const churn = { stayMs: 10_000, awayMs: 5000 };
     const notes = (window: object) =>
       settingNotes(

@@ -35,7 +35,7 @@ function expectSameMean(first: readonly number[], second: readonly number[], nam
   expect(a!.mean, name).to.be.closeTo(b!.mean, 4 * Math.sqrt(a!.error + b!.error) + 1e-9);
 }
 
-/** Ways to describe the same network, or to record the same run. Each has `gossip` settings and other sections. */
+/** Equivalent ways to configure or record a run. Each entry is a pair of `gossip` settings and top-level settings. */
 const DESCRIPTIONS: Readonly<Record<string, readonly [object, object]>> = {
   'no topology': [{}, {}],
   'a complete graph': [{ topology: 'complete' }, {}],
@@ -46,14 +46,14 @@ const DESCRIPTIONS: Readonly<Record<string, readonly [object, object]>> = {
 
 describe('the total cost of a rumor', () => {
   for (const [name, [gossip, more]] of Object.entries(DESCRIPTIONS)) {
-    it(`is k copies for each node that stops after k sends, with ${name}`, async () => {
+    it(`is k copies per node when nodes stop after k sends, with ${name}`, async () => {
       const stop = { counter: 20, feedback: false };
       const rumors = await rumorsOf({ mode: 'push', stop, ...gossip }, more);
       expect(rumors.payloadsPerDelivery).to.be.closeTo((20 * N) / (N - 1), 1e-9);
       expect(rumors.payloadsUntilAllKnew).to.be.within(1, 10);
     });
 
-    it(`is roundsMax copies for each node that never stops early, with ${name}`, async () => {
+    it(`is roundsMax copies per node when there's no stop rule, with ${name}`, async () => {
       const rumors = await rumorsOf({ mode: 'push', roundsMax: 25, ...gossip }, more);
       expect(rumors.payloadsPerDelivery).to.be.closeTo((25 * N) / (N - 1), 1e-9);
     });
@@ -62,7 +62,7 @@ describe('the total cost of a rumor', () => {
   for (const more of [{}, SUMS]) {
     const level = more === SUMS ? 'totals' : 'per-node events';
 
-    it(`is missing if the nodes were still sending, with ${level}`, async () => {
+    it(`is null if nodes are still sending when the run ends (recording ${level})`, async () => {
       for (const rumors of [
         await rumorsOf({ mode: 'push', topology: 'complete' }, more),
         await rumorsOf({ mode: 'push' }, { forMs: 2000, ...more }),
@@ -73,7 +73,7 @@ describe('the total cost of a rumor', () => {
       }
     });
 
-    it(`includes copies that a custom protocol sends after every node has the rumor, with ${level}`, async () => {
+    it(`includes copies that a custom protocol sends after every node has the rumor (recording ${level})`, async () => {
       // Each node sends the rumor to its successor right away, and again after the rumor has gone around the ring.
       const mode = {
         file: join(REPO_ROOT, 'test/fixtures/gossip-mode/twice.mjs'),
@@ -120,7 +120,7 @@ describe('equivalent rumor experiments', () => {
       });
     }
 
-    it(`have exactly the same metrics if one just lasts longer: ${mode}`, async () => {
+    it(`have exactly the same metrics when they differ only in duration: ${mode}`, async () => {
       for (const roundsMax of [30, 1000]) {
         for (const seed of SEEDS.slice(0, 10)) {
           const gossip = { mode, roundsMax };
@@ -144,9 +144,9 @@ describe('equivalent rumor experiments', () => {
   }
 });
 
-describe('a rumor that roundsMax cuts off', () => {
+describe('a rumor that stops spreading early', () => {
   for (const more of [{}, SUMS]) {
-    it(`is truncated, and the run names the limit${more === SUMS ? ', with totals' : ''}`, async () => {
+    it(`is reported as truncated by gossip.roundsMax when it hits that limit${more === SUMS ? ', with totals' : ''}`, async () => {
       const gossip = { mode: 'pull', roundsMax: 3, messages: { count: 1 } };
       const { measures, summary, checks } = await simulate({ gossip, ...more });
       expect(measures.rumors).to.include({ truncated: true, truncatedBy: 'gossip.roundsMax' });
@@ -154,7 +154,7 @@ describe('a rumor that roundsMax cuts off', () => {
     });
   }
 
-  it("isn't truncated if the stop rule ended it", async () => {
+  it("isn't reported as truncated if the stop rule ended it", async () => {
     const rumors = await rumorsOf({ mode: 'push', stop: { counter: 1 } });
     expect(rumors.coverage).to.be.below(1);
     expect(rumors).not.to.have.property('truncated');
@@ -165,9 +165,9 @@ const crash = (nodes: unknown) => ({
   faults: { schedule: [{ fault: 'crash', nodes, atMs: 0 }] },
 });
 
-describe('a rumor whose origin has crashed', () => {
+describe('a rumor whose origin is unavailable', () => {
   for (const more of [{}, SUMS]) {
-    it(`starts at another node${more === SUMS ? ', with totals' : ''}`, async () => {
+    it(`starts at another node if the origin has crashed${more === SUMS ? ', with totals' : ''}`, async () => {
       for (const seed of SEEDS.slice(0, 10)) {
         const rumors = await rumorsOf({ mode: 'push' }, { ...crash(N / 2), ...more }, seed);
         expect(rumors).to.include({ rumors: 1, coverage: 1 });
@@ -175,7 +175,7 @@ describe('a rumor whose origin has crashed', () => {
     });
   }
 
-  it('has no coverage if it never started', async () => {
+  it('has null coverage if the origin is paused and never publishes it', async () => {
     const faults = { schedule: [{ fault: 'pause', nodes: ['n1'], atMs: 0 }] };
     const gossip = { mode: 'push', messages: { count: 1 } };
     const rumors = await rumorsOf(gossip, { faults, forMs: 1000 });
@@ -187,14 +187,14 @@ describe('a run with crashes', () => {
   for (const more of [{}, SUMS]) {
     const level = more === SUMS ? 'totals' : 'per-node events';
 
-    it(`counts the copies that crashed nodes sent, with ${level}`, async () => {
+    it(`counts the rumor copies that nodes sent before they crashed (recording ${level})`, async () => {
       const faults = { schedule: [{ fault: 'crash', nodes: 5, atMs: 2500 }] };
       const { payloadsUntilAllKnew } = await rumorsOf({ mode: 'push' }, more);
       const crashed = await rumorsOf({ mode: 'push' }, { faults, ...more });
       expect(crashed.payloadsUntilAllKnew).to.be.above(1).and.equal(payloadsUntilAllKnew);
     });
 
-    it(`reports null for rounds if the rumor never left its origin, with ${level}`, async () => {
+    it(`reports a null round count if the rumor never left its origin (recording ${level})`, async () => {
       const faults = { schedule: [{ fault: 'crash', nodes: N / 2, atMs: 50 }] };
       const runs = [];
       for (const seed of SEEDS)
@@ -226,7 +226,7 @@ describe('averaging metrics', () => {
     expect(error).to.be.above(10 * result.measures.averaging!.distance);
   });
 
-  it('count about the same cycles however the network is described', async () => {
+  it('report about the same number of cycles to converge for equivalent configurations', async () => {
     const samples = [];
     for (const [averaging, more] of Object.values(DESCRIPTIONS)) {
       const cycles = [];

@@ -87,7 +87,7 @@ describe('a large-scale gossip simulation', () => {
   });
 
   it("fails when the nodes' behavior doesn't match the theoretical model", async () => {
-    // Deviations this small are only detectable with many nodes.
+    // Use 10,000 nodes, because deviations this small aren't detectable in a small cluster.
     const many = 'nodes.count=10000';
     const spec = await verdicts(load(FILE, many), (plan) => ({
       ...plan,
@@ -106,7 +106,7 @@ describe('a large-scale gossip simulation', () => {
     expect(averaging).to.include({ average: 'fail' });
   });
 
-  it('explains the 1,000-node limit for TCP, reliable gossip, and agreement', () => {
+  it("is rejected above 1,000 nodes if it's configured for TCP, reliable gossip, or agreement", () => {
     const text = readFileSync(FILE, 'utf8');
     const of = (...sets: string[]): string => configErrorLines(text, { sets }).join('\n');
     expect(of()).to.equal('');

@@ -37,7 +37,7 @@ const factsOf = ({ records }: Run, kind: string): readonly TraceRecord[] =>
   records.filter((record) => record.kind === kind);
 
 describe('a custom gossip protocol', () => {
-  it('chooses recipients and timing, while publish and deliver events are recorded automatically', async () => {
+  it('chooses when and where to send, and has its "publish" and "deliver" events recorded automatically', async () => {
     const mode = { file: './twice.mjs', settings: { againMs: 50 } };
     const done = await run({ mode, messages: { count: 1, from: ['n2'] } }, { forMs: 1000 });
     expect(done.result.verdict, JSON.stringify(done.result.checks)).to.equal('pass');
@@ -115,7 +115,7 @@ describe('a custom gossip protocol', () => {
     expect(done.result.verdict).to.equal('pass');
   });
 
-  it("is resolved relative to the experiment file when it's a value in a sweep", () => {
+  it("has its path resolved relative to the experiment file when it's listed in a sweep", () => {
     const sweep = { 'gossip.mode': ['push', { file: './spec.mjs' }] };
     const text = JSON.stringify({ experiment: 'gossip', nodes: { count: 4 }, gossip: {}, sweep });
     const config = gossipConfig({ file: join(FOLDER, 'x.yaml'), text });

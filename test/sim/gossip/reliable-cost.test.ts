@@ -38,7 +38,7 @@ describe('reliable gossip', () => {
       const rig = reliableRig(1, { n: 20, latencyMs: { min: 50, max: 150 } });
       const [origin] = rig.ids;
       if (origin === undefined) throw new Error('unreachable');
-      // The timeouts need some rumors to adapt to the slow network.
+      // Warm up with 100 rumors, so that the timeouts adapt to the slow network before we measure.
       publishMany(rig, origin, 100);
       rig.runFor(2000);
       const copies = copiesPerDelivery(rig);

@@ -81,7 +81,7 @@ describe('reliable gossip', () => {
           random,
           rig.ids.filter((id) => id !== origin),
         );
-        // Partition the origin and the witness from the other nodes for one second.
+        // For one second, let the origin reach only one other node, the witness.
         rig.switch.set([
           { action: { kind: 'partition', direction: 'both' }, nodes: [origin, witness] },
         ]);
@@ -91,8 +91,8 @@ describe('reliable gossip', () => {
         rig.switch.set([]);
         rig.runFor(5000);
         const others = rig.living();
-        // With a fan-out of 4 among 9 peers, the witness gets the initial push in some runs, and an ack request in the
-        // others.
+        // The witness always gets the rumor. With a fan-out of 4 among 9 peers, it's in the initial push in some runs.
+        // In the others, it finds out when the origin requests its ack.
         expectDeliveredOnce(rig, rumor, others);
       });
     });
@@ -101,7 +101,7 @@ describe('reliable gossip', () => {
   describe('when each of 40 nodes has only ten overlay neighbors', () => {
     // A fan-out of 6 uses broadcast trees, and a fan-out of 39 sends directly from the origin to every node.
     for (const peers of [6, 39]) {
-      it(`reaches every surviving node with a fan-out of ${peers}, despite 25% loss and a crashed origin`, () => {
+      it(`reaches all survivors or none with a fan-out of ${peers}, despite 25% loss and a crashed origin`, () => {
         forSeeds(25, (seed, random) => {
           const rig = reliableRig(seed, {
             n: 40,
@@ -136,7 +136,7 @@ describe('reliable gossip', () => {
         rig.runFor(random.uniform(0, 20_000));
         for (const rumor of late) expectNoEarlyCompletion(rig, rumor, rig.ids);
         rig.switch.set([]);
-        // The origin requests acks from silent peers at least every 5 s.
+        // Waiting 6 s is enough, because the origin requests acks from silent peers at least every 5 s.
         rig.runFor(6000);
         for (const rumor of [...early, ...late]) {
           expectDeliveredOnce(rig, rumor, rig.ids);
@@ -211,8 +211,8 @@ describe('reliable gossip', () => {
           rig.ids.filter((id) => id !== dead),
         );
         const late = rig.publish(other);
-        // Allow about ten anti-entropy rounds. Peers sync with the node about that often, and it also starts its own
-        // syncs.
+        // Allow about ten anti-entropy rounds for the node to catch up. In each round, it starts one sync, and about
+        // one peer syncs with it.
         rig.runFor(10_000);
         const missed = rumors.filter(
           (rumor) => !rig.of('publish', rumor).some(({ node }) => node === dead),

@@ -18,7 +18,7 @@ async function measureRun(fields: object, seed = 1): Promise<Required<Measuremen
 }
 
 for (const level of ['facts', 'sums']) {
-  describe(`the curve of a gossip run with trace.level: ${level}`, () => {
+  describe(`the convergence curve of a gossip run with trace.level: ${level}`, () => {
     const trace = { level };
 
     for (const topology of ['grid', 'line']) {
@@ -30,7 +30,7 @@ for (const level of ['facts', 'sums']) {
         expect(spreads[0]).to.be.closeTo(1 / 49, 1e-4);
         expect(spreads).to.deep.equal(spreads.toSorted((a, b) => a - b));
         expect(spreads.indexOf(1)).to.equal(spreads.length - 1);
-        // Beyond round 64, only every second round is kept.
+        // Beyond round 64, the curve keeps only even rounds, so round the expected value up.
         const rounds = Number(measured['rounds']);
         expect(spreadAxes?.at.at(-1)).to.equal(rounds > 64 ? rounds + (rounds % 2) : rounds);
       });
@@ -48,7 +48,7 @@ for (const level of ['facts', 'sums']) {
       expect(spreads?.at(-1)).to.be.closeTo(Number(measured['coverage']), 1e-4);
     });
 
-    it('follows the largest averaging error, relative to the range of the inputs', async () => {
+    it('shows the largest averaging error in each cycle, as a fraction of the input range', async () => {
       const {
         spreads = [],
         spreadAxes,
@@ -66,7 +66,7 @@ for (const level of ['facts', 'sums']) {
 }
 
 describe('a sweep over gossip protocols', () => {
-  it('has a curve for each protocol, and separate figures for rounds and time', async () => {
+  it('plots one curve per protocol, with round-based and time-based protocols in separate figures', async () => {
     const sweep = { repeat: 3, 'gossip.mode': ['push', 'spec', 'pull'] };
     const config = configOf({ ...GOSSIP, trace: {}, gossip: ONE_RUMOR, network: DELAY, sweep });
     const expanded = expandSweep(config, '.');

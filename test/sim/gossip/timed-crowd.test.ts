@@ -52,7 +52,7 @@ const largeScaleOf = (gossip: object, fields: object = {}) =>
 const resultOf = async (gossip: object, fields?: object): Promise<GossipResult> =>
   (await simulateResult(largeScaleOf(gossip, fields), 1)).result as GossipResult;
 
-describe('a large-scale simulation with message timing', () => {
+describe('a large-scale simulation with message delays or a custom protocol', () => {
   const folder = temporaryFolders();
 
   function ownMode(handlers: string, top = ''): object {
@@ -101,7 +101,7 @@ describe('a large-scale simulation with message timing', () => {
     });
   }
 
-  it('fails the coverage check for infect-and-die if the fan-out is off by one', async () => {
+  it('fails the coverage check if infect-and-die uses a fan-out one above or below the planned value', async () => {
     const judged = planRun(largeScaleOf({ mode: 'spec', fanOut: 3 }, { network: SLOW }), 1).setup
       .plan as GossipPlan;
     const verdicts = [];
@@ -116,7 +116,7 @@ describe('a large-scale simulation with message timing', () => {
     expect(verdicts).to.deep.equal(['fail', 'pass', 'fail']);
   });
 
-  it('aggregates the events that a custom protocol emits, and reports what it omits', async () => {
+  it("aggregates a custom protocol's emitted events, and counts the events and logs that it omits", async () => {
     const start =
       "start(node) { node.emit('number', Number(node.self.slice(1))); node.emit(node.self); node.log('up'); },";
     const result = await resultOf({ mode: ownMode(`${start}${TWICE}`) });
@@ -135,7 +135,7 @@ describe('a large-scale simulation with message timing', () => {
   });
 
   for (const count of [4, 2000]) {
-    it(`omits excluded peers from node.sample with ${count} nodes`, async () => {
+    it(`never returns an excluded peer from node.sample() with ${count} nodes`, async () => {
       const start = `start(node) {
         const drawn = node.sample(2, new Set(['n1', 'n2']));
         const left = Math.min(2, node.peers.length - ['n1', 'n2'].filter((id) => id !== node.self).length);

@@ -15,7 +15,10 @@ import type { Result } from '../../../pkg/experiment/experiment.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
 
-/** Huge, tiny, canceling, and ordinary values. The list is short enough that duplicates occur by chance. */
+/**
+ * Ordinary, huge, and tiny values, including pairs that cancel out. The list is short so that duplicates occur by
+ * chance.
+ */
 const input = fc.constantFrom(0, 0.1, 0.1, 3, 1e16, -1e16, 1, 1e-300, 5e-324, 1e308, -1e308);
 
 /** A nonempty proper subset of the nodes. */
@@ -84,7 +87,7 @@ const KINDS = {
     experiment: fc.constant('broadcast'),
     nodes: fc.record(count),
     broadcast: fc.record({
-      // `flood` is excluded because it loses values by design.
+      // `flood` is excluded because it isn't designed to recover lost values.
       variant: fc.constantFrom('direct', 'batched', 'star', 'tree', 'topology'),
       rate: fc.constant(30),
       loadMs: fc.constant(2000),

@@ -111,7 +111,7 @@ describe('the verdict on rumors', () => {
   for (const seed of [12, 39]) {
     itSays('coverage', [
       {
-        name: `a valid run falls far from the mean of a skewed distribution (seed ${seed})`,
+        name: `a correct run has unusually low coverage by chance (seed ${seed})`,
         fields: { nodes: { count: 10 }, gossip: { mode: 'spec' } },
         seed,
         verdict: 'pass',

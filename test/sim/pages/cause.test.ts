@@ -182,7 +182,7 @@ describe('a failure report', () => {
     expect(events.join()).to.not.match(/hint|other step/);
   });
 
-  it('collapses heartbeats, and has a row for a clock jump', async () => {
+  it('collapses repeated heartbeats into one row, and gives a clock jump its own row', async () => {
     const code = TOKEN.replace(
       'start(node) {',
       "$& if (node.self === 'n1') node.after(1, 'beat');",
@@ -216,14 +216,18 @@ describe('a failure report', () => {
   });
 
   for (const [name, condition, lastMs] of [
-    ['ends at the time that a check reports, if the check already fails at that point', 'true', 10],
     [
-      'continues past the time that a check reports, if the check needs later events',
+      'ends at the violation time that a check returns, if the check already fails at that point',
+      'true',
+      10,
+    ],
+    [
+      'continues past the violation time that a check returns, if the failure depends on later events',
       'facts.length > 1',
       90,
     ],
     [
-      'continues past the time that a check reports, if the check reads final states',
+      'continues past the violation time that a check returns, if the check reads final states',
       'nodes[0].state.ticks > 1',
       90,
     ],
@@ -278,7 +282,7 @@ describe('a failure report', () => {
   });
 
   it('uses the recorded trace for a TCP run, and suggests --engine sim', async () => {
-    // On a busy machine, a run of fixed length could end before the token arrives.
+    // End the run when every node decides. On a busy machine, a run of fixed length could end before the token arrives.
     const untilPassed = TOKEN.replace(
       'start(node) {',
       "$& if (node.self !== 'n2') node.decide();",

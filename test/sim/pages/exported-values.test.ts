@@ -1,13 +1,16 @@
-/** Reads values back from exported figures through their axes, as a reader would, and compares them with the trace. */
+/**
+ * Converts the points in exported figures back to values using the axis labels, and compares those values with the
+ * trace.
+ */
 import { expect } from 'chai';
 import { configOf } from '../../../pkg/config/load.ts';
 import { figureFile } from '../../../pkg/report/draw/figure.ts';
 import { figureOf, simulatePage } from '../../support/pages/run-pages.ts';
 
-/** The width of an 85 mm column. */
+/** The width, in pixels, of a figure for an 85 mm column. */
 const WIDTH = 392;
 
-/** Returns the value at a pixel, given the first and last ticks of a linear axis. */
+/** Returns a function that converts a pixel position to a value, based on the first and last ticks of a linear axis. */
 function axisThrough(ticks: readonly (readonly [pixel: number, value: number])[]) {
   const [[p0, v0], [p1, v1]] = [ticks[0]!, ticks.at(-1)!];
   return (pixel: number) => v0 + ((pixel - p0) * (v1 - v0)) / (p1 - p0);
@@ -81,7 +84,7 @@ describe('an exported figure', () => {
   ] as const) {
     it(`marks a Byzantine value of ${value} at its true position when f is ${f}`, async () => {
       const { svg, pointsOf, tolerance } = await exported(attack(f, value));
-      // A diamond's path starts at its top corner.
+      // A diamond's path starts at its top corner, so shift down by 4.5 pixels to get its center.
       const marks = pointsOf('n7 sent', 4.5);
       expect(marks).to.have.length.above(1);
       for (const [, y] of marks) expect(y).to.be.closeTo(value, tolerance);
@@ -89,7 +92,7 @@ describe('an exported figure', () => {
     });
   }
 
-  it('says in the legend that a value is off the scale', async () => {
+  it('notes in the legend when a Byzantine value is off the scale', async () => {
     expect((await exported(attack(1, 500))).svg).to.include('off the scale (500)');
   });
 });

@@ -28,7 +28,7 @@ async function facts() {
   );
 }
 
-describe('the guided story', () => {
+describe('the guided walkthrough (STORY)', () => {
   it('describes the actual outcome of each scene', async () => {
     const all = await facts();
     const [average, crashes, liars, trimmed, six, , seven] = all;

@@ -1,4 +1,7 @@
-/** Reports from simulation testing and model checking state their result once, and list only real checks. */
+/**
+ * Reports from simulation testing and model checking state their verdict once, and don't repeat it in the list of
+ * checks.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -12,7 +15,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const BUG = join(REPO_ROOT, 'test/fixtures/explore/no-lock.yaml');
 
-/** The run is over long before the crash. */
+/** An experiment that ends long before its scheduled crash, so simulation testing is inconclusive. */
 const LATE_CRASH = `experiment: agreement
 nodes: { inputs: [0, 1, 2] }
 agreement: { f: 1 }
@@ -28,13 +31,13 @@ describe("a report's header", () => {
     return readPage(out);
   }
 
-  it("shows the model checker's violation without a check named explore", async () => {
+  it('shows a model checking failure as the verdict, without also listing it as a check', async () => {
     const { verdict, verdictLabel, checks } = await pageOf('explore', BUG);
     expect([verdict, checks]).to.deep.equal(['fail', []]);
     expect(verdictLabel).to.be.a('string');
   });
 
-  it('names the seed that failed, rather than the seeds that were planned', async () => {
+  it('names the failing seed instead of the whole planned range of seeds', async () => {
     const { about } = await pageOf('sim', BUG, '--seed', '70', '--runs', '900', '--jobs', '1');
     expectMentions(about[0] ?? '', 'seed');
     expect(textMentions(about[0] ?? '', 969)).to.equal(false);

@@ -65,7 +65,7 @@ describe('error detection for custom protocols', () => {
     expect(result.timing.runMs).to.be.below(1000);
   });
 
-  it('marks linearizability as inconclusive and gives the request count when no request gets a response', async () => {
+  it('reports linearizability as inconclusive, with the request count, when no request gets a response', async () => {
     const requests = [{ atMs: 10, node: 'n1', name: 'read', args: { key: 'a' } }];
     const code = 'export default { request() {} };';
     const said = checkVerdictText(

@@ -26,7 +26,7 @@ describe("a custom protocol's checking code", () => {
   const refusalOfSearch = (part: string): Promise<string> =>
     search(experiment(part), { runs: 2, seed: 1 }).then(() => 'nothing', errorText);
 
-  it('aborts simulation testing with the source line when a "sometimes" condition throws', async () => {
+  it('aborts simulation testing and reports the source line when a "sometimes" condition throws', async () => {
     const refusal = await refusalOfSearch('sometimes: { elected: (run) => run.no.leader }');
     expectMentions(refusal, 'mine.mjs:1', 'sometimes', 'elected', 'TypeError');
   });
@@ -44,7 +44,7 @@ describe("a custom protocol's checking code", () => {
 
     it('aborts simulation testing when a "sometimes" condition hangs', async () => {
       const refusal = await refusalOfSearch('sometimes: { endless() { for (;;); } }');
-      // Simulation workers use the default time limit.
+      // Expect 3,000 ms, because simulation workers use the default time limit instead of this suite's shorter one.
       expectMentions(refusal, 'sometimes', 'endless', 3000);
     });
 

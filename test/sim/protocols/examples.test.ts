@@ -55,7 +55,7 @@ const BUGS: Readonly<Record<string, readonly Bug[]>> = {
   ],
   'ben-or.ts': [
     {
-      what: 'a node decides as soon as one honest node proposes',
+      what: 'a node decides on a value that only one honest node may have proposed',
       right: 'if (isCertain && !state.decided)',
       wrong: 'if (count(most) > f && !state.decided)',
       check: 'agreement',
@@ -93,7 +93,8 @@ describe('an example protocol', () => {
       for (let seed = 1; seed <= PASSING; seed++) {
         const { judgement } = await simRunner(true)(config, seed);
         const open = judgement.checks.filter(({ verdict }) => verdict !== 'pass');
-        // A run is vacuous if the Byzantine nodes had no message to forge.
+        // If the Byzantine nodes had no message to forge, the run is vacuous. Allow that for some seeds, but not for
+        // all.
         if (open.some(({ vacuous }) => vacuous)) idle.push(seed);
         const wrong = open.filter(({ vacuous }) => vacuous !== true);
         expect(wrong, `seed ${seed}`).to.deep.equal([]);

@@ -57,8 +57,8 @@ describe('a custom Byzantine strategy', () => {
   });
 
   for (const [what, args, ...tells] of [
-    ["to a node that isn't a neighbor", `1, 'n3', message`, 'node.sendLater', 'n3', 'n2'],
-    ['to itself', '1, node.self, message', 'node.sendLater', 'n2'],
+    ["for a node that isn't a neighbor", `1, 'n3', message`, 'node.sendLater', 'n3', 'n2'],
+    ['with itself as the recipient', '1, node.self, message', 'node.sendLater', 'n2'],
     ['with a non-numeric delay', 'undefined, to, message', 'node.sendLater', 'undefined'],
     [
       'with a message that exceeds the frame size limit',
@@ -66,7 +66,7 @@ describe('a custom Byzantine strategy', () => {
       'network.frameBytesMax',
     ],
   ] as const) {
-    it(`can't use sendLater ${what}`, async () => {
+    it(`fails the run if it calls sendLater() ${what}`, async () => {
       const liar = `export default { send: (node, message, to) => node.sendLater(${args}) };`;
       const said = checkVerdictText(await withLiar(liar, { topology: 'line' }), 'no-errors');
       expect(said).to.match(/^fail/);
@@ -74,14 +74,14 @@ describe('a custom Byzantine strategy', () => {
     });
   }
 
-  it('still delivers a message when sendLater gets a negative delay', async () => {
+  it('still delivers a message when it passes a negative delay to sendLater()', async () => {
     const result = await withLiar(`export default {
       send: (node, message, to) => node.sendLater(-5, to, message),
     };`);
     expect(result.nodes[1]?.decision).to.equal('attack');
   });
 
-  it('fails the run with the node, file, and line when it throws', async () => {
+  it('fails the run when it throws, with an error that names the node, file, and line', async () => {
     const result = await withLiar(`export default {
       send(node, message, to) {
         node.send(to, message.order.missing.length);
@@ -226,7 +226,7 @@ describe('a response deadline', () => {
 describe('a fault in the middle of a step', () => {
   const simulate = protocolRunner();
 
-  it('is injected even after the response that ends the run', async () => {
+  it("is still injected when it's triggered by the run's final response", async () => {
     const result = await simulate(
       `export default {
         request(node, request) { node.answer(request); node.broadcast('done'); },
@@ -274,7 +274,7 @@ describe('ordered links', () => {
     expect([await inOrder(true), await inOrder(false)]).to.deep.equal(['pass', 'fail']);
   });
 
-  it('are suggested only when a failure depends on message reordering', async () => {
+  it('are suggested as a fix only when a failure depends on message reordering', async () => {
     const needs = async (code: string): Promise<boolean | undefined> => {
       writeFileSync(join(base, 'mine.mjs'), code);
       const text = JSON.stringify({
@@ -344,7 +344,7 @@ describe('the search() and explore() APIs', () => {
     expect(failing.faults.liars?.strategy).to.be.oneOf(['alter', 'forge']);
   });
 
-  it('find a violation that depends on message order by model checking', () => {
+  it('find a violation that depends on message order (explore() only)', () => {
     const order = `export default {
       start: (node) => { if (node.self !== 'n3') node.send('n3', node.self); else return; node.decide(0); },
       message: (node, from) => node.decide(from),

@@ -27,7 +27,7 @@ describe('Byzantine nodes in a custom protocol', () => {
     booleans: 'true',
     numbers: '1',
   })) {
-    it(`break a protocol that trusts them by altering ${what} in messages`, async () => {
+    it(`can alter ${what} in messages, which breaks a protocol that trusts its peers`, async () => {
       const result = await simulate(GENERALS(order), {
         protocol: { f: 1 },
         nodes: { count: 4 },

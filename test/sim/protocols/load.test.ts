@@ -55,7 +55,7 @@ describe('a client workload', () => {
     const { requests } = plan;
     expect(requests).to.have.length(2000);
     expect(requests.every(({ atMs }) => atMs >= 100 && atMs <= 2100)).to.equal(true);
-    // The standard deviation is 19 requests.
+    // We expect 500 "add" requests, with a standard deviation of 19.
     expect(requests.filter(({ name }) => name === 'add').length).to.be.within(400, 600);
     expect(new Set(requests.map(({ node }) => node)).size).to.equal(3);
   });

@@ -25,8 +25,8 @@ const REFUSED: Readonly<Record<string, readonly Mention[]>> = {
 };
 
 /**
- * Mistakes that are detected at run time. Each entry gives the check, followed by what its message must mention besides
- * the node: the line, the event, and the cause.
+ * Mistakes that are detected at run time. Each entry gives the check that reports the mistake, followed by the line,
+ * event, and cause that its message must mention.
  */
 const FAILED: Readonly<Record<string, readonly [check: string, ...tells: readonly Mention[]]>> = {
   'type-error.mjs': ['no-errors', 'type-error.mjs:6', 'hi', 'TypeError', 'length'],
@@ -59,8 +59,8 @@ function run(name: string): Promise<readonly { name: string; detail: string }[]>
 }
 
 /**
- * @param count The number of nodes. An external program uses two processes per node, and they take a while to start or
- * time out.
+ * @param count The number of nodes. Keep it low for external programs, which use two processes per node and are slow to
+ * start or time out.
  */
 async function runWith(
   protocol: object,
@@ -100,7 +100,7 @@ describe('faulty custom protocols', () => {
     it(`produce an error that says what went wrong and where: ${name}`, async () => {
       const detail = await findingOf(check, name);
       expectMentions(detail, ...tells);
-      // An error in the check itself isn't attributed to a node.
+      // Every message must name a node, except for the "same" check, where the bug is in the check itself.
       if (check !== 'same') expect(detail).to.match(/\bn\d\b/);
     });
   }

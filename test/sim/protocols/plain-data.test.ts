@@ -34,7 +34,7 @@ describe('plain data', () => {
       }
     });
 
-    it(`arrives intact in a message, even if UTF-8 encoding or property assignment would alter it (${engine})`, async () => {
+    it(`arrives intact in a message, including lone surrogates, BOMs, and a "__proto__" key (${engine})`, async () => {
       const json = String.raw`{"__proto__":1,"\ud83d":["\ude00","\ufeffa"],"\ufeff":2}`;
       const code = `const TEXT = JSON.stringify(JSON.parse(${JSON.stringify(json)}));
         export default {
@@ -46,7 +46,7 @@ describe('plain data', () => {
     });
   }
 
-  it('is optional as input, even for a node named toString or constructor', async () => {
+  it('can be omitted from a node\'s input, even if the node is named "toString" or "constructor"', async () => {
     const experiment = experimentWith(DECIDES_INPUT, {
       nodes: { ids: ['toString', 'constructor'] },
     });

@@ -87,7 +87,8 @@ for (const [name, planted] of Object.entries(PLANTED)) {
   });
 }
 
-// Shrinking and --swarm try these cluster sizes, in which two sets of 2f + 1 nodes might not intersect.
+// With more than 3f + 1 nodes, two sets of 2f + 1 nodes might not intersect, so quorums must be larger. This matters
+// because shrinking and --swarm try such cluster sizes.
 describe('quorums in clusters with more than 3f + 1 nodes', () => {
   const cut = '{fault: partition, nodes: [n1], atMs: 0, forMs: 600}';
   for (const name of ['pbft', 'tendermint']) {

@@ -7,12 +7,12 @@ import { sandboxOf } from '../../../pkg/cli/maelstrom/sandbox.ts';
 import { takeDescriptor } from '../../../pkg/user-code/program.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
-describe('a missing private API', () => {
-  it('stops an external program whose pipes have no descriptor', () => {
+describe('a missing private Node.js API', () => {
+  it('makes takeDescriptor() throw when a pipe exposes no file descriptor', () => {
     expect(() => takeDescriptor(new PassThrough())).to.throw(/file descriptor/);
   });
 
-  it("stops a Glomers program whose rejections couldn't be detected", () => {
+  it('makes sandboxOf() throw when process._tickCallback is unavailable', () => {
     const bin = join(REPO_ROOT, 'examples/glomers/counter.mjs');
     const original: unknown = Reflect.get(process, '_tickCallback');
     expect(() => sandboxOf(bin, [])).not.to.throw();

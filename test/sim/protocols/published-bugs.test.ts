@@ -54,7 +54,7 @@ describe('a custom protocol run', () => {
     expect(nodes.map(({ decision }) => decision)).to.deep.equal([1e12, 1e12 - 7000, 1e12]);
   });
 
-  it('starts an event-triggered split in the middle of a step, replacing the previous split', async () => {
+  it('starts a network split as soon as a node emits an event, replacing the previous split', async () => {
     const code = `export default { state: () => [],
       start(node) { if (node.self === 'n1') for (const ms of [20, 40]) node.after(ms, String(ms)); },
       timer(node, name) { if (name === '40') node.emit('elected'); node.broadcast(name); },

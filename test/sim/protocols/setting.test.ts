@@ -13,7 +13,9 @@ import { temporaryFolders } from '../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
-/** Decides the value of f that it was given, and reports two named checks: one that passes and one that fails. */
+/**
+ * A Python program that uses f as its decision value, and reports two named checks: one that passes and one that fails.
+ */
 const PROGRAM = `
 import json, sys
 for line in sys.stdin:
@@ -71,7 +73,7 @@ describe('a custom protocol', () => {
     'needs: ({ m }) => m.n > 3,': ['m.mjs:1', 'needs', 'TypeError'],
   };
   for (const [needs, tells] of Object.entries(refused)) {
-    it(`rejects an experiment that doesn't satisfy { ${needs} }`, () => {
+    it(`rejects an experiment that doesn't meet its declared requirement: { ${needs} }`, () => {
       const config = experiment('m.mjs', `export default { ${needs} start() {} };`, 3, 1);
       expectThrowsLabError(() => planRun(config, 1), 'ERR_PROTOCOL', 'm.mjs', ...tells);
     });

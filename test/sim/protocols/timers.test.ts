@@ -7,8 +7,8 @@ import { protocolRunner, checkVerdictText } from '../../support/experiments/own-
 const NAMES = ['request#0', 'request##0', 'request#x'];
 
 /**
- * Both protocols set the timers in `NAMES`, and set and cancel one more. On the second request, they decide the list of
- * timers that have fired.
+ * Both protocols set the timers in `NAMES`, plus one more that they cancel. On the second request, they report the list
+ * of fired timers as their decision.
  */
 const PROTOCOLS = {
   handlers: `export default {
@@ -40,7 +40,7 @@ for line in sys.stdin:
 `,
 };
 
-describe("a timer whose name looks like an internal request timer's", () => {
+describe('a protocol timer with an internal-looking name such as "request#0"', () => {
   const simulate = protocolRunner();
 
   for (const [what, code] of Object.entries(PROTOCOLS)) {

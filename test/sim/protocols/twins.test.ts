@@ -1,4 +1,7 @@
-/** A Byzantine node that runs as twins must expose quorum bugs, and must never make a correct protocol fail. */
+/**
+ * The twins strategy runs a Byzantine node as two copies with the same identity. It must expose quorum bugs, and must
+ * never make a correct protocol fail.
+ */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -82,7 +85,7 @@ describe('simulation testing with twins @slow', () => {
     pbft: signed,
     tendermint: signed,
   })) {
-    it(`passes the ${name} example under every strategy that its model allows`, async () => {
+    it(`passes the ${name} example under every Byzantine strategy that its fault model allows`, async () => {
       for (const strategy of strategies)
         expect(
           await firstFailure(
@@ -100,20 +103,20 @@ describe('simulation testing with twins @slow', () => {
   });
 
   for (const collector of ['n1', 'n2', 'n3']) {
-    it(`finds a bug that needs a low value to be sent to ${collector}`, async () => {
+    it(`finds a bug that occurs only when a Byzantine node sends a low value to ${collector}`, async () => {
       expect(
         await firstFailure(load('oracle', `protocol.settings.collector=${collector}`), 500),
       ).to.include({ check: 'validity' });
     });
   }
 
-  it('never sends n1 a low value if the victims are the even nodes', async () => {
+  it('doesn\'t trigger a bug on n1 when faults.liars.victims is "even"', async () => {
     expect(await firstFailure(load('oracle', 'faults.liars.victims=even'), 200)).to.equal(
       undefined,
     );
   });
 
-  it('blames held messages only if the failure needs them', async () => {
+  it("attributes a failure to held-back messages only if it doesn't occur without them", async () => {
     const needs = [];
     for (const config of [load('rounds', TWINS), load('echo', 'protocol.settings.quorum=2')])
       needs.push(
@@ -122,7 +125,7 @@ describe('simulation testing with twins @slow', () => {
     expect(needs).to.deep.equal([true, undefined]);
   });
 
-  it("shows messages from both copies in a long failure's summary", async () => {
+  it('shows messages from both twins in the summary of a long failing run', async () => {
     const { config, seed } = (await firstFailure(load('fab', bug('quorum')), 100))!;
     const { page } = await runExperiment({
       config,
@@ -140,7 +143,7 @@ describe('simulation testing with twins @slow', () => {
       .and.match(/from n\db/);
   });
 
-  it('shrinks a failure to one split, and attributes each Byzantine step to one of the copies', async () => {
+  it('shrinks a failure to one network split, and labels Byzantine steps with the twin that took them', async () => {
     const found = await firstFailure(load('echo', 'protocol.settings.quorum=2'), 100);
     const shrunk = await minimize({ ...found!, run, isBrief: true });
     const { config } = shrunk!;
@@ -167,7 +170,7 @@ describe('twins schedules', () => {
     expect(planRun(emptied, 3).schedule).to.deep.equal([]);
   });
 
-  it('end in the first half of the run, and start before a short run can end', () => {
+  it('end within the first half of a fixed-length run, and start at 0 ms if the run may end early', () => {
     for (let seed = 1; seed <= 200; seed++) {
       const timed = planRun(load('echo'), seed).setup.plan;
       const ends = timed.experiment === 'protocol' ? timed.twinSplits?.map(({ toMs }) => toMs) : [];
@@ -189,7 +192,7 @@ describe('twins schedules', () => {
     expect([...new Set(chosen)]).to.have.members(['n1', 'n3', 'n4', 'n5', 'n6', 'n7']);
   });
 
-  it('are rejected without the twins strategy, or if they list a Byzantine node', () => {
+  it('are rejected if the strategy isn\'t "twins", or if "nodes" lists a Byzantine node', () => {
     const head =
       'experiment: protocol\nprotocol: {file: x.mjs, f: 1}\nnodes: {count: 4}\nfaults:\n  schedule: [{fault: twins, nodes: [n4], atMs: 0, forMs: 5}]\n';
     expectConfigRejected(head, [['5: faults.schedule[0].fault = "twins"', 'strategy']]);
@@ -199,7 +202,7 @@ describe('twins schedules', () => {
   });
 });
 
-describe('a twins split', () => {
+describe('a network split between twins', () => {
   const simulate = protocolRunner();
   /**
    * Every node broadcasts its input at 10 ms. At 500 ms, it decides the values that it received, along with their
@@ -222,14 +225,14 @@ describe('a twins split', () => {
   }
   const SPLIT = { fault: 'twins', nodes: ['n2'], atMs: 0, forMs: 150 };
 
-  it('connects each copy to one side, and holds honest messages between the sides until it ends', async () => {
+  it('connects each twin to one side, and delays honest messages between the sides until the split ends', async () => {
     const { of, result } = await heard([SPLIT]);
     expect(of('n2')).to.deep.equal({ n1: ['y', 0], n3: ['y', 1], n4: ['y', 1] });
     expect(of('n3')).to.deep.equal({ n1: ['x', 0], n2: ['y', 1], n4: ['y', 0] });
     expect(checkVerdictText(result, 'lies')).to.match(/^pass/);
   });
 
-  it('connects each copy to the matching copy of another Byzantine node', async () => {
+  it('connects each twin to the corresponding twin of another Byzantine node', async () => {
     const relay = `export default {
       start(node) { if (node.self === 'n1') node.send('n2', node.input); },
       message: (node, input) => node.self === 'n2' ? node.broadcast(input) : node.decide(input),
@@ -245,12 +248,12 @@ describe('a twins split', () => {
     expect(nodes.slice(2).map(({ decision }) => decision)).to.deep.equal(['y', 'x']);
   });
 
-  it('keeps holding a message while the next split separates the same nodes', async () => {
+  it('keeps delaying a message if the next split also separates its sender and receiver', async () => {
     const { of } = await heard([SPLIT, { ...SPLIT, nodes: ['n2', 'n4'], atMs: 150, forMs: 200 }]);
     expect(of('n2')).to.deep.include({ n3: ['y', 3], n4: ['y', 1] });
   });
 
-  it("doesn't delay honest messages if hold is false", async () => {
+  it('doesn\'t delay honest messages if "hold" is false', async () => {
     const { of } = await heard([{ ...SPLIT, hold: false }]);
     expect(of('n2')).to.deep.equal({ n1: ['y', 0], n3: ['y', 0], n4: ['y', 0] });
   });
@@ -270,8 +273,8 @@ describe('the model checker with twins', () => {
   });
 
   for (const [name, needs] of [
-    ['late-vote', 'a message that a copy would have ignored earlier'],
-    ['late-ping', 'a step in which a copy sends nothing'],
+    ['late-vote', 'late delivery of a message that a twin would have ignored earlier'],
+    ['late-ping', 'a step in which a twin sends nothing'],
     ['heartbeats', 'more heartbeats than can be in flight at once'],
     ['gap', 'a gap in the messages on an ordered link'],
   ] as const) {
@@ -288,7 +291,7 @@ describe('the model checker with twins', () => {
     expect(await firstFailure(load('forwarder'), 50)).to.equal(undefined);
   });
 
-  it('requires a "sometimes" condition to hold for just one choice of Byzantine nodes', () => {
+  it('accepts a "sometimes" condition that holds for at least one choice of Byzantine nodes', () => {
     expect(explore(load('disagree'), { seed: 1 }).verdict).to.equal('pass');
     const { leftOut } = explore(load('disagree', 'faults.liars.nodes=[n2]'), { seed: 1 });
     expect(leftOut.join()).to.include('followers disagree');
@@ -322,7 +325,7 @@ describe('the model checker with twins', () => {
     expect(violation?.text).to.match(/^termination: Deadlock.* n2 and n3 never decide/);
   });
 
-  it('is inconclusive if the two copies always send identical messages', () => {
+  it('is inconclusive if the twins always send identical messages', () => {
     const { verdict, leftOut } = explore(load('echo', SMALL, 'nodes.inputs=[1, 1, 1, 1]'), {
       seed: 1,
     });
@@ -356,12 +359,12 @@ const holds = (...sets: string[]) => {
 };
 
 describe('untriedByzantineSettings', () => {
-  it('reports the other nodes as untested if a count always selects the same Byzantine nodes', () => {
+  it('reports the other nodes as untested when the same node is Byzantine in every run', () => {
     const config = load('echo', 'faults.liars={nodes: 1}');
     expect(untriedByzantineSettings(config as never).join()).to.include('other than n4');
   });
 
-  it('reports the silent strategy as untested if the strategy is twins', () => {
+  it('reports the "silent" strategy as untested when the strategy is "twins"', () => {
     const untried = untriedByzantineSettings(load('echo', 'faults.liars.nodes=1') as never);
     expect(untried.join()).to.include('silent').and.not.include('other than');
   });
@@ -372,7 +375,7 @@ describe('simulation testing without an explicit twins strategy', () => {
     expect(await firstFailure(load('best-effort'), 100)).to.include({ check: 'all or none' });
   });
 
-  it('can crash a node after any send of a broadcast that happens at the start @slow', async () => {
+  it('can crash a node at any point in a broadcast that starts at 0 ms @slow', async () => {
     const config = load('best-effort', 'nodes.count=5', 'protocol.settings.atMs=0');
     const reached = new Set();
     for (let seed = 1; seed <= 300; seed++)
@@ -400,7 +403,7 @@ describe('simulation testing without an explicit twins strategy', () => {
     expect(new Set(seeds).size).to.equal(1);
   });
 
-  it("doesn't hold honest messages unless the experiment has partitions or loss", () => {
+  it("doesn't delay honest messages during a twins split unless the network is already unreliable", () => {
     expect(holds()).to.deep.equal([false]);
     expect(holds('network.loss=0.1')).to.deep.equal([true]);
   });

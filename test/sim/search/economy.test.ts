@@ -64,7 +64,7 @@ describe('simulation testing', () => {
       })
     ).failed!;
 
-  it('shrinks to the same case on one core and on several', async () => {
+  it('shrinks a failure to the same test case with and without parallel workers', async () => {
     const options = { config: split, seed: await failingSeed(), run: simulate };
     const alone = await minimize(options);
     expect(alone?.tries).to.be.above(3);

@@ -42,31 +42,31 @@ function expectViolation({ verdict, violation }: Explored, check: string): void 
 describe('model checking classic protocols', () => {
   for (const [name, bugs] of Object.entries(BUGS)) {
     if (name !== 'rpc') {
-      it(`passes ${name}`, () => {
+      it(`passes the correct "${name}" protocol`, () => {
         expect(exploreClassic(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
       });
     }
 
     for (const [bug, check] of Object.entries(bugs)) {
-      it(`fails ${name} with the bug "${bug}"`, () => {
+      it(`finds the "${bug}" bug in the "${name}" protocol`, () => {
         expectViolation(exploreClassic(name, { set: { 'protocol.settings.bug': bug } }), check);
       });
     }
   }
 
   for (const [name, check] of Object.entries(NEED_ORDER)) {
-    it(`fails ${name} when messages can be reordered`, () => {
+    it(`finds a violation in the "${name}" protocol when messages can be reordered`, () => {
       expectViolation(exploreClassic(name, { set: { 'network.ordered': false } }), check);
     });
   }
 
-  it('stops at the state limit for rpc, and names its unbounded counter', () => {
+  it('stops at the state limit for the "rpc" protocol, and names its unbounded counter', () => {
     const found = exploreClassic('rpc', { states: 5000 });
     expect(found).to.deep.include({ verdict: 'unknown', stoppedBy: 'states' });
     expect(found.growth).to.include({ node: 'n1', field: 'state.attempts' });
   });
 
-  it('passes rpc, including its timer jitter, once the counter is bounded', () => {
+  it('passes the "rpc" protocol, which uses timer jitter, once its counter is bounded', () => {
     const found = exploreClassic('rpc', { set: { 'protocol.settings.attemptsMax': 4 } });
     expect(found).to.deep.include({ verdict: 'pass', leftOut: [] });
     expect(found.growth).to.equal(undefined);

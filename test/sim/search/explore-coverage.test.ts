@@ -16,7 +16,7 @@ async function expectBothToFail(experiment: ExperimentInput, check: string): Pro
   expect(checks.find(({ name }) => name === check)?.verdict).to.equal('fail');
 }
 
-/** A node that ticks three times, and must not get its request after exactly `forbidden` ticks. */
+/** A node that ticks three times. Its invariant fails if the request arrives after exactly `forbidden` ticks. */
 const ticking = (forbidden: number): string => `
 export default {
   state: () => ({ ticks: 0, servedAt: null }),
@@ -61,19 +61,19 @@ describe('the model checker', () => {
   const protocol = inlineProtocols();
 
   for (const atMs of [0, 50]) {
-    it(`tries delivering a request scheduled at ${atMs} ms before, between, and after the timers`, () => {
+    it(`tries delivering a request before, between, and after the timers (scheduled at ${atMs} ms)`, () => {
       for (const ticks of [0, 1, 2, 3])
         expectViolation(explore(protocol(ticking(ticks), { protocol: requestAt(atMs) })), 'ready');
       expect(explore(protocol(ticking(4), { protocol: requestAt(atMs) })).verdict).to.equal('pass');
     });
   }
 
-  it('covers a run in which a pause moves a request ahead of a timer', () => {
+  it('finds a violation that occurs when a pause lets a request arrive before a timer fires', () => {
     const faults = { schedule: [{ fault: 'pause', nodes: ['n1'], atMs: 5, forMs: 100 }] };
     return expectBothToFail(protocol(ticking(1), { protocol: requestAt(50), faults }), 'ready');
   });
 
-  it('covers a restart of the last node to decide', () => {
+  it('finds a violation that occurs when the last node to decide restarts', () => {
     const faults = {
       schedule: [{ fault: 'restart', nodes: ['n2'], atMs: 1, after: 'save', forMs: 5 }],
     };
@@ -208,7 +208,7 @@ describe('model checking that hits the state limit', () => {
     expect(found.growth?.localStates).to.be.within(100, 510);
   });
 
-  it('names the timers rather than a field if a short timer repeats while a long one is pending', () => {
+  it('attributes the state growth to timers when a short timer repeats while a long one is pending', () => {
     const found = explore(protocol(HEARTBEAT, { nodes: { count: 3 } }), { states: 20_000 });
     expect(found).to.include({ verdict: 'unknown', stoppedBy: 'states' });
     expect(found.growth).not.to.have.property('field');
@@ -216,7 +216,7 @@ describe('model checking that hits the state limit', () => {
   });
 });
 
-/** A node that runs `start`, and must never see its timers fire in the `forbidden` order. */
+/** A node that runs the code in `start`. Its invariant fails if its timers fire in the `forbidden` order. */
 const racing = (start: string, forbidden = 'never'): string => `
 export default {
   state: () => ({ fired: '' }),
@@ -229,7 +229,7 @@ export default {
   invariants: { order: ({ nodes }) => nodes[0].state.fired !== '${forbidden}' },
 };`;
 
-describe('timer jitter', () => {
+describe("the model checker's handling of timer jitter", () => {
   const protocol = inlineProtocols();
   const exploreRace = (start: string, forbidden?: string): Explored =>
     explore(protocol(racing(start, forbidden), { nodes: { count: 1 }, protocol: { forMs: 1000 } }));
@@ -243,26 +243,27 @@ describe('timer jitter', () => {
       ['ba'],
     ],
     [
-      'two ranges that overlap',
+      'two overlapping duration ranges',
       `node.after(10 + 20 * Math.random(), 'a'); node.after(25 + 20 * Math.random(), 'b')`,
       ['ab', 'ba'],
       [],
     ],
     [
-      "two ranges that don't overlap",
+      'two disjoint duration ranges',
       `node.after(10 + 10 * Math.random(), 'a'); node.after(30 + 10 * Math.random(), 'b')`,
       ['ab'],
       ['ba'],
     ],
-    // None of the sampled durations falls between 54 and 56 ms.
+    // The checker must find the order "acb", even though none of the durations that it samples falls between 54 and 56
+    // ms.
     [
-      'a range around two fixed timers',
+      'a duration range that spans two fixed timers',
       `node.after(54, 'a'); node.after(56, 'b'); node.after(100 * Math.random() + 1, 'c')`,
       ['cab', 'acb', 'abc'],
       ['ba', 'cba'],
     ],
   ] as const) {
-    it(`allows exactly the possible orders with ${name}`, () => {
+    it(`explores possible firing orders and excludes impossible ones, given ${name}`, () => {
       for (const order of possible) expectViolation(exploreRace(start, order), 'order');
       for (const order of ['never', ...impossible])
         expect(exploreRace(start, order), order).to.deep.include({ verdict: 'pass', leftOut: [] });
@@ -277,11 +278,11 @@ describe('timer jitter', () => {
     ["chooses a timer's name", `node.after(10, Math.random() < 0.5 ? 'a' : 'b')`],
     ['decides whether a timer is set', `if (Math.random() < 0.5) node.after(10, 'a')`],
     [
-      'has no effect on any of the samples',
+      'has no effect for any value that the checker samples',
       `if (Math.random() === 0.4321) node.state.isRare = true; node.after(10, 'a')`,
     ],
     [
-      'changes the state in part of its range',
+      'changes the state for only some of its values',
       `const r = Math.random(); node.after(10 + 10 * r, 'a'); node.state.isRare = r > 0.2 && r < 0.3`,
     ],
     [
@@ -295,7 +296,7 @@ describe('timer jitter', () => {
       'acb',
     ],
   ] as const) {
-    it(`isn't inferred from a random number that ${name}`, () => {
+    it(`is inconclusive when the random number ${name}`, () => {
       const { verdict, leftOut } = exploreRace(start, forbidden);
       expect(verdict).to.equal('unknown');
       expectMentions(leftOut.join(' '), 'node.pick');

@@ -1,4 +1,7 @@
-/** Grouping silent steps must never change a verdict, so these tests compare grouped and ungrouped model checking. */
+/**
+ * To save states, the model checker can group silent steps, which other nodes can't observe. Grouping must never change
+ * a verdict, so these tests compare grouped and ungrouped model checking.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
@@ -54,7 +57,10 @@ const CLASSES: Readonly<Record<string, FaultClass>> = {
   },
 };
 
-/** For each thing that the bug can depend on, the odds that make about half of the protocols fail. */
+/**
+ * The bug can depend on any of these parts of a run. One in this many values triggers it, which makes about half of the
+ * protocols fail.
+ */
 const ODDS = { states: 20, fields: 8, decisions: 10, crashes: 20, outcome: 4 };
 
 function searchesOf({ n, fuel, has = '', requests }: FaultClass, bug: object) {
@@ -93,7 +99,7 @@ function viewsDuring(search: () => unknown) {
 
 describe('grouped model checking of random protocols', () => {
   for (const [name, faults] of Object.entries(CLASSES)) {
-    it(`lets checks observe everything that they do without grouping, with ${name}`, function () {
+    it(`shows checks every value that they would see without grouping, with ${name}`, function () {
       this.timeout(quickOrLong(120_000, 1_200_000));
       for (let seed = 1; seed <= quickOrLong(4, 20); seed++) {
         for (const [index, view] of Object.keys(ODDS).entries()) {
@@ -133,7 +139,7 @@ describe('grouped model checking of random protocols', () => {
 const load = (file: string, ...sets: string[]) =>
   loadConfig({ file: join(REPO_ROOT, file), overrides: { sets, engine: 'sim' } });
 
-describe('the fallback from grouped model checking', () => {
+describe('grouped model checking with its ungrouped fallback', () => {
   const folder = temporaryFolders();
 
   function reportOf(members: string) {
@@ -190,7 +196,7 @@ describe('model checking with default limits', function () {
     expect([verdict, covered.twins?.length]).to.deep.equal(['pass', 4]);
   });
 
-  it("finds and replays Bracha's missing amplification bug, noting that a shorter run may exist", () => {
+  it('finds and replays the "no amplification" bug in Bracha\'s broadcast, noting that a shorter run may exist', () => {
     const config = load('examples/protocol/bracha.yaml', 'protocol.settings.bug=no amplification');
     const { violation } = finishSearch(exploreExperiment(config, 1));
     expect(violation).to.include({ mayNotBeShortest: true });

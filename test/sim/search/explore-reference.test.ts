@@ -81,7 +81,8 @@ describe('the model checker, compared with a reference implementation', () => {
       export default { ...table, ${checks} };`,
     );
     const { n, f = 0, ordered = false, loss, restart, notices } = settings;
-    // These times fall among the timers, which take 1 to 3 ms. Only the simulator should care about them.
+    // Schedule the requests to interleave with the timers, which take 1 to 3 ms. These times should affect only the
+    // simulator, not the model checker.
     const requests = settings.requests?.map((node, i) => ({ atMs: 1 + i, node, name: 'poke' }));
     return {
       experiment: 'protocol',
@@ -103,9 +104,10 @@ describe('the model checker, compared with a reference implementation', () => {
   }
 
   for (const [name, options] of Object.entries(CLASSES)) {
-    it(`reaches exactly the same outcomes, including the simulator's: ${name}`, async () => {
+    it(`reaches exactly the reference's outcomes, which include the simulator's outcome: ${name}`, async () => {
       let total = 0;
-      // Requests and notices multiply the reference search's states, so these classes get fewer seeds.
+      // Requests and crash notices greatly enlarge the reference implementation's state space, so use fewer seeds for
+      // them.
       const seeds = options.requests || options.notices ? quickOrLong(3, 30) : quickOrLong(6, 100);
       for (let seed = 1; seed <= seeds; seed++) {
         const outcomes = referenceOutcomes({ ...options, seed });
@@ -141,11 +143,12 @@ describe('the model checker, compared with a reference implementation', () => {
         expect([verdict, violation?.text], `seed ${seed}`).to.deep.equal(['pass', undefined]);
         const simulated = await run(experiment, { seed, engine: 'sim' });
         expect(simulated.verdict, `seed ${seed}: ${simulated.summary}`).not.to.equal('fail');
-        // The reference search is breadth-first, so the last states in its list are the hardest to reach.
+        // Forbid each of the last three states in turn, and expect the checker to find it. The reference search is
+        // breadth-first, so these states are the hardest to reach.
         for (const moment of moments.slice(-3)) {
           const others = moments.filter((other) => other !== moment);
           const found = explore(experimentOf(settings, others, ONLY_MOMENTS), limits);
-          // A state that only occurs in an interrupted handler is seen, but not counted as a violation.
+          // If a state occurs only in an interrupted handler, the checker reports a warning instead of a violation.
           if (found.violation === undefined)
             expectMentions(found.warnings?.join() ?? '', 'interrupted');
           else expect(found.violation?.text, `seed ${seed}`).to.include(moment.slice(1));

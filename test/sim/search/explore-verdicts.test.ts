@@ -101,7 +101,7 @@ describe('the model checker', () => {
     expect(explored('relay', ['protocol.f=1']).violation?.text).to.match(/^termination: /);
   });
 
-  it('ignores a response sent before its request, and counts the next one', () => {
+  it('ignores a response sent before the request arrives, but accepts a later response', () => {
     const found = explored('early-answer', ['protocol.settings.answersAgain=true']);
     expect(found).to.deep.include({ verdict: 'pass', leftOut: [] });
   });

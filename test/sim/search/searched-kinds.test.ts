@@ -26,7 +26,7 @@ interface Planted {
   readonly check: string;
   /** The number of nodes in the shrunk experiment. */
   readonly nodes: number;
-  /** Matches settings in the original experiment that shrinking must remove. */
+  /** Matches the settings that shrinking must remove from the original experiment. */
   readonly gone: RegExp;
 }
 

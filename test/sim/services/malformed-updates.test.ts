@@ -15,7 +15,7 @@ import { SimulatedCluster, memberOf } from '../../support/services/simulated.ts'
 
 const ANYWHERE = { ip: '10.0.0.1', port: 0 };
 
-/** Spawns a node into a group whose other member responds with `updates` when it's asked for newer updates. */
+/** Spawns a node into a group in which one peer responds to every catch-up request with the given `updates`. */
 async function spawnBeside(updates: unknown): Promise<CallResponse> {
   const cluster = new SimulatedCluster();
   const [parent, peer] = [await cluster.start(), cluster.sim.start(ANYWHERE)];
@@ -34,7 +34,7 @@ async function spawnBeside(updates: unknown): Promise<CallResponse> {
 
 describe('malformed group updates', () => {
   for (const lost of [7, [7]]) {
-    it(`are rejected if the list of lost members is ${JSON.stringify(lost)}`, async () => {
+    it(`are rejected if they contain ${JSON.stringify(lost)} instead of a list of lost members`, async () => {
       const cluster = new SimulatedCluster();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const remote = { node: b.node, service: INTERNAL_RPC.service, method: 'hand' };
@@ -50,7 +50,7 @@ describe('malformed group updates', () => {
     });
   }
 
-  it("make spawn return an error if their arguments can't be decoded for forwarding", async () => {
+  it('make spawn() return an error if their "args" field can\'t be decoded', async () => {
     const stamp = { gid: 'crew', by: 'peer', at: 1, name: 'crew', sid: '' };
     const { error } = await spawnBeside([{ ...stamp, service: 'groups', method: 'put', args: 7 }]);
     expect(error).to.be.an.instanceOf(Error);

@@ -60,7 +60,7 @@ describe("the services library's membership in the simulator", () => {
     if (busy === undefined) throw new Error('unreachable');
     const remote = { service: 'status', method: 'get', timeoutMs: 10_000 };
     for (const busyMs of [1500, 3000, 9000]) {
-      // To its peers, a paused machine looks the same as a busy one.
+      // Simulate a busy node by pausing it, which looks the same to its peers.
       await pause(busy);
       cluster.sim.until(() => false, busyMs - 1000);
       const answer = awaitResponse(cluster, (take) =>
@@ -76,7 +76,7 @@ describe("the services library's membership in the simulator", () => {
     await cluster.end();
   });
 
-  it('keeps a silent node until a pending call times out, and restores it when it responds', async () => {
+  it('keeps a silent node in the group while a call to it is pending, and restores a removed node when it responds', async () => {
     const { cluster, first, others, pause, resume } = await crowd(3);
     cluster.sim.until(() => false, 5000);
     const [busy] = others;

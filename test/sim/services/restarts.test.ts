@@ -12,7 +12,7 @@ type Done = (error: unknown, value?: unknown) => void;
 
 const DAY_MS = 86_400_000;
 
-/** Only timers make virtual time pass, so this sets one. */
+/** Advances virtual time by `ms`. It sets a timer, because the clock only advances to scheduled events. */
 function wait(sim: SimCluster, ms: number): void {
   let isOver = false;
   sim.after(ms, () => (isOver = true));
@@ -20,7 +20,7 @@ function wait(sim: SimCluster, ms: number): void {
 }
 
 describe('a process that replaces another at the same address', () => {
-  it('only gets responses to its own calls, and never runs an RPC function of its predecessor', () => {
+  it('receives only responses to its own calls, and never serves an RPC meant for the previous process', () => {
     let [responses, staleCalls] = [0, 0];
     forSeeds(200, (seed, random) => {
       let aheadMs = DAY_MS;
@@ -35,7 +35,7 @@ describe('a process that replaces another at the same address', () => {
         const echo = (text: string, done: Done) =>
           sim.after(random.uniform(0, 200), () => done(null, text));
         void owner.local.routes.put({ echo }, 'slow');
-        // The observer holds the stub, as if it had been sent there.
+        // Send an RPC stub to the observer, which keeps it so that we can call it after this process is replaced.
         const stub = owner.createRPC((done) => (done as Done)(null, name));
         owner.local.comm.send(
           [stub],
@@ -95,7 +95,7 @@ describe('a process that replaces another at the same address', () => {
     ['after it was declared dead', 20_000],
     ['after its tombstone has expired', 1_500_000],
   ] as const) {
-    it(`rejoins its groups and gets their services ${when}, even if its clock went backward`, () => {
+    it(`rejoins its groups and recovers their services ${when}, even if its clock went backward`, () => {
       forSeeds(30, (seed, random) => {
         let clockMs = DAY_MS;
         // Each process boots with a clock reading that's no later than its predecessor's.

@@ -19,13 +19,13 @@ describe('services in the simulator', () => {
       status.spawn({ ip, port: 0 }, () => void bootedAt.push(sim.now));
     }
     expect(sim.until(() => bootedAt.length === 20)).to.equal(true);
-    // A machine takes 50 ms to boot, and the related messages take up to 2 ms.
+    // A machine boots in 50 ms, plus up to 2 ms for messages, so a batch of eight should finish about every 50 ms.
     expect(bootedAt.map((at) => Math.floor(at / 50))).to.deep.equal(
       Array.from({ length: 20 }, (_, i) => 1 + Math.floor(i / 8)),
     );
   });
 
-  it('spawn a node on another free port when its short ID is already taken', () => {
+  it('spawn a node on another port when the first free port would give it a duplicate short ID', () => {
     const sim = new SimCluster({ seed: 1 });
     const ip = '10.0.0.1';
     const services = sim.start({ ip, port: 0 });
@@ -39,7 +39,7 @@ describe('services in the simulator', () => {
     expect(answer).to.deep.equal({ ip, port: next + 1 });
   });
 
-  it('reject queued spawns when they shut down', () => {
+  it('reject queued spawn() calls when the parent node shuts down', () => {
     const sim = new SimCluster({ seed: 1 });
     const ip = '10.0.0.1';
     const services = sim.start({ ip, port: 0 });

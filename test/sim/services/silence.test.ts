@@ -1,4 +1,6 @@
-/** One of four members is silent for minutes, under steady traffic of large and small messages. */
+/**
+ * One of four group members stops responding for 40 to 120 s, while the others keep sending large and small messages.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorCode } from '../../../pkg/core/errors.ts';
@@ -73,14 +75,15 @@ function runSilence(seed: number, how: 'pause' | 'swallow', membership: boolean)
 
   cluster.resume(silent);
   wait(40_000);
-  // Calls that timed out while the link had stalled were dropped, instead of piling up.
+  // Once the link stalls, calls that time out must be dropped instead of piling up. Only calls from the first 10 s of
+  // silence may still arrive.
   const stale = heard[3]!.map(String).filter((label) => label.startsWith('call'));
   expect(Math.max(0, ...stale.map((label) => Number(label.slice(5))))).to.be.at.most(10_001);
   let late: unknown;
   group(3).agreement.agree('t/0', 50, OPTIONS, (error, value) => (late = error ?? value));
   wait(TIMEOUT_MS);
   expect(late).to.be.closeTo(decisions[0]![0]!, OPTIONS.epsilon);
-  // Without membership, only TCP would retransmit a lost update, and these simulated links don't.
+  // With membership off, nothing resends a dropped update, so skip the check in that case.
   if (membership || how === 'pause') expect(nodes[3]!.routes.get('late')).to.have.property('get');
   expect(cluster.errors).to.deep.equal([]);
 }

@@ -21,7 +21,7 @@ const sorted = (texts: readonly string[]) => [...new Set(texts)].toSorted();
 describe('the arguments of invariants and checks', () => {
   const newFolder = temporaryFolders();
 
-  it(`match the interpreter's in ${PROTOCOLS * RUNS_EACH} simulated runs`, async () => {
+  it(`match those from a reference interpreter in ${PROTOCOLS * RUNS_EACH} simulated runs`, async () => {
     let interrupted = 0;
     for (let seed = 1; seed <= PROTOCOLS; seed++) {
       const [scenario, folder, random] = [drawScenario(seed), newFolder(), Random.fromSeed(seed)];
@@ -40,7 +40,7 @@ describe('the arguments of invariants and checks', () => {
     expect(interrupted).to.be.above(500);
   });
 
-  it("match the interpreter's in every state that the model checker reaches", async () => {
+  it('match those from a reference interpreter in every state that the model checker reaches', async () => {
     for (let seed = 1; seed <= quickOrLong(25, PROTOCOLS); seed++) {
       const scenario = drawScenario(seed);
       const config = experimentFor(scenario, newFolder());
@@ -49,7 +49,7 @@ describe('the arguments of invariants and checks', () => {
       ]);
       const expected = new Interpreter(scenario).exploreAll();
       expect(sorted(seen.moments), scenario.source).to.deep.equal(sorted(expected.moments));
-      // Before it starts, the checker calls each check once to learn what it reads.
+      // Skip the first call, which the checker makes before exploring to find out which fields the check reads.
       expect(sorted(seen.ends.slice(1)), scenario.source).to.deep.equal(sorted(expected.ends));
     }
   });

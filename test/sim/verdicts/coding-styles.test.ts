@@ -19,33 +19,36 @@ const counter = (write: string): string =>
 const EVERY = (condition: string): string =>
   `({ nodes }) => nodes.every(({ state }) => ${condition})`;
 
-/** Checks have their own copy of the module, so they can't tell what the handlers did to its variables. */
+/**
+ * These protocols must get an inconclusive verdict. Checks run in a separate copy of the module, so they can't see the
+ * handlers' changes to its variables.
+ */
 const STALE = {
   'a destructured variable': stepping('let [isLeader] = [false];', 'isLeader = true', '() => !isLeader'),
   'a variable with a non-ASCII name': stepping('let größe = 0;', 'größe = 1', '() => größe === 0'),
   'a shorthand property': stepping('let count = 0;', 'count += 1', '() => ({ count }).count === 0'),
   'a reassigned function': stepping('function isOk() { return true; }', 'isOk = () => false', '() => isOk()'),
-  'an object named like a helper': stepping('const __seen = [];', '__seen.push(1)', '() => __seen.length === 0'),
-  'an object named like a namespace': stepping('const vote_exports = {};', 'vote_exports.a = 1', '() => !vote_exports.a'),
-  'an array element': stepping('const TABLE = [0];', '[TABLE[0]] = [1]', '() => TABLE[0] === 0'),
-  'a closure variable after ++k': stepping(counter('++k'), 'ids.bump()', '() => ids.get() === 0'),
-  'a closure variable after a swap': stepping(counter('[k, other] = [other, k]'), 'ids.bump()', '() => ids.get() === 0'),
-  'a closure named like a loader': stepping(`${counter('k++')} const init_ids = make();`, 'init_ids.bump()', '() => init_ids.get() === 0'),
-  'the second of two closures': stepping(`${counter('k++')} const two = { a: make(), b: make() };`, 'two.b.bump()', '() => two.b.get() === 0'),
+  'an object named like a bundler helper (__seen)': stepping('const __seen = [];', '__seen.push(1)', '() => __seen.length === 0'),
+  'an object named like a bundler namespace (vote_exports)': stepping('const vote_exports = {};', 'vote_exports.a = 1', '() => !vote_exports.a'),
+  'an array element assigned by destructuring': stepping('const TABLE = [0];', '[TABLE[0]] = [1]', '() => TABLE[0] === 0'),
+  'a closure variable modified by ++k': stepping(counter('++k'), 'ids.bump()', '() => ids.get() === 0'),
+  'a closure variable modified by a destructuring swap': stepping(counter('[k, other] = [other, k]'), 'ids.bump()', '() => ids.get() === 0'),
+  "a closure named like a bundler's module initializer (init_ids)": stepping(`${counter('k++')} const init_ids = make();`, 'init_ids.bump()', '() => init_ids.get() === 0'),
+  'two closures from one factory, and modifies only the second': stepping(`${counter('k++')} const two = { a: make(), b: make() };`, 'two.b.bump()', '() => two.b.get() === 0'),
   'an inherited private field': stepping('class A { #k = 0; bump() { this.#k++; } get k() { return this.#k; } } class B extends A {} const b = new B();', 'b.bump()', '() => b.k === 0'),
-  'a closure, from a check with a catch clause': stepping('const [bump, isZero] = (() => { let k = 0; return [() => k++, () => { try { return k === 0; } catch ({ message }) { return message; } }]; })();', 'bump()', 'isZero'),
+  'a closure variable that a check reads inside try/catch': stepping('const [bump, isZero] = (() => { let k = 0; return [() => k++, () => { try { return k === 0; } catch ({ message }) { return message; } }]; })();', 'bump()', 'isZero'),
   'a getter that throws': stepping('', '', EVERY('state.last > 0'), '{ log: [], get last() { return this.log.at(-1).term; } }'),
 }; // prettier-ignore
 
 const CORRECT = {
   'a constant that is NaN': stepping('const NONE = NaN;', '', '() => Number.isNaN(NONE)'),
   'an unread getter that throws': stepping('', '', EVERY('state.log.length === 0'), '{ log: [], get last() { return this.log.at(-1).term; } }'),
-  'a Set, which is not an array': stepping('', '', EVERY('!Array.isArray(state.seen) && !(state.seen instanceof Array)'), '{ seen: new Set([1]) }'),
-  'a Set that is written to as an array': stepping('', '', EVERY('state.seen.has(1) && state.seen.push(5) && state.seen.has(5)'), '{ seen: new Set([1]) }'),
-  'a Map in a loop over pairs': stepping('', '', EVERY('{ let sum = 0; state.map.forEach(/* ( */ ([k, v]) => (sum += v)); return sum === 2; }'), '{ map: new Map([[1, 2]]) }'),
+  'Array.isArray() on a Set': stepping('', '', EVERY('!Array.isArray(state.seen) && !(state.seen instanceof Array)'), '{ seen: new Set([1]) }'),
+  'push() on a Set in an invariant': stepping('', '', EVERY('state.seen.has(1) && state.seen.push(5) && state.seen.has(5)'), '{ seen: new Set([1]) }'),
+  'forEach() on a Map as if it were an array of pairs': stepping('', '', EVERY('{ let sum = 0; state.map.forEach(/* ( */ ([k, v]) => (sum += v)); return sum === 2; }'), '{ map: new Map([[1, 2]]) }'),
   'a constant Set that is compared through an alias': stepping('const ALLE = new Set([1]); const same = (a, b) => a === b;', '', EVERY('{ const älle = ALLE; return same(state.peers, älle); }'), '{ peers: ALLE }'),
   'a class with a non-ASCII name': stepping('class Zähler { get n() { return 1; } }', '', EVERY('state.z instanceof Zähler && state.z.n === 1'), '{ z: new Zähler() }'),
-  'a stored arrow function that uses this': stepping('class Count { n = 0; next() { return () => ++this.n; } }', 'node.state.next()', '() => true', '{ next: new Count().next() }'),
+  "a stored arrow function that captures \"this\"": stepping('class Count { n = 0; next() { return () => ++this.n; } }', 'node.state.next()', '() => true', '{ next: new Count().next() }'),
 }; // prettier-ignore
 
 describe('protocol checking across coding styles', () => {
@@ -56,7 +59,7 @@ describe('protocol checking across coding styles', () => {
     ['pass', CORRECT],
   ] as const) {
     for (const [name, code] of Object.entries(cases)) {
-      it(`gives "${expected}" for a protocol that uses ${name}`, async () => {
+      it(`returns the verdict "${expected}" for a protocol that uses ${name}`, async () => {
         const experiment = protocolOf(code);
         const verdicts = [(await run(experiment)).verdict, explore(experiment).verdict];
         expect(verdicts).to.deep.equal([expected, expected]);
@@ -64,7 +67,7 @@ describe('protocol checking across coding styles', () => {
     }
   }
 
-  it("doesn't merge states that differ in a closure whose source also appears at the top level", () => {
+  it("distinguishes states by a closure's variables, even if a top-level function has identical source", () => {
     const code = `let n = 0; const top = () => n;
       const hold = (n) => () => n;
       export default {
@@ -75,7 +78,7 @@ describe('protocol checking across coding styles', () => {
           else node.decide(1);
         },
       };`;
-    // The bundler would rename the inner variable, so store the code as a bundle.
+    // Mark the code as already bundled, because the bundler would otherwise rename the inner `n`.
     const bundle = `// A protocol with all that it imports, bundled by Murmuration.\n${code.replace('export default', 'module.exports =')}`;
     expect(explore(protocolOf(bundle)).verdict).to.equal('fail');
   });
@@ -84,7 +87,7 @@ describe('protocol checking across coding styles', () => {
     '10 + 100 * Math.floor(3 * Math.random())',
     '((r) => 100 + 400 * r * (1 - r))(Math.random())',
   ]) {
-    it(`doesn't mistake ${duration} for a range of durations`, () => {
+    it(`doesn't treat the timer duration ${duration} as simple jitter`, () => {
       const code = `export default { start: (node) => node.after(${duration}, 'a'), timer: (node) => node.decide(1) };`;
       expect(explore(protocolOf(code)).verdict).to.equal('unknown');
     });

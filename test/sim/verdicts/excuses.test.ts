@@ -1,4 +1,4 @@
-/** A fault excuses only the failures that it could have caused. */
+/** Checks tolerate (excuse) a failure only if an injected fault could have caused it. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, type ExperimentInput } from '../../../pkg/lab/index.ts';
@@ -16,7 +16,7 @@ async function membership(settings: object, schedule: readonly object[], seed: n
   return { verdict, detail, ...result.measures.membership! };
 }
 
-describe('a fault on one member', () => {
+describe('the membership stability check', () => {
   const HASTY = { suspicionMs: 100, probeMs: 100, timeoutMs: 40 };
   const OVERLOAD = { fault: 'burn', nodes: ['n8'], atMs: 1000, forMs: 12_000 };
 
@@ -25,7 +25,7 @@ describe('a fault on one member', () => {
     { fault: 'partition', direction: 'out' },
     { fault: 'loss', share: 1 },
   ]) {
-    it(`doesn't excuse removing a different member if the faulty one can't send: ${JSON.stringify(fault)}`, async () => {
+    it(`fails on a false removal even if an unrelated node can't send: ${JSON.stringify(fault)}`, async () => {
       const unrelated = { ...fault, nodes: ['n2'], atMs: 500, forMs: 14_000 };
       const { verdict, falseRemovals } = await membership(HASTY, [OVERLOAD, unrelated], 7);
       expect(verdict).to.equal('fail');
@@ -35,32 +35,32 @@ describe('a fault on one member', () => {
 
   const CUT_OFF = [1, 3, 4, 5, 6, 7, 8, 9, 10].map((i) => `n2 <> n${i}`);
   for (const [name, ...unrelated] of [
-    ['cutting all of its links', { fault: 'cut', edges: CUT_OFF }],
+    ["cuts to all of an unrelated node's links", { fault: 'cut', edges: CUT_OFF }],
     [
       'a cut link to a crashed node',
       { fault: 'crash', nodes: ['n2'] },
       { fault: 'cut', edges: ['n2 <> n8'] },
     ],
     [
-      'partitioning a paused node',
+      'a partition around an unrelated, paused node',
       { fault: 'pause', nodes: ['n2'] },
       { fault: 'partition', nodes: ['n2'], direction: 'in' },
     ],
   ] as const) {
-    it(`doesn't excuse removing another member: ${name}`, async () => {
+    it(`fails on a false removal despite ${name}`, async () => {
       const schedule = [OVERLOAD, ...unrelated.map((fault) => ({ ...fault, atMs: 0 }))];
       expect((await membership(HASTY, schedule, 8)).verdict).to.equal('fail');
     });
   }
 
-  it("excuses false suspicions spread by a node that can't receive, but still counts them", async () => {
+  it("tolerates false suspicions spread by a node that can't receive, but still counts them", async () => {
     const deaf = { fault: 'partition', nodes: ['n2'], direction: 'in', atMs: 500, forMs: 20_000 };
     const { verdict, falseSuspicions } = await membership({}, [deaf], 7);
     expect(verdict).to.equal('pass');
     expect(falseSuspicions).to.be.above(0);
   });
 
-  it('excuses stale accusations that the two sides of a partition exchange after it heals', async () => {
+  it('tolerates stale accusations that the two sides of a partition exchange after it heals', async () => {
     const split = { fault: 'partition', nodes: ['n1', 'n2', 'n3', 'n4'], atMs: 500, forMs: 9000 };
     for (let seed = 1; seed <= 5; seed++)
       expect((await membership({}, [split], seed)).verdict, `seed ${seed}`).to.equal('pass');

@@ -25,13 +25,13 @@ describe('predicates on generated states', () => {
     ['explore', modelChecker, quickOrLong(SEEDS_FOR_ALL_SHAPES, 12 * SEEDS_FOR_ALL_SHAPES)],
     ['report --check', storedRun, quickOrLong(5, 12 * SEEDS_FOR_ALL_SHAPES)],
   ] as const) {
-    it(`get the same verdict from ${name} as on the live object`, async () => {
+    it(`get the same verdict from "${name}" as when they're evaluated directly on the node's state`, async () => {
       const seeds = seedsUpTo(seedCount);
       expectLiveVerdicts(await compareVerdicts(engine, seeds, folder));
     });
   }
 
-  it('include states that are large enough to be stored as patches', async () => {
+  it("are also tested on a state that's large enough to be stored as patches", async () => {
     const [protocol, here] = [generateProtocol(4), folder()];
     expect(protocol.isLarge).to.equal(true);
     await storedRun(protocol, here);

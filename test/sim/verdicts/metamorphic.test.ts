@@ -7,7 +7,7 @@ import { expectSameVerdicts } from '../../support/metamorphic/compare.ts';
 import { nameOf, type Case } from '../../support/metamorphic/subject.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** Cases that were written to be sensitive to changes get more variants. */
+/** Returns the number of variants to test for a case. Cases that were designed to be sensitive to changes get more. */
 function variantsOf(known: Case): number {
   const isSensitive = SOURCE_CASES.includes(known) || known.bystander !== undefined;
   return isSensitive ? quickOrLong(5, 35) : quickOrLong(1, 8);
@@ -16,7 +16,7 @@ function variantsOf(known: Case): number {
 describe('verdicts after irrelevant changes', () => {
   const newFolder = temporaryFolders();
 
-  it('are compared for enough variants of distinct cases', () => {
+  it('are tested on more than 250 variants of uniquely named cases', () => {
     const cases = Object.values(CASES).flat();
     expect(new Set(cases.map(nameOf)).size).to.equal(cases.length);
     expect(cases.reduce((sum, known) => sum + variantsOf(known), 0)).to.be.above(

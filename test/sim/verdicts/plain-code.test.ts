@@ -15,7 +15,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const newFolder = temporaryFolders();
 
-/** Saves files to a new folder, and returns a one-second simulation of them. */
+/** Saves the files to a new folder, and returns an experiment that simulates their protocol for one second. */
 function experimentWith(files: Record<string, string>, fields = {}): ExperimentInput {
   const folder = newFolder();
   copyFileSync(join(REPO_ROOT, 'examples/protocol/murmuration.py'), join(folder, 'murmuration.py'));
@@ -51,7 +51,7 @@ describe('an invariant', () => {
     [600, 'fail'],
     [5000, 'fail'],
   ] as const) {
-    it(`gives "${verdict}" for a 500 ms deadline if the state doesn't change until ${electedAt} ms`, async () => {
+    it(`gets the verdict "${verdict}" if it requires a leader by 500 ms and the election is set for ${electedAt} ms`, async () => {
       const result = await run(
         javascript(`export default {
         start: (node) => node.after(${electedAt}, 'elect'),
@@ -63,7 +63,7 @@ describe('an invariant', () => {
     });
   }
 
-  it('is retried with the finished state if it throws on a half-updated one', async () => {
+  it("is retried on the handler's final state if it throws on a state that a crash left partially updated", async () => {
     const experiment = javascript(
       `export default {
       start(node) { node.broadcast(1); node.state.seen = []; }, message() {},
@@ -95,7 +95,7 @@ describe("a name that isn't part of the protocol API", () => {
     ['start(node) { node.leads = true; }, checks: { a: ({ nodes }) => !nodes[0].leads }', 'leads'],
     ['init() {}, message() {}', 'init', 'start'],
   ] as const) {
-    it(`gets a warning from run, search, and explore in { ${parts} }`, async () => {
+    it(`triggers a warning from run(), search(), and explore(): { ${parts} }`, async () => {
       const experiment = javascript(`export default { ${parts} };`);
       for (const { warnings = [] } of [
         await run(experiment),
@@ -106,7 +106,7 @@ describe("a name that isn't part of the protocol API", () => {
     });
   }
 
-  it("gets no warning if it's the user's own helper, setting, or field", async () => {
+  it("triggers no warning if it's a user-defined helper, setting, or field", async () => {
     const { warnings, verdict } = await run(
       javascript(`export default {
       timeout: 5, rules: { a: () => 1 }, init() {},
@@ -117,7 +117,7 @@ describe("a name that isn't part of the protocol API", () => {
   });
 });
 
-describe('a variable outside the state', () => {
+describe('checking variables outside node.state, where "count" changes and "max" doesn\'t', () => {
   for (const [field, verdict] of [
     ['count', 'unknown'],
     ['max', 'pass'],
@@ -140,7 +140,7 @@ describe('a variable outside the state', () => {
         'checks.mjs': `import { ${field} } from './lib.mjs'; export default { checks: { a: () => ${field} < 2 } };`,
       },
     })) {
-      it(`gives "${verdict}" if ${style} reads ${field}`, async () => {
+      it(`gives the verdict "${verdict}" if ${style} reads "${field}"`, async () => {
         const experiment = experimentWith(files);
         expect([(await run(experiment)).verdict, explore(experiment).verdict]).to.deep.equal([
           verdict,
@@ -149,7 +149,7 @@ describe('a variable outside the state', () => {
       });
     }
 
-    it(`gives "${verdict}" if a Python check reads ${field}`, async () => {
+    it(`gives the verdict "${verdict}" if a Python check reads "${field}"`, async () => {
       const code = `class P(Node):\n  count, max = 0, 1\n  def start(self, saved): P.count += 2\nrun(P, {"a": lambda run: [] if P.${field} < 2 else ["high"]})`;
       expect((await run(python(code))).verdict).to.equal(verdict);
     });
@@ -186,7 +186,7 @@ describe('a Python protocol', () => {
       expect((await run(experiment, { seed })).verdict).to.equal('pass');
   });
 
-  it('reports its state at the crash point', async () => {
+  it('reports its state as of the crash when it crashes in the middle of a handler', async () => {
     const code =
       'class P(Node):\n  def start(self, saved):\n    self.x = 1; self.broadcast(0); self.x = 2\nrun(P)';
     const result = await run(python(code, { faults: { plan: [{ node: 'n1', afterSends: 1 }] } }));

@@ -62,7 +62,7 @@ describe('decision and request tracking', () => {
   const simulate = protocolRunner();
   const restart = { schedule: [{ fault: 'restart', nodes: ['n1'], atMs: 50, forMs: 10 }] };
 
-  it('gives a custom "integrity" check the first decision, and reports the built-in check separately', async () => {
+  it('passes a node\'s first decision to a custom "integrity" check, and reports the built-in check separately', async () => {
     const result = await simulate(
       `export default {
         start: (node) => node.decide(node.now > 50),
@@ -139,7 +139,7 @@ describe('random faults', () => {
     expect(found.verdict).to.equal('fail');
   });
 
-  it('leave room for faults.crash when churn affects all nodes', async () => {
+  it("don't prevent faults.crash from crashing a node when churn affects all nodes", async () => {
     const sets = ['faults.random={churn: {stayMs: 100, awayMs: 10}}', 'faults.crash.probability=1'];
     const { exercised } = await run(load('missing-restarts', ...sets));
     expect(exercised?.faults.crash?.effective).to.equal(1);
@@ -168,7 +168,7 @@ describe('vacuity detection', () => {
   const simulate = protocolRunner();
   const late = 'faults={schedule: [{fault: pause, nodes: [n2], atMs: 500, forMs: 5}]}';
 
-  it('marks a run as unknown if its faults never started', async () => {
+  it('marks a run as inconclusive if its faults never started', async () => {
     const result = await run(load('no-fault-begins', late));
     expect(result.verdict).to.equal('unknown');
     expectMentions(checkVerdictText(result, 'faults'), 'atMs');
@@ -212,7 +212,7 @@ describe('vacuity detection', () => {
       'protocol.settleMs',
     ],
     [
-      'a restart whose save trigger never fires',
+      'a restart whose "after: save" trigger never fires',
       ['faults={schedule: [{fault: restart, nodes: [n2], atMs: 0, after: save, forMs: 1}]}'],
       'faults.schedule[0].after',
     ],
@@ -226,18 +226,18 @@ describe('vacuity detection', () => {
       'clock jumps',
     ],
     [
-      'a crash whose send count is never reached',
+      'a crash whose afterSends count is never reached',
       ['faults={plan: [{node: n1, afterSends: 9}]}'],
       'faults.plan[0].afterSends',
     ],
     [
-      "crashes that f doesn't allow",
+      "crashes that protocol.f doesn't allow",
       ['protocol.f=0', 'faults={crash: {probability: 1}}'],
       'protocol.f',
     ],
     ['a loss rate that dropped no messages', ['faults={}', 'network.loss=1e-9'], 'network.loss'],
   ] as const) {
-    it(`makes a simulation test unknown and reports ${what}`, async () => {
+    it(`makes simulation testing inconclusive and reports ${what}`, async () => {
       const found = await search(load('no-fault-begins', ...sets), { runs: 5, jobs: 1 });
       expect(found.verdict).to.equal('unknown');
       expectMentions(found.gaps.join(' '), ...facts);
@@ -255,7 +255,7 @@ describe('vacuity detection', () => {
     });
   });
 
-  it('makes a simulation test unknown if the selected check was skipped in every run', async () => {
+  it('makes simulation testing inconclusive if the selected check was skipped in every run', async () => {
     const sets = ['agreement.rule=median', 'agreement.maxRounds=20'];
     const config = loadConfig({
       file: join(REPO_ROOT, 'examples/byzantine.yaml'),
@@ -266,7 +266,7 @@ describe('vacuity detection', () => {
     expectMentions(found.gaps.join(' '), 'contraction');
   });
 
-  it('marks the other checks as unknown when an error ends the run', async () => {
+  it('fails "no-errors" and marks the other checks as inconclusive when an error ends the run', async () => {
     const broken = code('heartbeat').replace("node.after(0, 'beat');", 'node.missing();');
     const result = await simulate(broken, { protocol: { settleMs: 100 } });
     const verdicts = ['no-errors', 'right view', 'termination'].map(
