@@ -6,7 +6,7 @@
  */
 export const TEST_SIGNIFICANCE_LEVEL = 1e-4;
 
-/** Bins with a lower expected count are pooled with their neighbors, as the chi-square test requires. */
+/** Bins whose expected count is below this are pooled with their neighbors, as the chi-square test requires. */
 const EXPECTED_MIN = 5;
 
 /**
@@ -75,7 +75,7 @@ function logFactorial(n: number): number {
 function upperGamma(a: number, x: number): number {
   const whole = Number.isInteger(a);
   let q = whole ? Math.exp(-x) : complementaryError(Math.sqrt(x));
-  // The logarithm of x^b e^-x / Gamma(b + 1).
+  // `term` holds the logarithm of x^b e^-x / Gamma(b + 1).
   let b = whole ? 1 : 0.5;
   let term = b * Math.log(x) - x - (whole ? 0 : Math.log(Math.sqrt(Math.PI) / 2));
   for (; b < a; b += 1) {

@@ -11,7 +11,8 @@ export function temporaryFolders(): () => string {
     for (const folder of made) rmSync(folder, { recursive: true, force: true });
   });
   return () => {
-    // On macOS, the temporary folder is behind a symbolic link, and the program reports real paths.
+    // Resolve symbolic links to match the paths that the program reports. On macOS, the temporary folder is behind a
+    // link.
     const folder = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-test-')));
     made.push(folder);
     return folder;

@@ -11,7 +11,7 @@ export const VERDICT_LINES = {
   unknown: /^UNKNOWN\b/m,
 } as const;
 
-/** How checks describe an incomplete run. The `cause` field gives the reason. */
+/** The phrase that check messages use for an incomplete run. The `cause` field gives the reason. */
 export const INCOMPLETE_RUN_TEXT = "didn't finish";
 
 /** The conventional wording for a spelling suggestion. */

@@ -21,7 +21,9 @@ function mentions(text: string, key: string): boolean {
   return (text.match(/`[^`\n]+`/g) ?? []).some((span) => span.split(/\W+/).includes(key));
 }
 
-/** Whether a setting has a heading or a row, or is named in the one place where a reader would look for it. */
+/**
+ * Whether a setting has its own heading or table row, or is mentioned in the section or row that describes its parent.
+ */
 function isDocumented(page: string, name: string): boolean {
   if (sectionOf(page, `\`${name}\``) !== '') return true;
   const steps = name.replaceAll(/\[\]|\.\*/g, '').split('.');
@@ -38,7 +40,7 @@ function isDocumented(page: string, name: string): boolean {
   const depth = sectionOf(page, `\`${steps.slice(0, 2).join('.')}\``) === '' ? 1 : 2;
   const section = sectionOf(page, `\`${steps.slice(0, depth).join('.')}\``);
   const path = steps.slice(depth);
-  // The keys of a section's list entries and ranges are described in its text.
+  // The keys of list entries and ranges have no table rows, so look for them anywhere in the section's text.
   if (path.length === 1 && /\[\]|\*/.test(name)) return mentions(section, key);
   if (rowOf(section, path.join('.')) !== undefined || section.includes(`\n| \`${path.join('.')}.`))
     return true;
@@ -67,12 +69,12 @@ describe('the experiment file reference', () => {
     ['`rewire`', 'gossip.topology.rewire'],
     ['| `firstCell`', 'nodes.inputs.firstCell'],
   ] as const) {
-    it(`would be reported as incomplete without ${name}`, () => {
+    it(`fails the completeness check when ${name} is removed from it`, () => {
       expect(missingFrom(PAGE.replaceAll(text, ''))).to.include(name);
     });
   }
 
-  it('describes every row in a sentence', () => {
+  it('ends every row of its settings tables with a descriptive sentence', () => {
     const rows = PAGE.match(/^\| `[^✓\n]*$/gm) ?? [];
     expect(rows).to.have.length.above(100);
     for (const row of rows) expect(row).to.match(/\| [^|]*\w{3}[^|]*\. \|$/);

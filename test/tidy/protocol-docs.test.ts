@@ -12,7 +12,7 @@ describe('the protocol reference', () => {
     expect(page).to.equal(protocolsMarkdown(page));
   });
 
-  it('lists each member once, with the first paragraph of its comment', () => {
+  it('lists each interface member once, with the first paragraph of its doc comment', () => {
     const source = sourceWith(
       '/** The ID. */',
       'readonly self: string;',
@@ -31,7 +31,7 @@ describe('the protocol reference', () => {
     ]);
   });
 
-  it('rejects a member that has no comment', () => {
+  it("can't be generated if an interface member has no doc comment", () => {
     expect(() => membersOf(sourceWith('cancel(): void;'), 'Node')).to.throw('Node.cancel');
   });
 });

@@ -7,7 +7,7 @@ interface LockedPackage {
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
-/** Whether `name` resolves to a lockfile entry from the package at `path`, following Node's lookup rules. */
+/** Whether the lockfile contains the dependency `name` of the package at `path`, following Node's lookup rules. */
 function lookUp(
   packages: Readonly<Record<string, LockedPackage>>,
   path: string,
@@ -23,7 +23,8 @@ for (const file of ['package-lock.json', 'test/bench/rivals/package-lock.json'])
   describe(file, () => {
     const lock: { packages: Readonly<Record<string, LockedPackage>> } = JSON.parse(read(file));
 
-    it('has packages', () => expect(Object.keys(lock.packages)).to.have.length.above(1));
+    it('lists at least one dependency', () =>
+      expect(Object.keys(lock.packages)).to.have.length.above(1));
 
     it('locks the optional dependencies for every platform', () => {
       const missing = Object.entries(lock.packages).flatMap(
@@ -45,7 +46,7 @@ for (const file of ['package-lock.json', 'test/bench/rivals/package-lock.json'])
 }
 
 describe('the repository', () => {
-  it('has no pre or post scripts, which npm skips with ignore-scripts=true', () => {
+  it('has no "pre" or "post" npm scripts, which ignore-scripts=true would skip', () => {
     const names = Object.keys(JSON.parse(read('package.json')).scripts);
     expect(names).to.include('test');
     const hooks = names.flatMap((name) => [`pre${name}`, `post${name}`]);

@@ -5,7 +5,7 @@ import { awaitResponse, errorOf, groupOf, valueOf, type CurrentClusterGetter } f
 import { expectMentions } from '../facts.ts';
 import { addressText } from '../../../pkg/core/ip.ts';
 
-/** Values that aren't a valid name, node, argument list, or call target. */
+/** Values to pass where a name, node, argument list, or call target is expected. Nearly all are invalid. */
 const ODD: readonly unknown[] = [undefined, null, 0, NaN, true, '', [], {}, new Map(), () => 0, 7n];
 
 export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
@@ -36,7 +36,8 @@ export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
           const { error } = await awaitResponse(cluster, (take) =>
             a.local.comm.send([odd, odd], remote, take),
           );
-          // The empty string is a valid string, and removing something that doesn't exist isn't an error.
+          // Only the empty string may succeed: it has the right type for a name, and removing something that doesn't
+          // exist isn't an error.
           if (error === null) expect(odd, `${service}.${method}`).to.be.oneOf(['']);
           else
             expect(error, `${service}.${method}`).to.be.an.instanceOf(Error).with.property('code');
@@ -50,7 +51,7 @@ export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
       );
     });
 
-    it("can't reach properties inherited from Object.prototype", async () => {
+    it('are treated as unknown names when they match a property of Object.prototype', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const inherited = ['constructor', '__proto__', 'toString', 'hasOwnProperty'];
@@ -82,7 +83,7 @@ export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
       }
     });
 
-    it("can't create a group with a reserved name", async () => {
+    it('cause ERR_RESERVED when they give a group a reserved name', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       for (const gid of [
@@ -103,7 +104,7 @@ export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
       }
     });
 
-    it('are rejected by comm.send with an error that names the invalid field', async () => {
+    it('are rejected by comm.send() with an error that names the invalid field', async () => {
       const cluster = current();
       const { local, node } = await cluster.start();
       const good = { node, service: 'status', method: 'get' };
@@ -131,7 +132,7 @@ export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
       }
     });
 
-    it("fail with ERR_UNENCODABLE if they can't be serialized, as do return values", async () => {
+    it("cause ERR_UNENCODABLE when they can't be serialized, and so do unserializable results", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const service = {
@@ -149,8 +150,8 @@ export function invalidArgumentsSuite(current: CurrentClusterGetter): void {
     });
   });
 
-  describe('short IDs', () => {
-    it('cause an error that names both nodes when they collide, and leave the groups unchanged', async () => {
+  describe('a short ID collision', () => {
+    it('causes an error that names both nodes, and leaves the groups unchanged', async () => {
       const cluster = current();
       const { local, ...a } = await cluster.start();
       const [one, two] = colliding(cluster, a.node.ip);

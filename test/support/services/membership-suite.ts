@@ -1,4 +1,7 @@
-/** Tests that groups follow the failure detector. The same suite runs on simulated and real nodes. */
+/**
+ * Tests that groups drop and readmit nodes as the failure detector reports changes. The same suite runs on simulated
+ * and real nodes.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { MemberChange } from '../../../pkg/services/api.ts';
@@ -45,25 +48,33 @@ export function membershipSuite(
   };
 
   describe('the "all" group', () => {
-    largeScaleTest('converges on every node after one node adds the others', 6, async (crowd) => {
-      await untilSeen(crowd, 'all', everybody(crowd));
-      expect(crowd.changes.map(({ state }) => state)).to.deep.equal(
-        crowd.others.map(() => 'alive'),
-      );
-      expect(crowd.changes.map(({ sid }) => sid)).to.have.members(
-        crowd.others.map((node) => crowd.cluster.sidOf(node)),
-      );
-    });
+    largeScaleTest(
+      'has the same members on every node after one node adds the others',
+      6,
+      async (crowd) => {
+        await untilSeen(crowd, 'all', everybody(crowd));
+        expect(crowd.changes.map(({ state }) => state)).to.deep.equal(
+          crowd.others.map(() => 'alive'),
+        );
+        expect(crowd.changes.map(({ sid }) => sid)).to.have.members(
+          crowd.others.map((node) => crowd.cluster.sidOf(node)),
+        );
+      },
+    );
 
-    largeScaleTest('drops a killed node from every view, as do other groups', 5, async (crowd) => {
-      await together(crowd);
-      const [dead, ...living] = crowd.others;
-      await crowd.kill(the(dead));
-      await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
-      await untilSeen(crowd, 'crew', [crowd.first.node, ...living], living);
-      expect(statesOf(crowd, the(dead)).at(-1)).to.equal('dead');
-      for (const node of living) expect(statesOf(crowd, node)).to.not.include('dead');
-    });
+    largeScaleTest(
+      'drops a killed node on every surviving node, and so does a custom group',
+      5,
+      async (crowd) => {
+        await together(crowd);
+        const [dead, ...living] = crowd.others;
+        await crowd.kill(the(dead));
+        await untilSeen(crowd, 'all', [crowd.first.node, ...living], living);
+        await untilSeen(crowd, 'crew', [crowd.first.node, ...living], living);
+        expect(statesOf(crowd, the(dead)).at(-1)).to.equal('dead');
+        for (const node of living) expect(statesOf(crowd, node)).to.not.include('dead');
+      },
+    );
 
     largeScaleTest(
       'drops a paused node within the detection time, and readmits it when it resumes',
@@ -143,7 +154,7 @@ export function membershipSuite(
     );
 
     largeScaleTest(
-      'drops a node that leaves through status.stop without suspecting it first',
+      'drops a node that leaves through status.stop(), without ever suspecting it',
       4,
       async (crowd) => {
         await together(crowd);
@@ -166,7 +177,7 @@ export function membershipSuite(
         const [unwanted, other] = [the(crowd.others[0]), the(crowd.others[1])];
         const sid = cluster.sidOf(unwanted);
         await valueOf(cluster, (take) => first.local.groups.rem('all', sid, take));
-        // The node is declared dead and then refutes that, which alone must not put it back in the group.
+        // Have the node declared dead, then let it come back. Its return must not undo the user's removal.
         await crowd.pause(unwanted);
         await cluster.until(() => statesOf(crowd, unwanted).at(-1) === 'dead');
         await crowd.resume(unwanted);
@@ -180,7 +191,7 @@ export function membershipSuite(
     );
 
     largeScaleTest(
-      'readmits a resumed node without adding it to a group that was recreated without it',
+      'readmits a resumed node, which stays out of a custom group that was recreated without it',
       3,
       async (crowd) => {
         await together(crowd);
@@ -261,7 +272,7 @@ async function together(crowd: MembershipFixture): Promise<void> {
 }
 
 /**
- * Waits until the first node and the nodes in `by` see exactly these nodes in the group.
+ * Waits until the group contains exactly `nodes`, as seen by the first node and by each node in `by`.
  * @param own Whether to check the first node's view.
  */
 async function untilSeen(

@@ -57,8 +57,8 @@ class Model {
   }
 
   /**
-   * A new process receives the services already installed on its group. If it's a member only in other nodes' views, it
-   * may or may not receive the services from them.
+   * Predicts which version of `news` a newly started node has. A member of the group receives the latest version. A
+   * nonmember is unpredictable, because other nodes may still list it as a member and send it the service.
    */
   startedWith(sid: string): void {
     this.vague.delete(sid);
@@ -141,7 +141,10 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
     }
     return `${model.news}`;
   },
-  /** A node that another node restarted receives the service once the first node learns of the restart. */
+  /**
+   * Checks each member's version of `news`. This has to poll, because a member restarted by another node doesn't
+   * receive the service until the first node learns of the restart.
+   */
   async hear(model) {
     const { cluster, first, told } = model;
     const members = model.members.filter((sid) => !model.vague.has(sid));

@@ -1,6 +1,6 @@
 /**
- * Tests that every way of sending a value captures it at call time, so a program is free to mutate its objects
- * afterward.
+ * Tests that a value is copied at the moment it's sent, whichever API sends it, so a program is free to mutate its
+ * objects afterward.
  */
 import { expect } from 'chai';
 import * as fc from 'fast-check';
@@ -136,7 +136,7 @@ export function copyOnSendSuite(current: CurrentClusterGetter): void {
       expect(answers).to.deep.equal([{ i: 0 }, { i: 1 }, { i: 2 }]);
     });
 
-    it("doesn't affect the group created by local.groups.put or <gid>.groups.put", async () => {
+    it("doesn't affect a group created by local.groups.put() or <gid>.groups.put()", async () => {
       const { cluster, from, to } = await rigOf(current());
       for (const put of [from.local.groups.put, services(from, 'crew').groups.put]) {
         const nodes: Record<string, Group[string]> = { ...groupOf([to]) };

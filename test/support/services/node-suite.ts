@@ -91,7 +91,7 @@ export function nodeSuite(current: CurrentClusterGetter): void {
       expect(there.code, 'groups are views of one node').to.equal('ERR_NO_GROUP');
     });
 
-    it("replaces a group's members when put is called again", async () => {
+    it("replaces a group's members when put() is called again", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       await valueOf(cluster, (take) => a.local.groups.put('crew', groupOf([a, b]), take));
@@ -132,7 +132,7 @@ export function nodeSuite(current: CurrentClusterGetter): void {
       expect(await valueOf(cluster, (take) => groups.get('crew', take))).to.deep.equal({});
     });
 
-    it('reports no change for an unknown group or node, an existing member, or the "local" group', async () => {
+    it('ignores add() or rem() for an unknown group or node, an existing member, or the "local" group', async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const { groups } = a.local;
@@ -212,7 +212,7 @@ export function nodeSuite(current: CurrentClusterGetter): void {
       expect(await get('mine'), 'the latest').to.equal(other);
     });
 
-    it('falls back to a built-in service for methods that its replacement lacks', async () => {
+    it("falls back to the built-in method when a custom service of the same name doesn't define it", async () => {
       const cluster = current();
       const [a, b] = [await cluster.start(), await cluster.start()];
       const call = (method: string, args: unknown[] = []) => {
@@ -229,7 +229,7 @@ export function nodeSuite(current: CurrentClusterGetter): void {
       expect(await call('stop')).to.deep.equal(b.node);
     });
 
-    it('allows a custom service named "rpc" without breaking spawn', async () => {
+    it('allows a custom service named "rpc" without breaking status.spawn()', async () => {
       const cluster = current();
       const { local, node, ...member } = await cluster.start();
       const mine = { call: (text: string) => `called ${text}` };
@@ -255,7 +255,7 @@ export function nodeSuite(current: CurrentClusterGetter): void {
       }
     });
 
-    it('reports whether rem removed a service, and lists the available services when get fails', async () => {
+    it('reports whether rem() removed a service, and lists the available services when get() fails', async () => {
       const cluster = current();
       const { local } = await cluster.start();
       await valueOf(cluster, (take) => local.routes.put({}, 'mine', take));

@@ -59,7 +59,7 @@ export function rumorSuite(current: CurrentClusterGetter): void {
       expect(heard.map(({ sid }) => sid)).to.have.members(members.slice(1).map(({ sid }) => sid));
     });
 
-    it("reaches every member when the sender is outside the group, and no one when it's the only member", async () => {
+    it('reaches every member if the sender is outside the group, and no one if the sender is the only member', async () => {
       const cluster = current();
       const { members, first } = await startGroupedNodes(cluster, 4);
       const heard = await installRumorListeners(cluster, members);
@@ -164,7 +164,7 @@ export function rumorSuite(current: CurrentClusterGetter): void {
       ]);
     });
 
-    it('fails both callbacks and sends nothing when subset returns NaN', async () => {
+    it('passes an error to both callbacks and sends nothing when subset() returns NaN', async () => {
       const cluster = current();
       const { first, members } = await startGroupedNodes(cluster, 2);
       const heard = await installRumorListeners(cluster, members);
@@ -205,7 +205,7 @@ export function rumorSuite(current: CurrentClusterGetter): void {
       }
     });
 
-    it('rejects a group with an invalid or conflicting gossip policy', async () => {
+    it("can't be configured with invalid or conflicting gossip options", async () => {
       const cluster = current();
       const { first } = await startGroupedNodes(cluster, 2);
       for (const bad of [

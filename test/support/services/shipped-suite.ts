@@ -24,7 +24,7 @@ const code = (text: string, mode = "'use strict';"): Callable =>
   // oxlint-disable-next-line typescript/no-implied-eval
   new Function(`${mode} return ${text}`)() as Callable;
 
-/** Methods that take no parameters, with their expected results. */
+/** Parameterless methods to ship to other nodes, with their expected results. */
 const TABLE: readonly [name: string, fn: Callable, expected: unknown][] = [
   ['require', code("() => require('fs').existsSync('/')"), true],
   ['modules of the node: scheme', code("() => require('node:path').basename('/a/b')"), 'b'],
@@ -56,7 +56,7 @@ export function shippedCodeSuite(current: CurrentClusterGetter): void {
       }
     });
 
-    it('can access the host node and its groups through the distribution global', async () => {
+    it('can access the host node and its groups through the global variable "distribution"', async () => {
       const cluster = current();
       const { members, crew } = await startGroupedNodes(cluster, 2);
       const service = {
@@ -78,7 +78,7 @@ export function shippedCodeSuite(current: CurrentClusterGetter): void {
       expect(Object.values(await ask('none'))).to.deep.equal(['undefined', 'undefined']);
     });
 
-    it("includes a service's class methods, unless they use private fields", async () => {
+    it('can be a class instance, whose methods are shipped unless they use private fields', async () => {
       const cluster = current();
       const { first, crew, members } = await startGroupedNodes(cluster, 2);
       const [Counter, Private, Arrow] = code(`function () {
@@ -107,7 +107,7 @@ export function shippedCodeSuite(current: CurrentClusterGetter): void {
       expect(Object.values(await call('arrow', 'seen'))).to.deep.equal(['seen', 'seen']);
     });
 
-    it('includes templates, so a group has the same services on all of its nodes', async () => {
+    it('can be a service template, which gives a group the same service on all of its nodes', async () => {
       const cluster = current();
       const { first, crew, members } = await startGroupedNodes(cluster, 2);
       const group = groupOf(members);
@@ -136,7 +136,7 @@ export function shippedCodeSuite(current: CurrentClusterGetter): void {
       expectMentions(error.message, 'outside is not defined');
     });
 
-    it("includes onStart and functions from Node's built-in modules", async () => {
+    it("can be an onStart() hook or a function from one of Node's built-in modules", async () => {
       const cluster = current();
       const { first, crew, members } = await startGroupedNodes(cluster, 2);
       const onStart = code(

@@ -1,4 +1,7 @@
-/** Gets each engine's verdicts on generated predicates, and compares them with the results on the live object. */
+/**
+ * Gets each engine's verdicts on generated predicates, and compares them with the results of running the predicates as
+ * ordinary JavaScript.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -10,7 +13,10 @@ import { generateProtocol, moduleOf, type GeneratedProtocol, type Predicate } fr
 
 type Judged = readonly [Predicate, Verdict];
 
-/** Evaluates a protocol's predicates, and may write to an empty folder. A `sometimes` condition passes if it's met. */
+/**
+ * Returns verdicts on a protocol's predicates, using `folder` as an empty scratch folder. A `sometimes` condition
+ * passes if it's met.
+ */
 export type Engine = (protocol: GeneratedProtocol, folder: string) => Judged[] | Promise<Judged[]>;
 
 let filesWritten = 0;
@@ -31,7 +37,7 @@ function experimentOf(
   };
 }
 
-/** Only simulation testing and model checking evaluate `sometimes` conditions. */
+/** Leaves out the `sometimes` conditions, which only simulation testing and model checking evaluate. */
 function withoutSometimes({ predicates }: GeneratedProtocol): Predicate[] {
   return predicates.filter(({ section }) => section !== 'sometimes');
 }
@@ -62,7 +68,7 @@ export const storedRun: Engine = async (protocol, folder) => {
   return verdictsIn(JSON.parse(stdout).checks, predicates);
 };
 
-/** A `sometimes` condition that can't be evaluated stops the search with an error that names the condition. */
+/** Returns the `sometimes` condition that the error names as impossible to evaluate. Rethrows any other error. */
 function rejectedBy(error: unknown, predicates: readonly Predicate[]): Predicate {
   const message = error instanceof LabError && error.code === 'ERR_PROTOCOL' ? error.message : '';
   const rejected = predicates.find(
@@ -73,8 +79,9 @@ function rejectedBy(error: unknown, predicates: readonly Predicate[]): Predicate
 }
 
 /**
- * Each search starts a worker thread, which is slow, so predicates share a search where they can. A search stops at
- * the first failure, so we try only one of each protocol's false invariants and checks.
+ * Gets verdicts from simulation testing. Each `search()` call starts a worker thread, which is slow, so we batch the
+ * predicates where we can. A search stops at the first failure, so we test only one false invariant or check per
+ * protocol.
  */
 export const randomSearch: Engine = async (protocol, folder) => {
   const searchWith = (predicates: readonly Predicate[]) =>
@@ -110,8 +117,8 @@ export const randomSearch: Engine = async (protocol, folder) => {
 };
 
 /**
- * The checker stops at the first violation, so each false predicate needs its own search. The true predicates share
- * one, which also shows whether they can affect each other.
+ * Gets verdicts from the model checker. It stops at the first violation, so each false predicate is checked separately.
+ * The true predicates are checked together, which also reveals any interference between them.
  */
 export const modelChecker: Engine = (protocol, folder) => {
   const judge = (predicates: readonly Predicate[]): Judged[] => {
@@ -119,7 +126,7 @@ export const modelChecker: Engine = (protocol, folder) => {
     if (verdict === 'pass') return predicates.map((predicate) => [predicate, 'pass']);
     const [only, ...others] = predicates;
     if (only === undefined || others.length > 0) {
-      // The verdict belongs to the predicates that the result names. Search again without them.
+      // Assign the verdict only to the predicates that the result names, then check the rest again.
       const text = violation?.text ?? leftOut.join(' ');
       const named = predicates.filter(({ name }) => textMentions(text, name));
       if (named.length === 0) return predicates.map((predicate) => [predicate, verdict]);
@@ -166,7 +173,10 @@ export async function compareVerdicts(
   return comparisons;
 }
 
-/** No verdict may be wrong, only exotic reads may be unknown, and most verdicts must be definite. */
+/**
+ * Asserts that no verdict is wrong, that only `exotic` predicates get `unknown`, and that over 75% of verdicts are
+ * definite.
+ */
 export function expectLiveVerdicts(comparisons: readonly Comparison[]): void {
   const mistakes = comparisons
     .filter(

@@ -1,11 +1,11 @@
 /** Writes random data frames in the layouts that R, pandas, and NumPy produce with their usual options. */
 import { Random, pick } from '../../../pkg/core/random.ts';
 
-/** `undefined` is a missing value. */
+/** A cell's value, or `undefined` if it's missing. */
 type Value = number | string | undefined;
 
 interface Frame {
-  /** Undefined if the tool makes up the column names. */
+  /** The column names, or `undefined` to use the exporting tool's default names. */
   readonly names: readonly string[] | undefined;
   readonly columns: readonly (readonly Value[])[];
 }
@@ -19,7 +19,7 @@ export interface Export {
 
 const CITIES = 'Oslo Bern Rome Nice Graz Venice Vienna Lima Kyiv Porto Turin Lyon'.split(' ');
 
-/** Returns the row numbers of a data frame that's unchanged, filtered, or sorted, chosen at random. */
+/** Returns row numbers that mimic an unchanged, filtered, or sorted data frame. The variant is chosen at random. */
 function rowNumbers(length: number, first: number, random: Random): readonly number[] {
   const all = Array.from({ length: 2 * length }, (_, i) => first + i);
   const filtered = random
@@ -37,7 +37,7 @@ function joined(rows: readonly (readonly string[])[], delimiter: string): string
   return rows.map((row) => `${row.join(delimiter)}\n`).join('');
 }
 
-/** `write.table`, `write.csv`, or `write.csv2`. */
+/** Formats a data frame like R's `write.table()`, `write.csv()`, or `write.csv2()`. */
 function fromR(frame: Frame, random: Random): Export {
   const isCsv = random.chance(0.5);
   const delimiter = pick(isCsv ? [',', ',', ';'] : [' ', ' ', '\t', ',', ';'], random);
@@ -59,7 +59,7 @@ function fromR(frame: Frame, random: Random): Export {
   };
 }
 
-/** `DataFrame.to_csv`. */
+/** Formats a data frame like `DataFrame.to_csv()` in pandas. */
 function fromPandas(frame: Frame, random: Random): Export {
   const [hasLabels, hasHeader] = [random.chance(0.6), random.chance(0.85)];
   const names = frame.names ?? frame.columns.map((_, i) => `${i}`);
@@ -75,7 +75,7 @@ function fromPandas(frame: Frame, random: Random): Export {
   };
 }
 
-/** `numpy.savetxt`, which writes its header as a comment. */
+/** Formats a data frame like `numpy.savetxt()`, which writes its header as a comment. */
 function fromNumPy(frame: Frame, random: Random): Export {
   const isShort = random.chance(0.5);
   const rows = rowsOf(frame, (value) => {
@@ -100,7 +100,7 @@ function numbers(length: number, random: Random): readonly number[] {
   return Array.from({ length }, () => (2 + random.integer(scale * unit)) / unit);
 }
 
-/** A column of numbers, words, or numbers with gaps. */
+/** Generates a filler column of numbers, words, or numbers with missing values. */
 function otherColumn(length: number, random: Random): readonly Value[] {
   const values = numbers(length, random);
   const words = values.map(() => pick(['road', 'rail', 'sea'], random));
@@ -110,7 +110,10 @@ function otherColumn(length: number, random: Random): readonly Value[] {
   );
 }
 
-/** A table with a column of readings. `position` counts the row labels, and `name` is undefined without a header. */
+/**
+ * Generates a table with a column of readings. `position` is that column's 1-based index, counting any row label
+ * column. `name` is its name, or `undefined` if there's no header.
+ */
 export function exportTable(seed: number): Export & {
   readonly values: readonly number[];
   readonly position: number;
@@ -131,19 +134,21 @@ export function exportTable(seed: number): Export & {
   };
 }
 
-/** An edge list of a connected graph. `endpoints` holds the positions of the two columns. */
+/**
+ * Generates the edge list of a connected graph. `endpoints` holds the 1-based indexes of the source and target columns.
+ */
 export function exportGraph(seed: number): Export & {
   readonly edges: readonly (readonly string[])[];
   readonly endpoints: readonly number[];
 } {
   const random = Random.fromSeed(seed);
-  // Nodes are numbered from 3, because no reader could tell the edge `0,1` from the header that pandas writes.
+  // Number the nodes from 3, because the edge `0,1` would look exactly like the default header that pandas writes.
   const labels: readonly Value[] = pick<readonly Value[]>(
     [CITIES, CITIES.map((_, i) => i + 3), CITIES.map((_, i) => `host${i}`)],
     random,
   );
   const nodes = random.shuffle(labels).slice(0, 7 + random.integer(5));
-  // Each node links to an earlier one, and a ring makes sure that both columns contain the same nodes.
+  // Start with a ring so that every node appears in both columns, then add random edges to earlier nodes.
   const edges = random.shuffle([
     ...nodes.map((node, i) => [node, nodes[(i + 1) % nodes.length]]),
     ...nodes.slice(3).map((node, i) => [node, nodes[1 + random.integer(i + 1)]]),

@@ -70,7 +70,7 @@ function damage(row: string[], place: number, random: Random): void {
   row.splice(place, 1, ...replacement);
 }
 
-/** A number with up to two decimals, so that every format writes it exactly. */
+/** Returns a random number with at most two decimal places, so that every format can write it exactly. */
 function valueOf(random: Random, scale: number, decimals: number): number {
   return (1 + random.integer(scale * 10 ** decimals)) / 10 ** decimals;
 }
@@ -103,7 +103,8 @@ export function generateTable(
     ...columns.map((column) => numberCell(column[i] ?? 0, style)),
   ]);
   const isDamaged = random.chance(0.4);
-  // Text above a column is a header, and without a header, a narrow row that loses a cell can still be valid.
+  // Make sure that the damage is detectable. Without a header, skip the first row, where text would be read as a
+  // header. In a narrow table, append a letter, because a row that loses a cell could still be valid.
   const victim = pick(rows.slice(titles ? 0 : 1), random);
   const place = offset + random.integer(width);
   if (isDamaged && width + offset < (titles ? 2 : 3)) victim[place] += 'x';
@@ -147,7 +148,7 @@ export function generateMatrix(seed: number, use: MatrixUse): GeneratedFile<numb
     ...row.map((value) => numberCell(value, style)),
   ]);
   const isDamaged = random.chance(0.4);
-  // A damaged first cell could be mistaken for the corner of a smaller matrix with a header row.
+  // Never damage the file's first cell, because the result could be read as a smaller matrix with a header row.
   const place = offset + random.integer(n);
   if (isDamaged) damage(pick(rows.slice(titles || place > 0 ? 0 : 1), random), place, random);
   const corner = offset === 0 ? [] : pick([['from'], [''], [''], []], random);

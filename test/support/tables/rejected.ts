@@ -1,4 +1,4 @@
-/** Checks the error that a data file is rejected with. */
+/** Asserts that reading a data file throws a `DataFileError` that mentions the given details. */
 import { expect } from 'chai';
 import { DataFileError } from '../../../pkg/config/tables/readings.ts';
 import { expectMentions, type Mention } from '../facts.ts';

@@ -14,7 +14,7 @@ const sortedDoubles = fc
   .array(finite, { minLength: 1, maxLength: 12 })
   .map((values) => values.toSorted(float.compare));
 
-describe('float', () => {
+describe('floating-point arithmetic', () => {
   it('returns the exact mean of equal values, unlike a naive mean', () => {
     expect((0.1 + 0.1 + 0.1) / 3).to.be.above(0.1);
     expect(float.mean([0.1, 0.1, 0.1])).to.equal(0.1);
@@ -63,7 +63,8 @@ describe('float', () => {
         const sorted = values.toSorted(float.compare);
         const exact = rational.mean(sorted.map(fromNumber));
         const error = Math.abs(float.mean(sorted) - Number(exact.n) / Number(exact.d));
-        // A sum below 32 is rounded 15 times by at most 2^-49, then divided by at least 1.
+        // The sum is at most 32, so each of up to 15 additions has a rounding error of at most 2^-49. Dividing by the
+        // count doesn't magnify that error.
         expect(error).to.be.below(16 * 2 ** -49);
       }),
     );
@@ -76,7 +77,7 @@ describe('float', () => {
     expect(float.equals(1, 2)).to.equal(false);
   });
 
-  it('never produces -0, which would depend on the order of equal values', () => {
+  it("returns 0 instead of -0 as a mean or midpoint, so the order of equal values doesn't matter", () => {
     for (const values of [[-0], [-0, -0], [-0, 0], [-5e-324, 0]]) {
       expect(Object.is(float.mean(values), 0)).to.equal(true);
       expect(Object.is(float.midpoint(values[0]!, values.at(-1)!), 0)).to.equal(true);
@@ -101,8 +102,8 @@ describe('float', () => {
   });
 });
 
-describe('rational', () => {
-  it('averages exactly', () => {
+describe('rational arithmetic', () => {
+  it('computes exact means and midpoints', () => {
     const values = ['1/10', '1/10', '1/10'].map((text) => rational.parse(text)!);
     expect(toText(rational.mean(values))).to.equal('1/10');
     expect(toText(rational.midpoint(rational.parse('1/3')!, rational.parse('1/2')!))).to.equal(
@@ -141,7 +142,7 @@ describe('arithmetic implementations', () => {
     }
   });
 
-  it('can be selected by name in generic code through withArithmetic', () => {
+  it('can be selected by name with withArithmetic()', () => {
     for (const name of ['float', 'rational'] as const) {
       const half = withArithmetic(name, (arithmetic) => {
         const [low, high] = [arithmetic.parse(0), arithmetic.parse(1)];

@@ -45,13 +45,13 @@ function tuples(length: number): readonly (readonly Rational[])[] {
 }
 
 describe('meanOfAcceptable', () => {
-  it('drops values that are close to too few other values, regardless of order', () => {
+  it('drops outliers that have too few values nearby, regardless of input order', () => {
     const values = [0, 3, 1, 30, -30].map(thirds);
     expect(toText(next(values, 2))).to.equal('4/9');
     expect(toText(next(values.toReversed(), 2))).to.equal('4/9');
   });
 
-  it('accepts a value exactly at the bound, but not beyond it', () => {
+  it('accepts a value whose distance from the others equals the spread bound, but not one farther away', () => {
     const at = [0, 0, 0, 3].map(thirds);
     expect(toText(next(at, 1))).to.equal('1/4');
     const beyond = [ZERO, ZERO, ZERO, fraction(1001n, 1000n)];
@@ -63,7 +63,7 @@ describe('meanOfAcceptable', () => {
   });
 
   for (const n of [4, 5]) {
-    it(`has a worst-case spread of 2t/n and validity error of t/n over a grid with n = ${n} and t = 1`, () => {
+    it(`lets one Byzantine node push results up to 2/n apart and 1/n outside the honest range when n = ${n}`, () => {
       const { apart, stray } = worst(tuples(n - 1));
       expect(toText(apart)).to.equal(toText(fraction(2n, BigInt(n))));
       expect(toText(stray)).to.equal(toText(fraction(1n, BigInt(n))));
@@ -78,10 +78,10 @@ describe('meanOfAcceptable', () => {
   });
 });
 
-describe('FCA bounds', () => {
+describe('the Fast Convergence Algorithm (FCA) bounds', () => {
   const plan = { ids: idsOf(10), f: 2, arithmetic: 'rational', delta: '5' } as const;
 
-  it('shrink the input spread by a factor of 2t/n per round', () => {
+  it('shrink by a factor of 2t/n per round, starting from the input spread', () => {
     expect([0, 1, 2].map((round) => toText(fcaSpreadBound(plan, round)))).to.deep.equal([
       '5',
       '2',
@@ -89,7 +89,7 @@ describe('FCA bounds', () => {
     ]);
   });
 
-  it('relax validity by t/n of the spread bound per round, and by t/(n - 2t) of the input spread overall', () => {
+  it('allow a validity error of t/n times the spread per round, and t/(n - 2t) times the input spread overall', () => {
     expect(toText(fcaRoundMargin(plan, 0))).to.equal('1');
     expect(toText(fcaInputMargin(plan))).to.equal('5/3');
   });

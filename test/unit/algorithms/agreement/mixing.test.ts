@@ -12,7 +12,7 @@ const PLAN = {
 
 describe('mixedValue', () => {
   for (const [name, heard, expected] of [
-    ['weights each value by its sender', { n2: 16, n3: 80 }, 3 + 8 + 10],
+    ["applies each sender's weight to its value", { n2: 16, n3: 80 }, 3 + 8 + 10],
     ['ignores the order in which values arrive', { n3: 80, n2: 16 }, 3 + 8 + 10],
     ["uses the node's own value if n2's is missing", { n3: 80 }, 3 + 4 + 10],
     ["uses the node's own value if n3's is missing", { n2: 16 }, 3 + 8 + 1],

@@ -45,14 +45,14 @@ describe('selectEvery', () => {
     });
   }
 
-  it('has a selectedCount of ceil(m / k) for m values and step k, or m for step 0', () => {
+  it('selects ceil(m / k) of m values with step k, or all with step 0, according to selectedCount()', () => {
     expect([1, 2, 3, 4, 5, 6, 7].map((m) => selectedCount(m, 3))).to.deep.equal([
       1, 1, 1, 2, 2, 2, 3,
     ]);
     expect([selectedCount(5, 0), selectedCount(0, 2)]).to.deep.equal([5, 0]);
   });
 
-  it('returns as many values as selectedCount predicts', () => {
+  it('returns as many values as selectedCount() predicts', () => {
     fc.assert(
       fc.property(fc.nat({ max: 60 }), fc.nat({ max: 20 }), (m, k) => {
         const values = Array.from({ length: m }, (_, index) => index);

@@ -36,7 +36,7 @@ describe('neighbor rules', () => {
     ['iabc', 1, 5, [], 5],
   ];
   for (const [rule, f, own, others, want] of table) {
-    it(`move a node from ${own} to ${want} under ${rule} with f = ${f} and neighbors [${others.join()}]`, () => {
+    it(`change a node's value from ${own} to ${want} under ${rule} with f = ${f} and neighbor values [${others.join()}]`, () => {
       expect(next(rule, f, own, others)).to.equal(want);
     });
   }

@@ -15,7 +15,10 @@ import { judgeAgreement } from '../../../support/judge-agreement.ts';
 
 const SEEDS_PER_CELL = 6;
 
-/** Excludes `malformed`, because this harness lacks the parsing step that rejects malformed messages. */
+/**
+ * The Byzantine strategies to test. We exclude `malformed` because this harness lacks the parsing step that rejects
+ * malformed messages.
+ */
 const lies = (model: Model): readonly StrategyName[] =>
   usableStrategies(model).filter((name) => name !== 'malformed');
 

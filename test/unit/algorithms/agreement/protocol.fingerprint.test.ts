@@ -30,7 +30,10 @@ function fingerprint(plan: AgreementPlan, events: readonly Step[]): string {
 const ASYNC = planOf({ inputs: [0, 1, 2, 3, 4], f: 2, stop: 'master' });
 const SYNC = planOf({ inputs: [0, 1, 2, 3], model: 'sync-crash', rule: 'mean', stop: 'master' });
 
-/** Pairs of histories. Their fingerprints should differ only if the node could behave differently afterward. */
+/**
+ * Pairs of event sequences. The resulting fingerprints should differ only if the node could behave differently
+ * afterward.
+ */
 const CASES: readonly (readonly [
   sameness: 'equal' | 'other',
   what: string,

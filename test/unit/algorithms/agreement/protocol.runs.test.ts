@@ -20,8 +20,8 @@ const traffic = (plan: AgreementPlan, records: readonly TraceRecord[]) =>
   trafficOf(AgreementHistory.of(plan, records)).totals;
 
 describe('runs in which messages for future rounds arrive early @slow', () => {
-  // Early messages are an easy way to deadlock. Murmuration's predecessor hung in 86% of these runs, and in every run
-  // with 8 or 16 nodes.
+  // Mishandling early messages easily causes a deadlock. The implementation that Murmuration replaces hung in 86% of
+  // these runs, and in every run with 8 or 16 nodes.
   for (const [n, f] of [
     [4, 1],
     [8, 2],
@@ -96,7 +96,7 @@ describe('runs on an unreliable network', () => {
     expect(judgeAgreement(plan, records).verdict).to.equal('unknown');
   });
 
-  it('are inconclusive and point to network.roundMs when delays exceed a synchronous round', () => {
+  it('are inconclusive, with a hint about network.roundMs, when delays exceed the synchronous round length', () => {
     const plan = planOf({
       inputs: [0, 0.4, 0.7, 1],
       model: 'sync-crash',
@@ -165,7 +165,7 @@ function factors(plan: AgreementPlan, records: readonly TraceRecord[]) {
 }
 
 describe('the worst-case adversary', () => {
-  it('attains the proven async-crash factor in every round using only delays', () => {
+  it('attains the proven async-crash contraction factor in every round using only message delays', () => {
     // The seven low-valued nodes hear from each other. The three high-valued nodes hear from each other and from four
     // of the low-valued nodes.
     const seven = new Set<NodeId>(idsOf(7));
@@ -182,8 +182,8 @@ describe('the worst-case adversary', () => {
     }
   });
 
-  it('attains the proven sync-byzantine factor in the first round by equivocating', () => {
-    // Only one honest node has a high value, which is enough for select and midpoint.
+  it('attains the proven sync-byzantine contraction factor in the first round by equivocating', () => {
+    // One honest node with a high value is enough to produce the worst case for the `select` and `midpoint` rules.
     for (const rule of ['midpoint', 'select'] as const) {
       const plan = planOf({
         inputs: [0, 0, 0, 0, 1, 0.5, 0.5],
@@ -199,7 +199,7 @@ describe('the worst-case adversary', () => {
     }
   });
 
-  it('attains a factor of c/n in a synchronous round with c crashes, after which the nodes agree', () => {
+  it('leaves c/n of the spread after a synchronous round with c crashes, and none after the next round', () => {
     // The two highest-valued nodes crash after sending to only three of the five others.
     const crashes = ['n6', 'n7'].map((id) => ({ node: nodeId(id), afterSends: 3 }));
     const plan = planOf({
@@ -217,12 +217,12 @@ describe('the worst-case adversary', () => {
   });
 });
 
-describe('local round estimates @slow', () => {
-  // One input is an outlier. A node that receives it must not move outside the range that other nodes based their
-  // estimates on. In the Byzantine model, random forged values would let the outlier through if nodes trimmed too
-  // little.
+describe('round counts estimated by each node ("stop: local") @slow', () => {
+  // One input is an outlier. A node that receives it must stay within the range that the other nodes used to estimate
+  // their round counts. In the Byzantine model, we also forge random values, which would let the outlier through if
+  // nodes trimmed too few values.
   for (const model of ['async-crash', 'async-byzantine'] as const) {
-    it(`are sufficient despite an outlier input, for 100 seeds in ${model}`, () => {
+    it(`are high enough to reach agreement despite an outlier input, for 100 seeds in ${model}`, () => {
       for (let seed = 0; seed < 100; seed++) {
         const [inputs, liars] =
           model === 'async-crash'

@@ -29,7 +29,7 @@ const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementS
   f,
 });
 
-/** The set of possible values is small, so ties are common. */
+/** Generates fractions from a small set, so that ties are common. */
 const value: fc.Arbitrary<Rational> = fc
   .tuple(fc.integer({ min: -20, max: 20 }), fc.integer({ min: 1, max: 6 }))
   .map(([n, d]) => fraction(BigInt(n), BigInt(d)));
@@ -69,7 +69,7 @@ describe('averaging rules', () => {
     ['select', 2, [0, 9, 1, 9, 5], 2],
   ];
   for (const [rule, step, given, want] of table) {
-    it(`return ${want} for ${rule} on [${given.join()}] with step ${step}`, () => {
+    it(`return ${want} when "${rule}" is applied to [${given.join()}] with step ${step}`, () => {
       expect(AVERAGING_RULES[rule].average(float, given, step)).to.equal(want);
     });
   }
@@ -97,7 +97,7 @@ describe('model parameters', () => {
     ['async-byzantine', 2, 4, 4, 9],
   ];
   for (const [model, trim, estimate, step, quorum] of table) {
-    it(`give the expected trim counts, select step, and quorum for ${model}`, () => {
+    it(`include the expected trim counts, "select" step size, and quorum size for ${model}`, () => {
       const given = setting(model, 'select', 11, 2);
       expect(trimOf(given, false)).to.equal(trim);
       expect(trimOf(given, true)).to.equal(estimate);
@@ -116,11 +116,12 @@ describe('nextValue', () => {
     expect(given).to.deep.equal([10, 9, 1, 100]);
   });
 
-  it("uses the model's step size for the select rule", () => {
+  it('uses the model\'s step size for the "select" rule', () => {
     const given = [0, 1, 2, 3, 4, 5, 6, 7, 8];
-    // reduce^2 leaves 2..6. From those, select_4 takes 2 and 6, whereas select_2 would take 2, 4, and 6.
+    // Trimming two values from each end leaves 2 through 6. A step of 4 selects 2 and 6, whereas a step of 2 would
+    // select 2, 4, and 6.
     expect(nextValue(float, setting('async-byzantine', 'select', 11, 2), given, false)).to.equal(4);
-    // With 8 values, reduce^1 leaves 1..6, and select_2 takes 1, 3, and 5.
+    // With 8 values and f = 1, trimming leaves 1 through 6, and a step of 2 selects 1, 3, and 5.
     const async = setting('async-byzantine', 'select', 9, 1);
     expect(nextValue(float, async, given.slice(0, 8), false)).to.equal(3);
     const sync = setting('sync-byzantine', 'select', 9, 1);
@@ -139,7 +140,7 @@ describe('nextValue', () => {
     expect(() => nextValue(float, given, [], false)).to.throw(InvariantError);
   });
 
-  it('stays within the range of the trimmed values with rational arithmetic', () => {
+  it('stays within the range of the values that survive trimming (rational arithmetic)', () => {
     fc.assert(
       fc.property(anySetting, values, fc.boolean(), (given, received, estimating) => {
         const result = next(given, received, estimating);
@@ -153,7 +154,7 @@ describe('nextValue', () => {
     );
   });
 
-  it('stays within the range of the trimmed values with floating-point arithmetic', () => {
+  it('stays within the range of the values that survive trimming (floating-point arithmetic)', () => {
     const doubles = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
       minLength: 1,
       maxLength: 14,
@@ -213,7 +214,7 @@ describe('nextValue', () => {
     );
   });
 
-  it('differs by at most spread / selectedCount for multisets that differ in k values under select_k', () => {
+  it('changes by at most spread / selectedCount() when k inputs change and the rule is "select" with step k', () => {
     fc.assert(
       fc.property(
         fc.constantFrom<readonly [Model, number]>(

@@ -73,7 +73,7 @@ describe('faultTolerantMidpoint', () => {
     );
   });
 
-  it('stays in the honest range and halves the spread between any two nodes, up to the reading error', () => {
+  it('stays in the honest range and halves the spread, apart from clock reading errors', () => {
     fc.assert(
       fc.property(scene, ({ f, truth, views }) => {
         const [low, high] = [Math.min(...truth), Math.max(...truth)];
@@ -90,7 +90,8 @@ describe('faultTolerantMidpoint', () => {
   });
 
   it('makes no progress when n = 3f and a Byzantine node equivocates', () => {
-    // First the view of the node that's ahead by 10, and then the view of the node that's behind.
+    // Neither node adjusts its clock. The first line shows the offsets seen by the node that's 10 ahead, and the second
+    // shows those seen by the node that's behind.
     expect(faultTolerantMidpoint([0, -10, 99], 1)).to.equal(0);
     expect(faultTolerantMidpoint([0, 10, -99], 1)).to.equal(0);
   });
@@ -106,7 +107,8 @@ describe('clock synchronization bounds', () => {
   };
 
   it("halve the spread and add twice the delay uncertainty each round when clocks don't drift", () => {
-    // eps = (6 - 2) / 2 = 2; beta' = beta / 2 + 4; skew = beta + eps while beta is large.
+    // The delay uncertainty is (6 - 2) / 2 = 2 ms, so each round's spread is half the previous one plus 4 ms. While the
+    // spread is large, the skew is the spread plus 2 ms.
     const bounds = roundBounds(perfect, 4);
     expect(bounds.map(({ apartMs }) => apartMs)).to.deep.equal([100, 54, 31, 19.5]);
     expect(bounds.map(({ skewMs }) => skewMs)).to.deep.equal([102, 56, 33, 21.5]);
@@ -118,7 +120,7 @@ describe('clock synchronization bounds', () => {
     const drifting = { ...perfect, drift: 1e-4 };
     expect(steadyBound(drifting).apartMs).to.be.closeTo(4 * 2 + 4 * 1e-4 * 1000, 0.01);
     const [first] = roundBounds({ ...drifting, spreadMs: 0 }, 1);
-    // All clocks are equal one period before round 0.
+    // The clocks start out equal, but they drift apart for one period before round 0.
     expect(first?.apartMs).to.be.closeTo(2 * 1e-4 * 1000, 0.001);
   });
 
@@ -135,14 +137,14 @@ describe('clock synchronization bounds', () => {
     expect(second?.apartMs).to.equal(4);
   });
 
-  it('determine the minimum wait and the minimum period', () => {
+  it('determine the minimum time to wait for ticks and the minimum period between rounds', () => {
     expect(requiredWaitMs(perfect)).to.equal(106);
     // The slowest clock starts 100 ms late, waits 106 ms, and is corrected by at most 102 ms.
     expect(requiredPeriodMs(perfect)).to.equal(100 + 106 + 102);
     expect(requiredPeriodMs({ ...perfect, drift: 0.2 })).to.equal(Infinity);
   });
 
-  it('include the lower bound on skew of u(1 - 1/n) for a delay range of u', () => {
+  it('give u(1 - 1/n) as the lowest achievable skew when message delays vary by u', () => {
     expect(skewLowerBound(perfect, 4)).to.equal(3);
     // The proven upper bound must not be below the lower bound.
     expect(steadyBound(perfect).apartMs).to.be.above(skewLowerBound(perfect, 1000));
@@ -150,7 +152,7 @@ describe('clock synchronization bounds', () => {
 });
 
 describe('parseClockMessage', () => {
-  it('accepts only a tick with a valid round number', () => {
+  it('accepts only a "tick" message with a valid round number', () => {
     expect(parseClockMessage({ kind: 'tick', round: 3, more: 1 })).to.deep.equal({
       kind: 'tick',
       round: 3,
@@ -178,10 +180,11 @@ const tick = (from: typeof n1, round: number) =>
   ({ kind: 'message', from, body: { kind: 'tick', round } }) as const;
 
 describe('a node that synchronizes its clock', () => {
-  // n1 is 50 ms ahead of its hardware clock. T^0 = 1100, P = 1000, W = 100, and the delay range is centered on 4 ms.
+  // n1's logical clock is 50 ms ahead of its hardware clock. Round 0 starts at logical time 1100, rounds are 1000 ms
+  // apart, nodes wait 100 ms for ticks, and the expected message delay is 4 ms.
   const plan = clocksPlan([50, 100, 0, 0]);
 
-  it('starts each round by its logical clock, and adjusts that clock based on the ticks it receives', () => {
+  it('schedules rounds by its logical clock, and adjusts that clock based on the ticks it receives', () => {
     const node = new ClockNode(n1, plan);
     const started = node.step({ kind: 'start' }, millis(3));
     expect(facts(started)).to.deep.equal([{ kind: 'clock', local: 3, value: 53 }]);
@@ -198,22 +201,22 @@ describe('a node that synchronizes its clock', () => {
       node.step(event, millis(1094));
     }
     const adjusted = node.step(timer('adjust'), millis(1150));
-    // n2's tick arrived at logical time 1054 instead of 1104, and n3's was 40 ms late. n4's never arrived, so it counts
-    // as arriving at the end of the wait W.
+    // n2's tick arrived 50 ms early (at logical time 1054 instead of 1104), and n3's was 40 ms late. n4's never
+    // arrived, so it counts as arriving at the end of the 100 ms wait.
     const heard = [
       ['n1', 0],
       ['n2', 50],
       ['n3', -40],
       ['n4', -96],
     ];
-    // Without the lowest and the highest, -40 and 0 are left.
+    // Dropping the lowest and highest offsets leaves -40 and 0, so the clock is adjusted by their midpoint, -20.
     const fact = { kind: 'adjust', local: 1150, value: 1180, round: 0, by: -20, heard };
     expect(facts(adjusted)).to.deep.equal([fact]);
     expect(timers(adjusted)).to.deep.equal([['round', 920]]);
     expect(node.view()).to.include({ round: 1, correction: 30, duplicate: 1, beyond: 1, early: 1 });
   });
 
-  it('uses its corrected clock to time a tick that arrived before the last adjustment', () => {
+  it('applies its latest clock correction to a next-round tick that arrived before the correction', () => {
     const node = new ClockNode(n1, { ...plan, rounds: 2 });
     node.step({ kind: 'start' }, millis(0));
     node.step(timer('round'), millis(1050));
@@ -241,7 +244,8 @@ describe('a node that synchronizes its clock', () => {
 
 describe('TwoFacedClock', () => {
   it('sends ticks early to nodes that are ahead and late to the others, without emitting events', () => {
-    // n4 is Byzantine. It sends 94 ms early, which is W minus the maximum delay. n2 is furthest ahead, followed by n1.
+    // n4 is Byzantine. It sends 94 ms early, which is the 100 ms wait for ticks minus the maximum delay. n2's clock is
+    // furthest ahead, followed by n1's.
     const plan = clocksPlan([50, 100, 0, 20], { liars: [n4] });
     const liar = new TwoFacedClock(n4, plan);
     const started = liar.step({ kind: 'start' }, millis(0));
@@ -261,7 +265,7 @@ describe('TwoFacedClock', () => {
     expect(receivers(liar.step(timer('late'), millis(1174)))).to.deep.equal(['n3']);
   });
 
-  it('changes targets as it learns which nodes are ahead, and stops after the last round', () => {
+  it('redirects its early ticks as it learns which nodes are ahead, and stops after the last round', () => {
     const plan = clocksPlan([50, 100, 0, 20], { liars: [n4], rounds: 1 });
     const liar = new TwoFacedClock(n4, plan);
     liar.step({ kind: 'start' }, millis(0));

@@ -8,7 +8,7 @@ import { samplePeers } from '../../../../pkg/algorithms/gossip/fan-out.ts';
 const idsOf = (n: number) => Array.from({ length: n }, (_, index) => nodeId(`n${index + 1}`));
 
 describe('samplePeers', () => {
-  it('returns the requested number of distinct peers, or all if there are fewer, and excludes the caller', () => {
+  it('returns the requested number of distinct peers (or all that are available), never including the caller', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 40 }),

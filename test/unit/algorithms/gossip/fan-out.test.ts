@@ -17,7 +17,7 @@ const TABLE: readonly {
   { policy: { kind: 'log2' }, n: 1, want: 0 },
   { policy: { kind: 'ln', plus: 3 }, n: 100, want: 8 },
   { policy: { kind: 'ln', plus: -20 }, n: 100, want: 1 },
-  // ln(1000 / -ln 0.99) = 6.9 + 4.6.
+  // ln(1000 / -ln 0.99) = 6.9 + 4.6 = 11.5, which rounds up to 12.
   { policy: { kind: 'miss', missing: 0.01 }, n: 1000, want: 12 },
 ];
 

@@ -13,7 +13,7 @@ describe('parseRumorId', () => {
   }
 
   for (const id of ['n1', 'n1:0', 'n1:01', ':1', 'n1:1e3', 'n1::1', 'n 1:1', 1, null, undefined]) {
-    it(`rejects ${String(id)}`, () => {
+    it(`rejects the malformed ID ${String(id)}`, () => {
       expect(parseRumorId(id)).to.equal(undefined);
     });
   }

@@ -18,7 +18,7 @@ const text = (claim: MemberClaim | undefined): string =>
 const at = (words: string): MemberClaim | undefined =>
   CLAIMS.find((claim) => text(claim) === words);
 
-describe('the join of membership claims', () => {
+describe('merging membership claims', () => {
   it('is commutative, associative, and idempotent', () => {
     for (const a of CLAIMS) {
       expect(joinClaims(a, a)).to.equal(a);
@@ -58,13 +58,13 @@ describe('applyClaim', () => {
     ['left@1', 'alive@2', 'alive@2', 'pass on'],
   ];
   for (const [known, heard, then, reaction] of table) {
-    it(`returns ${then} and the reaction "${reaction}" when a node knows ${known} and receives ${heard}`, () => {
+    it(`returns ${then} with the reaction "${reaction}" when a node has ${known} on record and receives ${heard}`, () => {
       const after = applyClaim(at(known), at(heard)!);
       expect([text(after.known), after.reaction]).to.deep.equal([then, reaction]);
     });
   }
 
-  it('is monotonic, and equals the join unless a live member is reported dead', () => {
+  it('never reverts to an older claim, and keeps the newer one unless it reports a live member as dead', () => {
     for (const known of CLAIMS) {
       for (const heard of CLAIMS) {
         const { known: then, reaction } = applyClaim(known, heard);
@@ -77,7 +77,7 @@ describe('applyClaim', () => {
     }
   });
 
-  it('is idempotent, and is independent of order except for dead claims', () => {
+  it('is idempotent, and gives the same result in either order unless a claim\'s state is "dead"', () => {
     for (const known of [undefined, ...CLAIMS]) {
       for (const a of CLAIMS) {
         const once = applyClaim(known, a).known;
@@ -94,7 +94,7 @@ describe('applyClaim', () => {
 });
 
 describe('applyClaimAboutSelf', () => {
-  it('refutes a conflicting claim with a higher incarnation number, unless the claim is stale', () => {
+  it("raises the node's incarnation number to refute a conflicting claim, unless the claim is stale", () => {
     for (const own of CLAIMS.filter(({ state }) => state === 'alive')) {
       for (const heard of CLAIMS) {
         const { known } = applyClaimAboutSelf(own, heard);
@@ -115,7 +115,7 @@ describe('applyClaimAboutSelf', () => {
   });
 });
 
-/** The later of two claims about the same member. */
+/** Merges two claims about the same member by keeping the one that takes precedence. */
 function joinClaims<C extends MemberClaim>(a: C, b: C): C {
   return compareClaims(a, b) >= 0 ? a : b;
 }

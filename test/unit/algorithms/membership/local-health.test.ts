@@ -26,7 +26,7 @@ describe('LocalHealth', () => {
     expect(health.scale(100)).to.equal(900);
   });
 
-  it('raises the score when a timer is at least lagMs late, by at most 2 each time', () => {
+  it('adds up to 2 to the score each time a timer fires at least lagMs late', () => {
     const { health } = healthOf();
     const { lagMs } = MEMBERSHIP_DEFAULTS;
     expect(health.recordLateness(lagMs - 1)).to.equal(false);

@@ -66,7 +66,7 @@ describe('MemberTable', () => {
     expect(members.own.state).to.equal('alive');
   });
 
-  it('samples members that have contacted it, and uses others only when there are too few', () => {
+  it('samples from members that have contacted this node, and adds others only when there are too few', () => {
     const members = new MemberTable(idOf(0), member('alive'));
     for (let index = 1; index <= 9; index++) members.put(idOf(index), member('alive'));
     const drawn = (count: number, except?: NodeId): ReadonlySet<NodeId> =>
@@ -86,8 +86,8 @@ describe('MemberTable', () => {
         .and.include.members([idOf(1), idOf(2)]);
     }
     expect(drawn(3, idOf(3)).size).to.equal(8);
-    // A member remains a contact across incarnations. Being declared dead clears that status, even if the member
-    // returns.
+    // A member stays in `contacts` when its incarnation changes. Once it's declared dead, it's removed, and coming back
+    // to life doesn't restore it.
     members.put(idOf(1), member('alive', 2));
     members.put(idOf(2), member('dead'));
     members.put(idOf(2), member('alive', 2));

@@ -16,7 +16,7 @@ const { directMs, probeMs, nackShare } = MEMBERSHIP_DEFAULTS;
 const PING: MessageHeader = { kind: 'ping', sequence: 3, checksum: 0 };
 
 describe('Membership', () => {
-  it('adds and reports the members given to join, and syncs with three of them', () => {
+  it('adds and reports the members listed in a "join" command, and syncs with three of them', () => {
     const alone = new MembershipDriver().knows(N1, N2, N3, N4, N5);
     expect(alone.facts).to.deep.equal(['n2 alive@0', 'n3 alive@0', 'n4 alive@0', 'n5 alive@0']);
     expect(alone.sent).to.have.length(3);
@@ -24,13 +24,13 @@ describe('Membership', () => {
     expect(alone.process.members).to.deep.include({ id: N2, info: { of: 'n2' } });
   });
 
-  it("emits a member event with only the member's ID, state, incarnation, and info", () => {
+  it('emits a "member" event with only the member\'s ID, state, incarnation, and info', () => {
     const { effects } = new MembershipDriver().hears(N2, { kind: 'news' });
     const facts = effects.flatMap((effect) => (effect.kind === 'emit' ? [effect.fact] : []));
     expect(facts).to.deep.equal([{ kind: 'member', id: N2, ...PEER_STATUS }]);
   });
 
-  it('adds an unknown sender as a member, and includes its own state in the pong', () => {
+  it('adds the unknown sender of a ping as a member, and includes its own state in the pong', () => {
     const alone = new MembershipDriver().hears(N2, PING);
     expect(alone.facts).to.deep.equal(['n2 alive@7']);
     expect(alone.bodies[0]).to.deep.equal({
@@ -84,7 +84,7 @@ describe('Membership', () => {
     expect(alone.timers).to.deep.equal([`direct ${directMs}`, `period ${probeMs}`]);
   });
 
-  it('prefers members that have contacted it as helpers for indirect probes', () => {
+  it('prefers to send indirect probes through members that it has already heard from', () => {
     const alone = new MembershipDriver().knows(N2, N3, N4, N5, idOf(6), idOf(7), idOf(8));
     for (const id of [N2, N3, N4, N5]) alone.hears(id, { kind: 'news' });
     alone.probes();
@@ -94,7 +94,7 @@ describe('Membership', () => {
     for (const text of helpers) expect(text.slice(9, 11)).to.be.oneOf([N2, N3, N4, N5]);
   });
 
-  it("suspects a target, at its known incarnation, if it hasn't responded by the end of the period", () => {
+  it("suspects a probe target that hasn't responded by the end of the probe period", () => {
     const alone = new MembershipDriver().hears(N2, { kind: 'news' });
     expect(alone.probes()).to.equal(N2);
     alone.fires('direct').fires('period');
@@ -128,7 +128,7 @@ describe('Membership', () => {
     expect(alone.facts).to.include('n2 suspect@7');
   });
 
-  it('raises its local health multiplier by one per indirect probe only when no helper responds', () => {
+  it('raises its local health multiplier by the number of "ping-req" messages only if all go unanswered', () => {
     for (const nacks of [0, 1, 3]) {
       const alone = new MembershipDriver().knows(N2, N3, N4, N5);
       const probed = alone.probes();
@@ -143,7 +143,7 @@ describe('Membership', () => {
     }
   });
 
-  it("probes a helper next if that helper didn't respond to a ping-req", () => {
+  it('makes a member its next probe target when that member doesn\'t respond to a "ping-req"', () => {
     const alone = new MembershipDriver().knows(N2, N3, N4, N5);
     const probed = alone.probes();
     const [ping] = alone.bodies;
@@ -155,7 +155,7 @@ describe('Membership', () => {
     expect(alone.sent[0]).to.match(new RegExp(`^ping ${silent}`, 'u'));
   });
 
-  it("doesn't send a ping-req to a suspected member", () => {
+  it('doesn\'t send a "ping-req" to a suspected member', () => {
     const alone = new MembershipDriver().knows(N2, N3, N4, N5);
     const first = alone.probes();
     alone.fires('direct');
@@ -180,7 +180,7 @@ describe('Membership', () => {
     expect([alone.sent, alone.timers]).to.deep.equal([[], []]);
   });
 
-  it('handles a ping-req by pinging the target, sending a nack on timeout, and relaying the pong', () => {
+  it('handles a "ping-req" by pinging the target, sending a "nack" on timeout, and relaying the "pong"', () => {
     const alone = new MembershipDriver().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
     alone.now = 50;
     alone.hears(N2, { kind: 'ping-req', sequence: 41, target: N3 });
@@ -195,7 +195,7 @@ describe('Membership', () => {
     expect(alone.hears(N3, { kind: 'pong', sequence: ping.sequence }).sent).to.deep.equal([]);
   });
 
-  it('immediately sends a nack when a ping-req names an unknown target', () => {
+  it('immediately sends a "nack" when a "ping-req" names an unknown target', () => {
     const alone = new MembershipDriver().hears(N2, { kind: 'news' });
     alone.hears(N2, { kind: 'ping-req', sequence: 41, target: N5 });
     expect(alone.bodies[0]).to.include({ kind: 'nack', sequence: 41 });
@@ -222,7 +222,7 @@ describe('Membership', () => {
     expect(alone.facts).to.deep.equal(['health 4', 'n3 dead@1']);
   });
 
-  it("immediately sends a refutation to the sender and known accusers when it's suspected", () => {
+  it('immediately refutes a suspicion about itself, telling the member that reported it and any known accusers', () => {
     const alone = new MembershipDriver().hears(N3, { kind: 'news' });
     alone.hears(N2, { kind: 'news' }, [memberClaimAbout(N1, 'suspect@5', [N3, N4])]);
     expect(alone.facts).to.deep.equal(['n2 alive@7', 'health 1', 'refuted 6']);
@@ -230,14 +230,14 @@ describe('Membership', () => {
     expect(alone.sent.map((text) => text.slice(0, 7))).to.deep.equal(['news n3', 'news n2']);
   });
 
-  it('refutes a claim from before its restart without raising its local health multiplier', () => {
+  it('refutes a "dead" claim that predates its restart, and doesn\'t raise its local health multiplier', () => {
     const alone = new MembershipDriver().hears(N2, { kind: 'news' }, [
       memberClaimAbout(N1, 'dead@90'),
     ]);
     expect(alone.facts).to.deep.equal(['n2 alive@7', 'refuted 91']);
   });
 
-  it('sends a member its previous incarnation number when it restarts with a lower one', () => {
+  it('tells a member that restarted with a lower incarnation number what its previous number was', () => {
     // With `retransmit: 1`, the update leaves the queue right away, so it can't appear in the next pong by coincidence.
     const alone = new MembershipDriver({ retransmit: 1 }).hears(N2, PING, [], {
       ...PEER_STATUS,
@@ -259,7 +259,7 @@ describe('Membership', () => {
     expect(alone.timers).to.include('suspect:n3 1000');
   });
 
-  it("probes a member that others suspect next, but only if it's already connected to that member", () => {
+  it('moves a member to the front of the probe order when others suspect it, but only if already connected to it', () => {
     const first = new Set<string>();
     for (const suspect of [N3, N4, N5]) {
       const suspicion = memberClaimAbout(suspect, 'suspect@7', [N2]);
@@ -279,7 +279,7 @@ describe('Membership', () => {
       alone.hears(N2, { kind: 'news' }, [memberClaimAbout(N2, 'suspect@9', by)]);
       return alone.timers.filter((text) => text.startsWith('suspect:')).at(-1);
     });
-    // The timeout falls from 5,000 ms to 1,000 ms over K = 3 confirmations.
+    // The timeout falls from 5,000 ms to 1,000 ms over the three expected confirmations.
     expect(timers).to.deep.equal([
       'suspect:n2 5000',
       'suspect:n2 3000',
@@ -288,7 +288,7 @@ describe('Membership', () => {
     ]);
   });
 
-  it('pings a member once after a failure hint, and suspects it as soon as that ping times out', () => {
+  it('pings a member once on a "hint" that it may have failed, and suspects it as soon as that ping times out', () => {
     const alone = new MembershipDriver().hears(N2, { kind: 'news' }).hears(N3, { kind: 'news' });
     alone.command('hint', { id: N2 });
     expect(alone.bodies.map(({ kind }) => kind)).to.deep.equal(['ping']);

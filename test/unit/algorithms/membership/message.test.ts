@@ -67,7 +67,7 @@ const REFUSED: readonly (readonly [what: string, body: unknown])[] = [
 
 describe('parseMembershipMessage', () => {
   for (const message of MESSAGES) {
-    it(`accepts a ${message.kind} message and strips unknown fields`, () => {
+    it(`accepts a "${message.kind}" message and strips unknown fields`, () => {
       expect(parseMembershipMessage({ ...message, more: 1 })).to.deep.equal(message);
     });
   }

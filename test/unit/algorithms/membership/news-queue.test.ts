@@ -45,7 +45,7 @@ describe('transmitLimit', () => {
     [100, 12],
     [1000, 16],
   ] as const) {
-    it(`is ${limit} for ${n} members with a factor of 4`, () => {
+    it(`is ${limit} for a cluster of size ${n} with a retransmit multiplier of 4`, () => {
       expect(transmitLimit(4, n)).to.equal(limit);
     });
   }

@@ -38,7 +38,7 @@ describe('ProbeOrder', () => {
     expect(Math.max(...turns.values()) - Math.min(...turns.values())).to.be.at.most(1);
   });
 
-  it('includes a new member starting in the next round', () => {
+  it("doesn't probe a newly added member until the next round", () => {
     const { lap, others } = lapOf(1, IDS.slice(1));
     const first = [lap.next()];
     others.add(idOf(1));
@@ -59,7 +59,7 @@ describe('ProbeOrder', () => {
     expect(lap.next()).to.equal(undefined);
   });
 
-  it('moves a member to the front on probeNext, without repeating it later in the round', () => {
+  it("moves the member passed to probeNext() to the front, and doesn't repeat it later in the round", () => {
     const { lap } = lapOf(1);
     const all = IDS.map(() => lap.next());
     lap.probeNext(all[0]!);

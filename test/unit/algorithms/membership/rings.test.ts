@@ -14,14 +14,15 @@ function watchedAmong(n: number): ReadonlyMap<NodeId, readonly NodeId[]> {
 
 describe('watchedBy', () => {
   for (const n of [12, 40, 100, 400]) {
-    it(`gives each of ${n} nodes 4 to 10 monitors and at most 10 nodes to monitor`, () => {
+    it(`has every node monitored by 4 to 10 peers, and monitoring at most 10, in a cluster of ${n}`, () => {
       const watched = watchedAmong(n);
       for (const [id, whom] of watched) {
         expect(whom.length, id).to.be.within(1, RINGS);
         expect(new Set(whom).size, id).to.equal(whom.length);
         expect(whom, id).to.not.include(id);
         const watchers = [...watched.values()].filter((ids) => ids.includes(id));
-        // Each ring assigns one monitor. Two rings assign the same monitor with probability 1 / (n - 1).
+        // Each of the 10 rings assigns one monitor, but a node can end up with fewer than 10 because any two rings pick
+        // the same monitor with probability 1 / (n - 1).
         expect(watchers.length, id).to.be.within(4, RINGS);
       }
     });
@@ -32,20 +33,20 @@ describe('watchedBy', () => {
       const watched = watchedAmong(n);
       for (const id of watched.keys()) {
         const reached = new Set([id]);
-        // Iterating over a Set also visits the items that are added during the loop.
+        // This is a breadth-first search, because iterating over a Set also visits the items added during the loop.
         for (const at of reached) for (const next of watched.get(at) ?? []) reached.add(next);
         expect(reached.size, id).to.equal(n);
       }
     }
   });
 
-  it('makes a node monitor all its peers when it has at most 10', () => {
+  it('makes a node monitor every peer when there are at most 10 peers', () => {
     for (const n of [1, 2, 11]) {
       for (const whom of watchedAmong(n).values()) expect(whom).to.have.length(n - 1);
     }
   });
 
-  it('changes only the assignments that involve a member when that member leaves', () => {
+  it("changes a node's monitoring targets only when one of those targets leaves", () => {
     const ids = Array.from({ length: 30 }, (_, index) => idOf(index));
     for (const gone of ids) {
       const others = ids.filter((id) => id !== gone);

@@ -6,7 +6,7 @@ import { Suspicion, suspicionMs } from '../../../../pkg/algorithms/membership/su
 const [A, B, C, D, E] = ['a', 'b', 'c', 'd', 'e'].map(nodeId);
 
 describe('suspicionMs', () => {
-  // These are memberlist's LAN defaults: K = 3, min 4 s, max 24 s.
+  // These are the LAN defaults of HashiCorp's memberlist: 3 expected confirmations and a timeout of 4 to 24 s.
   for (const [confirmations, seconds] of [
     [0, 24],
     [1, 14],
@@ -31,20 +31,21 @@ describe('suspicionMs', () => {
 describe('Suspicion', () => {
   const times = { minMs: 1000, maxMs: 5000, expectedConfirmations: 3 };
 
-  it('counts each accuser once, and ignores accusers beyond the expected confirmations', () => {
+  it('counts each accuser once, and ignores further accusers once it has the expected number of confirmations', () => {
     const suspicion = new Suspicion(times, 0);
     const heard = [A!, A!, B!, C!, D!, E!].map((id) => suspicion.confirm(id));
     expect(heard).to.deep.equal([true, false, true, true, true, false]);
     expect(suspicion.accusers).to.deep.equal([A, B, C, D]);
   });
 
-  it('shortens the timeout with each confirmation, measured from the start of the suspicion', () => {
+  it('moves its deadline earlier with each confirmation', () => {
     const suspicion = new Suspicion(times, 100);
     const ends = [A!, B!, C!, D!].map((id) => {
       suspicion.confirm(id);
       return Math.round(suspicion.endsAt);
     });
-    // 5000 - 4000 * log(C + 1) / log(4).
+    // With C confirmations, the timeout is 5000 - 4000 * log(C + 1) / log(4) ms, measured from the start of the
+    // suspicion at 100 ms.
     expect(ends).to.deep.equal([5100, 3100, 1930, 1100]);
   });
 

@@ -40,9 +40,9 @@ const KNOWN: readonly (readonly [TopologySpec, number, number, number, number])[
   [{ kind: 'edges', edges: [[0, 1], [1, 2], [2, 0]] }, 3, 3, 1, 2], // prettier-ignore
 ];
 
-describe('topologies', () => {
+describe('the topology builder', () => {
   for (const [spec, n, edges, degree, width] of KNOWN) {
-    it(`have the expected edge count, in-degree, and diameter for ${JSON.stringify(spec)} on ${n} nodes`, () => {
+    it(`produces the expected edge count, minimum in-degree, and diameter for ${JSON.stringify(spec)} on ${n} nodes`, () => {
       const graph = buildTopology(spec, n);
       expect(topologyProblem(spec, n)).to.equal(undefined);
       expect(graph).to.have.length(n);
@@ -52,7 +52,7 @@ describe('topologies', () => {
     });
   }
 
-  it('reject an unsuitable node count and explain the requirement', () => {
+  it("rejects a node count that doesn't fit the topology, and explains the requirement", () => {
     const refused: readonly (readonly [TopologySpec, number, ...Mention[]])[] = [
       [{ kind: 'ring' }, 2, 3],
       [{ kind: 'two-cliques' }, 7],
@@ -74,7 +74,7 @@ describe('topologies', () => {
     }
   });
 
-  it('are undirected, simple, and reproducible from the seed when generated at random', () => {
+  it('builds random graphs that are undirected, simple, and reproducible from the seed', () => {
     const sizes = fc.record({
       n: fc.integer({ min: 4, max: 14 }),
       degree: fc.integer({ min: 1, max: 6 }),
@@ -106,7 +106,7 @@ describe('topologies', () => {
     );
   });
 
-  it('add one edge to each node of an imperfect grid, skipping one node if the count is odd', () => {
+  it('gives each node of an imperfect grid one extra edge, skipping one node if the node count is odd', () => {
     for (const n of [64, 125]) {
       const plain = buildTopology({ kind: 'grid-3d' }, n);
       const imperfect = buildTopology({ kind: 'imperfect-grid-3d', seed: n }, n);
@@ -116,11 +116,12 @@ describe('topologies', () => {
     }
   });
 
-  it('connect exactly the nodes within the radius in a geometric graph, for small and large radii', () => {
+  it("connects two nodes of a geometric graph exactly when they're within the radius of each other", () => {
     for (const radius of [0.03, 0.2, 0.9]) {
       const n = 300;
       const near = buildTopology({ kind: 'geometric', radius, seed: 5 }, n);
-      // The positions are the first numbers in the random stream, so we can rebuild the graph by checking every pair.
+      // The node positions are the first numbers in the random stream, so regenerate them and build the expected graph
+      // by checking every pair.
       const random = Random.fromSeed(5).fork('topology:geometric');
       const places = near.map(() => [random.float(), random.float()] as const);
       const found = places.map(([x, y], i) =>
@@ -130,7 +131,7 @@ describe('topologies', () => {
     }
   });
 
-  it('have close to the expected number of edges in a large Erdős–Rényi graph', () => {
+  it('produces close to the expected number of edges in a large Erdős–Rényi graph', () => {
     const [n, probability] = [20_000, 4e-4];
     const edges = buildTopology({ kind: 'erdos-renyi', probability, seed: 3 }, n).flat().length / 2;
     const expected = (probability * n * (n - 1)) / 2;
@@ -138,7 +139,7 @@ describe('topologies', () => {
     expect(Math.abs(edges - expected)).to.be.below(5 * Math.sqrt(expected));
   });
 
-  it('vary with the seed when generated at random', () => {
+  it('builds different random regular graphs from different seeds', () => {
     const drawn = Array.from({ length: 20 }, (_, seed) =>
       JSON.stringify(buildTopology({ kind: 'random-regular', degree: 3, seed }, 10)),
     );

@@ -27,7 +27,7 @@ const anyGraph: fc.Arbitrary<Graph> = fc
   );
 
 describe('cutAtAnySize', () => {
-  it('never contradicts the exhaustive search', () => {
+  it('agrees with an exhaustive search for a cut whenever it gives a definite answer', () => {
     const said = { none: 0, cut: 0, nothing: 0 };
     fc.assert(
       fc.property(anyGraph, fc.integer({ min: 0, max: 2 }), (graph, f) => {
@@ -80,8 +80,9 @@ describe('cutAtAnySize', () => {
 });
 
 /**
- * Checks the definition by brute force: no f-local set of Byzantine nodes leaves two disjoint sets of honest nodes in
- * which every node has at most f honest in-neighbors outside its set.
+ * Checks by brute force that the graph tolerates up to f Byzantine in-neighbors per honest node. It doesn't if some
+ * placement of Byzantine nodes leaves two disjoint sets of honest nodes in which every node has at most f honest
+ * in-neighbors outside its own set.
  */
 function toleratesLocalLiars(graph: Graph, f: number): boolean {
   const heardBy = inNeighbours(graph);

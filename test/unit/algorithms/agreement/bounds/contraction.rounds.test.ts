@@ -20,13 +20,16 @@ const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementS
   n,
   f,
 });
-/** With t = 1, the sync-byzantine select rule averages n - 2 values, so the contraction factor is 1/(n - 2). */
+/**
+ * Returns a setting whose contraction factor is 1/b. With f = 1, the sync-byzantine `select` rule averages n - 2
+ * values, so we use n = b + 2.
+ */
 const base = (b: number): AgreementSetting => setting('sync-byzantine', 'select', b + 2, 1);
 const rounds = (given: AgreementSetting, ratio: bigint, maxRounds = 1_000): number | undefined =>
   roundsToReach(given, fraction(ratio), ONE, maxRounds);
 
 describe('roundsToReach', () => {
-  it('is exact at and around every power of the base, where floating-point logarithms fail', () => {
+  it('is exact for a factor of 1/b when spread/epsilon is at or next to a power of b, unlike a logarithm', () => {
     let large = 0;
     let small = 0;
     for (let b = 2; b <= 20; b++) {
@@ -136,7 +139,7 @@ describe('worstCaseSpread', () => {
 });
 
 describe('targetSpread', () => {
-  it('adds a round in floating point when the bound lands exactly on epsilon', () => {
+  it('costs an extra round with floating point when the worst-case spread lands exactly on epsilon', () => {
     const given = setting('sync-byzantine', 'mean', 12, 1);
     const epsilon = fraction(1n, 10n);
     expect(provenFactor(given)).to.deep.equal(epsilon);
@@ -146,7 +149,7 @@ describe('targetSpread', () => {
     expect(counted).to.deep.equal([1, 2]);
   });
 
-  it('adds no round when the bound is more than one part in a million below epsilon', () => {
+  it('costs no extra round when the worst-case spread is about 1% below epsilon', () => {
     const given = setting('sync-byzantine', 'mean', 12, 1);
     const epsilon = fraction(101n, 1000n);
     expect(roundsToReach(given, ONE, targetSpread('float', epsilon), 10)).to.equal(1);

@@ -29,7 +29,7 @@ describe('provenFactor', () => {
     expect(factor('async-byzantine', 'select', 5, 1)).to.equal(undefined);
   });
 
-  it('is defined for the median only when nodes average an even number of values and just one can differ', () => {
+  it('is defined for the median only if nodes use an even number of values and their views differ in just one', () => {
     expect(factor('sync-byzantine', 'median', 4, 1)).to.equal('1/2');
     expect(factor('sync-byzantine', 'median', 5, 1)).to.equal(undefined);
     expect(factor('sync-byzantine', 'median', 8, 2)).to.equal(undefined);
@@ -40,7 +40,8 @@ describe('provenFactor', () => {
 
   it('is the factor of the worst possible round in sync-crash', () => {
     expect(factor('sync-crash', 'mean', 7, 3)).to.equal('3/7');
-    // A lone survivor has no spread, so the worst case uses two of the three crashes. That gives 2/4 rather than 3/4.
+    // Three crashes would leave one survivor and no spread, so the worst case is two crashes. That gives 2/4 rather
+    // than 3/4.
     expect(factor('sync-crash', 'mean', 4, 3)).to.equal('1/2');
     expect(factor('sync-crash', 'midpoint', 7, 3)).to.equal('1/2');
     expect(factor('sync-crash', 'median', 7, 1)).to.equal('1/2');
@@ -69,7 +70,7 @@ describe('crashRoundFactor', () => {
     }
   });
 
-  it('is undefined for select when more than f nodes crash', () => {
+  it('is undefined for the "select" rule when more than f nodes crash', () => {
     expect(crashRoundFactor('select', 1, 7, 2)).to.equal(undefined);
     expect(crashRoundFactor('select', 0, 7, 1)).to.equal(undefined);
     expect(crashFactor('mean', 0, 7, 1)).to.equal('1/7');
@@ -88,8 +89,9 @@ describe('crashRoundFactor', () => {
     expect(crashFactor('midpoint', 3, 7, 2)).to.equal('1/2');
   });
 
-  it('depends on how the survivors divide into groups of f under the select rule', () => {
-    // With f = 3, six survivors fill two groups of 3. Five survivors are one value short, and four are two short.
+  it('depends on how evenly the survivors divide into groups of f when the rule is "select"', () => {
+    // With f = 3, six survivors fill two groups of 3. Five survivors leave the second group one short, and four leave
+    // it two short.
     expect(crashFactor('select', 3, 8, 2)).to.equal('1/3');
     expect(crashFactor('select', 3, 7, 2)).to.equal('1/2');
     expect(crashFactor('select', 3, 7, 3)).to.equal('1/2');

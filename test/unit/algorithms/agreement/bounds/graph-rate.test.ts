@@ -37,7 +37,7 @@ describe('the proven convergence rate on a graph', () => {
     expect(provenGraphRate({ ...plan, rule: 'iabc' })).to.equal(undefined);
   });
 
-  it('yields the fewest rounds that reach epsilon in whole blocks, or undefined beyond maxRounds @slow', () => {
+  it('gives the rounds needed to reach epsilon, rounded up to whole blocks, or undefined if over maxRounds @slow', () => {
     const cases = fc.record({
       rounds: fc.integer({ min: 1, max: 4 }),
       factor: fc.constantFrom(fraction(1n, 2n), fraction(7n, 8n), fraction(99n, 100n)),

@@ -22,12 +22,12 @@ const ratios = (given: AgreementSetting): string[] =>
   [0, 1, 2, 3].map((rounds) => toText(lowerBoundRatio(given, rounds)));
 
 describe('lowerBoundRatio', () => {
-  it('is 1 / (3m (2m + 3)^(R - 1)) for crashes and omissions, where m = ceil(n / floor(f/R))', () => {
+  it('is 1 / (3m (2m + 3)^(R - 1)) after R rounds with crashes or omissions, where m = ceil(n / floor(f/R))', () => {
     expect(ratios(setting('async-crash', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);
     expect(ratios(setting('sync-omission', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);
   });
 
-  it('is max t_1 ... t_R / (n + f)^R for Byzantine faults (Fekete 1990)', () => {
+  it('matches the bound from Fekete (1990) for Byzantine faults', () => {
     const [, ...of103] = ratios(setting('sync-byzantine', 10, 3));
     expect(of103).to.deep.equal(['3/13', '2/169', '1/2197']);
   });
@@ -65,7 +65,8 @@ describe('lowerBoundRatio', () => {
 describe('lowerBoundRounds', () => {
   it('returns the first round at which the lower bound is within epsilon', () => {
     const given = setting('async-crash', 7, 2);
-    // The two-round bound, 0.8 / 357, exceeds 0.001. No bound is known for three rounds.
+    // After two rounds, the spread can still be 0.8 / 357, which exceeds 0.001. The bound for three rounds is 0, so the
+    // answer is 3.
     expect(lowerBoundRounds(given, fraction(8n, 10n), fraction(1n, 1000n))).to.equal(3);
     expect(lowerBoundRounds(given, ONE, fraction(1n, 12n))).to.equal(1);
     expect(lowerBoundRounds(given, ONE, fraction(1n, 13n))).to.equal(2);
@@ -82,7 +83,7 @@ describe('lowerBoundRounds', () => {
     }
   });
 
-  it('is 0 when the inputs are within epsilon, and otherwise 1 when f = 0', () => {
+  it("is 0 when the inputs are already within epsilon, and 1 when they aren't but f = 0", () => {
     expect(lowerBoundRounds(setting('async-crash', 4, 1), ONE, ONE)).to.equal(0);
     expect(lowerBoundRounds(setting('async-crash', 4, 0), fraction(100n), ONE)).to.equal(1);
     expect(lowerBoundRounds(setting('async-crash', 4, 0), ONE, ONE)).to.equal(0);

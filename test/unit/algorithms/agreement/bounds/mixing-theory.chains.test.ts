@@ -6,7 +6,10 @@ import {
   influenceOf,
 } from '../../../../../pkg/algorithms/agreement/bounds/mixing-theory.ts';
 
-/** Each node gives these weights to the previous node, itself, and the next node. */
+/**
+ * Builds the weight matrix for a chain of n nodes. `weights` holds each node's relative weights for its predecessor,
+ * itself, and its successor.
+ */
 function chain(n: number, weights: readonly number[]): Float64Array[] {
   return Array.from({ length: n }, (_, i) => {
     const row = Float64Array.from({ length: n }, (__, j) => weights[j - i + 1] ?? 0);
@@ -16,7 +19,7 @@ function chain(n: number, weights: readonly number[]): Float64Array[] {
 }
 
 describe('the convergence rate of a chain @slow', () => {
-  it('equals the diagonal weight if the chain is one-way', () => {
+  it('equals the weight that a node gives itself when values flow in only one direction', () => {
     const matrix = chain(60, [1, 1, 0]);
     expect(convergenceRate(matrix, influenceOf(matrix))).to.be.closeTo(0.5, 1e-6);
   });

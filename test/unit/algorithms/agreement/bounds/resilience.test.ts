@@ -13,7 +13,7 @@ import { expectMentions, textMentions } from '../../../../support/facts.ts';
 const check = (model: Model, n: number, f: number, stop: StopKind = 'rounds') =>
   checkResilience({ model, rule: 'mean', n, f }, stop);
 
-describe('resilience', () => {
+describe('the resilience condition', () => {
   const edges: readonly (readonly [model: Model, stop: StopKind, n: number, f: number])[] = [
     ['sync-crash', 'rounds', 4, 3],
     ['sync-crash', 'master', 4, 3],
@@ -27,7 +27,7 @@ describe('resilience', () => {
     ['async-byzantine', 'local', 16, 3],
   ];
   for (const [model, stop, n, f] of edges) {
-    it(`requires at least ${n} nodes for f = ${f} in ${model} with stop: ${stop}`, () => {
+    it(`requires at least ${n} nodes for f = ${f} in ${model} with "stop: ${stop}"`, () => {
       expect(check(model, n, f, stop).holds).to.equal(true);
       expect(check(model, n - 1, f, stop).holds).to.equal(false);
       expect(maxTolerableFaults(model, n, stop)).to.equal(f);
@@ -35,13 +35,13 @@ describe('resilience', () => {
     });
   }
 
-  it('always holds without faults', () => {
+  it('holds for a single node when f = 0', () => {
     for (const model of PLAIN_MODELS) {
       for (const stop of STOPS) expect(check(model, 1, 0, stop).holds).to.equal(true);
     }
   });
 
-  it('leaves at least one value after trimming, even in the estimation round of stop: local', () => {
+  it('ensures that a value survives trimming, even in the estimation round of "stop: local"', () => {
     for (const model of PLAIN_MODELS) {
       for (let n = 1; n <= 30; n++) {
         const f = maxTolerableFaults(model, n, 'local');
@@ -53,7 +53,7 @@ describe('resilience', () => {
     }
   });
 
-  it('describes the condition with its inequality, the model, n, and the largest allowed f', () => {
+  it('has a description that gives the inequality, the model, n, and the largest allowed f', () => {
     const table = [
       ['async-crash', 4, 2, 'rounds', 'n > 2f', 1],
       ['sync-crash', 3, 3, 'rounds', 'n > f', 2],

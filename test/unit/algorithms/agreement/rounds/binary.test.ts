@@ -43,7 +43,7 @@ function play(options: {
       for (const to of correct) if (to !== from) packets.push({ from, to, said });
     }
     const outcome = nodes.get(from)?.outcome;
-    // A node advances with the first outcome it reaches.
+    // Record only a node's first outcome, because that's the one it takes into the next round.
     if (outcome === undefined || ends.has(from)) return;
     const heard = outcome.map(([, value]) => value);
     ends.set(from, (Math.min(...heard) + Math.max(...heard)) / 2);
@@ -71,7 +71,9 @@ const SIZES = [
   { n: 7, t: 2 },
 ] as const;
 
-/** The allowed outcomes for any inputs: one of 0, 1/2, and 1, or two adjacent values. */
+/**
+ * The sets of values that honest nodes may hold after a round: 0, 1/2, or 1 alone, or two of these that are 1/2 apart.
+ */
 const HALVES = ['0', '0.5', '0,0.5', '0.5,1', '1'];
 
 describe('EchoRound', () => {
@@ -92,7 +94,7 @@ describe('EchoRound', () => {
         ),
         { numRuns: 400, seed: 1 },
       );
-      // The factor of 1/2 is tight, even without Byzantine nodes.
+      // Some runs must end exactly 1/2 apart, which shows that the contraction factor is tight even when t = 0.
       expect([...seen]).to.include.members(['0,0.5', '0.5,1']);
     });
   }
@@ -104,7 +106,7 @@ describe('EchoRound', () => {
     expect(kept).to.include('0,1');
   });
 
-  it("sends ECHO at t + 1 votes and one ECHO2 at n - t, and ignores a sender's excess votes", () => {
+  it("echoes a value after t + 1 votes, sends ECHO2 once after n - t, and ignores votes over a sender's limit", () => {
     const [self, ...others] = idsOf(4);
     const [a, b, c] = others;
     if (self === undefined || a === undefined || b === undefined || c === undefined) return;
@@ -120,7 +122,8 @@ describe('EchoRound', () => {
     // A second value reaches n - t votes, so the round ends with both values. ECHO2 isn't sent again.
     expect(round.receive(c, echo(0))).to.deep.equal([]);
     expect(round.outcome?.map(([, value]) => value)).to.deep.equal([1, 1, 1, 0, 0, 0]);
-    // Later votes are harmless. Once n - t ECHO2 votes arrive, the outcome has a single value.
+    // The node still accepts votes after it has an outcome. Once n - t ECHO2 votes arrive, the outcome narrows to one
+    // value.
     expect(round.receive(a, echo2(1))).to.deep.equal([]);
     expect(round.receive(a, echo2(0))).to.equal(undefined);
     expect(round.receive(b, echo2(1))).to.deep.equal([]);

@@ -47,7 +47,10 @@ describe("Delphi's parameters", () => {
 
 const quarters = fc.integer({ min: -400, max: 400 }).map((count) => fraction(BigInt(count), 4n));
 
-/** Generates two possible agreement results. Each checkpoint's weight is within the range of its input weights. */
+/**
+ * Generates the weights that two nodes might hold after agreement. For each checkpoint, they lie within the range of
+ * the input weights and differ by at most `slack`.
+ */
 function agreed(all: readonly Weights[], random: Random, slack: Rational): readonly Weights[] {
   const checkpoints = [...new Set(all.flatMap((weights) => [...weights.keys()]))];
   const results = [new Map<string, Rational>(), new Map<string, Rational>()];
@@ -66,7 +69,7 @@ function agreed(all: readonly Weights[], random: Random, slack: Rational): reado
 describe('DelphiGrid', () => {
   const grid = new DelphiGrid({ rho0: 1, delta: 256 });
 
-  it('supports the two checkpoints around the input on each level, even for a negative input', () => {
+  it('assigns weight to the checkpoints on either side of the input at each level, even for a negative input', () => {
     const [low, high] = [
       ...new DelphiGrid({ rho0: '1/2', delta: 1 }).weightsOf(fraction(-1n, 8n)).keys(),
     ];
@@ -163,7 +166,7 @@ const named = (count: number): Bundle => ({
 });
 
 describe('BundleRound', () => {
-  it('runs an independent binary agreement for each checkpoint, including those no honest node supports', () => {
+  it('runs a separate binary agreement for each checkpoint, even one that no honest node voted for', () => {
     const inputs = [weights('0:0', '0:1'), weights('0:1', '0:2'), weights('0:1', '0:2')];
     const seen = new Set<string>();
     for (let seed = 0; seed < 400; seed++) {

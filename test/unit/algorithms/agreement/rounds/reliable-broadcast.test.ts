@@ -138,7 +138,7 @@ describe('ReliableBroadcast', () => {
     expect(broken).to.include(true);
   });
 
-  it('ignores an init that names another node as its origin', () => {
+  it('ignores an "init" message whose sender isn\'t its claimed origin', () => {
     const node = new ReliableBroadcast<number>({ self: idOf(0), n: 4, t: 1, key: String });
     const forged: Step = { kind: 'init', origin: idOf(1), round: 0, value: 5 };
     expect(node.receive(idOf(2), forged)).to.deep.equal({ send: [], delivered: undefined });

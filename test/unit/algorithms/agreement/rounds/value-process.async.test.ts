@@ -9,7 +9,7 @@ import { planOf } from '../../../../support/agreement/plans.ts';
 const FOUR = planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 5 });
 
 describe('the asynchronous engine', () => {
-  it('broadcasts its input and advances after the first n - f values', () => {
+  it('broadcasts its input and advances to the next round once it has n - f values', () => {
     const node = new AgreementDriver(FOUR);
     const value = { kind: 'value', round: 0, value: 0 };
     expect(sends(node.start())).to.deep.equal([
@@ -92,7 +92,7 @@ describe('the asynchronous engine', () => {
     expect(node.view).to.include({ malformed: 6, duplicate: 0 });
   });
 
-  it('stops at maxRounds and emits an exhausted event', () => {
+  it('stops at maxRounds and emits an "exhausted" event', () => {
     const node = new AgreementDriver(planOf({ inputs: [0, 1, 2, 3], rule: 'mean', maxRounds: 1 }));
     node.start();
     node.hear('n2', 0, 1);
@@ -102,7 +102,7 @@ describe('the asynchronous engine', () => {
     expect(node.hear('n2', 1, 1)).to.deep.equal([]);
   });
 
-  describe('on a stop command', () => {
+  describe('on a "stop" command', () => {
     it('decides the value it held in the requested round, even if it has since advanced', () => {
       const node = new AgreementDriver(FOUR);
       node.start();

@@ -15,7 +15,7 @@ describe('RumorMongering in a simulated cluster', () => {
       { kind: 'counter', k: 2, feedback: true },
       { kind: 'coin', k: 2, feedback: false },
     ] as const) {
-      it(`becomes quiescent and delivers no duplicates in ${mode} mode with stop: ${stop.kind}`, () => {
+      it(`becomes quiescent and delivers no duplicates in ${mode} mode with the "${stop.kind}" stopping rule`, () => {
         const rig = new GossipRig({
           n: 20,
           seed: 5,
@@ -26,7 +26,8 @@ describe('RumorMongering in a simulated cluster', () => {
         });
         const rumors = rig.ids.slice(0, 5).map((id) => rig.publish(id));
         rig.runOut();
-        // Activity ends 15 rounds after the last delivery, plus one round for nodes to notice that they're done.
+        // After the round of the last delivery, nodes gossip for up to 15 more rounds and take one more to stop, for 17
+        // in all.
         const last = Math.max(...rig.of('deliver').map(({ at }) => at));
         expect(rig.now).below(last + 17 * 20 + 10);
         for (const id of rumors) {

@@ -85,7 +85,8 @@ describe('RumorMongering in push mode', () => {
     const node = mongering();
     node.hear('n2', rumor('n2:1'));
     node.now = 100;
-    // This rumor arrives after the timer is due but before it fires, so it belongs to the new round.
+    // This rumor arrives after the timer is due but before it fires. The round has already started, so the rumor must
+    // wait for the next one.
     node.hear('n3', rumor('n3:1'));
     node.now = 103;
     const effects = node.fire('round');
@@ -191,18 +192,18 @@ const answers = (settings: Partial<MongeringOptions>): number =>
 describe('RumorMongering with a stopping rule', () => {
   const [yes, no] = [true, false];
 
-  it('stops after k recipients already knew the rumor, using a counter with feedback', () => {
+  it('stops after pushing to k peers that already knew the rumor ("counter" rule with feedback)', () => {
     const stop = { kind: 'counter', k: 2, feedback: true } as const;
     expect(tellings({ stop }, [yes, yes, no, yes, no, yes, yes])).to.equal(5);
     expect(tellings({ stop }, [no, no, no])).to.equal(2);
   });
 
-  it('stops after k pushes, using a counter without feedback', () => {
+  it('stops after k pushes ("counter" rule without feedback)', () => {
     const stop = { kind: 'counter', k: 3, feedback: false } as const;
     expect(tellings({ stop }, [yes, yes, yes, yes])).to.equal(3);
   });
 
-  it('stops at the first recipient that already knew the rumor, using a coin with k = 1', () => {
+  it('stops after pushing to one peer that already knew the rumor ("coin" rule with k = 1)', () => {
     const stop = { kind: 'coin', k: 1, feedback: true } as const;
     expect(tellings({ stop }, [yes, yes, no, yes])).to.equal(3);
   });

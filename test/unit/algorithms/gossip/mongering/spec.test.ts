@@ -74,7 +74,7 @@ describe('SpecGossip', () => {
     expect(sendsIn(effects).length).to.equal(1);
   });
 
-  it('reports one acknowledgment per initial recipient and ignores all others', () => {
+  it('reports one acknowledgment from each peer that it published to, and ignores any other acknowledgments', () => {
     const { node } = spec();
     const told = sendsIn(node.command('publish', { payload: 0 })).map(([to]) => to);
     const stranger = IDS.find((id) => id !== 'n1' && !told.includes(id))!;

@@ -14,7 +14,7 @@ const due = (receipts: AckTracker, now: number) =>
     .map(({ to, names }) => [to, ...names.map(({ counter }) => counter)].join(' '));
 
 describe('AckTracker', () => {
-  it('completes a rumor when every peer has acknowledged it, counting each peer once', () => {
+  it('marks a rumor complete when every peer has acknowledged it, counting each peer once', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A, B], 0);
     expect(receipts.recordAck('o:1', A, 1)).to.deep.equal({ news: true, complete: false });
@@ -33,7 +33,7 @@ describe('AckTracker', () => {
     expect(asked).to.deep.equal([100, 200, 400, 800, 1600, 2400]);
   });
 
-  it("resets a peer's backoff when it acknowledges another rumor", () => {
+  it("resets a peer's backoff when the peer acknowledges one of its pending rumors", () => {
     const receipts = new AckTracker(settings);
     for (const counter of [1, 2]) receipts.expect(name(counter), [A], 0);
     for (const now of [100, 200, 400, 800]) expect(due(receipts, now)).to.deep.equal(['a 1 2']);
@@ -52,7 +52,7 @@ describe('AckTracker', () => {
     expect(due(receipts, 910)).to.deep.equal(['a 1']);
   });
 
-  it('postpones requests for a rumor while its acks are still arriving', () => {
+  it("postpones requesting a rumor's missing acks while other acks for it are still arriving", () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A, B], 0);
     receipts.recordAck('o:1', A, 90);
@@ -67,12 +67,12 @@ describe('AckTracker', () => {
       receipts.recordAck(`o:${counter}`, A, 1000 * counter + 200);
     }
     receipts.expect(name(51), [A], 100_000);
-    // The wait is three times the median, which is estimated to within a factor of 1.25.
+    // The tracker waits three times the median ack delay (200 ms here), which it estimates to within a factor of 1.25.
     expect(due(receipts, 100_000 + (3 * 200) / 1.25 - 1)).to.deep.equal([]);
     expect(due(receipts, 100_000 + 3 * 200 * 1.25 + 1)).to.deep.equal(['a 51']);
   });
 
-  it("doesn't lengthen its wait because of acks that it had to request", () => {
+  it("doesn't increase its ack timeout when acks arrive only after being requested", () => {
     const receipts = new AckTracker(settings);
     for (let counter = 1; counter <= 100; counter++) {
       const bornAt = 10_000 * counter;
@@ -82,7 +82,7 @@ describe('AckTracker', () => {
     }
   });
 
-  it("doesn't lengthen its wait when only a minority of acks are slow", () => {
+  it("doesn't increase its ack timeout when only a minority of acks are slow", () => {
     const receipts = new AckTracker(settings);
     const peers = Array.from({ length: 100 }, (_, i) => nodeId(`p${i}`));
     for (let counter = 1; counter <= 10; counter++) {

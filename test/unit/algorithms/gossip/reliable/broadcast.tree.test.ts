@@ -49,13 +49,13 @@ describe('BroadcastTree', () => {
     const tree = new BroadcastTree([]);
     tree.recordPush(A, FRESH, 1);
     expect(tree.recordPush(B, VAIN, 1)).to.equal(true);
-    // This push was already in flight. If B became the parent, A would be pruned next, and no peer would push to this
-    // node.
+    // B sent this push before it learned that it was pruned. If B became the parent, A would be pruned next, and no
+    // peer would push to this node.
     tree.recordPush(B, FRESH, 1);
     expect(tree.recordPush(A, VAIN, 1)).to.equal(false);
   });
 
-  it('lets a pruned peer become its parent after resetPusher', () => {
+  it('lets a pruned peer become its parent after resetPusher() is called', () => {
     const tree = new BroadcastTree([]);
     tree.recordPush(A, FRESH, 1);
     tree.recordPush(B, VAIN, 1);

@@ -16,9 +16,9 @@ describe('DelayEstimate', () => {
     expect(estimate.waitMs(0)).to.equal(50);
   });
 
-  it('exceeds a long delay after one sample, and converges to that delay after more', () => {
+  it('overestimates a long delay after one sample, and converges to that delay with more samples', () => {
     const estimate = new DelayEstimate(bounds);
-    // 400 / 8 + 4 * 400 / 4.
+    // The wait is the smoothed delay plus four times the smoothed deviation: 400 / 8 + 4 * (400 / 4) = 450.
     estimate.sample(400, 0);
     expect(estimate.waitMs(0)).to.equal(450);
     for (let i = 0; i < 50; i++) estimate.sample(400, 0);
@@ -33,7 +33,7 @@ describe('DelayEstimate', () => {
     expect(estimate.waitMs(0)).to.equal(50);
   });
 
-  it('halves the wait for every halvedMs without a sample, if that option is set', () => {
+  it('halves the wait each time halvedMs passes without a sample, but only if halvedMs is set', () => {
     const [forgetful, faithful] = [{ ...bounds, halvedMs: 1000 }, bounds].map((options) => {
       const estimate = new DelayEstimate(options);
       estimate.sample(1600, 10_000);
@@ -59,10 +59,10 @@ describe('RunningMedian', () => {
     expect(Math.exp(sum / 1900)).to.be.within(600 / 1.25, 600 * 1.25);
   });
 
-  it('moves only one step per outlier and stays within its bounds', () => {
+  it('grows by only a factor of 1.25 per outlier, and stays within its bounds', () => {
     const median = new RunningMedian({ min: 10, max: 100 });
     for (let i = 0; i < 5; i++) median.sample(1e9);
-    // 10 * 1.25^5.
+    // Each of the five outliers multiplies the estimate by 1.25, which gives 10 * 1.25^5.
     expect(median.estimate).to.be.closeTo(30.5, 0.1);
     for (let i = 0; i < 100; i++) median.sample(1e9);
     expect(median.estimate).to.equal(100);

@@ -23,7 +23,7 @@ function setOf(some: readonly ParsedRumorId[]): SpanSet {
 }
 
 describe('SpanSet', () => {
-  it('stores the IDs that remain after additions and deletions in as few ranges as possible', () => {
+  it('uses as few ranges as possible after any additions and deletions', () => {
     fc.assert(
       fc.property(names, names, (put, taken) => {
         const set = setOf(put);

@@ -27,7 +27,7 @@ describe('spansOf', () => {
     );
   });
 
-  it('encodes consecutive counters as a first and last value', () => {
+  it('encodes each run of consecutive counters as its first and last values', () => {
     const counters = [3, 1, 2, 7, 2];
     const spans = spansOf(counters.map((counter) => ({ origin: 'n1', counter })));
     expect(spans).to.deep.equal([{ origin: 'n1', runs: [1, 3, 7, 7] }]);
@@ -52,7 +52,7 @@ describe('spansCover', () => {
 });
 
 describe('asIdSpans', () => {
-  it('accepts the output of spansOf unchanged', () => {
+  it('accepts the output of spansOf() unchanged', () => {
     fc.assert(
       fc.property(names, (some) => {
         expect(asIdSpans(spansOf(some), 'ids')).to.deep.equal(spansOf(some));
@@ -62,7 +62,7 @@ describe('asIdSpans', () => {
 
   for (const [what, value] of [
     ["a value that isn't an array", {}],
-    ['an odd number of counters', [{ origin: 'n1', runs: [1] }]],
+    ['an odd number of range endpoints', [{ origin: 'n1', runs: [1] }]],
     ['a reversed range', [{ origin: 'n1', runs: [2, 1] }]],
     ['overlapping ranges', [{ origin: 'n1', runs: [1, 3, 3, 4] }]],
     ['a counter of 0', [{ origin: 'n1', runs: [0, 1] }]],

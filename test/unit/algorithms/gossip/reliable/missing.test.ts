@@ -67,18 +67,18 @@ describe('MissingRumors', () => {
     expect(missing.recordAnnouncement(name(1), announced(B), now + 100)).to.equal(now + 40);
   });
 
-  it("requests an offered rumor immediately, without asking to become the peer's child", () => {
+  it("requests an offered rumor immediately, without asking to become the peer's child in the broadcast tree", () => {
     const missing = new MissingRumors(settings);
     expect(missing.recordAnnouncement(name(1), offered(), 0)).to.be.at.most(0);
     expect(due(missing, 0)).to.deep.equal(['a 1 false']);
   });
 
-  it("prefers a peer that offers the rumor to announcers that haven't responded", () => {
+  it("retries with a peer that offered the rumor instead of an announcer that hasn't responded", () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(A), 0);
     missing.takeDueRequests(100);
     missing.takeDueRequests(140);
-    // The request sent at 140 ms doesn't time out until 180 ms.
+    // C isn't asked until 180 ms, when the request sent at 140 ms times out.
     expect(missing.recordAnnouncement(name(1), offered(C), 141)).to.equal(180);
     expect(due(missing, 180)).to.deep.equal(['c 1 false']);
   });
@@ -112,17 +112,17 @@ describe('MissingRumors', () => {
     expect(asked).to.not.include('c');
   });
 
-  it('waits longer when payloads lag behind announcements', () => {
+  it('waits longer before requesting a rumor when earlier rumors arrived well after their announcements', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(), 0);
     missing.recordArrival('o:1', A, 80);
-    // 80 / 8 + 4 * 80 / 4.
+    // One 80 ms sample gives an estimate of 80 / 8 + 4 * (80 / 4) = 90 ms, so the 100 ms minimum still applies.
     expect(missing.recordAnnouncement(name(2), announced(), 1000)).to.equal(1100);
     missing.recordArrival('o:2', A, 1090);
     expect(missing.recordAnnouncement(name(3), announced(), 2000)).to.be.within(2101, 2200);
   });
 
-  it('waits longer after a push arrives for a rumor that it already requested', () => {
+  it('waits longer before future requests when a late push shows that a request was premature', () => {
     const missing = new MissingRumors(settings);
     missing.recordAnnouncement(name(1), announced(), 0);
     missing.takeDueRequests(100);
@@ -143,7 +143,7 @@ describe('MissingRumors', () => {
     missing.recordArrival('o:2', A, 1400);
     missing.recordAnnouncement(name(3), announced(), 2000);
     missing.takeDueRequests(2100);
-    // 300 / 8 + 4 * 300 / 4.
+    // Only the 300 ms response counts, so the retry delay is 300 / 8 + 4 * (300 / 4) = 337.5 ms.
     expect(missing.dueAt).to.equal(2437.5);
   });
 

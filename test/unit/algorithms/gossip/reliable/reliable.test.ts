@@ -28,7 +28,7 @@ describe('ReliableGossip', () => {
     expect(bench.process.view()).to.include({ delivered: 1, duplicates: 1 });
   });
 
-  it('prunes a peer that pushes duplicates, and stops pushing to a peer that sends a prune', () => {
+  it('prunes a peer that pushes duplicates, and stops pushing to a peer that sends a "prune" message', () => {
     const bench = new ReliableGossipDriver();
     for (const counter of [1, 2]) bench.hear(B, rumor(counter));
     expect(formatGossipEffects(bench.hear(C, rumor(1)))).to.deep.equal([]);
@@ -44,7 +44,7 @@ describe('ReliableGossip', () => {
     expect(formatGossipEffects(bench.hear(B, echo))).to.deep.equal(['b prune']);
   });
 
-  it("sends a batched acknowledgment to the rumors' publisher", () => {
+  it('acknowledges several rumors from one publisher in a single message', () => {
     const bench = new ReliableGossipDriver();
     bench.hear(C, rumor(1));
     bench.hear(C, rumor(2));
@@ -63,7 +63,7 @@ describe('ReliableGossip', () => {
     expect(formatGossipEffects(asked)).to.deep.equal(['d ack']);
   });
 
-  it('postpones grafts when its timer fires late, because the rumors may already be queued', () => {
+  it('postpones "graft" requests when its timer fires late, because the missing rumors may already be queued', () => {
     const bench = new ReliableGossipDriver();
     bench.hear(B, { kind: 'ihave', ids: ids('b', 1, 2) });
     expect(
@@ -121,7 +121,8 @@ describe('ReliableGossip', () => {
     bench.now = RELIABLE_DEFAULTS.horizonMs + 1;
     bench.hear(C, rumor(6));
     bench.timer('ack', 10);
-    // The gap below 5 has expired, so rumor 4 counts as seen and can no longer be delivered.
+    // Rumors 1 to 4 have been missing for longer than `horizonMs`, so rumor 4 counts as seen and can no longer be
+    // delivered.
     expect(formatGossipEffects(bench.hear(C, rumor(4)))).to.deep.equal([]);
     bench.hear(B, { kind: 'ask', ids: ids('b', 4, 4) });
     expect(formatGossipEffects(bench.timer('ack', 10))).to.deep.equal([]);
@@ -213,7 +214,7 @@ describe('ReliableGossip', () => {
     );
   });
 
-  it('piggybacks the IDs it has received on a rumor that it sends directly to every peer', () => {
+  it('piggybacks the IDs of received rumors when it sends a new rumor directly to every peer', () => {
     const bench = new ReliableGossipDriver();
     for (const counter of [1, 2]) bench.hear(B, rumor(counter, { direct: true }));
     const sent = bench.command('publish', { payload: 'x' }).find(({ kind }) => kind === 'send');

@@ -11,7 +11,7 @@ import {
 import { RELIABLE_DEFAULTS } from '../../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
 describe('ReliableGossip repair', () => {
-  it('responds to a graft with the rumor, and pushes later rumors only if adopt is set', () => {
+  it('responds to a "graft" request with the rumor, and pushes later rumors only if the request sets "adopt"', () => {
     const bench = new ReliableGossipDriver({ fanOut: { kind: 'fixed', peers: 0 } });
     bench.hear(B, rumor(1));
     expect(
@@ -22,7 +22,7 @@ describe('ReliableGossip repair', () => {
     expect(formatGossipEffects(bench.hear(B, rumor(3)))).to.deep.equal(['! deliver', 'c rumor']);
   });
 
-  it('limits the number of rumors and bytes in response to one graft', () => {
+  it('limits the number of rumors and bytes that it sends in response to one "graft" request', () => {
     const settings = { graftsMax: 3, answerBytesMax: 25 };
     const bench = new ReliableGossipDriver({ settings });
     for (let i = 1; i <= 5; i++) bench.hear(B, rumor(i, { payload: '' }));
@@ -32,7 +32,7 @@ describe('ReliableGossip repair', () => {
     expect(bench.hear(C, { ...all, ids: ids('b', 6, 9) }).length).to.equal(2);
   });
 
-  it('offers a large payload instead of pushing it, and immediately requests an offered payload', () => {
+  it('sends an "offer" instead of pushing a large payload, and requests the payload as soon as it gets an offer', () => {
     const bench = new ReliableGossipDriver();
     const large = 'x'.repeat(RELIABLE_DEFAULTS.eagerBytesMax);
     expect(formatGossipEffects(bench.hear(B, rumor(1, { payload: large })))).to.deep.equal([
@@ -63,7 +63,7 @@ describe('ReliableGossip repair', () => {
     expect(bench.process.view()).to.include({ missing: 1 });
   });
 
-  it('measures graft response times at arrival, even though direct rumors are recorded later', () => {
+  it('times a "graft" response by when it arrives, so deferred bookkeeping doesn\'t inflate the retry delay', () => {
     const { graftMs, graftAgainMs } = RELIABLE_DEFAULTS;
     const bench = new ReliableGossipDriver();
     for (let i = 1; i <= 10; i++) {

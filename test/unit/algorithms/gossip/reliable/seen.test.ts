@@ -23,7 +23,7 @@ describe('CounterSet', () => {
     );
   });
 
-  it('stores one range per gap, and none once the gaps are filled', () => {
+  it('stores an extra range for each gap in the counters, and none once the gaps are filled', () => {
     const set = new CounterSet();
     for (const counter of [2, 4, 6, 5]) set.add(counter, 0, 1000);
     expect(set.runs).to.equal(2);
@@ -33,7 +33,7 @@ describe('CounterSet', () => {
     expect(set.has(7)).to.equal(false);
   });
 
-  it('never loses an added counter while keeping the number of ranges within the limit', () => {
+  it('keeps the number of ranges within the limit without forgetting any added counter', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 500 }), { maxLength: 200 }),

@@ -22,7 +22,10 @@ const shares = (
     random: Random.fromSeed(seed),
   });
 
-/** The fraction of the initial sum of squares that remains after 10 and 30 cycles. */
+/**
+ * Each row has a protocol, a topology, a node count, and the fractions of the initial sum of squares that remain after
+ * 10 and 30 cycles.
+ */
 const KNOWN: readonly (readonly [AveragingProtocol, TopologySpec, number, number, number])[] = [
   ['push-sum', { kind: 'complete' }, 100, 1.9e-4, 6.89e-12],
   ['push-sum', { kind: 'line' }, 100, 0.1683, 0.0957],
@@ -38,7 +41,8 @@ describe('expectedShares', () => {
     it(`matches the reference values for ${protocol} on a ${n}-node ${spec.kind} graph across seeds @slow`, () => {
       for (const seed of [1, 2, 3]) {
         const found = shares(protocol, spec, n, seed);
-        // Results vary more when nodes act at random times than when they take turns.
+        // Allow a wider tolerance for `pairwise`. Its nodes act at random times instead of taking turns, so its results
+        // vary more.
         const most = protocol === 'pairwise' ? 0.25 : 0.1;
         expect(Math.abs((found[10] ?? 0) / ten - 1)).to.be.below(most);
         expect(Math.abs((found[30] ?? 0) / thirty - 1)).to.be.below(2 * most);
@@ -46,7 +50,7 @@ describe('expectedShares', () => {
     });
   }
 
-  it('decays by the known variance factor on a complete graph @slow', () => {
+  it('predicts that variance shrinks by the known factor per cycle on a complete graph @slow', () => {
     for (const protocol of ['push-sum', 'push-pull'] as const) {
       const found = shares(protocol, { kind: 'complete' }, quickOrLong(80, 150));
       const factor = ((found[20] ?? 0) / (found[5] ?? 1)) ** (1 / 15);
@@ -54,7 +58,7 @@ describe('expectedShares', () => {
     }
   });
 
-  it('predicts slower convergence on a line for increasing inputs than for alternating inputs', () => {
+  it('predicts slower convergence on a line topology when inputs increase along it than when they alternate', () => {
     const graph = buildTopology({ kind: 'line' }, 20);
     const after = (inputs: readonly number[]): number =>
       expectedShares({

@@ -45,7 +45,7 @@ describe('tailBound', () => {
     );
   });
 
-  it('is exact for the largest sum, the mean, and impossible sums', () => {
+  it('returns the exact probability for the largest sum, 1 for the mean, and 0 for impossible sums', () => {
     const coin = Float64Array.of(0.5, 0.5);
     expect(tailBound(coin, 20, 20)).closeTo(2 ** -20, 1e-12);
     expect(tailBound(coin, 20, 10)).closeTo(1, 1e-12);
@@ -55,7 +55,7 @@ describe('tailBound', () => {
     expect(tailBound(binomial(1000, 0.5), 1000, 500_000)).closeTo(1, 1e-9);
   });
 
-  it('stays close to the exact probability for a skewed distribution', () => {
+  it('stays within a factor of 100 of the exact probability for a skewed distribution', () => {
     const { nodes } = infectAndDieReach({ n: 10, fanOut: 3, loss: 0 });
     expect(tailBound(nodes, 1, 4)).within(nodes[4]!, 100 * nodes[4]!);
     expect(tailBound(nodes, 10, 40)).below(1e-30);

@@ -15,7 +15,7 @@ describe('the approximation for large networks @slow', () => {
     [3, 0.5],
     [4, 0],
   ] as const) {
-    it(`accounts for early extinction with fan-out ${fanOut} and loss ${loss}`, () => {
+    it(`matches the exact coverage, allowing for rumors that die out early, with fan-out ${fanOut} and loss ${loss}`, () => {
       const model = { mode: 'spec', n: 2001, fanOut, loss } as const;
       expect(expectedReachOf(model, model.n)?.coverage).to.be.closeTo(
         infectAndDieReach(model).coverage,
@@ -31,7 +31,7 @@ describe('the approximation for large networks @slow', () => {
   });
 
   for (const mode of ['push', 'pull', 'push-pull'] as const) {
-    it(`is within 0.2 of the exact expected number of rounds for ${mode}`, () => {
+    it(`is within 0.2 of the exact expected number of rounds in ${mode} mode`, () => {
       const model = { mode, n: 700, fanOut: 1, loss: 0 };
       expect(expectedRounds(model, model.n)).to.be.closeTo(meanOf(roundsToInformAll(model)), 0.2);
     });

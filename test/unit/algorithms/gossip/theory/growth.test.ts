@@ -15,7 +15,10 @@ import { roundsToInformAll } from '../../../../../pkg/algorithms/gossip/theory/r
 
 const SPEC: SpreadingModel = { mode: 'spec', n: 300, fanOut: 6, loss: 0.1 };
 
-/** Creates steps that share a starting state and inform the given numbers of nodes. */
+/**
+ * Creates one gossip step per argument. Each step has 20 senders and 299 uninformed nodes, and the argument is how many
+ * of those nodes it reaches.
+ */
 const steps = (...heard: readonly number[]): MeasuredStep[] =>
   heard.map((number) => ({ telling: 20, lacking: 299, heard: number }));
 
@@ -38,7 +41,7 @@ describe('the rumor growth model', () => {
     }
   });
 
-  it('bounds the binomial tail probability of a pull step', () => {
+  it('gives an upper bound on the tail probability of the number of nodes reached in one pull round', () => {
     const pull: SpreadingModel = { mode: 'pull', n: 101, fanOut: 1, loss: 0.1 };
     const step = { telling: 40, lacking: 61 };
     const chances = [...binomial(61, hearingProbability(pull, 40))];
@@ -49,12 +52,13 @@ describe('the rumor growth model', () => {
         .reduce((sum, chance) => sum + chance, 0);
       const bound = stepTailBound(pull, step, heard);
       expect(bound, `${heard} nodes`).to.be.at.least(tail * (1 - 1e-9));
-      // Chernoff's bound has the right exponent.
+      // The Chernoff bound must not be too loose either: it must stay below the exact probability raised to the power
+      // 0.4.
       expect(Math.log(bound)).to.be.below(0.4 * Math.log(tail) + 1e-9);
     }
   });
 
-  it('treats a first step that reaches no one as only as likely as losing every message', () => {
+  it('equates the chance that the first step reaches no one with the chance that every message is lost', () => {
     const step = { telling: 1, lacking: 299 };
     expect(stepTailBound(SPEC, step, 0)).to.be.closeTo(0.1 ** 6, 1e-7);
     expect(stepTailBound({ ...SPEC, loss: 0 }, step, 0)).to.be.below(1e-9);

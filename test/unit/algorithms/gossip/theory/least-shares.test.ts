@@ -8,7 +8,7 @@ import { forSeeds } from '../../../../support/effort.ts';
 
 describe('leastShares', () => {
   for (const protocol of ['push-sum', 'push-pull', 'pairwise'] as const) {
-    it(`is a lower bound on expectedShares in every cycle of ${protocol}`, () => {
+    it(`is a lower bound on expectedShares() in every cycle of ${protocol} averaging`, () => {
       forSeeds(20, (seed, random) => {
         const graph = randomRegular(12, 2 + random.integer(4), random);
         const inputs = graph.map(() => random.uniform(-5, 5));
