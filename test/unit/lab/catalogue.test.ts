@@ -32,7 +32,7 @@ describe('the model catalog', () => {
       );
     });
 
-    it(`lists the default rule that ${name} uses, matching the setting's description`, () => {
+    it(`lists the default rule that ${name} uses, and agrees with the help text for agreement.rule`, () => {
       expect(
         agreementConfig({ file: 'x.yaml', text: experimentText(name) }).agreement.rule,
       ).to.equal(defaultRule);

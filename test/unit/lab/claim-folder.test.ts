@@ -57,7 +57,7 @@ describe('claimRunFolder', () => {
     return { out, file, experiment };
   }
 
-  it('moves an interrupted run aside when the same experiment is repeated', async () => {
+  it('moves an interrupted run into a subfolder when the same experiment is run again', async () => {
     const { out, experiment } = await interruptedRun();
     writeFileSync(join(out, 'slurm.out'), 'mine');
     (await claimRunFolder(out, experiment())).lock.release();
@@ -65,7 +65,7 @@ describe('claimRunFolder', () => {
     expect(readdirSync(out)).to.include('slurm.out').and.not.include('result.json');
   });
 
-  it('rejects different settings, a different seed, or edited code', async () => {
+  it('refuses to replace an interrupted run if the settings, seed, or code have changed', async () => {
     const { out, file, experiment } = await interruptedRun();
     expectMentions(await refusalOf(out, experiment({ nodes: { count: 3 } })), 'nodes.count');
     expectMentions(await refusalOf(out, experiment({ seed: 8 })), 'seed');
@@ -76,7 +76,7 @@ describe('claimRunFolder', () => {
   it('refuses to replace an interrupted run that found a failure', async () => {
     const { out, experiment } = await interruptedRun('false');
     expectMentions(await refusalOf(out, experiment()), 'result.json');
-    // Version 0.4 left such a run marked as unfinished.
+    // Version 0.4 marked such runs as unfinished, so check that the run is also protected when it has that marker.
     markUnfinished(out);
     expectMentions(await refusalOf(out, experiment()), 'failure');
   });
@@ -103,7 +103,7 @@ describe('claimRunFolder', () => {
     expectMentions(await refusalOf(out, config), 'result.json');
   });
 
-  it("accepts a copy of the run's config.yaml, but not the original", async () => {
+  it('reuses a folder when the experiment is loaded from a copy of its config.yaml, but not from the original', async () => {
     const { out } = await interruptedRun();
     const [source, file] = [join(out, 'config.yaml'), join(out, 'again.yaml')];
     expectMentions(await refusalOf(out, loadConfig({ file: source }), { source }), 'config.yaml');
@@ -117,7 +117,7 @@ describe('claimRunFolder', () => {
     expect(() => RunFolder.create(out, 'grades')).to.throw('result.json');
   });
 
-  it('accepts the same experiment in a folder that version 0.4 left unfinished', async () => {
+  it('reuses the folder of an unfinished version 0.4 run when the experiment is the same', async () => {
     const [stored, out] = [join(REPO_ROOT, 'test/fixtures/stored/0.4'), newFolder()];
     cpSync(join(stored, 'interrupted'), out, { recursive: true });
     const { lock, earlierRun } = await claimRunFolder(
@@ -129,7 +129,7 @@ describe('claimRunFolder', () => {
   });
 });
 
-/** Returns the error's message, after checking that no file was added or removed. */
+/** Tries to claim the folder and returns the error message. Also asserts that no file was added or removed. */
 async function refusalOf(out: string, config: ExperimentConfig, options = {}): Promise<string> {
   const files = readdirSync(out, { recursive: true });
   const message = await claimRunFolder(out, config, options).then(() => '', errorText);

@@ -1,4 +1,4 @@
-/** Fault schedules, executed against a fake clock and a fake port. */
+/** Tests fault schedules against a fake clock and a fake `FaultPort`. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
@@ -15,7 +15,10 @@ interface Course {
   readonly endAt?: number;
   /** Collects the trace events. */
   readonly records?: Fact[];
-  /** Called whenever a node is revived, with the nodes that the run wouldn't wait for at that moment. */
+  /**
+   * Called whenever a node is revived. It receives the stranded nodes, which are those that the run would stop waiting
+   * for at that moment.
+   */
   readonly onRevive?: (stranded: readonly NodeId[]) => void;
 }
 
@@ -91,7 +94,7 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('keeps a node under CPU load until the last of its overlapping burn faults ends', () => {
+  it('keeps a node under CPU load until the last of its overlapping "burn" faults ends', () => {
     const burn = { kind: 'burn' } as const;
     const faults: ScheduledFault[] = [
       { action: burn, nodes: [N1, N2], when: at(1), forMs: 10 },
@@ -110,7 +113,7 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('keeps waiting for every node when one entry restarts several', () => {
+  it("doesn't report any node as stranded while it revives several nodes from one schedule entry", () => {
     const stranded: NodeId[] = [];
     const restart = { kind: 'restart' } as const;
     const faults = [{ action: restart, nodes: [N1, N2], when: at(1), forMs: 20 }];
@@ -149,7 +152,7 @@ describe('FaultRunner', () => {
     ]);
   });
 
-  it('ignores a pause from before a restart when resuming the new process', () => {
+  it("resumes a restarted node on time, even if a pause of its previous process hasn't ended", () => {
     const pause = { kind: 'pause' } as const;
     const faults: ScheduledFault[] = [
       { action: pause, nodes: [N1], when: at(1), forMs: 50 },
@@ -215,11 +218,11 @@ function lateRunner(faults: readonly ScheduledFault[]) {
 }
 
 describe('FaultRunner on a busy machine', () => {
-  it('starts faults scheduled for 0 ms before `begin` returns', () => {
+  it('starts faults scheduled for 0 ms before begin() returns', () => {
     expect(lateRunner([pauseAt(0, 5), pauseAt(1, 5)]).state.turns).to.deep.equal(['begin 0']);
   });
 
-  it('keeps the planned order when all timers are late', () => {
+  it('starts faults in their scheduled order when all timers are late', () => {
     const { state } = lateRunner([pauseAt(12, 1), pauseAt(10, 1)]);
     state.now = 50;
     state.timers[0]?.();
@@ -230,7 +233,7 @@ describe('FaultRunner on a busy machine', () => {
     expect(state.turns.filter((turn) => turn.startsWith('heal'))).to.have.length(2);
   });
 
-  it('starts a fault before healing it when a trace record triggers it ahead of its late timer', () => {
+  it("starts and heals a fault in order when a trace record arrives before the fault's overdue timer fires", () => {
     const { state, runner } = lateRunner([pauseAt(10, 1)]);
     state.now = 10;
     runner.observe({ node: N2, seq: 0, at: 10, kind: 'round' });

@@ -5,10 +5,11 @@ import { expectSameVerdicts } from '../../support/metamorphic/compare.ts';
 import { nameOf } from '../../support/metamorphic/subject.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('a sample of verdicts after irrelevant changes', () => {
+describe('metamorphic tests on a sample of experiments', () => {
   const newFolder = temporaryFolders();
 
   for (const known of SAMPLE) {
-    it(`${nameOf(known)} stays ${known.verdict}`, () => expectSameVerdicts(known, 3, newFolder));
+    it(`keep the verdict "${known.verdict}" for ${nameOf(known)} after irrelevant changes`, () =>
+      expectSameVerdicts(known, 3, newFolder));
   }
 });

@@ -21,8 +21,8 @@ function experiment(nodes: object, program = 'sh', engine = 'tcp'): ExperimentCo
 const MISSING = 'murmuration-no-such-program';
 const eightGb = (): number => 8e9;
 
-describe('local nodes', () => {
-  it('are rejected with the same message over TCP and in the simulator if their program is missing', () => {
+describe('validation of local nodes', () => {
+  it('rejects a missing program with the same message over TCP and in the simulator', () => {
     const [tcp, sim] = ['tcp', 'sim'].map((engine) => {
       const config = experiment({ count: 3 }, MISSING, engine);
       return expectThrowsLabError(() => assertPlannable(config), 'ERR_PROTOCOL', MISSING).message;
@@ -32,21 +32,22 @@ describe('local nodes', () => {
     expectThrowsLabError(() => assertPlannable(mixed), 'ERR_PROTOCOL', MISSING);
   });
 
-  it("don't need a program that only runs on other machines", () => {
+  it("accepts a program that's missing locally if every node runs on another machine", () => {
     expect(() =>
       assertPlannable(experiment({ count: 3, hosts: ['alpha'] }, MISSING)),
     ).to.not.throw();
-    // A manually started master plans the run too.
+    // A manually started master calls planRun() but doesn't launch the nodes, so planRun() must not require the program
+    // either.
     expect(planRun(experiment({ count: 3 }, MISSING), 1).nodes).to.have.length(3);
   });
 
-  it("are rejected if they can't fit in memory", () => {
+  it('rejects more nodes than can fit in memory', () => {
     const config = experiment({ count: 700 });
     const check = (): void => assertLocalNodesCanRun(config, eightGb);
     expectThrowsLabError(check, 'ERR_MEMORY', 700, '9.8 GB', '8 GB', '--engine sim');
   });
 
-  it('are accepted if they might fit, or if they are simulated or remote', () => {
+  it('accepts nodes that might fit in memory, are simulated, or run on other machines', () => {
     for (const config of [
       experiment({ count: 500 }),
       experiment({ count: 700 }, 'sh', 'sim'),
@@ -55,7 +56,7 @@ describe('local nodes', () => {
       expect(() => assertLocalNodesCanRun(config, eightGb)).to.not.throw();
   });
 
-  it("are subject to a cgroup's memory limit", () => {
+  it("uses the cgroup's memory limit instead of physical memory when a limit is set", () => {
     const original = process.constrainedMemory.bind(process);
     try {
       process.constrainedMemory = () => 0;

@@ -26,7 +26,7 @@ describe('detection of generated files', () => {
     ['sweepTable', /\/(?:sweep|runs)\.csv$/],
     ['trace', /trace\.jsonl$/],
   ] as const) {
-    it(`recognizes the ${format} files that earlier releases wrote, and no others`, () => {
+    it(`recognizes every "${format}" file that earlier releases wrote, and doesn't match any other file`, () => {
       const expected = stored.filter((path) => name.test(path));
       expect(expected).to.not.have.length(0);
       expect(stored.filter((path) => isOwnFile(join(FIXTURES, path), format))).to.deep.equal(
@@ -35,14 +35,14 @@ describe('detection of generated files', () => {
     });
   }
 
-  it("protects a run's config.yaml once it's copied out of its folder", () => {
+  it("treats a run's config.yaml as the user's file once it's copied out of the run folder", () => {
     const [run, project] = [join(FIXTURES, 'stored/0.4/twins'), newFolder()];
     copyFileSync(join(run, 'config.yaml'), join(project, 'config.yaml'));
     expect(isOwnFile(join(run, 'config.yaml'), 'runConfig')).to.equal(true);
     expect(isOwnFile(join(project, 'config.yaml'), 'runConfig')).to.equal(false);
   });
 
-  it("protects the launch scripts' config.yaml once the user adds a comment to it", () => {
+  it("refuses to replace the launch scripts' config.yaml once the user adds a comment to it", () => {
     const folder = newFolder();
     cpSync(join(FIXTURES, 'released/scripts'), folder, { recursive: true });
     const replace = () => assertReplaceable(folder, { 'config.yaml': 'scriptConfig' });
@@ -51,7 +51,7 @@ describe('detection of generated files', () => {
     expect(replace).to.throw('config.yaml');
   });
 
-  it('protects a symbolic link whose target is missing', () => {
+  it('refuses to replace a symbolic link whose target is missing', () => {
     const folder = newFolder();
     symlinkSync('elsewhere', join(folder, 'report.html'));
     expect(() => assertReplaceable(folder, { 'report.html': 'report' })).to.throw('report.html');

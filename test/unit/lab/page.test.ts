@@ -45,7 +45,7 @@ const sentenceOf = (values: Readonly<Record<string, number>>, ...sets: string[])
   shownOf(agreement(...sets), decided(values)).page.summary;
 
 describe('the summary sentence for an agreement run', () => {
-  it('gives the agreed value and the spread, rounded up', () => {
+  it('gives the agreed value and the spread of the decisions', () => {
     const near = { n1: 2.0001, n2: 2.00021, n3: 2 };
     expectMentions(sentenceOf(near), 3, 2, '0.00021');
     expectMentions(sentenceOf({ n1: 2, n2: 2 }), 2, 3);
@@ -208,7 +208,7 @@ describe('pageOf', () => {
             name: 'n1',
             spans: [
               { fromMs: 20, untilMs: 30, state: 'suspect' },
-              // The pause is shorter than the probe timeout.
+              // The pause is shorter than the probe timeout, so declaring n2 dead counts as a false removal.
               { fromMs: 30, untilMs: 50, state: 'wrongly dead' },
             ],
           },

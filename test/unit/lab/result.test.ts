@@ -159,7 +159,8 @@ describe('buildResult', () => {
       .add('n2', 'counts', counts({ n1: [2, 0, 0], n3: [1, 1, 0] }))
       .add('n1', 'counts', counts({ n2: [4, 0, 1], n3: [3, 0, 3] }))
       .add('n3', 'counts', counts({ n2: [4, 1, 0], n1: [3, 0, 3] }));
-    // Of the 17 messages, 7 arrived and 2 were dropped. n2's crash lost the 4 + 3 sent to it and 1 that it sent.
+    // Of the 17 messages, 7 arrived and 2 were dropped. The other 8 were lost to n2's crash: 7 that were sent to n2,
+    // and 1 that n2 sent.
     expect(result(trace).traffic).to.deep.include({
       sent: 17,
       received: 7,
@@ -195,7 +196,7 @@ describe('buildResult', () => {
     expect(faults).to.deep.equal([{ kind: 'liar', node: 'n4', strategy: 'split-brain' }]);
   });
 
-  it("lists both faults for a Byzantine node that's killed", () => {
+  it("lists both the Byzantine fault and the crash for a Byzantine node that's killed", () => {
     const trace = new Trace()
       .round(0, { n4: 4 })
       .add('master', 'gone', { id: 'n4', planned: false, cause: 'x' });
@@ -232,7 +233,8 @@ describe('buildResult', () => {
         exactBound: '3/28',
       },
     ]);
-    // In floating point, 0.3 - 0.1 is 0.19999999999999998, which is also the closest double to the exact difference.
+    // In floating point, 0.3 - 0.1 is 0.19999999999999998. That's also the exact difference between the two doubles, so
+    // it's the spread that we expect.
     const [floats] = result(new Trace().round(0, { n1: 0.1, n2: 0.3 })).rounds;
     const apart = 0.3 - 0.1;
     expect(floats).to.deep.equal({

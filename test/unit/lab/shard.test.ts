@@ -23,15 +23,15 @@ const partsOf = (of: number): readonly Shard[] =>
 
 const spread = (sizes: readonly number[]): number => Math.max(...sizes) - Math.min(...sizes);
 
-describe('shards', () => {
-  it('are parsed only from the form part/total, such as 3/8', () => {
+describe('sharding', () => {
+  it('accepts a shard only in the form "part/total", such as "3/8"', () => {
     expect(parseShard('3/8')).to.deep.equal({ part: 3, of: 8 });
     for (const text of ['0/8', '9/8', '3', '3/', '3/8/1', '-1/8', '1.5/8', '03/8', ' 3/8', '']) {
       expect(parseShard(text), text).to.equal(undefined);
     }
   });
 
-  it("split a sweep's runs evenly and keep their assignments when repeat increases", () => {
+  it("splits a sweep's runs evenly, and keeps each run in the same shard when sweep.repeat increases", () => {
     const small = fc.integer({ min: 1, max: 12 });
     fc.assert(
       fc.property(small, small, small, (count, repeat, of) => {
@@ -49,7 +49,7 @@ describe('shards', () => {
     );
   });
 
-  it('each cover every sweep combination, even when there are as many shards as combinations', () => {
+  it('gives each shard runs from every sweep combination, even with as many shards as combinations', () => {
     for (const [count, of] of [
       [8, 8],
       [2, 4],
@@ -67,7 +67,7 @@ describe('shards', () => {
     }
   });
 
-  it("split a search's seeds evenly into contiguous ranges", () => {
+  it('splits a range of seeds evenly into contiguous subranges', () => {
     const range = fc.integer({ min: 1, max: 10_000_000 });
     fc.assert(
       fc.property(range, range, fc.integer({ min: 1, max: 100 }), (firstSeed, runs, of) => {

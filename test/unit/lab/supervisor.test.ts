@@ -37,13 +37,13 @@ function afterRestartAndKill(fields: object): string | undefined {
 }
 
 describe('Supervisor', () => {
-  it('counts a restart against f in agreement experiments but not in custom protocols', () => {
+  it('counts a restart against the fault budget in agreement experiments but not in custom protocols', () => {
     const protocol = { file: 'test/fixtures/protocol-verdicts/idle.mjs', f: 1 };
     expect(afterRestartAndKill({ experiment: 'protocol', protocol })).to.equal(undefined);
     expect(afterRestartAndKill({ experiment: 'agreement', agreement: { f: 1 } })).to.include('n2');
   });
 
-  it('stops waiting for a dead node as soon as a crash cancels its restart', () => {
+  it('stops waiting for a node to restart as soon as a permanent crash cancels the restart', () => {
     const supervisor = supervisorOf({ experiment: 'agreement', agreement: { f: 1 } });
     const isAwaited = [true, false].map((willRestart) => {
       supervisor.died(nodeId('n1'), { cause: 'schedule', planned: true, willRestart });

@@ -46,7 +46,7 @@ describe('the Maelstrom JSON codec', () => {
     );
   });
 
-  it('distinguishes 12.0 from 12 only with parseWithDoubles', () => {
+  it('distinguishes 12.0 from 12 in parseWithDoubles(), but not in parseJson()', () => {
     const text = '{"a":[12.0,12,-3.00,15e0,1.5e1,0.5,1e30,"1.0"],"2.0":18446744073709551617}';
     const written = '{"a":[12.0,12,-3.0,15.0,15.0,0.5,1e+30,"1.0"],"2.0":18446744073709551617}';
     const read: unknown = parseWithDoubles(text);

@@ -16,7 +16,9 @@ const counter: Program = (node) =>
     return undefined;
   });
 
-/** Starts and initializes n0 with steps that take time, and records the numbers that it sends. */
+/**
+ * Starts and initializes n0, and records the numbers that it sends. Each of the node's steps takes some virtual time.
+ */
 function startNode() {
   const { nodes } = virtualSession(
     { ...SETTINGS, workload: 'echo', nodes: ['n0'], concurrency: 1 },
@@ -61,7 +63,7 @@ describe('a Glomers node in virtual time', () => {
     expect(sent).to.deep.equal([]);
   });
 
-  it('handles a message that arrives during a pause only after it resumes', () => {
+  it('waits until it resumes to handle a message that arrived while it was paused', () => {
     const { nodes, sent, deliver, settle } = startNode();
     nodes.pause('n0');
     deliver({ type: 'count' });

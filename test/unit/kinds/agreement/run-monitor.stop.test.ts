@@ -92,11 +92,11 @@ describe('Oracle', () => {
     });
   }
 
-  it('keeps its stop round when a later round diverges', () => {
+  it('keeps the stop round that it chose even if the values diverge in a later round', () => {
     expect(told({}, [0, CLOSE], [1, APART]).stopRound).to.equal(0);
   });
 
-  it("ignores a crashed node in rounds that it hasn't evaluated yet", () => {
+  it("excludes a crashed node only from rounds that haven't been evaluated yet", () => {
     const waiting = told({}, [0, { n1: 1, n2: 1 }]);
     waiting.gone(nodeId('n3'));
     expect(waiting.stopRound).to.equal(0);
@@ -130,7 +130,7 @@ describe('Oracle', () => {
     expect(told({ epsilon: 2 ** 53 + 2 }, [0, values]).stopRound).to.equal(0);
   });
 
-  it('treats 0.4 and 0.1 as within 0.3 in rational arithmetic, but not in floating point', () => {
+  it('treats 0.4 and 0.1 as within an epsilon of 0.3 in rational arithmetic, but not in floating point', () => {
     const values = { n1: 0.4, n2: 0.1, n3: 0.2 };
     const rational = told({ epsilon: 0.3, arithmetic: 'rational' }, [0, values]);
     expect(rational.stopRound).to.equal(0);
@@ -139,7 +139,7 @@ describe('Oracle', () => {
     expect(told({ epsilon: '1/3', arithmetic: 'rational' }, [0, third]).stopRound).to.equal(0);
   });
 
-  it('ignores decisions and records without a round number', () => {
+  it('ignores "decide" records, as well as "round" records that have no round number', () => {
     const oracle = new Oracle({ ...PLAN, epsilon: 5 });
     const trace = new Trace();
     for (const id of ['n1', 'n2', 'n3']) {
@@ -149,7 +149,7 @@ describe('Oracle', () => {
     expect(oracle.stopRound).to.equal(undefined);
   });
 
-  it('rejects a fraction string as epsilon in floating-point arithmetic', () => {
+  it('rejects an epsilon such as "1/3" when the arithmetic is floating point', () => {
     expect(() => new Oracle({ ...PLAN, epsilon: '1/3' })).to.throw(RangeError, 'epsilon');
   });
 });

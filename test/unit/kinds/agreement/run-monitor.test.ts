@@ -9,7 +9,7 @@ import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
 
-/** The command that every node receives when the oracle chooses round 0. */
+/** The command that every node receives when the oracle chooses round 0 as the stop round. */
 const STOP_IN_0: MonitorCommand = {
   fact: { kind: 'stop', round: 0 },
   command: 'stop',

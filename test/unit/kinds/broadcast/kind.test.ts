@@ -23,7 +23,7 @@ const SMALL = {
 
 describe('a broadcast experiment', () => {
   for (const variant of ['direct', 'batched', 'star', 'tree', 'topology']) {
-    it(`loses no values across a partition with the ${variant} variant`, async () => {
+    it(`loses no values despite a temporary partition with the "${variant}" variant`, async () => {
       const { result } = await simulateBroadcast({
         ...SMALL,
         broadcast: { ...SMALL.broadcast, variant, recoveryMs: 8000 },
@@ -39,7 +39,7 @@ describe('a broadcast experiment', () => {
     });
   }
 
-  it('delivers a value in one hop plus the batching delay, using about one message per receiver', async () => {
+  it('delivers a value in one network delay plus the batching delay, using about one message per receiver', async () => {
     const { result } = await simulateBroadcast(SMALL);
     const { stableLatencies, messagesPerOp, operations, broadcasts } = result.measures;
     expect(stableLatencies['1']).to.be.within(80, 110);
@@ -96,7 +96,7 @@ describe('a broadcast plan', () => {
     expect(operations.length).to.be.within(120, 210);
   });
 
-  it('finishes once every node has responded to all its operations or crashed', () => {
+  it('is complete once every node has either responded to all of its operations or crashed', () => {
     if (setup.plan.experiment !== 'broadcast') throw new Error('not of broadcast');
     const [n1, n2] = ['n1', 'n2'].map(nodeId);
     if (n1 === undefined || n2 === undefined) throw new Error('no ids');
@@ -144,7 +144,7 @@ describe('broadcast validation', () => {
     ['broadcast: {variant: directt}', 'broadcast.variant', didYouMean('direct')],
   ];
   for (const [more, path, ...told] of cases) {
-    it(`explains why it rejects ${more.replace('\n', ', ')}`, () => {
+    it(`rejects "${more.replace('\n', ', ')}" and explains why`, () => {
       const issues = issuesOf(`experiment: broadcast\nnodes: {count: 3}\n${more}\n`);
       expect(issues.map((issue) => issue.path)).to.deep.equal([path]);
       expectMentions(issues[0]?.message ?? '', ...told);
@@ -153,7 +153,7 @@ describe('broadcast validation', () => {
 });
 
 describe('the broadcast view', () => {
-  it('uses the singular when one value is lost', async () => {
+  it('uses the singular "1 value was" when only one value is lost', async () => {
     const { result } = await simulateBroadcast(SMALL);
     const measures = { ...result.measures, lost: 1, neverRead: 1 };
     const failed = { ...result, checks: [], measures };

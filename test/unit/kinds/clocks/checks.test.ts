@@ -13,8 +13,9 @@ import {
 } from '../../../support/experiments/check-tables.ts';
 
 /**
- * Each run has one round with beta = 8 and u = 2. Without drift, an estimate or a period may be off by u/2 = 1 ms, and
- * clocks may differ by beta + u/2 = 9 ms. Failing cases exceed a limit by 0.01 ms because trace times are rounded.
+ * Each run has one round, with an initial clock skew of beta = 8 ms and a delay uncertainty of u = 2 ms. Without drift,
+ * an offset estimate or a period may be off by u/2 = 1 ms, and clocks may differ by beta + u/2 = 9 ms. Trace times are
+ * rounded, so the failing cases exceed a limit by 0.01 ms to stay clear of rounding error.
  */
 const OFFSETS = { n1: 0, n2: 0, n3: 0, n4: 8 };
 
@@ -68,13 +69,19 @@ const estimates = (...all: number[]): Run => ({
   n1: { adjust: { heard: all.map((ms, i) => [`n${i + 1}`, ms]) } },
 });
 
-// n1's first round starts 1008 ms after n1 does.
+// A run in which n1's clock gains `ms` during the 1008 ms before its first round. The drift bound allows 1.008 ms.
 const gains = (ms: number): Run => ({ drift: 0.001, n1: { start: { local: -ms } } });
 
 describe('clock synchronization checks', () => {
   table('agreement', [
-    ['pass', 'clocks are exactly beta + u/2 apart', { by: { n4: 1 } }, 9],
-    ['fail', 'clocks are just over beta + u/2 apart', { by: { n4: 1.01 } }, 'n4', 9.01],
+    ['pass', 'clocks differ by exactly the skew bound (beta + u/2)', { by: { n4: 1 } }, 9],
+    [
+      'fail',
+      'clocks differ by just over the skew bound (beta + u/2)',
+      { by: { n4: 1.01 } },
+      'n4',
+      9.01,
+    ],
     [
       'pass',
       'the node whose clock exceeds the bound crashes',
@@ -90,10 +97,20 @@ describe('clock synchronization checks', () => {
   ]);
 
   table('validity', [
-    ['pass', 'the leading clock gains exactly u/2', { by: { n4: 1 } }],
-    ['fail', 'the leading clock gains just over u/2', { by: { n4: 1.01 } }, 1.01],
-    ['pass', 'the trailing clock loses exactly u/2', { by: { n1: -1 } }],
-    ['fail', 'the trailing clock loses just over u/2', { by: { n1: -1.01 } }, 1.01],
+    ['pass', 'the leading clock gains exactly half the delay uncertainty', { by: { n4: 1 } }],
+    [
+      'fail',
+      'the leading clock gains just over half the delay uncertainty',
+      { by: { n4: 1.01 } },
+      1.01,
+    ],
+    ['pass', 'the trailing clock loses exactly half the delay uncertainty', { by: { n1: -1 } }],
+    [
+      'fail',
+      'the trailing clock loses just over half the delay uncertainty',
+      { by: { n1: -1.01 } },
+      1.01,
+    ],
     ['unknown', 'a round is unfinished', { n1: UNFINISHED }],
   ]);
 
@@ -125,11 +142,29 @@ describe('clock synchronization checks', () => {
   ]);
 
   table('integrity', [
-    ['pass', 'an estimate is too high by exactly u/2', estimates(0, 0, 0, 9)],
-    ['fail', 'an estimate is too high by just over u/2', estimates(0, 0, 0, 9.01), 'n1', 'n4'],
-    ['pass', 'an estimate is too low by exactly u/2', estimates(0, 0, 0, 7)],
-    ['fail', 'an estimate is too low by just over u/2', estimates(0, 0, 0, 6.99)],
-    ['fail', 'an estimate is missing', estimates(0, 0, 0)],
+    [
+      'pass',
+      'an offset estimate is too high by exactly half the delay uncertainty',
+      estimates(0, 0, 0, 9),
+    ],
+    [
+      'fail',
+      'an offset estimate is too high by just over half the delay uncertainty',
+      estimates(0, 0, 0, 9.01),
+      'n1',
+      'n4',
+    ],
+    [
+      'pass',
+      'an offset estimate is too low by exactly half the delay uncertainty',
+      estimates(0, 0, 0, 7),
+    ],
+    [
+      'fail',
+      'an offset estimate is too low by just over half the delay uncertainty',
+      estimates(0, 0, 0, 6.99),
+    ],
+    ['fail', 'an offset estimate is missing', estimates(0, 0, 0)],
     ['fail', 'a node estimates a nonzero offset for itself', estimates(-0.001, 0, 0, 8)],
     ['fail', 'a correction deviates from the rule', { by: { n1: 0.001 } }],
     ['fail', 'a clock jumps without a correction', { n1: { start: { value: 0.001 } } }],
@@ -161,7 +196,7 @@ describe('clock synchronization checks', () => {
     ],
     [
       'unknown',
-      'the run is interrupted before a node reports its counts',
+      'the run is interrupted before a node reports its message counts',
       { n1: { counts: null }, lines: [INTERRUPTED] },
     ],
   ]);

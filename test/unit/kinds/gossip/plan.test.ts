@@ -65,7 +65,7 @@ describe('planRun for gossip', () => {
     ['{missing: 0.01}', { kind: 'miss', missing: 0.01 }],
   ] as const;
   for (const [text, want] of FAN_OUTS) {
-    it(`parses the fan-out ${text}`, () => {
+    it(`parses the setting gossip.fanOut=${text}`, () => {
       expect(planned(`gossip.fanOut=${text}`).rumors?.fanOut).to.deep.equal(want);
     });
   }
@@ -76,7 +76,7 @@ describe('planRun for gossip', () => {
     ['{coin: 3, feedback: false}', { kind: 'coin', k: 3, feedback: false }],
   ] as const;
   for (const [text, want] of STOPS) {
-    it(`parses the stop rule ${text}`, () => {
+    it(`parses the setting gossip.stop=${text}`, () => {
       expect(planned(`gossip.stop=${text}`).rumors?.stop).to.deep.equal(want);
     });
   }
@@ -113,7 +113,7 @@ describe('planRun for gossip', () => {
     );
   });
 
-  it('plans averaging and rumors only if the file has their sections', () => {
+  it('includes averaging or rumors in the plan only if the file has the corresponding section', () => {
     const plan = run(['nodes.inputs=[1, 2, 3, 4]'], {}).setup.plan;
     expect(plan).to.not.have.property('averaging');
     expect(run([], AVERAGING).setup.plan).to.not.have.property('rumors');
@@ -131,7 +131,7 @@ describe('planRun for gossip', () => {
     expect(planned('membership={}').endsEarly).to.equal(false);
   });
 
-  it('marks a run as disturbed for crashes and scheduled faults, but not for network.loss', () => {
+  it('sets the "disturbed" flag for crashes and scheduled faults, but not for network.loss', () => {
     const crash = 'faults.plan=[{node: n2, afterSends: 3}]';
     expect(planned(crash)).to.deep.include({
       disturbed: true,

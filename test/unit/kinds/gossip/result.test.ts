@@ -23,7 +23,10 @@ function result(trace: Trace, text = SMALL_GOSSIP, ...sets: string[]): GossipRes
 
 const NO_TRAFFIC = { sent: 0, received: 0, droppedByFault: 0, duplicatedByFault: 0, bytes: 0 };
 
-/** The message counts of a node, by kind. The recipients do not matter here. */
+/**
+ * Builds a node's message counts from its totals by message kind. These tests don't need the per-peer counts, so
+ * they're left empty.
+ */
 const counted = (byKind: Record<string, number>): JsonObject => ({
   ...NO_TRAFFIC,
   sent: Object.values(byKind).reduce((sum, number) => sum + number, 0),
@@ -138,7 +141,7 @@ describe('buildResult for gossip', () => {
     });
   });
 
-  it("reports null for messages per delivery when a killed node's counts are lost", () => {
+  it('reports null for messages per delivery when a node is killed before it reports its message counts', () => {
     const trace = spreadOut()
       .add('n1', 'counts', counted({ rumor: 1, ihave: 2 }))
       .add('master', 'gone', { id: 'n2', planned: true, cause: 'SIGKILL' });
@@ -245,11 +248,19 @@ describe('buildResult for gossip', () => {
   const THEORIES: readonly [name: string, sets: readonly string[], kind: string | undefined][] = [
     ['infect-and-die on a reliable network', ['gossip.mode=spec'], 'reach'],
     ['infect-and-die with message loss', ['gossip.mode=spec', 'network.loss=0.1'], 'reach'],
-    ['push that never stops', ['gossip.mode=push'], 'rounds'],
-    ['pull that never stops', ['gossip.mode=pull'], 'rounds'],
-    ['push-pull that never stops', ['gossip.mode=push-pull'], 'rounds'],
-    ['push with a counter stop rule', ['gossip.mode=push', 'gossip.stop={counter: 2}'], 'reach'],
-    ['pull with a counter stop rule', ['gossip.mode=pull', 'gossip.stop={counter: 2}'], undefined],
+    ['push gossip without a stop rule', ['gossip.mode=push'], 'rounds'],
+    ['pull gossip without a stop rule', ['gossip.mode=pull'], 'rounds'],
+    ['push-pull gossip without a stop rule', ['gossip.mode=push-pull'], 'rounds'],
+    [
+      'push gossip with a "counter" stop rule',
+      ['gossip.mode=push', 'gossip.stop={counter: 2}'],
+      'reach',
+    ],
+    [
+      'pull gossip with a "counter" stop rule',
+      ['gossip.mode=pull', 'gossip.stop={counter: 2}'],
+      undefined,
+    ],
     ['reliable gossip', [], undefined],
     [
       'spec with faults',
@@ -268,7 +279,7 @@ describe('buildResult for gossip', () => {
 
   it('reports the measured number of rounds alongside the prediction', () => {
     const { measures } = result(spreadOut(), SMALL_GOSSIP, 'gossip.mode=push', 'gossip.roundMs=5');
-    // Only n2:1 reached every node, 10 ms after it was published.
+    // Only rumor n2:1 reached every node. That took 10 ms, so the measured mean is two rounds of 5 ms.
     expect(measures.rumors).to.deep.include({ fanOut: 1 });
     expect(measures.rumors?.theory).to.deep.include({ kind: 'rounds', measuredMean: 2 });
   });

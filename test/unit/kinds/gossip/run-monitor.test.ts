@@ -19,7 +19,7 @@ function monitor(sections: string): GossipMonitor {
   return made;
 }
 
-/** One rumor from n1 and one from n2. */
+/** Creates the monitor for a run in which n1 and n2 each publish one rumor. */
 const twoRumors = (mode: string, more = ''): GossipMonitor =>
   monitor(`gossip: {mode: ${mode}, messages: {count: 2}}\n${more}`);
 
@@ -34,11 +34,14 @@ function report(
 
 const waitedFor = ({ unfinished }: GossipMonitor): string[] => [...unfinished].toSorted();
 
-/** Nodes might never stop sending in this mode, so the run doesn't wait for that. */
+/**
+ * With such a high `roundsMax`, nodes might keep pushing for the whole run, so the monitor doesn't wait for them to
+ * stop.
+ */
 const ENDLESS_PUSH = 'push, roundsMax: 1000';
 
 describe('GossipMonitor', () => {
-  it('waits for nodes to stop sending if they soon will', () => {
+  it('waits for every node to stop pushing rumors when roundsMax has its default value', () => {
     const master = twoRumors('push');
     for (const node of [N1, N2]) report(master, node, 'publish');
     for (const node of [N1, N2, N3, N3]) report(master, node, 'deliver');
@@ -79,7 +82,7 @@ describe('GossipMonitor', () => {
     expectMentions(master.conclusion.cause, 'gossip.mode', 'n2');
   });
 
-  it('does not wait for completion in modes that never report it', () => {
+  it('doesn\'t wait for "complete" records in a gossip mode that never produces them', () => {
     const master = twoRumors(ENDLESS_PUSH);
     report(master, N1, 'publish');
     report(master, N2, 'publish');
@@ -87,7 +90,7 @@ describe('GossipMonitor', () => {
     expect(waitedFor(master)).to.deep.equal([]);
   });
 
-  it('handles a delivery record that arrives before the publish record', () => {
+  it('counts a "deliver" record that arrives before the rumor\'s "publish" record', () => {
     const master = twoRumors(ENDLESS_PUSH);
     report(master, N3, 'deliver', { id: 'n1:1' });
     report(master, N1, 'publish');
@@ -139,7 +142,7 @@ describe('GossipMonitor', () => {
     expect(waitedFor(master)).to.deep.equal([]);
   });
 
-  it('never ends a run with a fixed duration early', () => {
+  it("doesn't end a run early when its duration is fixed", () => {
     for (const more of ['forMs: 700', 'membership: {}']) {
       const master = twoRumors('push', more);
       for (const node of [N1, N2]) report(master, node, 'publish');

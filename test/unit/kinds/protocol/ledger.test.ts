@@ -9,7 +9,9 @@ type Step = readonly [at: number, node: string, kind: string, fields?: JsonObjec
 
 const n1 = nodeId('n1');
 
-/** Returns the ledger after these steps. The only request is due at n1 after 10 ms, and n3 is Byzantine. */
+/**
+ * Returns the ledger after these steps. There's one request, which is scheduled for n1 at 10 ms. Node n3 is Byzantine.
+ */
 function ledgerAfter(steps: readonly Step[]): Ledger {
   const timeline = new Timeline();
   const request = { id: 0, atMs: 10, node: n1, name: 'read', args: null };
@@ -40,7 +42,7 @@ const decide = (at: number, value: JsonObject): Step => [at, 'n1', 'decide', { v
 
 describe('Ledger', () => {
   for (const [what, steps, fate, value, waiting] of [
-    ["it isn't due yet", [], 'unsent', undefined, 1],
+    ["its scheduled time hasn't come yet", [], 'unsent', undefined, 1],
     ['it has no response', [ASK], 'open', undefined, 1],
     [
       'it gets two responses, and keeps the first',
@@ -64,7 +66,13 @@ describe('Ledger', () => {
       1,
       0,
     ],
-    ['its node responded before receiving it', [answer(9, 'n1', 1), ASK], 'open', undefined, 1],
+    [
+      'the target node responded before receiving it',
+      [answer(9, 'n1', 1), ASK],
+      'open',
+      undefined,
+      1,
+    ],
     [
       "another node's wall clock puts the response before the request",
       [answer(9, 'n2', 1), ASK],
@@ -80,26 +88,38 @@ describe('Ledger', () => {
       1,
     ],
     [
-      'its node has crashed permanently',
+      'the target node has crashed permanently',
       [[5, 'master', 'gone', { id: 'n1' }]],
       'lost',
       undefined,
       1,
     ],
     ['only a Byzantine node responds', [ASK, answer(11, 'n3', 1)], 'open', undefined, 1],
-    ['its node restarts before responding', [ASK, ...restart(11, 12)], 'lost', undefined, 0],
-    ["it's due during a restart", restart(9, 11), 'lost', undefined, 0],
-    ["it's due just as a restart ends", restart(9, 10), 'unsent', undefined, 1],
+    ['the target node restarts before responding', [ASK, ...restart(11, 12)], 'lost', undefined, 0],
+    [
+      "it's scheduled to arrive while the target node is restarting",
+      restart(9, 11),
+      'lost',
+      undefined,
+      0,
+    ],
+    [
+      "it's scheduled to arrive just as the target node finishes restarting",
+      restart(9, 10),
+      'unsent',
+      undefined,
+      1,
+    ],
     ['it arrives after a restart', [...restart(5, 6), ASK], 'open', undefined, 1],
     [
-      'its node responds after restarting',
+      'the target node responds after restarting',
       [ASK, ...restart(11, 12), answer(12, 'n1', 1)],
       'answered',
       1,
       0,
     ],
   ] as const) {
-    it(`marks a request as ${fate} when ${what}`, () => {
+    it(`marks a request as "${fate}" when ${what}`, () => {
       const ledger = ledgerAfter(steps);
       const [request] = ledger.requests;
       const { unsent, open } = ledger.backlogOf(n1);

@@ -22,7 +22,7 @@ faults:
 }
 
 describe('random crashes in a protocol experiment', () => {
-  it('hit f nodes and skip nodes that are scheduled to restart', () => {
+  it('affect f nodes, none of which are scheduled to restart', () => {
     for (const { setup, schedule } of plansOf('{ fault: restart, nodes: 3, atMs: 50, forMs: 9 }')) {
       const crashed = setup.plan.crashes.map(({ node }) => node);
       expect(crashed).to.have.length(2);
@@ -42,7 +42,7 @@ describe('random crashes in a protocol experiment', () => {
 describe("a protocol's external program", () => {
   const folder = temporaryFolders();
 
-  it('can be made executable with the suggested command', () => {
+  it('can be made executable with the chmod command that the error suggests', () => {
     const program = join(awkwardFolderIn(folder()), 'node');
     writeFileSync(program, '#!/bin/sh\n');
     const text = JSON.stringify({

@@ -5,7 +5,7 @@ import { Random } from '../../../../pkg/core/random.ts';
 import { drawVictims } from '../../../../pkg/kinds/protocol/victims.ts';
 
 describe('drawVictims', () => {
-  it('always leaves an honest node on each side of an equivocation', () => {
+  it('picks some but never all of the honest nodes as the victims of an equivocation', () => {
     const plan = {
       ids: ['n1', 'n2', 'n3'].map(nodeId),
       liars: [nodeId('n1')],

@@ -11,7 +11,10 @@ import {
   type Line,
 } from '../../../support/experiments/check-tables.ts';
 
-/** This triangle's bounding box has a diagonal of 10, so one halving reaches the epsilon of 5. */
+/**
+ * The inputs A, B, and C have a bounding box with a diagonal of 10. Each round halves the diagonal, so one round is
+ * enough to reach the epsilon of 5.
+ */
 const A = [0, 0];
 const B = [6, 0];
 const C = [0, 8];
@@ -32,8 +35,8 @@ const table = tablesOf(({ vectors, liar, lines }: Run) => {
 
 const HULL = { rule: 'mid-extremes', validity: 'hull' };
 /**
- * Shrinking the spread from 10 to 8 takes four rounds, so rounding to the grid may move a point by epsilon x 4 / 512 =
- * 1/16.
+ * The `safe-area` rule rounds points to a grid. It needs four rounds to shrink the spread from 10 to the epsilon of 8,
+ * so rounding may move a point by a total of epsilon x 4 / 512 = 1/16.
  */
 const GRID = { inputs: [A, A, A, A, A, B, C], rule: 'safe-area', validity: 'hull', epsilon: 8 };
 const LIES = { vectors: { inputs: [A, A, A, A, B, C], rule: 'trimmed-midpoint' }, liar: 'n6' };
@@ -87,20 +90,24 @@ describe('vector agreement checks', () => {
       'n2',
     ],
     ['fail', 'a decision is just above the bounding box', { lines: decide([6, 8.001]) }],
-    ['fail', 'a round value is just outside the bounding box', { lines: holds(0, [-0.001, 0]) }],
     [
       'fail',
-      'a node leaves the bounding box and then crashes',
+      "a node's value in a round is just outside the bounding box",
+      { lines: holds(0, [-0.001, 0]) },
+    ],
+    [
+      'fail',
+      "a node's value leaves the bounding box and the node then crashes",
       { lines: [...holds(0, [7, 0]), crashLine('n1', 1)] },
     ],
     [
       'pass',
-      'decisions are outside the hull by exactly the grid margin',
+      'decisions are outside the hull by exactly the allowance for grid rounding',
       { vectors: GRID, lines: decide(['-1/16', 0], ['97/16', 0]) },
     ],
     [
       'fail',
-      'a decision is outside the hull by just over the grid margin',
+      'a decision is outside the hull by just over the allowance for grid rounding',
       { vectors: GRID, lines: decide(['-1/15', 0]) },
     ],
     [
@@ -212,11 +219,20 @@ describe('vector agreement checks', () => {
     lines: [...holds(0, A, C), ...holds(1, A, [x, 0])],
   });
   table('contraction', [
-    ['pass', 'the diagonal shrinks to exactly half', { lines: shrinksTo([3, 4]) }, 0.5],
-    ['fail', 'the diagonal shrinks to just over half', { lines: shrinksTo([3, 4.001]) }],
+    [
+      'pass',
+      "the bounding box's diagonal shrinks to exactly half its length",
+      { lines: shrinksTo([3, 4]) },
+      0.5,
+    ],
+    [
+      'fail',
+      "the bounding box's diagonal shrinks to just over half its length",
+      { lines: shrinksTo([3, 4.001]) },
+    ],
     [
       'unknown',
-      'the diagonal shrinks too little but f + 1 nodes were killed externally',
+      'the bounding box shrinks too little but f + 1 nodes were killed externally',
       { lines: [...shrinksTo(B), ...TWO_KILLED] },
     ],
     ['pass', 'the diameter shrinks to exactly sqrt(7/8) of its size', fromEight(1)],

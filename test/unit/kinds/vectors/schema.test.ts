@@ -87,12 +87,12 @@ describe('vector experiment validation', () => {
       ],
     ],
     [
-      'rejects n = (d + 4)f for safe-area',
+      'rejects n = (d + 4)f in d dimensions for the "safe-area" rule',
       text('inputs: {uniform: {dimension: 2, min: 0, max: 1}}, f: 1, rule: safe-area', '', 6),
       [['3: vectors.f = 1', 6, 0, 'safe-area', 'vectors.outsideModel']],
     ],
     [
-      'rejects too few nodes and hull validity for trimmed-midpoint',
+      'reports both errors when the "trimmed-midpoint" rule is used with too few nodes and "validity: hull"',
       text('inputs: [[0, 0], [1, 1], [2, 2]], f: 1, rule: trimmed-midpoint'),
       [
         ['3: vectors.f = 1', 3, 0, 'trimmed-midpoint', 'vectors.outsideModel'],
@@ -106,17 +106,17 @@ describe('vector experiment validation', () => {
       ],
     ],
     [
-      'rejects a larger f than safe-area supports',
+      'rejects a larger f than the "safe-area" rule supports',
       text('inputs: {uniform: {dimension: 2, min: 0, max: 1}}, f: 2, rule: safe-area', '', 20),
       [['3: vectors.f = 2', 'safe-area', 1, 'trimmed-midpoint']],
     ],
     [
-      'rejects more nodes than safe-area supports',
+      'rejects more nodes than the "safe-area" rule supports',
       text('inputs: {uniform: {dimension: 2, min: 0, max: 1}}, f: 1, rule: safe-area', '', 20),
       [['2: nodes', 20, 10, 'trimmed-midpoint']],
     ],
     [
-      'rejects a planned crash of a Byzantine node, and more than f faults',
+      'reports both errors when a planned crash targets a Byzantine node and exceeds the fault budget',
       text(
         'inputs: [[0, 0], [1, 1], [2, 2]], f: 1, outsideModel: label',
         'faults: {liars: {nodes: [n1]}, plan: [{node: n1, afterSends: 1}]}',

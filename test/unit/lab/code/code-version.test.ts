@@ -98,7 +98,7 @@ describe('CodeVersion', () => {
       'a.py',
     ],
   ] as const) {
-    it(`detects an edited dependency of ${what}, but ignores location and line endings`, () => {
+    it(`detects an edited dependency of ${what}, but ignores a moved folder and changed line endings`, () => {
       const { digests } = versionOf(fields, files);
       const converted = Object.entries(files).map(([name, text]) => [
         name,

@@ -24,21 +24,21 @@ describe('gapsIn', () => {
     ['loss', 'network.loss=0.1', 'network.loss'],
     ['duplicate', 'network.duplicate=0.1', 'network.duplicate'],
   ] as const) {
-    it(`points to ${setting} if no run had a ${kind} fault`, () => {
+    it(`suggests changing ${setting} if the configured "${kind}" fault never occurred`, () => {
       const gaps = gapsAfter([set], {});
       expect(gaps).to.have.length(1);
       expectMentions(gaps[0]!.advice, setting);
     });
 
-    it(`reports no gaps once a ${kind} fault has taken effect`, () => {
+    it(`reports no coverage gaps once a "${kind}" fault has taken effect`, () => {
       const faults = { [kind]: { planned: 1, began: 1, effective: 1 } };
       expect(gapsAfter([set], faults)).to.deep.equal([]);
     });
   }
 });
 
-describe('untested faults in a sweep', () => {
-  it('are suggested only if every combination supports them', () => {
+describe('untriedIn', () => {
+  it('suggests an untested fault only if every combination in the sweep supports it', () => {
     const text = 'experiment: agreement\nnodes: {inputs: [0, 1, 2, 3, 4, 5]}\nagreement: {f: 1}';
     const configs = ['async-byzantine', 'async-witness'].map((model) =>
       loadConfig({ file: 'x.yaml', text, overrides: { sets: [`agreement.model=${model}`] } }),

@@ -11,7 +11,7 @@ describe('fault coverage for a run', () => {
 
   for (const { name, schedule, counts, idle = {} } of [
     {
-      name: 'counts a crash once for each node',
+      name: 'counts one crash for each node that a schedule entry targets',
       schedule: [crash(['n1', 'n2'], 10)],
       counts: { crash: { planned: 2, began: 2, effective: 2 } },
     },
@@ -21,7 +21,7 @@ describe('fault coverage for a run', () => {
       counts: { crash: { planned: 3, began: 3, effective: 2 } },
     },
     {
-      name: 'marks an entry as idle if all of its nodes were already down',
+      name: 'marks a schedule entry as "idle" if all of its nodes were already down',
       schedule: [crash(['n1'], 10), crash(['n1'], 20)],
       counts: { crash: { planned: 2, began: 2, effective: 1 } },
       idle: { 'faults.schedule[1]': 1 },

@@ -33,7 +33,8 @@ describe('surveyClocks', () => {
           const found = (await surveyClocks([N1], master(ahead, ways))).get(N1)!;
           expect(Math.abs(found.offsetMs - ahead)).at.most(found.errorMs + 1e-6);
           const shortest = Math.min(...ways.map(([there, back]) => there + back));
-          // The survey stops once the error is within half a millisecond.
+          // The survey stops early once the error is within 0.5 ms, so allow that much even if a later round trip would
+          // be shorter.
           expect(found.errorMs).at.most(Math.max(0.5, shortest) + 1e-6);
         },
       ),
@@ -55,7 +56,7 @@ describe('surveyClocks', () => {
     expect(found.get(N1)?.errorMs).closeTo(0.1, 1e-6);
   });
 
-  it('reports a zero offset when the difference is within the measurement error', async () => {
+  it('reports a zero offset when the measured offset is within the measurement error', async () => {
     const found = await surveyClocks([N1], master(0, [[9, 1]]));
     expect(found.get(N1)).to.deep.equal({ offsetMs: 0, errorMs: 9 });
   });

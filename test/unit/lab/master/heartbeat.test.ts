@@ -45,7 +45,7 @@ describe('Heartbeat', () => {
     }
   }
 
-  it("reports a node only once when it's unresponsive for 15 s", async () => {
+  it("reports a node after it's been unresponsive for 15 s, and doesn't report it again", async () => {
     await beat(15, N1);
     expect(silent).to.deep.equal([]);
     await beat(20, N1);

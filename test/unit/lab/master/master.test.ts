@@ -63,8 +63,9 @@ const summaryOf = ({ orderly, fates, times }: VirtualRun): string =>
 describe('the master in virtual time', () => {
   const plan = agreementPlan(1);
   /**
-   * `always` lists every millisecond of a fault-free run. `running` covers only the experiment itself, relative to its
-   * start time, `began`.
+   * The times at which to inject a fault. `always` lists every millisecond of a fault-free run, including startup and
+   * shutdown. `running` lists every millisecond of the experiment itself, counted from `began`, the time at which it
+   * starts.
    */
   let [always, running, began] = [[0], [0], 0];
 
@@ -148,7 +149,8 @@ describe('the master in virtual time', () => {
           }
           return summaryOf(run);
         });
-        // The master doesn't wait for a node that has already decided.
+        // If n2 is killed after it decides, the master doesn't wait for it to rejoin, so the second outcome has no
+        // "back n2".
         expect(outcomes).to.deep.equal([
           'orderly, gone n2, back n2',
           'orderly, gone n2',
@@ -157,7 +159,7 @@ describe('the master in virtual time', () => {
       });
     }
 
-    it('lets the node rejoin after a second restart, even one that happens during startup', async () => {
+    it("lets the node rejoin even if it's restarted again while it's still starting up", async () => {
       const outcomes = await outcomesAt(between(3, 30), async (atMs) => {
         const restarts = [2, atMs].map((ms) => ({ fault: 'restart', atMs: ms, forMs: 1 }));
         const run = await virtualRun(scheduled(1, ...restarts));
@@ -201,7 +203,7 @@ describe('the master in virtual time', () => {
       ]);
     });
 
-    it('lets the restarted node continue its record numbering', async () => {
+    it('tells the restarted node where to resume numbering its trace records', async () => {
       const slow = { fault: 'pause', nodes: ['n3'], atMs: 0, forMs: 100 };
       const run = await virtualRun(scheduled(1, slow, { fault: 'restart', atMs: 40, forMs: 5 }));
       expect(run.nodes.processOf(N2)!.resume).to.deep.equal({
@@ -263,7 +265,7 @@ describe('the master in virtual time', () => {
     [1999, 'orderly'],
     [2001, 'orderly, gone n2!'],
   ] as const) {
-    it(`applies the 2 s grace period to a link that's down for ${downMs} ms`, async () => {
+    it(`declares a node dead only if its link is down for more than 2 s (down for ${downMs} ms)`, async () => {
       const slow = scheduled(1, { fault: 'pause', nodes: ['n3'], atMs: 0, forMs: 3000 });
       expect(
         summaryOf(await virtualRun(slow, link(began + 1, false), link(began + 1 + downMs, true))),
@@ -271,7 +273,7 @@ describe('the master in virtual time', () => {
     });
   }
 
-  describe('with a suspension of the whole run at any moment', () => {
+  describe('with the whole run frozen at any moment by a stop (Ctrl-Z), a system sleep, or a busy master', () => {
     for (const [cause, minMs] of [
       ['stop', 300],
       ['sleep', 3000],

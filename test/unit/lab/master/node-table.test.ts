@@ -23,11 +23,11 @@ describe('NodeTable', () => {
     expect(after('join', 'die').fire('die')).to.equal(false);
   });
 
-  it("doesn't drain a process that never started the experiment", () => {
+  it('ignores a "drain" event for a process that never started the experiment', () => {
     expect(after('join', 'ready').fire('drain')).to.equal(false);
   });
 
-  it('resets the process state on restart but keeps the record count', () => {
+  it("resets a node's process state on restart but keeps its count of trace records", () => {
     const entry = after('join', 'ready', 'go', 'die');
     entry.records = 7;
     entry.process.kill = { willRestart: true };
@@ -36,7 +36,7 @@ describe('NodeTable', () => {
     expect(entry.records).to.equal(7);
   });
 
-  it('keeps a crashed node reachable but omits it from the live addresses', () => {
+  it('still lists a node as reachable after its "crash" event, but omits it from liveAddresses()', () => {
     const table = new NodeTable(ids('n1', 'n2'));
     for (const entry of table.in('starting')) {
       for (const event of ['join', 'ready', 'go'] as const) entry.fire(event);

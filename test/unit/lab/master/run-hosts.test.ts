@@ -57,7 +57,7 @@ describe('RunHosts with many hosts', () => {
 });
 
 describe('wildcardAddress', () => {
-  it("matches an address's IP version, and returns the dual-stack wildcard for a hostname", () => {
+  it('returns "0.0.0.0" for an IPv4 address, and "::" for an IPv6 address or a hostname', () => {
     const wanted = { '10.0.0.1': '0.0.0.0', '0.0.0.0': '0.0.0.0', 'fd00::1': '::', alpha: '::' };
     for (const [ip, all] of Object.entries(wanted)) expect(wildcardAddress(ip), ip).to.equal(all);
   });

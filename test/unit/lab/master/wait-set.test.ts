@@ -41,7 +41,7 @@ describe('WaitSet', () => {
     expect(woken).to.deep.equal(['one', 'true', 'two', 'true']);
   });
 
-  it('reevaluates a condition only on recheck, and stops once it holds', async () => {
+  it('reevaluates a condition only when recheck() is called, and stops once the condition holds', async () => {
     const waiting = new WaitSet(clock);
     let looked = 0;
     const done = waiting.within(LONG_MS, () => ++looked > 1);
@@ -52,7 +52,7 @@ describe('WaitSet', () => {
     expect(looked).to.equal(2);
   });
 
-  it('resolves to false at the timeout and stops evaluating the condition', async () => {
+  it('resolves within() to false on timeout and stops evaluating the condition', async () => {
     const waiting = new WaitSet(clock);
     let looked = 0;
     const reached = waiting.within(1, () => {
@@ -65,7 +65,7 @@ describe('WaitSet', () => {
     expect(looked).to.equal(1);
   });
 
-  it('rejects with the awaited event on timeout, or with the first reason on abort', async () => {
+  it('rejects until() with what it was waiting for on timeout, or with the first reason passed to abort()', async () => {
     const waiting = new WaitSet(clock);
     const inVain = waiting.until(
       () => false,

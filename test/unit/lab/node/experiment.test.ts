@@ -40,7 +40,8 @@ async function heardBy(self: NodeId | undefined): Promise<NodeId[]> {
 describe('createExperimentHost', () => {
   it('applies scheduled message loss independently and deterministically on each link', async () => {
     const [first, second] = [await heardBy(N1), await heardBy(N2)];
-    // Each node has 39 links, so the standard deviation is 3.1 links.
+    // Each node sends on 39 links, so we expect 19.5 recipients with a standard deviation of 3.1. Allow nearly four
+    // standard deviations either way.
     for (const { length } of [first, second]) expect(length).to.be.within(8, 31);
     const both = first.filter((id) => second.includes(id));
     expect(both.length).to.be.within(1, Math.min(first.length, second.length) - 1);

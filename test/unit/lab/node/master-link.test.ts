@@ -9,7 +9,7 @@ describe('a node that listens on all addresses', () => {
     ['::1', 'alpha', 'alpha'],
     ['127.0.0.1', '127.0.0.1', '127.0.0.1'],
   ] as const) {
-    it(`announces ${announced} if it reaches the master ${master} from ${local}`, () => {
+    it(`announces "${announced}" when its local address is "${local}" and the master's is "${master}"`, () => {
       expect(announcedIp(local, master)).to.equal(announced);
     });
   }

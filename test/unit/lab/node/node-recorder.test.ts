@@ -42,7 +42,7 @@ describe('NodeRecorder', () => {
       sendRecord: ({ seq, round }) => told.push([seq, round ?? null]),
     });
     second.recover({ records: 1, memorable: 1 });
-    // The new process doesn't have the run's clock until its first step.
+    // Nothing is resent yet, because the new process doesn't have the run's clock until its first step.
     expect(told).to.deep.equal([]);
     second.record({ ...ROUND, round: 2 });
     expect(told).to.deep.equal([

@@ -28,7 +28,7 @@ describe('in-flight messages during playback', () => {
     }
   });
 
-  it('can be delivered next on request without changing earlier steps', async () => {
+  it('can be chosen for delivery in the next step without changing earlier steps', async () => {
     const before = await run();
     const place = 9;
     const now = before.steps.kept[place]!.atMs;

@@ -30,8 +30,8 @@ function issuesOf(text: string, ...told: readonly Mention[]): readonly ConfigIss
   return error instanceof ConfigError ? error.issues : [];
 }
 
-describe('sweep combinations', () => {
-  it('are the Cartesian product of the lists, with the last field varying fastest', () => {
+describe('sweep expansion', () => {
+  it('produces the Cartesian product of the lists, with the last field varying fastest', () => {
     expect(sweepOf('{ nodes.count: [4, 8], agreement.rule: [mean, select] }')).to.deep.equal([
       [4, 'mean'],
       [4, 'select'],
@@ -40,11 +40,11 @@ describe('sweep combinations', () => {
     ]);
   });
 
-  it('are the same for a range of integers with or without a step of 1', () => {
+  it('defaults to a step of 1 for a range of integers', () => {
     const short = '{ nodes.count: { from: 4, to: 6 } }';
     const full = '{ nodes.count: { from: 4, to: 6, step: 1 } }';
     expect(sweepOf(short)).to.deep.equal([[4], [5], [6]]);
-    // Resuming a sweep compares the loaded experiments.
+    // Both forms must also load as the same experiment, because a sweep resumes only if its experiment is unchanged.
     expect(experiment(`${BASE}sweep: ${short}`)).to.deep.equal(experiment(`${BASE}sweep: ${full}`));
   });
 
@@ -53,7 +53,7 @@ describe('sweep combinations', () => {
     [0, 0.5],
     [0.2, 0.2],
   ]) {
-    it(`require a step for the range ${from} to ${to}, and the error suggests a working one`, () => {
+    it(`rejects the range ${from} to ${to} without a step, and suggests a step that works`, () => {
       const [issue] = issuesOf(
         `${BASE}sweep: { network.loss: { from: ${from}, to: ${to} } }`,
         'network.loss',
@@ -65,7 +65,7 @@ describe('sweep combinations', () => {
     });
   }
 
-  it('include both ends of a range despite floating-point rounding', () => {
+  it('includes both ends of a range despite floating-point rounding', () => {
     expect(sweepOf('{ agreement.f: { from: 0, to: 1, step: 1 } }')).to.deep.equal([[0], [1]]);
     expect(sweepOf('{ network.loss: { from: 0, to: 0.3, step: 0.1 } }')).to.deep.equal([
       [0],
@@ -76,7 +76,7 @@ describe('sweep combinations', () => {
     expect(sweepOf('{ network.duplicate: { from: 0, to: 0.5, step: 0.2 } }')).to.have.length(3);
   });
 
-  it('are valid experiments without a sweep of their own', () => {
+  it('turns each combination into an experiment that has no "sweep" section', () => {
     const config = experiment(`${BASE}sweep: { nodes.count: [4, 8], repeat: 2 }`);
     const { cells } = expandSweep(config);
     expect(cells.map(({ config: { nodes } }) => nodes)).to.deep.equal([
@@ -86,7 +86,7 @@ describe('sweep combinations', () => {
     for (const cell of cells) expect(cell.config).to.not.have.property('sweep');
   });
 
-  it('can set a field to either a number or an object', () => {
+  it('accepts a list that mixes numbers and objects for one field', () => {
     const { cells } = expandSweep(
       experiment(`${BASE}sweep: { network.delayMs: [5, { mean: 3 }, { min: 0, max: 9 }] }`),
     );
@@ -101,7 +101,7 @@ describe('sweep combinations', () => {
     const folder = temporaryFolders();
 
     for (const name of ['values', 'runs', 'repeat', 'seed']) {
-      it(`are rejected if a measure would replace the field ${name}`, () => {
+      it(`rejects a measure named "${name}" because it would replace a built-in field`, () => {
         const here = folder();
         const code = `export default { start() {}, measures: { ${name}: () => 1 } };`;
         writeFileSync(join(here, 'p.mjs'), code);
@@ -113,7 +113,7 @@ describe('sweep combinations', () => {
     }
   });
 
-  describe("that a protocol doesn't support", () => {
+  describe("with combinations that the protocol doesn't support", () => {
     const folder = temporaryFolders();
     /** The error should mention the file, the protocol's requirement, and the values of n and f. */
     const PICKY: readonly Mention[] = ['picky.mjs', 'n > 3 * f', 3, 1];
@@ -133,7 +133,7 @@ sweep: { nodes.count: ${counts}${option} }
       return expandSweep(config, here);
     };
 
-    it('are skipped when skipInvalid is set', () => {
+    it('skips those combinations when skipInvalid is set', () => {
       const { cells, skipped } = sweepWith(', skipInvalid: true', '[3, 4, 5]');
       expect(cells.map(({ cell }) => cell)).to.deep.equal([1, 2]);
       expect(skipped).to.have.length(1);
@@ -144,7 +144,7 @@ sweep: { nodes.count: ${counts}${option} }
       expectMentions(skipped[0]?.problem ?? '', ...PICKY);
     });
 
-    it('cause an error if skipInvalid is off or no valid combinations remain', () => {
+    it('throws if skipInvalid is off or no valid combinations remain', () => {
       const facts = ['nodes.count', ...PICKY];
       expectThrowsLabError(
         () => sweepWith('', '[4, 3]'),
@@ -161,7 +161,7 @@ sweep: { nodes.count: ${counts}${option} }
     });
   });
 
-  it('produce a single error when several share the same problem', () => {
+  it('reports a single error when several combinations have the same problem', () => {
     const text = `${BASE}sweep: { agreement.f: [1, 2], network.delayMs: [1, 2, 3] }`;
     const { message } = expectThrowsLabError(
       () => loadConfig({ file: 'x.yaml', text }),
@@ -276,7 +276,7 @@ sweep: { nodes.count: ${counts}${option} }
       3,
     ],
     [
-      'a path that goes inside a scalar value',
+      'a path that treats a scalar setting as a section',
       `${BASE}sweep: { agreement.f.x: [1] }`,
       'sweep',
       'agreement.f.x',
@@ -284,13 +284,13 @@ sweep: { nodes.count: ${counts}${option} }
     ],
   ];
   for (const [name, text, path, ...told] of refused) {
-    it(`are rejected when the sweep has ${name}`, () => {
+    it(`rejects a sweep that has ${name}`, () => {
       const [issue] = issuesOf(text, ...told);
       expect(issue).to.include({ path, line: path === 'seed' ? 3 : 7 });
     });
   }
 
-  it('produce at most three errors, plus a count of the rest', () => {
+  it('reports at most three errors, plus a count of the rest', () => {
     const issues = issuesOf(
       `${BASE}sweep: { nodes.count: [20], agreement.f: [1, 10, 11, 12, 13, 14] }`,
     );

@@ -54,7 +54,7 @@ describe('summarize', () => {
       q05: null,
       meanOfCounted: null,
     });
-    // The median is the third of five values, which is the largest known one.
+    // The two missing values sort last, so the median of all five is the largest known value.
     expect(summarize([1, 2, 3], 2)?.median).to.equal(3);
   });
 });
@@ -72,7 +72,7 @@ describe('studentQuantile', () => {
     [9999, 1.96],
   ];
   for (const [degrees, t] of table) {
-    it(`is ${t} for ${degrees} degrees of freedom`, () => {
+    it(`returns ${t} for ${degrees} degrees of freedom`, () => {
       expect(studentQuantile(degrees)).to.be.closeTo(t, 0.0006);
     });
   }
@@ -99,7 +99,7 @@ describe('the 95% confidence interval for a mean', () => {
       mean: 3.2,
       least: 0.9,
     },
-    // The t interval assumes roughly normal values, and this distribution is far from normal.
+    // The t interval assumes roughly normal values. This distribution is far from normal, so we accept lower coverage.
     {
       name: 'waiting times, exponential',
       draw: (random) => -Math.log(1 - random.float()),
@@ -110,7 +110,7 @@ describe('the 95% confidence interval for a mean', () => {
   const SAMPLES = 4000;
   for (const { name, draw, mean: truth, least } of measures) {
     for (const runs of [2, 3, 5, 10, 40]) {
-      it(`contains the true mean in at least ${least * 100}% of samples of ${runs} runs (${name})`, () => {
+      it(`contains the true mean at least ${least * 100}% of the time for ${runs} runs (distribution: "${name}")`, () => {
         const random = Random.fromSeed(42).fork(`${name} ${runs}`);
         let [given, covered] = [0, 0];
         for (let sample = 0; sample < SAMPLES; sample++) {
@@ -128,19 +128,19 @@ describe('the 95% confidence interval for a mean', () => {
 
 describe('the 95% confidence interval for a proportion', () => {
   it('matches the Wilson score interval', () => {
-    // SciPy: binomtest(7, 50).proportion_ci(method='wilson').
+    // Expected values are from SciPy: binomtest(7, 50).proportion_ci(method='wilson').
     const [low = 0, high = 0] = intervalOfShare(7, 50) ?? [];
     expect([low, high].map((end) => end.toFixed(4))).to.deep.equal(['0.0695', '0.2619']);
   });
 
-  it('is undefined for zero runs, and reaches exactly 0 or 1 when no runs or all runs succeed', () => {
+  it('starts at 0 when no run succeeds, ends at 1 when all succeed, and is undefined for an empty sample', () => {
     expect(intervalOfShare(0, 0)).to.equal(undefined);
     expect(intervalOfShare(0, 10)?.[0]).to.equal(0);
     expect(intervalOfShare(10, 10)?.[1]).to.equal(1);
     expect(intervalOfShare(10, 10)?.[0]).to.be.closeTo(0.7225, 1e-4);
   });
 
-  it('contains the true proportion in 95% of samples on average, and in 83% at worst', () => {
+  it('contains the true proportion in about 95% of samples on average, and in at least 83% in the worst case', () => {
     for (const runs of [3, 5, 10, 50]) {
       const covered = Array.from({ length: 99 }, (_, index) => coverage((index + 1) / 100, runs));
       expect(mean(covered), `${runs} runs`).to.be.at.least(0.945);

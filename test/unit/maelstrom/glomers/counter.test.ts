@@ -13,7 +13,7 @@ function additions({ history }: ReturnType<typeof runGlomer>): number {
 describe('gossip-based counters @slow', () => {
   for (const workload of ['pn-counter', 'g-counter']) {
     for (const fault of FAULTS) {
-      it(`converge to the correct sum for ${workload} under ${fault} faults`, () => {
+      it(`converge to the correct sum in the ${workload} workload under "${fault}" faults`, () => {
         for (const seed of [1, 2]) {
           const run = runGlomer(glomer(workload, 'gossip'), {
             workload,
@@ -70,7 +70,7 @@ describe('the counter backed by seq-kv', () => {
 
 describe('g-set', () => {
   for (const fault of FAULTS) {
-    it(`loses no elements under ${fault} faults`, () => {
+    it(`loses no elements under "${fault}" faults`, () => {
       for (const seed of [1, 2]) {
         const run = runGlomer(glomer('g-set', 'gossip'), {
           workload: 'g-set',

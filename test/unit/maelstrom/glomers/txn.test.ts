@@ -18,7 +18,7 @@ const tell = (from: string, sent: readonly Sent[], to: GlomerDriver): void => {
 describe('transactions over registers @slow', () => {
   const faults: readonly FaultName[] = ['partition', 'one-way', 'loss', 'duplicate'];
   for (const fault of faults) {
-    it(`provide read committed isolation and total availability under ${fault} faults`, () => {
+    it(`provide read committed isolation and total availability under "${fault}" faults`, () => {
       for (const seed of [1, 2]) {
         const run = runGlomer(txn, {
           workload: 'txn-rw-register',
@@ -54,7 +54,7 @@ describe('transactions over registers @slow', () => {
     ]);
   });
 
-  it('converge on all nodes after concurrent writes', () => {
+  it('leave both nodes with the same values after concurrent writes', () => {
     const [a, b] = [new GlomerDriver(txn, ['n0', 'n1']), new GlomerDriver(txn, ['n1', 'n0'])];
     carryOut(a, [
       ['w', 1, 'a'],
@@ -78,7 +78,7 @@ describe('transactions over registers @slow', () => {
     expect(carryOut(b, reads)).to.deep.equal(carryOut(a, reads));
   });
 
-  it("don't replicate intermediate writes", () => {
+  it('replicate only their final write to each key', () => {
     const lone = new GlomerDriver(txn);
     carryOut(lone, [
       ['w', 1, 'draft'],

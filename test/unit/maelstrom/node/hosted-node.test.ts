@@ -9,7 +9,10 @@ import { RpcError } from '../../../../pkg/maelstrom/node/rpc-error.ts';
 import { KeyValue, isMissing, isOutdated } from '../../../../pkg/maelstrom/node/services.ts';
 import { FakeClock } from '../../../support/fakes.ts';
 
-/** Starts a node. Each function returns the bodies that the node sends before its next event. */
+/**
+ * Starts a node and returns hear(), which delivers a message, and wait(), which advances the clock. Both return the
+ * bodies of the messages that the node sends as a result.
+ */
 function start(program: Program) {
   const sent: Body[] = [];
   const clock = new FakeClock();
@@ -43,18 +46,18 @@ describe('a node with async handlers', () => {
     [new RpcError('abort', 'no'), 14],
     [new TypeError('no'), 13],
   ] as const) {
-    it(`turns a rejection with ${error.name} into error ${code}`, async () => {
+    it(`replies with error code ${code} when a handler rejects with ${error.name}`, async () => {
       const { hear } = start((node) => node.on('go', () => Promise.reject(error)));
       expect(await hear(GO)).to.deep.equal([{ type: 'error', code, text: 'no', in_reply_to: 9 }]);
     });
   }
 
-  it("doesn't reply if the promise has no value", async () => {
+  it("doesn't reply when a handler's promise resolves to undefined", async () => {
     const { hear } = start((node) => node.on('go', () => Promise.resolve()));
     expect(await hear(GO)).to.deep.equal([]);
   });
 
-  it('replies as soon as a sleep ends', async () => {
+  it("replies as soon as a handler's sleep() call resolves", async () => {
     const { hear, wait } = start((node) =>
       node.on('go', () => node.sleep(10).then(() => ({ type: 'go_ok' }))),
     );
@@ -62,7 +65,7 @@ describe('a node with async handlers', () => {
     expect(await wait(1)).to.deep.equal([{ type: 'go_ok', in_reply_to: 9 }]);
   });
 
-  it("measures an RPC's deadline from the current time when it's called outside a handler", async () => {
+  it('measures the deadline from the time of the call when rpc() is called outside a handler', async () => {
     let ask: (() => void) | undefined;
     const { wait } = start((node) => {
       const report = (error: RpcError): void => node.send('c1', error.body);
@@ -80,7 +83,7 @@ describe('a node with async handlers', () => {
     [{ type: 'error', code: 20 }, [true, false]],
     [{ type: 'error', code: 22 }, [false, true]],
   ] as const) {
-    it(`settles a key-value read when the store replies with ${JSON.stringify(reply)}`, async () => {
+    it(`passes the outcome of KeyValue.read() to the handler when the store replies with ${JSON.stringify(reply)}`, async () => {
       const { hear } = start((node) =>
         node.on('go', async () => {
           const read = new KeyValue(node, 'lin-kv').read('k');

@@ -92,7 +92,7 @@ function asking(limits: { deadlineMs?: number; retryMs?: number }): {
 }
 
 describe('an RPC from a Glomers node', () => {
-  it('completes once, on the reply that matches its msg_id', () => {
+  it('completes exactly once, when a reply matches its msg_id', () => {
     const { lone, answers } = asking({});
     const [question] = lone.hear('c1', { type: 'go' });
     lone.hear('n1', { type: 'answer', in_reply_to: 99 });
@@ -108,14 +108,14 @@ describe('an RPC from a Glomers node', () => {
   it("isn't resent when its deadline timer fires early", () => {
     const { lone, answers } = asking({ deadlineMs: 100 });
     expect(lone.hear('c1', { type: 'go' })).to.have.length(1);
-    // Node's timers can fire up to a millisecond early.
+    // Node.js timers can fire up to a millisecond early, so simulate that here.
     expect(lone.fireEarly(0.4)).to.deep.equal([]);
     expect(answers).to.deep.equal([]);
     expect(lone.wait(1)).to.deep.equal([]);
     expect(answers).to.have.length(1);
   });
 
-  it("isn't retried at its deadline", () => {
+  it("isn't resent when its next retry would coincide with its deadline", () => {
     const { lone, answers } = asking({ deadlineMs: 100, retryMs: 50 });
     lone.hear('c1', { type: 'go' });
     expect(lone.wait(51)).to.have.length(1);

@@ -27,7 +27,10 @@ const program: Program = (node) => {
   node.on('type', ({ value }) => ({ type: 'type_ok', is: typeof value, value: value ?? null }));
 };
 
-/** Reads everything written to a stream. Newer versions of Node return one chunk per read. */
+/**
+ * Reads everything written to a stream. This takes a loop, because newer versions of Node.js return one chunk per
+ * read().
+ */
 function written(stream: PassThrough): string {
   let text = '';
   for (let piece: unknown = stream.read(); piece !== null; piece = stream.read())
@@ -51,7 +54,7 @@ async function told(
   const texts = lines.map((line) => (typeof line === 'string' ? line : JSON.stringify(line)));
   input.write(`${texts.join('\n')}\n`);
   if (ended) input.end();
-  // The node reads, handles, and writes in separate turns of the event loop.
+  // Wait three turns of the event loop, because the node reads, handles, and writes messages in separate turns.
   for (let turn = 0; turn < 3; turn++) await setImmediate();
   const text = written(output).trim();
   return {
@@ -64,12 +67,12 @@ async function told(
 
 const ask = (type: string, id: number) => ({ src: 'c4', dest: 'n1', body: { type, msg_id: id } });
 
-/** Builds a request that asks for a number's JavaScript type as the program sees it. */
+/** Builds a request that asks the program to reply with the `typeof` of the given number. */
 const typeOf = (value: string): string =>
   `{"src":"c4","dest":"n1","body":{"type":"type","msg_id":1,"value":${value}}}`;
 
 describe('a node on stdin and stdout', () => {
-  it('handles init automatically and learns its ID and peers from it', async () => {
+  it('replies to the "init" message automatically and learns its ID and peers from that message', async () => {
     const { said, complaints } = await told([INIT, ask('who', 3)]);
     expect(said).to.deep.equal([
       { src: 'n1', dest: 'c0', body: { type: 'init_ok', in_reply_to: 1 } },
@@ -90,18 +93,18 @@ describe('a node on stdin and stdout', () => {
     expect(large).to.contain('"is":"bigint","value":-18446744073709551617,');
   });
 
-  it('runs promise callbacks before the next message of the same chunk', async () => {
+  it("runs a handler's promise callbacks before the next message, even if both messages arrive in one chunk", async () => {
     const { said } = await told([INIT, ask('count', 2), ask('count', 3)]);
     expect(said[2]).to.have.nested.property('body.count', 2);
   });
 
-  it('buffers messages that arrive before init', async () => {
+  it('buffers messages that arrive before "init"', async () => {
     const { said } = await told([ask('who', 3), INIT]);
     expect(said.length).to.equal(2);
     expect(said[1]).to.have.nested.property('body.in_reply_to', 3);
   });
 
-  it('acknowledges a second init but keeps its original ID', async () => {
+  it('acknowledges a second "init" message but keeps its original ID', async () => {
     const other = { ...INIT, body: { ...INIT.body, msg_id: 2, node_id: 'n2' } };
     const { said } = await told([INIT, other, ask('who', 3)]);
     expect(said[1]).to.have.nested.property('body.in_reply_to', 2);

@@ -2,7 +2,10 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { BounceDetector } from '../../../../pkg/maelstrom/workbench/bounce-detector.ts';
 
-/** After its first message, the node sends a message 1 ms after each of 50 deliveries. */
+/**
+ * Calls `first`, then simulates n1 sending an initial message and another message 1 ms after each of 50 deliveries.
+ * Returns the node that the detector reports, if any.
+ */
 function bouncingNodeAfter(first: (detector: BounceDetector) => void) {
   const detector = new BounceDetector();
   first(detector);
@@ -21,7 +24,7 @@ describe('BounceDetector', () => {
     );
   });
 
-  it("doesn't report a timer whose period equals the latency", () => {
+  it("doesn't report a node whose periodic messages happen to be sent right after each delivery", () => {
     expect(bouncingNodeAfter(() => undefined)).to.equal(undefined);
   });
 });

@@ -13,7 +13,7 @@ describe('outsideModel', () => {
     expect(label(`${SMALL}  outsideModel: label\n`)).to.equal(undefined);
   });
 
-  it('lists every violated assumption when outsideModel is set to label', () => {
+  it('lists every violated assumption when agreement.outsideModel is "label"', () => {
     const agreement = 'model: sync-byzantine, f: 2, outsideModel: label';
     const text = `experiment: agreement
 nodes: {count: 6, inputs: {uniform: {min: 0, max: 1}}}

@@ -50,7 +50,10 @@ function explained(check: string, ...facts: readonly Told[]): string {
   return explainFinding(history, finding);
 }
 
-/** Explains a run in which n1 and n2 decide 0.125 and 0.875 after n3 sends 0.02 to n1 and `toN2` to n2. */
+/**
+ * Returns the explanation for a run in which n3 sends 0.02 to n1 and `toN2` to n2. Then n1 decides 0.125, and n2
+ * decides 0.875.
+ */
 const disagreement = (toN2: number): string =>
   explained(
     'epsilon-agreement',
@@ -62,7 +65,10 @@ const disagreement = (toN2: number): string =>
     decide('n2', 1, 0.875),
   );
 
-/** Explains a run in which n1 and n2 give up. Each has received both nodes' values, plus those in `more`. */
+/**
+ * Returns the explanation for a run in which n1 and n2 give up without deciding. Each has received both nodes' values,
+ * plus those in `more`.
+ */
 const exhaustion = (more: Readonly<Record<'n1' | 'n2', Heard>>): string =>
   explained(
     'termination',
@@ -74,7 +80,10 @@ const exhaustion = (more: Readonly<Record<'n1' | 'n2', Heard>>): string =>
     ['n2', { kind: 'exhausted', round: 1 }],
   );
 
-/** Explains a run in which n1 leaves the input range after receiving `ofN3` from n3. */
+/**
+ * Returns the explanation for a run in which n3 sends the value `ofN3` to n1, whose own value then leaves the input
+ * range.
+ */
 const stray = (ofN3: number): string =>
   explained(
     'validity',
@@ -91,7 +100,7 @@ describe('explainFinding', () => {
     expect(sentence.replace('0.97', '0.02')).to.not.equal(disagreement(0.02));
   });
 
-  it('reports which nodes gave up, how far apart they were, and what replaced missing messages', () => {
+  it('reports which nodes gave up, how far apart their values were, and what replaced missing messages', () => {
     const sentence = exhaustion({ n1: [['n1', 0]], n2: [['n2', 0.9]] });
     expectMentions(sentence, 'n1', 0.2, 'n2', 0.8, 0.6, 0.001, 0.9, 1);
     expect(sentence).to.not.equal(exhaustion({ n1: [], n2: [] }));
@@ -102,7 +111,7 @@ describe('explainFinding', () => {
     expect(stray(8).replace('8', '0.5')).to.not.equal(stray(0.5));
   });
 
-  it('reports the round, the two extreme nodes, and the values they received when contraction fails', () => {
+  it('explains a contraction failure with the round, the two nodes farthest apart, and the values they received', () => {
     const sentence = explained(
       'contraction',
       round('n1', 0, 0),

@@ -61,7 +61,7 @@ describe('AgreementProgress', () => {
     expect(done.round(0)).to.deep.equal({ round: 0, spread: 2, reached: 3, complete: true });
   });
 
-  it("doesn't wait for nodes that have already decided or given up", () => {
+  it('completes a round without waiting for nodes that have already decided or given up', () => {
     const known = progress([
       ...round(0, { n1: 1, n2: 2, n3: 3 }),
       ...record('n1', 'decide', { round: 0, value: 1 }),
@@ -102,7 +102,7 @@ describe('AgreementProgress', () => {
     expect(known.events[0]).to.not.equal(known.events[1]);
   });
 
-  it('stops waiting for and reporting on a node after its scheduled crash', () => {
+  it("stops waiting for a node after its scheduled crash, and omits that node's later fault events", () => {
     const paused = { action: { kind: 'pause' }, nodes: ['n2'] };
     const known = progress([
       ...round(0, { n1: 1, n2: 2, n3: 3 }),

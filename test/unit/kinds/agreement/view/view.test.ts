@@ -55,7 +55,7 @@ describe('PlainLines', () => {
     expect(told[7]).to.match(PROGRESS.ending);
   });
 
-  it('reports a round as soon as the missing nodes have crashed or decided', () => {
+  it('reports a round as soon as every node has reached it, crashed, or decided', () => {
     const told = lines([
       ...round(0, { n1: 1, n2: 2, n3: 3 }),
       ...round(1, { n1: 1, n3: 3 }),
@@ -66,11 +66,11 @@ describe('PlainLines', () => {
     expectLines(told, [0, 2, 3], ['n2', 'x'], [1, 2], [2, 1]);
   });
 
-  it('collapses a multiline end reason into one line', () => {
+  it('prints the reason that the run ended on one line, even if it contains line breaks', () => {
     expectLines(lines([ending('n1 said: {\n  "a": 1\n}')]), ['n1 said: { "a": 1 }']);
   });
 
-  it('uses the singular for a one-node cluster', () => {
+  it('prints "1 node" instead of "1 nodes" for a one-node cluster', () => {
     const alone = ['nodes={count: 1, inputs: [1]}', 'agreement.f=0'];
     const told = lines(startUp(1), ...alone).slice(0, 3);
     expectLines(told, PROGRESS.listening, /^1 node joined/, PROGRESS.running);

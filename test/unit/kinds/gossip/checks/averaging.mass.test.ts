@@ -16,7 +16,7 @@ nodes: {count: 4, inputs: [1, 2, 3, 10]}
 averaging: {cycles: 5}
 `;
 
-describe('mass', () => {
+describe('the "mass" check', () => {
   let sound: SimulatedGossip;
   before(async () => {
     sound = await simulateGossip(TEXT);

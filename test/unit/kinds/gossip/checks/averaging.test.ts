@@ -20,7 +20,7 @@ const by =
       Object.entries(changes).map(([field, change]) => [field, Number(record[field]) + change]),
     );
 
-describe('mass', () => {
+describe('the "mass" check', () => {
   itJudgesGossip('mass', 'pass', [
     {
       name: 'the total mass equals the sum of the inputs',
@@ -33,7 +33,7 @@ describe('mass', () => {
       tells: [1.67e-7],
     },
     {
-      name: 'injected message loss explains the missing mass, and reports the bias',
+      name: 'injected message loss explains the missing mass',
       from: averaging,
       doctor: (trace) => edit(trace, LAST, by({ mass: -0.5, receivedMass: -0.5 })),
       plan: { loss: 0.1 },
@@ -81,7 +81,7 @@ describe('mass', () => {
       doctor: (trace) => remove(remove(trace, ENDED), LAST),
     },
     {
-      name: 'an unfinished node may hold the missing weight',
+      name: "a node that hasn't finished averaging may hold the missing weight",
       from: averaging,
       doctor: (trace) => edit(remove(trace, ENDED), LAST, by({ weight: -0.1 })),
     },
@@ -100,21 +100,21 @@ describe('mass', () => {
   ]);
 });
 
-describe('average', () => {
+describe('the "average" check', () => {
   itJudgesGossip('average', 'pass', [
     {
-      name: 'all nodes end within the tolerance',
+      name: 'every final estimate is within the tolerance',
       from: averaging,
       tells: [4, 0.008],
     },
     {
-      name: 'a node ends just within the tolerance',
+      name: "a node's final estimate is just within the tolerance",
       from: averaging,
       doctor: (trace) => edit(trace, ENDED, { value: 4.0079 }),
       tells: [0.0079, 4],
     },
     {
-      name: 'only a crashed node is outside the tolerance',
+      name: "only a crashed node's estimate is outside the tolerance",
       from: averaging,
       doctor: (trace) =>
         insert(
@@ -129,7 +129,7 @@ describe('average', () => {
 
   itJudgesGossip('average', 'fail', [
     {
-      name: 'a node ends just outside the tolerance',
+      name: "a node's final estimate is just outside the tolerance",
       from: averaging,
       doctor: (trace) => edit(trace, ENDED, { value: 4.0081 }),
       tells: [0.0081, 4, 0.008],
@@ -138,7 +138,7 @@ describe('average', () => {
 
   itJudgesGossip('average', 'unknown', [
     {
-      name: 'a node is outside the tolerance and a fault outlasts the last cycle',
+      name: 'an estimate is outside the tolerance and a fault outlasts the final cycle',
       from: averaging,
       doctor: (trace) => {
         const pause = { kind: 'fault', action: { kind: 'pause' }, nodes: ['n1'] };

@@ -45,7 +45,7 @@ const timedOut = (trace: Trace, ms: number): TraceRecord[] =>
 const isDelivery = ({ node, kind }: TraceRecord, who: string): boolean =>
   kind === 'deliver' && node === who;
 
-describe('coverage', () => {
+describe('the "coverage" check', () => {
   itJudgesGossip('coverage', 'pass', [
     {
       name: 'every node receives every rumor',
@@ -144,7 +144,7 @@ describe('coverage', () => {
   ]);
 });
 
-describe('exactly-once', () => {
+describe('the "exactly-once" check', () => {
   const again = { node: 'n4', kind: 'deliver', id: 'n3:1' };
 
   itJudgesGossip('exactly-once', 'pass', [
@@ -216,7 +216,7 @@ const late = (trace: readonly TraceRecord[]): TraceRecord[] =>
 const seen = (trace: readonly TraceRecord[], after: Match, state: string): TraceRecord[] =>
   insert(trace, after, { kind: 'member', id: 'n4', state, incarnation: 1 });
 
-describe('knowledge', () => {
+describe('the "knowledge" check', () => {
   const complete = { node: 'n3', kind: 'complete' };
   const begun = { node: 'n3', kind: 'publish', id: 'n3:1' };
 
@@ -238,7 +238,7 @@ describe('knowledge', () => {
       tells: [1, 6],
     },
     {
-      name: 'an unconfirmed rumor never reached all nodes, which the coverage check reports',
+      name: 'a rumor is unconfirmed because it never reached all nodes (the "coverage" check reports that)',
       from: reliable,
       doctor: (trace) =>
         remove(remove(trace, complete), { node: 'n4', kind: 'deliver', id: 'n3:1' }),
@@ -260,7 +260,7 @@ describe('knowledge', () => {
       tells: [6],
     },
     {
-      name: 'an origin skips a node that it considers dead and marks it alive right afterward',
+      name: 'an origin reports completion without waiting for a node that it considers dead at the time',
       from: reliable,
       doctor: (trace) => seen(seen(late(trace), complete, 'alive'), begun, 'dead'),
       tells: [6],
@@ -288,7 +288,7 @@ describe('knowledge', () => {
       tells: ['n3', 'n3:1', 111.611, 'n4'],
     },
     {
-      name: "an origin doesn't wait for a node that it considers alive again",
+      name: 'an origin reports completion without waiting for a node that it has marked alive again',
       from: reliable,
       doctor: (trace) => seen(seen(late(trace), begun, 'alive'), begun, 'dead'),
       tells: ['n3', 'n3:1', 111.611, 'n4'],
@@ -317,7 +317,7 @@ describe('knowledge', () => {
   ]);
 });
 
-describe('accounting', () => {
+describe('the "accounting" check', () => {
   itJudgesGossip('accounting', 'pass', [
     { name: 'every message arrived', from: reliable, tells: [120] },
     { name: 'a partition accounts for every undelivered message', from: cutOff, tells: [73] },

@@ -18,7 +18,7 @@ const RESTART =
 const judge = ({ plan, records }: SimulatedGossip) =>
   checkExactlyOnce(GossipHistory.of(plan, records));
 
-describe('exactly-once', () => {
+describe('the "exactly-once" check', () => {
   let sound: SimulatedGossip;
   before(async () => {
     sound = await simulateGossip(TEXT);
@@ -31,7 +31,7 @@ describe('exactly-once', () => {
     expectMentions(detail, 30);
   });
 
-  it('passes when a node delivers a rumor that it published before restarting', async () => {
+  it('passes when a restarted node delivers a rumor that it had published before the restart', async () => {
     const restarted = await simulateGossip(`${TEXT}${RESTART}`);
     expect(find(restarted.records, { kind: 'deliver', node: 'n3', id: 'n3:1' }).at).above(300);
     expect(judge(restarted).verdict).to.equal('pass');

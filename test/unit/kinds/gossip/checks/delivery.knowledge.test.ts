@@ -18,7 +18,7 @@ const run = (faults = ''): Promise<SimulatedGossip> =>
 const judge = ({ plan, records }: SimulatedGossip) =>
   checkKnowledge(GossipHistory.of(plan, records));
 
-describe('knowledge', () => {
+describe('the "knowledge" check', () => {
   let sound: SimulatedGossip;
   before(async () => {
     sound = await run();
@@ -26,13 +26,13 @@ describe('knowledge', () => {
   const doctored = (doctor: (trace: readonly TraceRecord[]) => readonly TraceRecord[]) =>
     judge({ plan: sound.plan, records: doctor(sound.records) });
 
-  it('passes and reports how many rumors their origins confirmed', () => {
+  it('passes in a fault-free run and reports how many rumors were confirmed by their origins', () => {
     const { verdict, detail } = judge(sound);
     expect(verdict).to.equal('pass');
     expectMentions(detail, 4);
   });
 
-  it("passes without confirmations when a node has crashed and there's no failure detector", async () => {
+  it("passes when no rumor is confirmed because a node has crashed and there's no failure detector", async () => {
     const { verdict, detail } = judge(await run('faults: {plan: [{node: n1, afterSends: 1}]}\n'));
     expect(verdict).to.equal('pass');
     expectMentions(detail, 0, 4);

@@ -8,10 +8,13 @@ import {
 import { itGivesVerdicts, plannedAs } from '../../../../support/experiments/check-tables.ts';
 
 interface Run extends Partial<GraphAveraging> {
-  /** `distance` is the farthest node's distance from the mean, and `allowed` is the tolerance. */
+  /** `distance` is the largest difference between an estimate and the mean, and `allowed` is the tolerance. */
   readonly distance?: number;
   readonly allowed?: number;
-  /** The final imbalance, as a multiple of its expected value (`times`) or as an absolute value (`left`). */
+  /**
+   * The final imbalance (mean squared error), given either as a multiple of its expected value (`times`) or directly
+   * (`left`).
+   */
   readonly times?: number;
   readonly left?: number;
   readonly network?: object;
@@ -53,42 +56,46 @@ const STOPPING = { undecided: 0, decided: 4 };
 
 describe('checkGraphAverage', () => {
   itGivesVerdicts(judge, [
-    ['pass', 'the farthest node is at the tolerance', { distance: 1 / 128 }],
+    ['pass', 'the largest error in an estimate equals the tolerance', { distance: 1 / 128 }],
     [
       'unknown',
-      'a node is just outside the tolerance but converging at the expected rate',
+      'an estimate is just outside the tolerance but converging at the expected rate',
       { distance: 1 / 127 },
     ],
-    ['pass', 'the imbalance is just under 100,000 times its expected value', { times: 99_999 }],
-    ['fail', 'the imbalance is just over 100,000 times its expected value', SLOW, 10],
+    [
+      'pass',
+      'the mean squared error is just under 100,000 times its expected value',
+      { times: 99_999 },
+    ],
+    ['fail', 'the mean squared error is just over 100,000 times its expected value', SLOW, 10],
     [
       'unknown',
-      'a slow node may explain an excessive imbalance',
+      'a slow node may explain an excessive mean squared error',
       { ...SLOW, excuse: 'a node was slow' },
     ],
     [
       'pass',
-      'the imbalance is far above its expected value but equals the squared tolerance',
+      'the mean squared error is far above its expected value but equals the squared tolerance',
       { left: 1e6, allowed: 1000 },
     ],
     [
       'fail',
-      'an excessive imbalance is just above the squared tolerance',
+      'the mean squared error is far above its expected value and just above the squared tolerance',
       { left: 1e6 + 1, allowed: 1000 },
     ],
     [
       'pass',
-      'the imbalance is excessive only after cycle 10 and the nodes converge',
+      'the mean squared error is excessive only after cycle 10, and the nodes converge',
       { ...SLOW, cycles: [0, 11] },
     ],
     [
       'fail',
-      'the imbalance is excessive only after cycle 10 and the nodes never converge',
+      'the mean squared error is excessive only after cycle 10, and the nodes never converge',
       { ...SLOW, cycles: [0, 11], nearAfter: null },
     ],
     [
       'fail',
-      'convergence is slow and delays are a tenth of a cycle',
+      'convergence is slow even though network delays are only a tenth of a cycle',
       { ...SLOW, network: { delayMs: 10 } },
     ],
     [
@@ -102,7 +109,7 @@ describe('checkGraphAverage', () => {
       { ...SLOW, network: { loss: 0.01 } },
     ],
     ['pass', 'convergence is slow but faults were injected', { ...SLOW, isDisturbed: true }],
-    ['pass', 'a decision is at the tolerance', { ...STOPPING, largest: 1 / 128 }],
+    ['pass', 'the error in a decision equals the tolerance', { ...STOPPING, largest: 1 / 128 }],
     ['unknown', 'a decision is just outside the tolerance', { ...STOPPING, largest: 1 / 127 }],
     ['unknown', 'no node decides', { undecided: 4 }],
   ]);

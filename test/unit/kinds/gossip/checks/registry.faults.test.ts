@@ -34,12 +34,12 @@ describe('gossip checks with long-lasting faults', () => {
       ]),
     );
 
-  it('exempt the affected nodes when the faults heal only at shutdown', () => {
+  it('pass when nodes miss rumors because of a partition and a pause that last until shutdown', () => {
     expect(find(run.records, { kind: 'fault', turn: 'heal' })).to.deep.include({ over: true });
     expect(new Set(Object.values(judge(run.records)))).to.deep.equal(new Set(['pass']));
   });
 
-  it('fail coverage and reunion when the partition heals earlier but the node never catches up', () => {
+  it('report "coverage" and "reunion" failures when a partition heals early but the node never catches up', () => {
     const healed = edit(run.records, { kind: 'fault', turn: 'heal' }, { over: false, at: 1000 });
     expect(judge(healed)).to.deep.include({ coverage: 'fail', reunion: 'fail' });
   });

@@ -44,8 +44,8 @@ describe('reliable gossip checks', () => {
   const missed = (endMs: number, ...more: Line[]): Run =>
     unheard(endMs, hears('n2', 1001), ...more);
   const slow = { network: { delayMs: 100 } };
-  // A round trip fails 2% of the time. For 3 nodes, 4 retries of 5 s each bring the chance of any failure below one in
-  // a million.
+  // At 1% loss, a round trip fails 2% of the time. The check therefore allows 4 retries of 5 s each, which brings the
+  // chance of a failure at any of the 3 nodes below one in a million.
   const lossy = { network: { loss: 0.01 } };
   const pausedUntil = (ms: number): Run => missed(90_000, ...faultOf('pause', 'n2', 0, ms));
   table('coverage', [
@@ -60,12 +60,12 @@ describe('reliable gossip checks', () => {
     ['fail', 'the rumor is missing at the 4 s deadline', missed(5000), 'n3'],
     [
       'unknown',
-      'the rumor is missing just before 4 s plus ten network delays',
+      'the rumor is missing just before the deadline of 4 s plus ten network delays',
       { ...missed(5999), ...slow },
     ],
     [
       'fail',
-      'the rumor is missing after 4 s plus ten network delays',
+      'the rumor is missing at the deadline of 4 s plus ten network delays',
       { ...missed(6000), ...slow },
     ],
     [
@@ -103,8 +103,16 @@ describe('reliable gossip checks', () => {
       'the rumor is missing after the last retry on a lossy network',
       { ...missed(25_000), ...lossy },
     ],
-    ['fail', 'a missing rumor is due exactly at its 60 s expiry', pausedUntil(53_000)],
-    ['unknown', 'a missing rumor is due just after its 60 s expiry', pausedUntil(53_001)],
+    [
+      'fail',
+      "a missing rumor's delivery deadline falls exactly at the end of its 60 s lifetime",
+      pausedUntil(53_000),
+    ],
+    [
+      'unknown',
+      "a missing rumor's delivery deadline falls just after the end of its 60 s lifetime",
+      pausedUntil(53_001),
+    ],
     [
       'fail',
       'the rumor is missing at the deadline and the only fault is duplication',
@@ -132,12 +140,12 @@ describe('reliable gossip checks', () => {
     ],
     [
       'pass',
-      "the node missing the rumor restarts just after it's published",
+      'the node missing the rumor restarts just after the rumor is published',
       missed(20_000, ...faultOf('restart', 'n3', 0, 1001)),
     ],
     [
       'fail',
-      "the node missing the rumor restarts just before it's published",
+      'the node missing the rumor restarts just before the rumor is published',
       missed(20_000, ...faultOf('restart', 'n3', 0, 999)),
     ],
     [
@@ -163,8 +171,8 @@ describe('reliable gossip checks', () => {
   ]);
 });
 
-// n1 pushes to its only neighbor, so in theory every 100 ms round is certain to deliver the rumor. The bound assumes a
-// variance of at least 1, so it allows 12 rounds without a delivery.
+// n1 pushes to its only neighbor, so in theory every 100 ms round is certain to deliver the rumor. The check still
+// allows 12 rounds without a delivery, because its statistical bound assumes a variance of at least 1.
 const pushed = (endMs: number, ...more: Line[]): Run => ({
   fields: { nodes: { count: 2 }, gossip: { mode: 'push', topology: 'line' } },
   lines: [publishes(0), ...more, endsAfter(endMs)],
@@ -214,7 +222,7 @@ describe('rumor checks on a graph', () => {
     ],
     [
       'fail',
-      'the rumor stalls and delays are under a quarter of a round',
+      'the rumor stalls even though network delays are under a quarter of a round',
       { ...pushed(9000), network: { delayMs: 24 } },
     ],
     [
@@ -297,7 +305,7 @@ describe('membership checks', () => {
   ]);
 });
 
-describe('a member that is wrongly considered dead', () => {
+describe('membership checks when a live node is still considered dead', () => {
   const IDS = ['n1', 'n2', 'n3'];
   const greetings = IDS.flatMap((observer) =>
     IDS.map((id): Line => [observer, 'member', { id, state: 'alive', incarnation: 0 }]),
@@ -356,10 +364,14 @@ describe('delivery checks', () => {
   table('exactly-once', [
     ['pass', 'a node delivers a rumor again right after restarting', twice(2000)],
     ['fail', 'a node delivers a rumor again just before restarting', twice(1999), 'n2'],
-    ['pass', 'the origin delivers a rumor that it published before restarting', own(1001)],
+    [
+      'pass',
+      'a restarted origin delivers a rumor that it had published before the restart',
+      own(1001),
+    ],
     [
       'fail',
-      'the origin delivers a rumor that it published right after restarting',
+      'a restarted origin delivers a rumor that it had published just after the restart',
       own(1000),
       'n1',
     ],
@@ -367,7 +379,8 @@ describe('delivery checks', () => {
 });
 
 /**
- * A run in which n1 and n2 average 0 and 4 to 2 over 31 cycles of 100 ms. `last` overrides fields in n2's final report.
+ * A run in which n1 and n2 start with 0 and 4, and converge to 2 over 31 cycles of 100 ms. `last` overrides fields in
+ * n2's final report.
  */
 function averaged(last: Record<string, number>, atMs = 3100, ...more: Line[]): Run {
   const still = { weight: 1, sentMass: 0, sentWeight: 0, receivedMass: 0, receivedWeight: 0 };
@@ -431,41 +444,45 @@ describe('averaging checks', () => {
   table('average', [
     [
       'pass',
-      'a node ends at the tolerance plus the rounding allowance',
+      'a final estimate is off by exactly the tolerance plus the rounding allowance',
       averaged({ value: 3 + 4 * ERROR }),
     ],
     [
       'fail',
-      'a node ends just beyond the tolerance plus the rounding allowance',
+      'a final estimate is off by just over the tolerance plus the rounding allowance',
       averaged({ value: 3 + 4.01 * ERROR }),
     ],
-    ['fail', 'a node outside the tolerance finishes two cycles late', averaged(far, 3300)],
+    [
+      'fail',
+      'an estimate is outside the tolerance and its node finishes only two cycles late',
+      averaged(far, 3300),
+    ],
     [
       'unknown',
-      'a node outside the tolerance finishes more than two cycles late',
+      'an estimate is outside the tolerance and its node finishes more than two cycles late',
       averaged(far, 3301),
       'n2',
       'averaging.cycleMs',
     ],
     [
       'unknown',
-      'a node is outside the tolerance and a fault starts at the final report',
+      'an estimate is outside the tolerance and a fault starts at the time of the final report',
       averaged(far, 3100, ...faultOf('pause', 'n1', 3100, 3200)),
     ],
     [
       'fail',
-      'a node is outside the tolerance and a fault starts after the final report',
+      'an estimate is outside the tolerance and a fault starts after the final report',
       averaged(far, 3100, ...faultOf('pause', 'n1', 3101, 3200)),
     ],
     [
       'unknown',
-      'a node is outside the tolerance and a fault lasts until the final cycle',
+      'an estimate is outside the tolerance and a fault lasts until the final cycle',
       pausedUntil(3100),
       'participate throughout',
     ],
     [
       'unknown',
-      'a node is outside the tolerance and a fault outlasts the final cycle',
+      'an estimate is outside the tolerance and a fault outlasts the final cycle',
       pausedUntil(3101),
       'averaging.cycles',
       63,

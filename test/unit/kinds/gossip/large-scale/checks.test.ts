@@ -60,9 +60,10 @@ function averages(held: JsonObject, { cycles = 31, loss = 0, living = 2048 } = {
   };
 }
 
-// The probability that 30 messages miss m of 2000 nodes is at most (1 - m/2000)^30. The check multiplies this by four
-// to cover both tails of the step and of the sum. The result is below 1e-6 for m >= 796, and below half of that for m
-// >= 823.
+// A step in which 30 messages reach none of the m uninformed nodes, where m is `lacking`. Its probability is at most (1
+// - m/2000)^30, which the check multiplies by four (a union bound over both tails of the step and of the total). The
+// result falls below the failure threshold of 1e-6 at m = 796. With two rumors, the threshold is halved, and the result
+// falls below it at m = 823.
 const misses = (lacking: number): Line => step({ telling: 10, lacking });
 
 const known = (twice: number): Line[] => [
@@ -77,8 +78,9 @@ const between = (...ends: number[]): JsonObject => ({
 describe('large-scale gossip checks', () => {
   const stalls = (at: number, stop: unknown = 'never'): Run =>
     spreads({ mode: 'push', roundsMax: 10, stop }, step({ telling: 1000, lacking: 1001 }, at));
-  // Freedman's bound for a variance of 1 is 4 exp(-x^2 / (2 + 2x/3)). It equals 1e-6 at x = 12.56, and half of that at
-  // x = 13.04.
+  // With a variance of 1, Freedman's inequality bounds the probability of a deviation of x deliveries by 4 exp(-x^2 /
+  // (2 + 2x/3)). That reaches the failure threshold of 1e-6 at x = 12.56. With two rumors, the threshold is halved, so
+  // the limit is x = 13.04.
   const onRing = (expected: number, heard: number, ...more: Line[]): Run =>
     spreads(
       { mode: 'push', topology: 'ring' },
@@ -87,31 +89,40 @@ describe('large-scale gossip checks', () => {
       ...more,
     );
   table('coverage', [
-    ['pass', "a step's probability is just above the threshold", spec(misses(795))],
-    ['fail', "a step's probability is just below the threshold", spec(misses(796)), 'n1:1'],
     [
       'pass',
-      "a step's probability is just above the threshold for two rumors",
+      'the probability of the observed deliveries is just above the 1e-6 threshold',
+      spec(misses(795)),
+    ],
+    [
+      'fail',
+      'the probability of the observed deliveries is just below the 1e-6 threshold',
+      spec(misses(796)),
+      'n1:1',
+    ],
+    [
+      'pass',
+      'the probability of the observed deliveries is just above the halved threshold for two rumors',
       spec(misses(822), OTHER_RUMOR),
     ],
     [
       'fail',
-      "a step's probability is just below the threshold for two rumors",
+      'the probability of the observed deliveries is just below the halved threshold for two rumors',
       spec(misses(823), OTHER_RUMOR),
     ],
     ['fail', 'half of the nodes push a rumor and no new node receives it', stalls(949)],
-    ['pass', 'a rumor stalls after its senders may have reached roundsMax', stalls(950)],
+    ['pass', 'a rumor stalls but its senders may have reached roundsMax', stalls(950)],
     [
       'pass',
-      'a rumor stalls after a counter may have stopped its senders',
+      'a rumor stalls but the "counter" stop rule may have stopped its senders',
       stalls(0, { counter: 2 }),
     ],
-    ['pass', 'deliveries on a graph are just above the lower bound', onRing(12.5, 0)],
-    ['fail', 'deliveries on a graph are just below the lower bound', onRing(12.6, 0)],
-    ['fail', 'deliveries on a graph are just above the upper bound', onRing(0.4, 13)],
+    ['pass', 'the number of deliveries on a graph is just above the lower bound', onRing(12.5, 0)],
+    ['fail', 'the number of deliveries on a graph is just below the lower bound', onRing(12.6, 0)],
+    ['fail', 'the number of deliveries on a graph is just above the upper bound', onRing(0.4, 13)],
     [
       'pass',
-      'deliveries on a graph are within the wider bound for two rumors',
+      'the number of deliveries on a graph is within the wider bound that applies to two rumors',
       onRing(13, 0, OTHER_RUMOR),
     ],
     ['unknown', 'no rumors are published', spec()],
@@ -130,7 +141,8 @@ describe('large-scale gossip checks', () => {
     ['unknown', 'the run is interrupted', spec(...known(0), INTERRUPTED)],
   ]);
 
-  // The start and each of the 31 cycles may round 16 times, for a relative error of up to 2^-43.
+  // The check allows 16 floating-point roundings at the start and 16 in each of the 31 cycles, which adds up to a
+  // relative error of 2^-43.
   const [most, more] = [2 ** -43, 1.01 * 2 ** -43];
   const rounded = { mass: 1024 * (1 + most), weight: 2048 * (1 - most), off: most };
   table('mass', [
@@ -152,7 +164,7 @@ describe('large-scale gossip checks', () => {
     ],
     [
       'fail',
-      "a node's balance is off by more than rounding, even with message loss",
+      "a node's mass balance is off by more than rounding can explain, even on a lossy network",
       averages({ off: more }, { loss: 0.01 }),
     ],
     ['pass', 'message loss explains the missing mass', averages({ mass: 1023 }, { loss: 0.01 })],
@@ -169,8 +181,8 @@ describe('large-scale gossip checks', () => {
     ['unknown', 'no node has finished', averages({ nodes: 0 })],
   ]);
 
-  // The squared errors sum to 8192 times the squared tolerance, and 0.303^cycles x 8192 is below 1e-4 after 16 or more
-  // cycles.
+  // The initial squared errors sum to 8192 times the squared tolerance, and each cycle is expected to multiply them by
+  // 0.303. The check requires convergence only once 0.303^cycles x 8192 is below 1e-4, which takes 16 cycles.
   const FAR = between(0.5, 0.626);
   table('average', [
     [
@@ -186,7 +198,7 @@ describe('large-scale gossip checks', () => {
     ],
     [
       'unknown',
-      'an estimate is too high but the run is one cycle too short',
+      'an estimate is too high but the run is one cycle too short to expect convergence',
       averages(FAR, { cycles: 15 }),
     ],
     [

@@ -48,7 +48,7 @@ describe('gossipHeadline', () => {
     ],
   ];
   for (const [sections, ...told] of HEADS) {
-    it(`includes the node count, the seed, and the settings [${told.join(', ')}]`, () => {
+    it(`includes the node count, the seed, and any rumor or averaging settings (expected: [${told.join(', ')}])`, () => {
       const head = gossipHeadline(config(sections), 7);
       expectMentions(head, 2, 7, ...told);
       expect(new GossipLines(config(sections), 7).description).to.equal(head);
@@ -79,7 +79,7 @@ describe('GossipLines', () => {
     );
   });
 
-  it('summarizes many rumors in about ten lines', () => {
+  it('reports progress only every 10 rumors when there are 95 of them', () => {
     const told = lines('gossip: {messages: {count: 95}}', spread(1, 95));
     expectLines(told, ...[10, 20, 30, 40, 50, 60, 70, 80, 90].map((count) => [count]));
   });

@@ -63,7 +63,7 @@ describe('GossipPicture', () => {
     expect(shown.slice(1, 3).map(fullness)).to.deep.equal([0, 0]);
   });
 
-  it("shows how each node's peers see it, followed by recent events", () => {
+  it('shows how many peers consider each node alive, suspect, or dead, followed by recent events', () => {
     const events = [
       ...startUp(3),
       ...saw('alive', 'n1', 'n2', 'n3'),
@@ -100,7 +100,7 @@ describe('GossipPicture', () => {
     expectMentions(shown.at(-2) ?? '', 2, 9, 0.25);
   });
 
-  it('keeps the last eight events', () => {
+  it('shows only the last eight events', () => {
     const events = Array.from({ length: 10 }, (_, i) =>
       record(`n${i + 1}`, 'crash', { afterSends: i }),
     ).flat();

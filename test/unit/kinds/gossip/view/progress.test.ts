@@ -22,7 +22,7 @@ function known(...events: readonly RunEvent[]): GossipProgress {
 const heard = (id: string, ...nodes: readonly string[]): RunEvent[] =>
   nodes.flatMap((node) => record(node, 'deliver', { id, from: 'n1', hops: 1 }));
 
-/** Each observer reports this state of a member. */
+/** Returns events in which each observer marks the node `id` with the given membership state. */
 const saw = (state: string, id: string, ...observers: readonly string[]): RunEvent[] =>
   observers.flatMap((node) => record(node, 'member', { id, state, incarnation: 0 }));
 
@@ -49,14 +49,14 @@ describe('GossipProgress', () => {
     expect(some).to.deep.include({ published: 2, deliveries: 5, everywhere: 1 });
   });
 
-  it('reports the spread of the last cycle that every node has finished', () => {
+  it('reports the spread of the estimates in the latest cycle that every node has finished', () => {
     expect(known(...cycle(0, 1, 5)).range).to.equal(undefined);
     const first = cycle(0, 1, 5, 2, 3);
     expect(known(...first, ...cycle(1, 3, 3))).to.deep.include({ cycle: 0, range: 4 });
     expect(known(...first, ...cycle(1, 3, 3, 2, 3))).to.deep.include({ cycle: 1, range: 1 });
   });
 
-  it('tallies how a node is seen, excluding crashed observers and the node itself', () => {
+  it('counts how many live peers consider a node alive, suspect, or dead', () => {
     expect(known().tallyOf(N4)).to.equal(undefined);
     const progress = known(
       ...saw('alive', 'n4', 'n1', 'n2', 'n3'),
@@ -85,7 +85,7 @@ describe('GossipProgress', () => {
 
   it('reports crashes, restarts, and scheduled faults', () => {
     const partition = { action: actionOf('partition'), nodes: ['n1', 'n2'] };
-    // Seven of these nodes are alive when the fault starts.
+    // n3 has crashed by the time this fault starts, so the event should count only seven of these eight nodes.
     const ids = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
     const many = { action: { kind: 'burn' }, nodes: ids };
     const { events } = known(
@@ -102,7 +102,7 @@ describe('GossipProgress', () => {
     expect(events[3], 'the end of the partition').to.not.equal(events[4]);
   });
 
-  it("doesn't report a crashed node as reconnected", () => {
+  it("doesn't report that a node reconnected if it crashed before its partition healed", () => {
     const partition = { action: actionOf('partition'), nodes: ['n3'] };
     const { events } = known(
       ...record('master', 'fault', { turn: 'begin', ...partition }),

@@ -120,7 +120,7 @@ describe('the gossip summary', () => {
     expect(alone).to.not.match(/null|NaN|undefined/);
   });
 
-  it('reports detection times, false alarms, and the number of views', () => {
+  it('reports detection times, false alarms, and the number of membership views', () => {
     const views = {
       ever: 3,
       overTime: [

@@ -8,7 +8,7 @@ const [LOCKED, FREE] = [{ state: 'locked' }, { state: 'free' }];
 const REPORTED: LatestState = { recorded: LOCKED, finished: FREE };
 const UNREPORTED: LatestState = { recorded: LOCKED, before: FREE };
 
-/** Returns the verdict of a check that requires every crashed node to be free. */
+/** Returns the verdict of a check that requires every crashed node's state to be `FREE`. */
 function verdictFor(...states: LatestState[]) {
   const crashed = states.map((state, i) => ({
     id: nodeId(`n${i + 1}`),
@@ -21,8 +21,8 @@ function verdictFor(...states: LatestState[]) {
   )?.verdict;
 }
 
-describe('a violation that depends on two interrupted handlers', () => {
-  it('is excused if it disappears when both handlers finish', () => {
+describe("a check that's violated because two nodes crashed in the middle of a handler", () => {
+  it('passes if letting both handlers finish would remove the violation', () => {
     expect(verdictFor(REPORTED, REPORTED)).to.equal('pass');
   });
 

@@ -98,7 +98,11 @@ describe('built-in protocol checks', () => {
       'n3',
       'faults.liars.strategy',
     ],
-    ['unknown', "the Byzantine node doesn't report its counts", { ...N3_BYZANTINE, lines: [] }],
+    [
+      'unknown',
+      "the Byzantine node doesn't report its message counts",
+      { ...N3_BYZANTINE, lines: [] },
+    ],
     ['absent', 'there are no Byzantine nodes', { lines: [] }],
   ]);
 });

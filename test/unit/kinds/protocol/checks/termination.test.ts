@@ -22,7 +22,10 @@ const undecided = (...more: Line[]): ProtocolRun => ({
   lines: [decides('n1'), decides('n2'), ...more],
 });
 
-/** A run with two requests to n1. The first gets an immediate response, and the second arrives at `at`, if at all. */
+/**
+ * A run with two requests to n1. The first gets an immediate response. The second request arrives at time `at`, or
+ * never if `at` is undefined.
+ */
 function asked(at: number | undefined, ...more: Line[]): ProtocolRun {
   const requests = [0, 1].map((id) => ({
     id,
@@ -46,11 +49,11 @@ function asked(at: number | undefined, ...more: Line[]): ProtocolRun {
 
 const answer = (at: number, id = 'n1'): Line => [id, 'answer', { id: 1, value: 1 }, at];
 
-/** Without faults, the response is due at 150 ms. */
+/** A run in which a request arrives at 100 ms and `answerMs` is 50. Without faults, the response is due at 150 ms. */
 const due = (...more: Line[]): ProtocolRun => ({ ...asked(100, ...more), answerMs: 50 });
 const paused = (from: number, to?: number): Line[] => faultOf('pause', 'n2', from, to);
 
-describe('protocols that decide', () => {
+describe('checks for protocols that decide on a value', () => {
   protocolTable('termination', [
     ['pass', 'all nodes decide', undecided(decides('n3'))],
     ['fail', 'one node never decides', undecided(), 'n3'],
@@ -98,7 +101,7 @@ describe('protocols that decide', () => {
   ]);
 });
 
-describe('protocols that respond to requests', () => {
+describe('checks for protocols that respond to requests', () => {
   protocolTable('termination', [
     ['pass', 'a different node responds to the request', asked(100, answer(900, 'n2'))],
     [
@@ -115,7 +118,7 @@ describe('protocols that respond to requests', () => {
   ]);
 });
 
-describe('protocols with answerMs', () => {
+describe('checks for protocols with a response deadline (answerMs)', () => {
   protocolTable('termination', [
     ['pass', 'the response arrives at the deadline', due(answer(150)), 50],
     ['fail', 'the response arrives just after the deadline', due(answer(151)), 'n1', 51],
@@ -184,7 +187,7 @@ describe('protocols with answerMs', () => {
   ]);
 });
 
-describe('protocols with forMs', () => {
+describe('checks for protocols with a fixed duration (forMs)', () => {
   protocolTable('termination', [
     [
       'pass',

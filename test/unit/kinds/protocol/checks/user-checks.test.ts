@@ -44,7 +44,10 @@ const oneLeader = (...more: Line[]): ProtocolRun =>
     ...more,
   ]);
 
-/** n3 takes over after 10 s, when clocks may have drifted by 1 ms. n1 steps down `ms` milliseconds later. */
+/**
+ * A run in which n3 becomes leader at 10 s, and n1 steps down `ms` milliseconds later. By then, the clocks may have
+ * drifted by 1 ms.
+ */
 const overlap = (ms: number, ...more: Line[]): ProtocolRun =>
   oneLeader(leads('n3', 10_000), leads('n1', 10_000 + ms, false), ...more);
 const CLOCKS = [clockError('n1', 1), clockError('n3', 2)];
@@ -118,14 +121,23 @@ describe('custom invariants', () => {
     ],
     ['fail', 'an interrupted run ends with two leaders', oneLeader(leads('n2', 1), INTERRUPTED)],
     ['unknown', 'the invariant holds but the run is interrupted', oneLeader(INTERRUPTED)],
-    ['pass', "a deadline is missed by just under an idle machine's lag", lateBy(49)],
-    ['unknown', "a deadline is missed by just over an idle machine's lag", lateBy(51), 200],
+    [
+      'pass',
+      'a deadline is missed by just under the 50 ms of lag allowed on an idle machine',
+      lateBy(49),
+    ],
+    [
+      'unknown',
+      'a deadline is missed by just over the 50 ms of lag allowed on an idle machine',
+      lateBy(51),
+      200,
+    ],
     ['unknown', 'a deadline is missed by just under the measured lag', lateBy(199)],
     ['fail', 'a deadline is missed by just over the measured lag', lateBy(201)],
     ['unknown', 'no state is recorded', own('invariants', '() => true')],
     [
       'pass',
-      'the invariant reads a watched field',
+      "the invariant reads a field that's in protocol.watch",
       { ...own('invariants', '({ nodes }) => nodes[0].state.x', [leads('n1', 0)]), watch: ['x'] },
     ],
     [

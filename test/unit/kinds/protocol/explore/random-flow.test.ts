@@ -68,7 +68,7 @@ describe('RandomFlow', () => {
   }
 
   for (const [handler = '', helpers] of MORE_THAN_JITTER) {
-    it(`finds that randomness may be more than timer jitter in: ${handler}`, () => {
+    it(`finds that randomness may affect more than a timer's delay in: ${handler}`, () => {
       expect(isJitter(handler, helpers)).to.equal(false);
     });
   }

@@ -28,7 +28,7 @@ function pastOf(steps: readonly RunStep[], text: string): readonly number[] {
   );
 }
 
-/** The causal past when two of three nodes make themselves leader. */
+/** Returns the times of the steps in the causal past when two of three nodes declare themselves leader. */
 const pastOfTwoLeaders = (idle: string, first: string, second: string): readonly number[] =>
   pastOf(
     [step(idle, 0), step(first, 10), step(second, 20)],
@@ -62,7 +62,7 @@ describe('causalPast', () => {
     }
   });
 
-  it('finds the same steps when a node ID is also a word in the message', () => {
+  it('doesn\'t mistake the word "a" in a violation message for a node whose ID is "a"', () => {
     expect(pastOfTwoLeaders('x', 'y', 'z')).to.deep.equal([0, 10, 20]);
     expect(pastOfTwoLeaders('a', 'b', 'c')).to.deep.equal([0, 10, 20]);
   });

@@ -9,13 +9,13 @@ const changes = (before: Json, after: Json): readonly string[] =>
 const entries = (keys: string): Json => keys.split('').map((key) => [key, key.charCodeAt(0)]);
 
 describe('stateChanges', () => {
-  it('shows a short Map as a whole when an entry is deleted', () => {
+  it('shows a small Map in full when an entry is deleted', () => {
     expect(changes(entries('ab'), entries('b'))).to.deep.equal([
       'state.x: [["a",97],["b",98]] → [["b",98]]',
     ]);
   });
 
-  it('names the deleted entry of a long Map instead of the entries that shifted', () => {
+  it('shows only the deleted entry of a large Map, not the entries that shifted', () => {
     expect(changes(entries('abcdefgh'), entries('abcdefh'))).to.deep.equal([
       'state.x: removed ["g",103]',
     ]);
@@ -27,7 +27,7 @@ describe('stateChanges', () => {
     expect(changes(log, log.slice(0, 5))).to.deep.equal(['state.x[5]: 6 → removed']);
   });
 
-  it('shows a change that rounding would hide, and nothing for equal values', () => {
+  it('shows extra digits when rounding would hide a change, and reports nothing for an unchanged value', () => {
     expect(changes(1.0000001, 1.0000002)).to.deep.equal(['state.x: 1.0000001 → 1.0000002']);
     expect(changes({ a: [1], constructor: 2 }, { constructor: 2, a: [1] })).to.deep.equal([]);
   });

@@ -6,7 +6,10 @@ import { LaggardDetector } from '../../../../../pkg/maelstrom/glomers/gossip/lag
 
 const N1 = nodeId('n1');
 
-/** Returns the times at which a node with IDs 1 to 10 sends its digest to n1, whose batches report `hasOf(now)` IDs. */
+/**
+ * Returns the times at which a node sends its digest to n1. The node has rumors 1 through 10, while each batch from n1
+ * reports that n1 has rumors 1 through `hasOf(now)`.
+ */
 function digestTimes(forMs: number, everyMs: number, hasOf: (now: number) => number): number[] {
   const clock = { now: millis(0) };
   const digest: IdSpan[] = [{ origin: 'n2', runs: [1, 10] }];

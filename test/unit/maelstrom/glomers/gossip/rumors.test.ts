@@ -15,7 +15,7 @@ function read(node: GlomerDriver): unknown {
   return node.hear('c1', { type: 'read', msg_id: 1 })[0]?.body['messages'];
 }
 
-/** Delivers the messages addressed to `to`, and returns what it sends immediately in response. */
+/** Delivers the messages addressed to the node `to`, and returns that node's immediate responses. */
 function bring(sent: readonly Sent[], from: string, to: GlomerDriver): Sent[] {
   return sent.flatMap(({ to: dest, body }) => (dest === to.node.id ? to.hear(from, body) : []));
 }
@@ -29,7 +29,7 @@ describe('a rumor', () => {
 });
 
 describe('rumor loss recovery', () => {
-  it('detects a gap from the next batch and repairs it with one request and one response', () => {
+  it('detects lost batches when a later batch arrives, and recovers them with one request and one response', () => {
     const [a, b] = [new GlomerDriver(direct, ['n0', 'n1']), new GlomerDriver(direct, ['n1', 'n0'])];
     // Three batches are lost, and the fourth arrives.
     for (const value of [1, 2, 3]) tell(a, value);

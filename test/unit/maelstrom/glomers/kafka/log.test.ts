@@ -18,7 +18,7 @@ const cost = (variant: string): number =>
 
 describe('Kafka-style logs @slow', () => {
   for (const variant of ['single', 'multi', 'efficient']) {
-    it(`lose no messages and keep offsets increasing with the ${variant} variant`, () => {
+    it(`lose no messages and keep offsets increasing with the "${variant}" variant`, () => {
       for (const seed of [1, 2]) {
         const run = runGlomer(glomer('kafka', variant), {
           workload: 'kafka',
@@ -36,7 +36,7 @@ describe('Kafka-style logs @slow', () => {
     });
   }
 
-  it('use fewer messages per operation without the key-value service', () => {
+  it('use fewer messages per operation with the "efficient" variant than with the "multi" variant', () => {
     expect(cost('efficient')).to.be.below(0.5);
     expect(cost('multi')).to.be.above(2);
   });
@@ -57,7 +57,7 @@ describe('a Kafka-style log', () => {
     );
   });
 
-  it('is assigned a deterministic owner, with keys spread across all nodes', () => {
+  it('is assigned to a node deterministically by its key, so that the logs are spread across all nodes', () => {
     const ids = ['n0', 'n1', 'n2'].map(nodeId);
     const owners = Array.from({ length: 60 }, (_, key) => ownerOf(String(key), ids));
     for (const id of ids) expect(owners.filter((owner) => owner === id).length).to.be.above(8);

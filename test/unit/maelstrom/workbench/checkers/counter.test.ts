@@ -80,7 +80,7 @@ describe('checkCounter', () => {
     });
   }
 
-  it('accepts exactly the sums of all acknowledged additions and any subset of indeterminate ones', () => {
+  it('accepts a final read if and only if it sums all acknowledged additions and a subset of indeterminate ones', () => {
     const adds = array(
       record({ delta: integer({ min: -5, max: 4 }), type: constantFrom('ok', 'info', 'fail') }),
       { maxLength: 8 },
