@@ -89,14 +89,14 @@ function methods(services: object): Record<string, string[]> {
 }
 
 describe("the package's public types", () => {
-  it('are checked with a comparison that distinguishes string from any and unknown', () => {
+  it('are checked with a type comparison that distinguishes "string" from "any" and "unknown"', () => {
     same<string, any>(false); // oxlint-disable-line typescript/no-explicit-any
     same<string, unknown>(false);
     same<string, string>(true);
     expect(typed).to.have.length(1);
   });
 
-  it('list the same services as the runtime objects, which have the expected methods', () => {
+  it('declare the same services that exist at runtime, and each service has the expected methods', () => {
     const d = createDistribution({ ip: '127.0.0.1', port: 1 });
     const local: Record<keyof Distribution['local'], string[]> = {
       status: ['get', 'spawn', 'stop'],

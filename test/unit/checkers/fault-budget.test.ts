@@ -24,7 +24,7 @@ const NODES = [
 describe('FaultBudget', () => {
   const liars = [nodeId('n4')];
 
-  it('counts a crashed Byzantine node once, and counts restarts only with countsRestarts', () => {
+  it('counts a crashed Byzantine node once, and counts restarted nodes only when countsRestarts is set', () => {
     expect(new FaultBudget({ f: 1, liars }).faultyAmong(NODES)).to.deep.equal(['n3', 'n4']);
     const strict = new FaultBudget({ f: 1, liars, countsRestarts: true });
     expect(strict.faultyAmong(NODES)).to.deep.equal(['n1', 'n2', 'n3', 'n4']);

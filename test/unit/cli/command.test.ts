@@ -40,7 +40,7 @@ describe('withExitCode', () => {
     [taken, 2, 'ERR_PORT_TAKEN', 'port 7000 is taken'],
   ];
   for (const [error, code, ...facts] of cases) {
-    it(`prints the message of a ${error.name} and exits with ${code}`, async () => {
+    it(`prints the error message and exits with ${code} when a command throws ${error.name}`, async () => {
       const { err, ...ended } = await failure(error);
       expect(ended).to.deep.equal({ code, out: '' });
       expectMentions(err, ...facts);
@@ -75,7 +75,7 @@ describe('listenForInterrupt', () => {
   });
 });
 
-describe('commands', () => {
+describe('CLI commands', () => {
   const folder = temporaryFolders();
   const home = process.cwd();
   beforeEach(() => {
@@ -183,7 +183,7 @@ describe('commands', () => {
     ['./plain.py', 'chmod +x'],
     ['no-such-program'],
   ] as const) {
-    it(`create no files when simulated nodes can't start ${name}`, async () => {
+    it(`create no files when the simulator can't start the node program ${name}`, async () => {
       const protocol = { program: [name] };
       const text = { experiment: 'protocol', engine: 'sim', nodes: { count: 2 }, protocol };
       writeFileSync('x.yaml', JSON.stringify(text));
@@ -197,7 +197,7 @@ describe('commands', () => {
     });
   }
 
-  it('write launch scripts without starting a run for run --print-scripts', async () => {
+  it('write launch scripts and start nothing when invoked as "run --print-scripts"', async () => {
     const { code, out } = await captured(() => run([...X, '--print-scripts', 'scripts']));
     expect(code).to.equal(0);
     expectMentions(out, 4, join(process.cwd(), 'scripts'));

@@ -11,10 +11,10 @@ const from = (main: string, cwd = REPO_ROOT): CommandInvocation => ({
   path: '/usr/bin:/opt/bin',
 });
 
-describe('a printed command', () => {
+describe('a command line suggested to the user', () => {
   const CASES: readonly [name: string, by: CommandInvocation, program: string, run: string][] = [
     [
-      'uses the shortcut when started from a shortcut in a clone',
+      'uses the cmd/run.js shortcut when started from that script in a clone',
       from(join(REPO_ROOT, 'cmd/run.js')),
       'node cmd/murmuration.js',
       'node cmd/run.js',
@@ -57,7 +57,7 @@ describe('a printed command', () => {
     });
   }
 
-  it('uses cmd/murmuration.js for init, which has no shortcut', () => {
+  it('uses cmd/murmuration.js for "init", which has no shortcut script in cmd/', () => {
     expect(commandText('init', from(join(REPO_ROOT, 'cmd/run.js')))).to.equal(
       'node cmd/murmuration.js init',
     );

@@ -16,7 +16,7 @@ const listOutput = async (...options: string[]): Promise<string> => {
 };
 
 describe('run --list', () => {
-  it('prints one line per entry with its name, its kind if kinds differ, and its description', async () => {
+  it("prints each entry's name and description on one line, adding its kind in lists that mix kinds", async () => {
     const longest = Math.max(...KIND_NAMES.map(({ length }) => length));
     const kinds = CATALOGUE.experiments.map(
       (kind) => `${kind.name.padEnd(longest)}  ${kind.doc}\n`,
@@ -28,7 +28,7 @@ describe('run --list', () => {
     expect(lines).to.have.length(ADVERSARIES.length + 1);
   });
 
-  it('matches the registries and has no duplicate entries', () => {
+  it('includes every registered model and experiment kind, and has no duplicate entries', () => {
     expect(CATALOGUE_NAMES.toSorted()).to.deep.equal(Object.keys(CATALOGUE).toSorted());
     expect(CATALOGUE.models.map(({ name }) => name)).to.have.members([...MODELS]);
     expect(CATALOGUE.experiments.map(({ name }) => name)).to.deep.equal([...KIND_NAMES]);
@@ -39,7 +39,7 @@ describe('run --list', () => {
     }
   });
 
-  it('includes checks that apply only to some runs, such as linearizable', async () => {
+  it('includes checks that apply only to some runs, such as "linearizable"', async () => {
     expect(await listOutput('checkers')).to.match(/^linearizable +protocol +\S/m);
   });
 
@@ -50,7 +50,7 @@ describe('run --list', () => {
     strategies: 'adversaries',
     graphs: 'topologies',
   })) {
-    it(`accepts ${synonym} as an alias for ${name}`, async () => {
+    it(`accepts "${synonym}" as an alias for "${name}"`, async () => {
       expect(await listOutput(synonym)).to.equal(await listOutput(name));
     });
   }
@@ -75,7 +75,7 @@ describe('run --list', () => {
     }
   });
 
-  it('names the valid lists for an unknown one, and still requires an experiment file without --list', async () => {
+  it('prints the valid list names when given an unknown name, while plain "run" still requires a file', async () => {
     const strange = await captured(() => run(['--list', 'liars']));
     expect(strange.code).to.equal(64);
     expectMentions(strange.err, 'liars', ...CATALOGUE_NAMES);

@@ -15,8 +15,8 @@ async function settings(line: string) {
   return testSettingsOf(await parseOptions(line.split(' '), 'test', spec)).settings;
 }
 
-describe('maelstrom test options', () => {
-  it('have the same defaults as the original Maelstrom', async () => {
+describe('the option parser for "maelstrom test"', () => {
+  it('has the same defaults as the original Maelstrom', async () => {
     const { seed, ...rest } = await settings('-w echo');
     expect(seed).to.be.within(1, 1_000_000);
     expect(rest).to.deep.equal({
@@ -39,7 +39,7 @@ describe('maelstrom test options', () => {
     expect(await settings('--seed 3')).to.include({ workload: 'lin-kv', concurrency: 10, seed: 3 });
   });
 
-  it('accept comma-separated lists, repeated -n flags, and a concurrency such as 2n', async () => {
+  it('accepts comma-separated lists, repeated -n flags, and a concurrency such as 2n', async () => {
     const typed = await settings(
       '--workload broadcast --node-count 3 --nodes a,b --concurrency 2n --availability 0.5 ' +
         '--nemesis partition,kill --latency-dist exponential --consistency-models serializable,PL-2',
@@ -55,7 +55,7 @@ describe('maelstrom test options', () => {
     expect(await settings('-w echo --nodes p,q,r')).to.deep.include({ nodes: ['p', 'q', 'r'] });
   });
 
-  it('use the last value when repeated, except that node names accumulate', async () => {
+  it('uses the last value of a repeated option, but accumulates node names', async () => {
     const typed = await settings(
       '-w echo --rate 5 --rate=7 -w broadcast --log-stderr --log-stderr',
     );
@@ -65,14 +65,14 @@ describe('maelstrom test options', () => {
     });
   });
 
-  it("accept the original Maelstrom's flags, such as --no-ssh and --leave-db-running", async () => {
+  it("accepts the original Maelstrom's flags, such as --no-ssh and --leave-db-running", async () => {
     const typed = await settings(
       '-w kafka --key-count 100 --leave-db-running --logging-json --no-ssh --username root',
     );
     expect(typed.keyCount).to.equal(100);
   });
 
-  it('pass everything after -- to the program under test', () => {
+  it('passes everything after -- to the program under test', () => {
     const split = splitArguments(['-w', 'echo', '--', '--bin', '--', 'x']);
     expect(split).to.deep.equal({ own: ['-w', 'echo'], args: ['--bin', '--', 'x'] });
   });
@@ -83,7 +83,8 @@ describe('maelstrom test options', () => {
     ['-w echo --concurrency 3x', '--concurrency', 'got 3x', '2n'],
     ['-w lin-kv --concurrency 3', 'lin-kv', 10, 'got 3', '--concurrency 2n'],
     ['-w echo --nemesis partitoin', '--nemesis', 'partitoin', didYouMean('partition')],
-    // These would otherwise pass vacuously: a run with no requests, and a consistency model that's never checked.
+    // Reject a zero time limit and unknown consistency models. Otherwise, the run would pass vacuously, because it
+    // would send no requests or never check the model.
     ['-w echo --time-limit 0', '--time-limit', 'got 0', 0.1, 1_000_000],
     [
       '-w echo --consistency-models read-comitted',
@@ -104,7 +105,7 @@ describe('maelstrom test options', () => {
     ['-w echo --nodes-file /no/such/file', '--nodes-file /no/such/file', 'ENOENT'],
   ];
   for (const [line, ...told] of refused) {
-    it(`reject ${line}`, async () => {
+    it(`rejects "${line}"`, async () => {
       const error: unknown = await settings(line).then(
         () => undefined,
         (thrown: unknown) => thrown,
@@ -125,7 +126,8 @@ describe('maelstrom', () => {
       [['challenge'], 64, ...known],
       [['toString'], 64, 'toString'],
       [['doc', 'kafka'], 64, 'kafka'],
-      // The user may have meant two challenges. Extra arguments are accepted only for a program given with --bin.
+      // Reject the extra argument, because the user may have meant it as a second challenge. Extra arguments are
+      // accepted only for a program given with --bin.
       [['challenge', '1', '2'], 64, 2],
       [['challenge', '--bin', '/no/such/bin', '1', 'word'], 2, 'ERR_BIN', '/no/such/bin'],
       [['challenge', '9z'], 64, '9z', ...known],
@@ -140,7 +142,7 @@ describe('maelstrom', () => {
     });
   }
 
-  it('prints the protocol and workload reference for the doc command', async () => {
+  it('prints the protocol and workload reference for the "doc" command', async () => {
     const { code, out } = await captured(() => main(['doc']));
     expect(code).to.equal(0);
     expect(out).to.match(/^\| 22 \| precondition-failed \| \S/m);

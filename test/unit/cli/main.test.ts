@@ -31,7 +31,7 @@ const DEAD_ENDS: Readonly<Record<string, readonly string[]>> = {
 
 const EXPERIMENT_COMMANDS = ['run', 'sim', 'explore', 'master', 'play'];
 
-/** Returns every option in a help text as arguments, once for each of its names and choices. */
+/** Parses a help text and returns a sample argument list for each option, covering all of its aliases and choices. */
 function listedOptions(help: string): readonly (readonly string[])[] {
   return help
     .split(/^(?= {2}-\w\b| {6}--\w)/m)
@@ -69,7 +69,7 @@ describe('murmuration', () => {
   });
 
   for (const [command, deadEnd] of Object.entries(DEAD_ENDS)) {
-    it(`accepts every option and choice in ${command} --help @slow`, async () => {
+    it(`accepts every option and choice listed by "${command} --help" @slow`, async () => {
       const words = command.split(' ');
       const options = listedOptions((await murmuration(...words, '--help')).out);
       expect(options).to.deep.include(['--version']);
@@ -95,7 +95,7 @@ describe('murmuration', () => {
     ['master', 2, '--secretFile', 'none', '--engine', 'tcp', '--set', 'master.port=7000'],
     ['node', 2, '--secretFile', 'none', '--id', 'n1', '--set', 'master.port=7000'],
   ] as const) {
-    it(`omits ${command} ${option} ${rest[0]} from --help, but still parses it and exits with ${code} @slow`, async () => {
+    it(`parses the hidden option in "${command} ${option} ${rest[0]}" and exits with ${code} @slow`, async () => {
       writeFileSync('x.yaml', SMALL);
       expect((await murmuration(command, '--help')).out).not.to.include(option);
       const ended = await murmuration(command, 'x.yaml', option, ...rest);
@@ -103,7 +103,7 @@ describe('murmuration', () => {
     });
   }
 
-  it('lists options the way the manual spells them', async () => {
+  it('spells options in --help the same way as the manual', async () => {
     expect(await listedNames('report')).to.include.members(['--x', '--y']);
     expect(await listedNames('node')).to.include.members(['--ip', '--port', '--secret-file']);
   });
@@ -112,7 +112,7 @@ describe('murmuration', () => {
     ...EXPERIMENT_COMMANDS.map((name) => [name]),
     ['node', '--id', 'n1'],
   ]) {
-    it(`lets ${command} take FILE or --config FILE, but not both`, async () => {
+    it(`lets "${command}" take FILE or --config FILE, but not both`, async () => {
       const short = await murmuration(command, 'none.yaml', ...rest);
       expect(short.code).to.equal(65);
       expectMentions(short.err, 'none.yaml');
@@ -124,7 +124,7 @@ describe('murmuration', () => {
     });
   }
 
-  it('suggests "run FILE" when given sweep as a command', async () => {
+  it('suggests "run FILE" for the unknown command "sweep"', async () => {
     const { code, err } = await murmuration('sweep', 'x.yaml');
     expect(code).to.equal(64);
     expectMentions(err, 'run FILE');

@@ -30,7 +30,7 @@ describe('a page server that cannot listen', () => {
     expectLabError(error, 'ERR_PORT_TAKEN', taken.port);
   });
 
-  it('reports ERR_LISTEN with the cause for any other error', async () => {
+  it('reports ERR_LISTEN and the cause for an error other than a port conflict', async () => {
     // No port is off limits to every user on every system, so we simulate the permission error.
     const denied = Object.assign(new Error('listen EACCES: permission denied'), { code: 'EACCES' });
     Server.prototype.listen = function listen(this: Server): Server {

@@ -24,14 +24,14 @@ describe('advice for an unknown setting', () => {
     ['gossip push', 'faults.byzantine=1', 'applies only to agreement'],
     ['protocol', 'forMs=100', 'protocol.forMs'],
   ] as const) {
-    it(`responds to ${set} with "${advice}"`, () => {
+    it(`includes "${advice}" for --set ${set}`, () => {
       expect(() =>
         configOf(BASE_EXPERIMENTS[base], { folder: '.', overrides: { sets: [set] } }),
       ).to.throw(advice);
     });
   }
 
-  it('finds the setting for a help topic or an unknown option', () => {
+  it('names the relevant setting for the help topic "swim" and the unknown option --nodes', () => {
     expect(settingsAbout('swim')).to.deep.equal(['membership']);
     expect(setOptionsFor('nodes')).to.deep.equal(['--set nodes.count=VALUE']);
   });

@@ -67,7 +67,7 @@ vectors: {f: 1, epsilon: ${long}, inputs: [[${long}, 0], [1, 0], [1, 1]]}
     expect(points).to.have.nested.property('vectors.inputs[0][0]', long);
   });
 
-  it('are the only numbers converted to strings, so ordinary doubles stay numbers', () => {
+  it('are converted to strings, while values that fit in a double stay numbers', () => {
     const doubles = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
       minLength: 3,
       maxLength: 3,
@@ -82,7 +82,10 @@ vectors: {f: 1, epsilon: ${long}, inputs: [[${long}, 0], [1, 0], [1, 1]]}
   });
 });
 
-/** As decimals the inputs are 0.0008 apart, so one halving is enough. As doubles they are a little further apart. */
+/**
+ * As exact decimals, the inputs are 0.0008 apart, so one halving reaches epsilon. As doubles, they're slightly further
+ * apart and need a second round.
+ */
 const largeInputs = (arithmetic: string): string => `experiment: agreement
 nodes: {inputs: [1000000000.1, 1000000000.1, 1000000000.1, 1000000000.1008]}
 agreement:
@@ -90,12 +93,12 @@ agreement:
   stop: rounds}
 `;
 
-describe('validation and planning of large inputs', () => {
-  it("reject a round limit that's too low with float arithmetic, instead of crashing", () => {
+describe('a limit of one round with large, nearly equal inputs', () => {
+  it('is rejected with a configuration error when float rounding makes a second round necessary', () => {
     expectConfigRejected(largeInputs('float'), [['5: agreement.stop = "rounds"', 'maxRounds', 1]]);
   });
 
-  it('agree that one round is enough with rational arithmetic', () => {
+  it('is accepted with rational arithmetic, which needs only one round', () => {
     expect(planRun(load(largeInputs('rational')), 1).setup.plan).to.have.property('rounds', 1);
   });
 });

@@ -56,7 +56,7 @@ describe('loadConfig', () => {
     });
   });
 
-  it('uses the name setting, and falls back to the file name', () => {
+  it('takes the experiment\'s name from the "name" setting, and falls back to the file name', () => {
     expect(nameFor('a/b/sixteen.yaml')).to.equal('sixteen');
     expect(nameFor('a/b/sixteen.yaml', `${SMALL}name: mine\n`)).to.equal('mine');
     expect(nameFor('..')).to.equal('experiment');

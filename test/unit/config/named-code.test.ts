@@ -12,7 +12,7 @@ const FOUND: readonly (readonly [experiment: object, code: readonly string[]])[]
 
 describe('codeNamedIn', () => {
   for (const [experiment, code] of FOUND) {
-    it(`lists the code that an experiment refers to, without running it: ${code.join() || 'none'}`, () => {
+    it(`lists the scripts and programs that an experiment refers to: ${code.join() || 'none'}`, () => {
       expect(codeNamedIn(experiment)).to.deep.equal(code);
     });
   }

@@ -1,4 +1,7 @@
-/** A comma inside a number must never silently split it, and the advice must give the number that the user meant. */
+/**
+ * A number that contains a comma must never be silently split in two, and the error or warning must suggest the number
+ * that the user meant.
+ */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';

@@ -37,7 +37,7 @@ describe('command-line overrides', () => {
     expect(load({ sets: ['name=a=b'] }).name).to.equal('a=b');
   });
 
-  it("add no errors of their own when the file isn't a mapping", () => {
+  it("cause no additional errors when the experiment file isn't a YAML mapping", () => {
     expectConfigRejected('42\n', [['']], { sets: ['seed=1'], seed: 3 });
   });
 

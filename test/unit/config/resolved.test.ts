@@ -26,7 +26,7 @@ agreement: {model: sync-byzantine, f: 1}
 faults: {liars: {nodes: 1, strategy: silent}}
 `;
 
-/** Loads two nodes that use the same port. The first runs on alpha, and the second runs on `host`. */
+/** Loads two nodes that use the same port. The first runs on the host "alpha", and the second runs on `host`. */
 const withHost = (host: string): AgreementConfig => {
   const nodes = `[{input: 0, host: alpha, port: 7001}, {input: 1, host: ${host}, port: 7001}]`;
   return load(`experiment: agreement\nnodes: ${nodes}\nagreement: {f: 0}\n`);
@@ -105,7 +105,7 @@ describe('the node roster', () => {
     ]);
   });
 
-  it('includes a host only for the listed nodes that specify one', () => {
+  it('sets "host" only on nodes whose entry in the file specifies one', () => {
     const nodes = 'nodes: [{input: 0, host: alpha}, {input: 1}]';
     const places = nodeAddresses(load(`experiment: agreement\n${nodes}\nagreement: {f: 0}\n`));
     expect(places).to.deep.equal([
@@ -146,7 +146,7 @@ describe('the node roster', () => {
     expect(nodeAddresses(load(SMALL)).map(({ id }) => id)).to.deep.equal(['n1', 'n2', 'n3']);
   });
 
-  it('makes the last nodes Byzantine when only a count is given', () => {
+  it('marks the last nodes as Byzantine when faults.liars.nodes is a count rather than a list', () => {
     expect(byzantineIds(load(LISTED))).to.deep.equal(['no']);
     expect(byzantineIds(load(LISTED.replace('nodes: 1,', 'nodes: [n3],')))).to.deep.equal(['n3']);
     expect(byzantineIds(load(SMALL))).to.deep.equal([]);

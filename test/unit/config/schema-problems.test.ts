@@ -91,7 +91,7 @@ const FIELDS: readonly { name: string; text: string; want: readonly Issue[] }[] 
     ],
   },
   {
-    name: "rejects a nodes value that's neither a mapping nor a list",
+    name: 'rejects a "nodes" value that\'s neither a mapping nor a list',
     text: SMALL.replace(/nodes:[^]*\]/, 'nodes: 3'),
     want: [['2: nodes = 3', ...NODES]],
   },

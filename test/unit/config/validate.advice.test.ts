@@ -45,7 +45,10 @@ function issuesOf(experiment: unknown): readonly ConfigIssue[] {
   }
 }
 
-/** The values in the schema, plus the mistakes that people make: percentages, large counts, and typos. */
+/**
+ * Returns replacement values to try for a setting: other values from the schema, plus common mistakes such as
+ * percentages, large counts, and typos.
+ */
 function mistakes(setting: Setting): readonly unknown[] {
   const { value } = setting;
   const others = otherValues(setting);
@@ -57,7 +60,7 @@ describe('the fix that a configuration error suggests @slow', () => {
   let followed = 0;
 
   for (const [name, base] of Object.entries(BASES)) {
-    it(`solves the problem without causing another one in ${name}`, () => {
+    it(`resolves the error without causing another, starting from the "${name}" experiment`, () => {
       const settings = settingsOf(configOf(base, { folder: REPO_ROOT }));
       const failures = new Map<string, string>();
       for (const setting of settings)
@@ -67,7 +70,8 @@ describe('the fix that a configuration error suggests @slow', () => {
           for (const issue of issues)
             for (const change of suggestedChanges(issue, [setting, ...settings])) {
               followed++;
-              // A corrected percentage or a run without guarantees can reveal problems that weren't checked before.
+              // Allow new errors after correcting a percentage or setting `outsideModel: label`, because either fix can
+              // reveal problems that weren't checked before.
               const mayReveal =
                 Object.values(change).includes('label') || issue.message.includes('%');
               const [left] = issuesOf(changed(broken, change)).filter(
@@ -86,7 +90,7 @@ describe('the fix that a configuration error suggests @slow', () => {
     });
   }
 
-  it('is exercised more than 1,500 times by this suite', () => {
+  it('is applied and checked in more than 1,500 cases across this suite', () => {
     expect(followed).to.be.above(1500);
   });
 });

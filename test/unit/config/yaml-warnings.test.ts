@@ -11,7 +11,7 @@ const load = (text: string, ...sets: string[]) =>
 const warningsOf = (text: string, ...sets: string[]) =>
   load(text, ...sets).fromFiles?.warnings?.join(' ') ?? '';
 
-describe('warnings about valid YAML', () => {
+describe('warnings about likely typos in valid YAML', () => {
   for (const [start, line, named] of [
     [PROTOCOL, 'nodes: {inputs: [20,5, 21,5]}', '20.5'],
     [PROTOCOL, 'nodes: {inputs: [3, 9, 4 7]}', '4 7'],
@@ -20,7 +20,8 @@ describe('warnings about valid YAML', () => {
     [PROTOCOL, 'nodes: {<<: {inputs: [1, 4 7]}}', '4 7'],
     [GOSSIP, 'sweep: {network.delayMs: [0,1, 0,2]}', '0.1'],
   ] as const) {
-    it(`mention ${named} for ${line}`, () => expectMentions(warningsOf(start + line), named));
+    it(`mention "${named}" for the line "${line}"`, () =>
+      expectMentions(warningsOf(start + line), named));
   }
 
   for (const [start, line] of [
@@ -29,10 +30,10 @@ describe('warnings about valid YAML', () => {
     [PROTOCOL, 'nodes: {inputs: [3, 9, "4 7"]}'],
     [PROTOCOL, 'nodes: {inputs: [red, blue]}'],
   ] as const) {
-    it(`aren't given for ${line}`, () => expect(warningsOf(start + line)).to.equal(''));
+    it(`don't appear for the line "${line}"`, () => expect(warningsOf(start + line)).to.equal(''));
   }
 
-  it('apply to the value that --set leaves in effect', () => {
+  it('apply to the value from --set, not the value that it overrides in the file', () => {
     const text = `${PROTOCOL}nodes: {inputs: [1,5, x]}`;
     expect(warningsOf(text, 'nodes.inputs=[1, "y", "z"]')).to.equal('');
     expectMentions(warningsOf(text, 'nodes.inputs=[1, y]'), '--set', 'y');

@@ -35,7 +35,7 @@ describe('display precision', () => {
     expect(decimalsFor(1e-300)).to.equal(17);
   });
 
-  it("is based on the smallest positive, finite distance, or 0 if there's none", () => {
+  it("is based on the smallest positive, finite distance, and uses a distance of 0 if there's none", () => {
     expect(smallestDistance(0.001, 0.03)).to.equal(0.001);
     expect(smallestDistance(0.001, 0)).to.equal(0.001);
     expect(smallestDistance(0, Infinity)).to.equal(0);

@@ -24,7 +24,7 @@ describe('describeIssue', () => {
 });
 
 describe('errorCode', () => {
-  it('reads the code of an Error from any VM context, but not of a plain object', () => {
+  it('reads the "code" property of an Error from any VM context, but not of a plain object', () => {
     const foreign: unknown = runInNewContext('Object.assign(new Error(), { code: "EEXIST" })');
     const codes = [systemError('EEXIST'), foreign, { code: 'EEXIST' }].map(errorCode);
     expect(codes).to.deep.equal(['EEXIST', 'EEXIST', 'ERR_UNKNOWN']);

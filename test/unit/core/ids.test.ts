@@ -8,7 +8,7 @@ describe('node IDs', () => {
     expect(ids.toSorted(compareNodeIds)).to.deep.equal(['a', 'master', 'n', 'n1', 'n2', 'n10']);
   });
 
-  it('compare at most their last 15 digits numerically', () => {
+  it('sort by treating up to 15 trailing digits as a number, and any earlier digits as text', () => {
     const ids = [`n2${'0'.repeat(15)}`, `n1${'9'.repeat(15)}`, `n${'9'.repeat(15)}`, 'n1a'];
     expect(ids.map(nodeId).toSorted(compareNodeIds)).to.deep.equal([2, 1, 3, 0].map((i) => ids[i]));
   });

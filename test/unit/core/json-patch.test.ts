@@ -26,7 +26,7 @@ describe('JSON patches', () => {
     }
   });
 
-  it('contain a single add operation when an item is appended to an array', () => {
+  it('contain a single "add" operation when an item is appended to an array', () => {
     expect(diff({ log: [1, 2] }, { log: [1, 2, 3] })).to.deep.equal([
       { op: 'add', path: '/log/2', value: 3 },
     ]);

@@ -8,7 +8,8 @@ const draw = (random: Random, count: number): number[] =>
 
 describe('Random', () => {
   it('produces the published xoshiro128** 1.1 sequence', () => {
-    // The reference implementation is xoshiro128starstar.c (prng.di.unimi.it). rand_xoshiro uses the same test vector.
+    // The expected values match the reference implementation, xoshiro128starstar.c (prng.di.unimi.it). Rust's
+    // rand_xoshiro crate uses the same test vector.
     const random = Random.fromSeed(0);
     random.restore(Int32Array.of(1, 2, 3, 4), 0);
     expect(draw(random, 10)).to.deep.equal([
@@ -35,7 +36,7 @@ describe('Random', () => {
     expect(draw(Random.fromSeed(7), 20)).to.not.deep.equal(draw(Random.fromSeed(8), 20));
   });
 
-  it('forks a stream by label, regardless of how many numbers the parent has generated', () => {
+  it('forks the same stream for the same label, regardless of how many numbers the parent has generated', () => {
     const parent = Random.fromSeed(1);
     const early = draw(parent.fork('node:n1'), 5);
     draw(parent, 100);

@@ -14,7 +14,7 @@ const read = (text: string): Rational => {
   return value;
 };
 
-describe('fraction', () => {
+describe('fraction()', () => {
   it('reduces to lowest terms, with the sign in the numerator', () => {
     expect(q.fraction(6n, -4n)).to.deep.equal({ n: -3n, d: 2n });
     expect(q.fraction(-6n, -4n)).to.deep.equal({ n: 3n, d: 2n });
@@ -130,7 +130,7 @@ describe('normalizeNumberText', () => {
     ['+', undefined],
   ];
   for (const [text, want] of typed) {
-    it(`makes fromText return ${want} for ${JSON.stringify(text)}`, () => {
+    it(`normalizes ${JSON.stringify(text)} so that fromText() returns ${want}`, () => {
       const value = q.fromText(q.normalizeNumberText(text));
       expect(value === undefined ? undefined : q.toText(value)).to.equal(want);
     });
@@ -169,7 +169,7 @@ describe('toNumber', () => {
     );
   });
 
-  it('breaks ties to even', () => {
+  it('rounds halfway cases to even', () => {
     for (const text of ['9007199254740993', '9007199254740995', '5e-324', '1e-400', '1e400']) {
       expect(q.toNumber(read(text)), text).to.equal(Number(text));
     }

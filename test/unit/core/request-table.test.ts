@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { RequestTable } from '../../../pkg/core/request-table.ts';
 
 describe('a request table', () => {
-  it("lets a request be taken only once, and doesn't reuse its ID", () => {
+  it("returns a request only on the first call to take(), and doesn't reuse its ID", () => {
     const table = new RequestTable<string>();
     table.open(table.nextId(), 'a');
     expect([table.get(1), table.size]).to.deep.equal(['a', 1]);

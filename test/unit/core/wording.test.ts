@@ -8,7 +8,7 @@ import { idsOf } from '../../support/agreement/plans.ts';
 const told = (count: number): readonly string[] =>
   idsOf(count).filter((id) => textMentions(names(idsOf(count)), id));
 
-describe('names', () => {
+describe('names()', () => {
   it('lists up to 16 nodes in full, and shortens a long list to five nodes and a count', () => {
     for (const count of [1, 2, 3, 16]) expect(told(count)).to.deep.equal(idsOf(count));
     expect(told(1000)).to.deep.equal(idsOf(5));
@@ -20,7 +20,7 @@ describe('names', () => {
   });
 });
 
-describe('interval', () => {
+describe('interval()', () => {
   it('prints enough digits to distinguish its endpoints', () => {
     const [low, high] = ['1700000000101/1000', '1700000000133/1000'].map(fromText);
     if (low === undefined || high === undefined) throw new Error('no numbers');

@@ -66,7 +66,7 @@ describe('regional delays', () => {
     });
   }
 
-  it('keep the first row of an unlabeled symmetric matrix as data, and note how it was read', () => {
+  it('load from an unlabeled symmetric matrix without losing the first row, with a note on how it was read', () => {
     const { network, fromFiles } = loadTable('0,40.5,90.2\n40.5,0,70.1\n90.2,70.1,0\n');
     const regions = { r1: [0, 40.5, 90.2], r2: [40.5, 0, 70.1], r3: [90.2, 70.1, 0] };
     expect(network.delayMs).to.deep.include({ regions });
@@ -95,7 +95,7 @@ describe('regional delays', () => {
     });
   }
 
-  it('report a missing file without any follow-on errors', () => {
+  it('are rejected with a single error when the CSV file is missing', () => {
     expectIssues(
       () => loadTable(ENGLISH, '{regions: date.csv, nodes: {n9: eu}}'),
       [['5: network.delayMs.regions = "date.csv"', didYouMean('data.csv')]],

@@ -98,9 +98,9 @@ describe('planRun', () => {
     expect(planned(first).setup.plan.crashes).to.deep.equal([{ node: 'n2', afterSends: 1 }]);
   });
 
-  it('sets a fixed number of rounds only with stop: rounds', () => {
-    // With async-crash, select, n = 3, and f = 1, each round halves the spread. Going from 2 to 0.001 takes 11
-    // halvings, because 2^10 = 1024 < 2000.
+  it('sets a fixed number of rounds only with "stop: rounds"', () => {
+    // With the `async-crash` model, the `select` rule, n = 3, and f = 1, each round halves the spread. Going from 2 to
+    // 0.001 is a factor of 2000, which takes 11 halvings because 2^10 is only 1024.
     expect(planned(['agreement.stop=rounds']).setup.plan.rounds).to.equal(11);
     const exact = [
       'agreement.stop=rounds',
@@ -144,7 +144,7 @@ describe('planRun', () => {
     ],
   ];
   for (const [text, want] of DELAYS) {
-    it(`converts delayMs: ${text} to a delay distribution`, () => {
+    it(`converts "delayMs: ${text}" to a delay distribution`, () => {
       const sets = [`network.delayMs=${text}`, 'network.duplicate=0.2', 'network.reorder=0.3'];
       expect(planned(sets).setup.network).to.deep.equal({
         delay: want,

@@ -75,7 +75,7 @@ describe('every valid experiment with a schedule', () => {
   it('has at most f permanently faulty nodes, each with only one kind of fault', () => {
     forValid(200, (config, seed) => {
       const { setup, schedule } = planRun(config, seed);
-      // The schedule may crash the same node more than once.
+      // The schedule may crash the same node more than once, so deduplicate the crashed nodes before counting them.
       const killed = schedule.filter(({ action }) => action.kind === 'crash');
       const fatal = [
         ...setup.plan.liars,

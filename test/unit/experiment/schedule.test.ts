@@ -81,7 +81,7 @@ describe('resolveSchedule', () => {
     ]);
   });
 
-  it('picks the right number of nodes for one, minority, f, all, or a count, sorted by ID', () => {
+  it('picks the right number of nodes for "one", "minority", "f", "all", or a count, and sorts them by ID', () => {
     const choices = ['one', 'minority', 'f', 'all', 4];
     const sizes = (nodes: number, agreement = {}): readonly number[] =>
       chosen({ nodes, agreement, schedule: choices.map((choice) => pause(choice)) }).map(
@@ -119,7 +119,7 @@ describe('resolveSchedule', () => {
     expect(twins.length, 'like entries draw independently').to.be.within(1, 25);
   });
 
-  it('keeps its picks when a node is added, except that the new node may replace one', () => {
+  it('picks the same nodes after a node is added, except that the new node may replace one of them', () => {
     for (const seed of SEEDS) {
       const [before = []] = chosen({ nodes: 7, schedule: [pause(3)] }, seed);
       const [after = []] = chosen({ nodes: 8, schedule: [pause(3)] }, seed);
@@ -128,7 +128,7 @@ describe('resolveSchedule', () => {
     }
   });
 
-  it('keeps its other picks when one node becomes ineligible', () => {
+  it('still picks the remaining nodes when one of the chosen nodes becomes Byzantine', () => {
     const agreement = { model: 'sync-byzantine', outsideModel: 'label' };
     const faults = { liars: { nodes: ['n1'] } };
     for (const seed of SEEDS) {
@@ -147,7 +147,7 @@ describe('resolveSchedule', () => {
     expect(chosen(given)).to.deep.equal([['n1', 'n3', 'n4', 'n6', 'n7']]);
   });
 
-  it('never picks a node to crash twice, even if a later entry names that node', () => {
+  it('never randomly picks a node to crash if an earlier or later entry also crashes it', () => {
     const faults = { plan: [{ node: 'n1', afterSends: 1 }], allowOverBudget: true };
     for (const seed of SEEDS) {
       const schedule = [crash(2), crash(['n2', 'n3']), crash(2)];

@@ -1,4 +1,4 @@
-/** Tests when a rushing Byzantine node sends its messages. */
+/** Tests the send timing of a rushing Byzantine node, which waits to see the honest values before it sends its own. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../pkg/core/ids.ts';
@@ -27,7 +27,7 @@ describe('a rushing Byzantine node', () => {
     expect(node.step(receiveValueEvent('n3', 0, 1), NOW)).to.deep.equal([]);
   });
 
-  it('counts a value from a later round as hearing from a node, but not one from an earlier round', () => {
+  it('stops waiting for a node that sends a value for a later round, but not for an earlier round', () => {
     const node = wrapAsByzantine(scripted(toAll(1, 0.5)), { rush: 'in-round' });
     node.step(START, NOW);
     node.step(receiveValueEvent('n1', 1, 0), NOW);
@@ -36,7 +36,7 @@ describe('a rushing Byzantine node', () => {
     expect(sends(node.step(receiveValueEvent('n3', 1, 1), NOW))).to.have.length(3);
   });
 
-  it("sends right after the step's events when it has already heard from every honest node", () => {
+  it('sends in the same step, after any "emit" effects, if it has already heard from every honest node', () => {
     const fact = { kind: 'round', round: 0 };
     const answer: Effects = [...toAll(0, 0.5), { kind: 'emit', fact }];
     const node = wrapAsByzantine(scripted([], [], [], answer), { rush: 'in-round' });
@@ -59,7 +59,7 @@ describe('a rushing Byzantine node', () => {
     node.step(START, NOW);
     node.step(receiveValueEvent('n1', 0, 3), NOW);
     node.step({ kind: 'timer', timer: 'round' }, NOW);
-    // n2 and n3 missed round 0, so they appear to have crashed.
+    // n2 and n3 missed round 0, so the Byzantine node assumes that they crashed and waits only for n1.
     const second = sends(node.step(receiveValueEvent('n1', 1, 1), NOW));
     expect(second).to.deep.equal(['n1 r1 1', 'n2 r1 0.5', 'n3 r1 0.5']);
     node.step(receiveValueEvent('n2', 1, 2), NOW);
@@ -80,7 +80,7 @@ describe('a rushing Byzantine node', () => {
     expect(sends(late)).to.deep.equal(['n1 r0 0', 'n2 r0 1', 'n3 r0 0.5']);
   });
 
-  it('waits up to two rounds with rush: last, and then stops waiting for silent nodes', () => {
+  it('waits up to two rounds with "rush: last", and then stops waiting for silent nodes', () => {
     const rounds = [toAll(0, 0.5), [], [], toAll(1, 0.5), [], [], toAll(2, 0.5)];
     const node = wrapAsByzantine(scripted(...rounds), { rush: 'last' });
     const all: Event<Message>[] = [
@@ -92,7 +92,7 @@ describe('a rushing Byzantine node', () => {
       receiveValueEvent('n2', 1, 1),
     ];
     for (const event of all) expect(node.step(event, NOW)).to.deep.equal([]);
-    // n3 has crashed.
+    // n3 has been silent for two rounds, so the Byzantine node assumes that it crashed and releases the held messages.
     expect(sends(node.step(START, NOW))).to.deep.equal([
       'n1 r0 0',
       'n2 r0 1',

@@ -190,7 +190,7 @@ describe('a Byzantine node', () => {
   });
 });
 
-describe('agreementLens', () => {
+describe('messageLensFor', () => {
   it("reads a message's round and value, and rewrites only the value", () => {
     const lens = messageLensFor('async-byzantine', float);
     for (const kind of ['value', 'halted', 'again'] as const) {

@@ -32,7 +32,7 @@ describe('randomCrashPlan', () => {
 
   it('keeps the earliest crashes, breaks ties by ID, and sorts the result by ID', () => {
     for (let seed = 0; seed < 500; seed++) {
-      // A low crash probability makes ties rare, and a high one makes them common.
+      // Alternate between a low crash probability, which makes ties rare, and a high one, which makes them common.
       const probability = seed % 2 === 0 ? 0.02 : 0.6;
       const winners = allDraws(seed, 12, probability)
         .toSorted((a, b) => a.afterSends - b.afterSends || compareNodeIds(a.node, b.node))
@@ -63,7 +63,7 @@ describe('randomCrashPlan', () => {
     expect(draw(7, 9, 4, 0.1)).to.not.deep.equal(draw(8, 9, 4, 0.1));
   });
 
-  it('crashes no nodes with probability 0, and every node after its first send with probability 1', () => {
+  it("crashes no nodes when the probability is 0, and every node after its first send when it's 1", () => {
     for (let seed = 0; seed < 100; seed++) {
       expect(draw(seed, 9, 9, 0)).to.deep.equal([]);
       expect(draw(seed, 9, 9, 1).every(({ afterSends }) => afterSends === 1)).to.equal(true);

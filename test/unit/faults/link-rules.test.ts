@@ -48,7 +48,7 @@ describe('link rules', () => {
 
   it('drop the configured fraction of messages', () => {
     const copies = verdicts({ loss: 0.3 });
-    // The standard error is sqrt(0.3 * 0.7 / 20000) = 0.0032. We allow about six standard errors (0.0194).
+    // The standard error is sqrt(0.3 * 0.7 / 20000) = 0.0032. We allow 0.02, which is about six standard errors.
     expect(shareOf(copies, ({ length }) => length === 0)).to.be.within(0.28, 0.32);
     expect(copies.every(({ length }) => length <= 1)).to.equal(true);
   });
@@ -70,7 +70,8 @@ describe('link rules', () => {
 
   it('sample uniform delays between min and max', () => {
     const delays = verdicts({ delay: { kind: 'uniform', min: 2, max: 8 } }).flat();
-    // The chance that none of 20000 samples falls within 0.01 of a given end is (1 - 0.01 / 6)^20000 = 3e-15.
+    // The smallest and largest delays should be within 0.01 of the bounds. The chance that all 20000 samples miss a
+    // given bound by more is (1 - 0.01 / 6)^20000 = 3e-15.
     expect(Math.min(...delays)).to.be.within(2, 2.01);
     expect(Math.max(...delays)).to.be.within(7.99, 8);
     // The mean is 5, and the standard error is 6 / sqrt(12 * 20000) = 0.0122. We allow six standard errors, or 0.074.
@@ -81,7 +82,8 @@ describe('link rules', () => {
     const delays = verdicts({ delay: { kind: 'exponential', mean: 10 } }).flat();
     // The standard error is 10 / sqrt(20000) = 0.071. We allow six standard errors, or 0.43.
     expect(mean(delays)).to.be.within(9.57, 10.43);
-    // P(> 20) = e^-2 = 0.1353, with standard error 0.0024. We allow about six standard errors (0.0145).
+    // P(delay > 20) = e^-2 = 0.1353, with standard error 0.0024. We allow roughly 0.015, which is about six standard
+    // errors.
     const late = delays.filter((delay) => delay > 20).length / delays.length;
     expect(late).to.be.within(0.12, 0.15);
     expect(Math.min(...delays)).to.be.at.least(0);
@@ -103,7 +105,8 @@ describe('link rules', () => {
     expect(new Set(between('n1', 'n2'))).to.deep.equal(new Set([40]));
     expect(new Set(between('n2', 'n1'))).to.deep.equal(new Set([70]));
     expect(new Set(between('n2', 'n3'))).to.deep.equal(new Set([2]));
-    // The chance that none of 1000 samples falls within 0.5 of a given end is (1 - 0.5 / 14)^1000 = 2e-16.
+    // With 20% jitter, delays are uniform from 70 to 84 ms. The chance that none of 1000 samples falls within 0.5 of a
+    // given bound is (1 - 0.5 / 14)^1000 = 2e-16.
     const drawn = between('n2', 'n1', 0.2);
     expect(Math.min(...drawn)).to.be.within(70, 70.5);
     expect(Math.max(...drawn)).to.be.within(83.5, 84);
@@ -114,7 +117,7 @@ describe('link rules', () => {
       .flat()
       .map((hold) => hold - 5)
       .filter((hold) => hold !== 0);
-    // The standard error is sqrt(0.25 * 0.75 / 20000) = 0.0031. We allow about six standard errors (0.0184).
+    // The standard error is sqrt(0.25 * 0.75 / 20000) = 0.0031. We allow 0.019, which is about six standard errors.
     expect(held.length / MESSAGES).to.be.within(0.231, 0.269);
     expect(Math.min(...held)).to.be.within(0, 0.1);
     expect(Math.max(...held)).to.be.within(19.9, 20);

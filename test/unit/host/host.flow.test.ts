@@ -25,7 +25,7 @@ const congested = (): Rig => {
 };
 
 describe('Host', () => {
-  describe('stop', () => {
+  describe('stop()', () => {
     it('delivers no more events to the process, but still counts arriving messages as received', () => {
       const rig = new Rig({ start: [setTimer('t', 5)] });
       rig.host.start();

@@ -18,7 +18,7 @@ import {
 const always = (...holds: number[]): readonly LinkRule[] => [{ apply: () => holds.map(millis) }];
 
 describe('Host', () => {
-  it('performs effects in the order in which they are returned', () => {
+  it('performs effects in the order in which the process returns them', () => {
     const rig = new Rig({
       start: [emit('a'), send(N2, 'one'), emit('b'), send(N3, 'two'), send(N2, 'three')],
     });
@@ -33,7 +33,7 @@ describe('Host', () => {
     ]);
   });
 
-  it('delivers messages that arrive before start, and passes command arguments to the process', () => {
+  it('delivers messages that arrive before start(), and passes command arguments to the process', () => {
     let args: unknown;
     const process = {
       step: (event: Event<Note>): Effect<Note>[] => {
@@ -52,7 +52,7 @@ describe('Host', () => {
     expect(rig.host.view()).to.deep.equal({ round: 4 });
   });
 
-  it("applies link rules to all of a step's sends with the same timestamp", () => {
+  it('passes the same timestamp to the link rules for every send in a step', () => {
     const times: number[] = [];
     const slow: LinkRule = {
       apply: (copies, now) => {
@@ -69,7 +69,7 @@ describe('Host', () => {
   });
 
   describe('timers', () => {
-    it('fire once after their delay, identified by name', () => {
+    it('fire once after their delay, and pass their name to the process', () => {
       const rig = new Rig({ start: [setTimer('b', 20), setTimer('a', 10)] });
       rig.host.start();
       rig.clock.advance(9);
@@ -174,7 +174,7 @@ describe('Host', () => {
       expect(rig.facts.map(({ kind }) => kind)).to.deep.equal(['save', 'crash']);
     });
 
-    it("records the process's final view in the crash event", () => {
+    it("records the result of the process's view() in the crash event", () => {
       const rig = new Rig(answers, { crashAfterSends: 2 });
       rig.host.start();
       expect(rig.facts).to.deep.equal([{ kind: 'crash', afterSends: 2, view: { steps: 3 } }]);

@@ -88,7 +88,7 @@ describe('a host with link faults', () => {
     );
   });
 
-  it("looks up a link's rules once, and applies them with the time of each send", () => {
+  it("looks up a link's rules only once, and passes them the current time on each send", () => {
     const asked: string[] = [];
     const times: number[] = [];
     const clock = new FakeClock();

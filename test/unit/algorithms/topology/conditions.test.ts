@@ -19,7 +19,7 @@ import {
   isRobust,
 } from '../../../support/agreement/brute-force-graphs.ts';
 
-/** Builds the chord network that's meant to tolerate f faults. */
+/** Builds a chord network for f faults, in which each node links to the next 2f + 1 nodes. */
 function chord(n: number, f: number): Graph {
   return buildTopology(
     { kind: 'chord', offsets: Array.from({ length: 2 * f + 1 }, (_, i) => i + 1) },
@@ -28,8 +28,8 @@ function chord(n: number, f: number): Graph {
 }
 
 /**
- * Generates directed graphs on 1 to `most` nodes. It includes dense graphs, because sparse ones are mostly trivial
- * cases.
+ * Generates directed graphs with between 1 and `most` nodes. It includes dense graphs, because sparse ones are mostly
+ * trivial cases.
  */
 function anyGraph(most: number): fc.Arbitrary<Graph> {
   const density = fc.integer({ min: 1, max: 9 });
@@ -133,7 +133,7 @@ describe('the IABC graph condition', () => {
     );
   });
 
-  it('is decided before the test timeout for the largest supported graph', () => {
+  it('can be evaluated for the largest supported graph within the test timeout', () => {
     const n = DECIDABLE_NODES_MAX;
     const graph = buildTopology({ kind: 'erdos-renyi', probability: 0.7, seed: 1 }, n);
     expect(iabcCut(graph, 1, 2)).to.equal(undefined);
@@ -142,8 +142,8 @@ describe('the IABC graph condition', () => {
 });
 
 /**
- * Asserts that the groups are nonempty and disjoint, and that each of their nodes has fewer than `threshold` honest
- * in-neighbors outside its group.
+ * Asserts that the cut's `left` and `right` groups are nonempty and disjoint, and that each of their nodes has fewer
+ * than `threshold` honest in-neighbors outside its own group.
  */
 function expectKeepsApart(graph: Graph, { left, right, faulty }: Cut, threshold: number): void {
   const named = [...left, ...right, ...faulty];

@@ -12,8 +12,8 @@ function oneWay(n: number): Graph {
   return buildTopology({ kind: 'chord', offsets: [1] }, n);
 }
 
-describe('propagation', () => {
-  it('takes one round on a complete graph of any size', () => {
+describe('propagationRounds', () => {
+  it('returns 1 for a complete graph of any size', () => {
     for (const [n, f] of [
       [4, 1],
       [7, 2],
@@ -24,12 +24,12 @@ describe('propagation', () => {
     }
   });
 
-  it('takes floor(n / 2) rounds on a directed ring without faults', () => {
+  it('returns floor(n / 2) for a directed ring without faults', () => {
     expect(propagationRounds(oneWay(8), 0)).to.equal(4);
     expect(propagationRounds(oneWay(9), 0)).to.equal(4);
   });
 
-  it('takes as many rounds as a brute-force search over all partitions finds @slow', () => {
+  it('matches a brute-force search over all partitions @slow', () => {
     let compared = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const spec: TopologySpec = { kind: 'erdos-renyi', probability: 0.75, seed };

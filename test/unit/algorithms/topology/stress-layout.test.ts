@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { relax } from '../../../../pkg/algorithms/topology/stress-layout.ts';
 
-describe('relax', () => {
-  it('straightens a path that starts on a circle, and keeps an isolated node away from it', () => {
+describe('relax()', () => {
+  it('straightens a path graph initially laid out on a circle, and keeps an isolated node away from it', () => {
     const start = [0, 1, 2, 3, 4].map((i) => [Math.sin(i), Math.cos(i)] as const);
     const places = relax(start, [
       [0, 1],

@@ -41,7 +41,7 @@ describe('radonPoint', () => {
     expect(text(radonPoint([ints(0, 0), ints(9, 0), ints(0, 9), ints(2, 3)]))).to.equal('2,3');
   });
 
-  it('stays in the convex hull when any one of the d + 2 points is removed', () => {
+  it('returns a point that stays in the convex hull when any one of the d + 2 input points is removed', () => {
     fc.assert(fc.property(pointsOf(2), (points) => isSafe(radonPoint(points), points)));
   });
 });
@@ -67,7 +67,7 @@ describe('safePoints', () => {
   it('returns overlapping results for two sets that share d + 2 points', () => {
     fc.assert(
       fc.property(pointsOf(4), (points) => {
-        // The two views share all but two of the points, and each view gets one of those two.
+        // Build two sets from the same d + 2 shared points, adding a different extra point to each.
         const [left, right, ...shared] = points;
         const one = safePoints([left ?? [], ...shared]);
         const other = safePoints([...shared, right ?? []]);
@@ -119,7 +119,7 @@ describe('the safe-area grid', () => {
     );
   });
 
-  it("uses the largest power of 2 up to epsilon / 256 as its step, and doesn't affect other rules", () => {
+  it("has a step equal to the largest power of 2 that's at most epsilon / 256, and doesn't affect other rules", () => {
     const third = [fraction(1n, 3n), ZERO];
     const plan = { rule: 'safe-area', f: 0, rounds: 10 } as const;
     // Snapping can move a coordinate by half a step in each of the ten rounds.

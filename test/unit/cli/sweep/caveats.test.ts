@@ -34,7 +34,7 @@ const GOSSIP = {
   sweep: { 'gossip.mode': ['push', 'pull'], 'nodes.count': [7, 8, 9] },
 };
 
-/** The second curve is far below the first. `change` modifies the second curve's runs. */
+/** Builds a sweep report with two curves, the second far below the first. `change` modifies the second curve's runs. */
 function sweepOf(fields: { sweep: object }, change: Change = () => ({}), repeat = 3): SweepReport {
   const config = configOf({ ...fields, sweep: { ...fields.sweep, repeat } });
   const expanded = expandSweep(config, '.');
@@ -78,7 +78,7 @@ describe('a sweep figure', () => {
     ['unknown', AGREEMENT, { verdict: 'unknown' }],
     ['truncated', GOSSIP, { measured: { truncated: 1 } }],
   ] as const) {
-    it(`flags a point and doesn't rank the curves when some runs are marked "${word}"`, () => {
+    it(`flags a point and doesn't rank the curves when some of its runs have the caveat "${word}"`, () => {
       const plot = plotOf(sweepOf(fields, (i, cell) => (cell === 4 && i > 0 ? run : {})));
       expect(plot.title).not.to.include('lowest');
       expect(plot.series.map(({ flagged = [] }) => flagged)).to.deep.equal([[], [8]]);
@@ -87,7 +87,7 @@ describe('a sweep figure', () => {
     });
   }
 
-  it("doesn't mark a passing point where some runs had no fault to test", () => {
+  it('adds no caveat to the legend when some runs were vacuous and the rest passed', () => {
     const report = sweepOf(AGREEMENT, (i) => (i > 0 ? {} : { verdict: 'unknown', vacuous: true }));
     expect(plotOf(report).series.map(({ name }) => name)).to.deep.equal(['mean', 'midpoint']);
   });
@@ -131,7 +131,7 @@ describe('a sweep figure that is 85 mm wide', () => {
       fileOptionsOf({ width: '85mm', height: '60mm', noTitle: true }),
     );
 
-  it('fits two panels into 60 mm, with each axis title once', () => {
+  it('fits two panels into a height of 60 mm, and shows each axis title only once', () => {
     const texts = textsOf(draw({ y: 'spread', only: ['n=7', 'n=8'] }));
     expect(texts.filter((text) => /^(?:round|spread)/.test(text))).to.have.length(2);
   });
@@ -140,13 +140,13 @@ describe('a sweep figure that is 85 mm wide', () => {
     expect(draw({ y: 'spread', only: ['n=7'] })).not.to.match(/text-anchor="end"[^>]*>epsilon/);
   });
 
-  it('uses one notation on a logarithmic axis', () => {
+  it('labels a logarithmic axis with powers of 10, without mixing in decimals', () => {
     const texts = textsOf(draw({ y: 'spread', only: ['n=7'] }));
     expect(texts.filter((text) => text.startsWith('10<tspan'))).to.have.length.above(1);
     expect(texts).not.to.include('0.01');
   });
 
-  it('has a tick above the highest point, and no background', () => {
+  it('has a tick at or above the highest point, and a transparent background', () => {
     const svg = draw({});
     expect(Math.max(...textsOf(svg).map(Number).filter(Number.isFinite))).to.be.at.least(119);
     expect(svg).not.to.include('<rect width="100%"');

@@ -31,7 +31,7 @@ function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string 
   return text;
 }
 
-/** This many characters of the heading are enough to find it. */
+/** The number of leading characters to search for when locating the heading in the output. */
 const HEAD_CHARS = 12;
 
 /**

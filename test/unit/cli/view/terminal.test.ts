@@ -8,7 +8,7 @@ describe('a terminal', () => {
     expect(knownWidth(80)).to.equal(80);
   });
 
-  it("supports redrawing only if it's a TTY with a known width and TERM isn't dumb", () => {
+  it('supports redrawing only if it\'s a TTY with a known width and TERM isn\'t "dumb"', () => {
     const screen = { isTTY: true, columns: 80 };
     expect(canRedraw(screen, 'xterm')).to.equal(true);
     expect(canRedraw(screen, 'dumb')).to.equal(false);

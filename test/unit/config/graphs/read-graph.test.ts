@@ -36,7 +36,7 @@ describe('the graph file loader', () => {
     ['R', '"","V1","V2","V3"\n"1",1,2,5\n"2",2,3,6\n"3",3,4,7\n'],
     ['pandas', ',0,1,2\n0,0,1,5\n1,1,2,6\n2,2,3,7\n'],
   ] as const) {
-    it(`asks whether a square table with default names from ${tool} holds edges`, () => {
+    it(`requires the "endpoints" option for a square table with default row and column names from ${tool}`, () => {
       expect(() => load(table)).to.throw('endpoints: [2, 3]');
       const { nodes } = load(table, { topology: '{file: edges.csv, endpoints: [2, 3]}' });
       expect(nodes).to.include({ count: 4 });
@@ -103,12 +103,12 @@ describe('the graph file loader', () => {
     });
   }
 
-  it('connects first-mode nodes to second-mode nodes in a two-mode Pajek matrix', () => {
+  it('connects row nodes to column nodes in a two-mode (bipartite) Pajek matrix', () => {
     const { gossip } = load('*Vertices 5 2\n*Matrix\n1 0 1\n0 1 1\n');
     expect(gossip?.topology).to.deep.equal(['n1 <> n3', 'n1 <> n5', 'n2 <> n4', 'n2 <> n5']);
   });
 
-  it('takes the source and target from the columns listed in endpoints, in that order', () => {
+  it('takes the source and target from the columns listed in the "endpoints" option, in that order', () => {
     const topology = '{file: edges.csv, endpoints: [b, a], directed: true}';
     expect(load('id,a,b\n1,1,2\n2,2,3\n', { topology }).gossip?.topology).to.deep.equal([
       'n2 > n1',
@@ -122,7 +122,7 @@ describe('the graph file loader', () => {
     expect(gossip?.topology).to.have.length(900);
   });
 
-  it('reads one-way edges with directed: true, and keeps a larger nodes.count', () => {
+  it('reads one-way edges with "directed: true", and keeps a nodes.count that exceeds the graph\'s size', () => {
     const options = {
       topology: '{file: edges.csv, directed: true}',
       nodes: 'nodes: {count: 5}\n',
@@ -160,7 +160,7 @@ describe('the graph file loader', () => {
     ],
     ['an edge with a missing endpoint', '1,2\n3\n', ['5: gossip.topology = "edges.csv"', 2, '3']],
     [
-      '25,000 invalid lines with a single error',
+      'a file with 25,000 invalid lines, and reports only one error',
       `1,2\n${'3\n'.repeat(25_000)}`.replace('1,2\n', '1,2\n'.repeat(200)),
       ['5: gossip.topology = "edges.csv"', 24_997],
     ],
@@ -180,7 +180,7 @@ describe('the graph file loader', () => {
       ['5: gossip.topology = "edges.csv"', 'format: adjacency'],
     ],
     [
-      'an asymmetric matrix without directed: true',
+      'an asymmetric matrix unless "directed: true" is set',
       '0 1 0\n0 0 1\n1 0 0\n',
       ['5: gossip.topology = "edges.csv"', 'directed: true'],
     ],
@@ -196,14 +196,18 @@ describe('the graph file loader', () => {
     ],
     ...(
       [
-        ['a first line that is unlike the rest', 'site peer\na b\nb c\n', 'header: true'],
         [
-          'a row of sources and a row of targets without format: edge-index',
+          'a first line that looks like a header row when the "header" option isn\'t set',
+          'site peer\na b\nb c\n',
+          'header: true',
+        ],
+        [
+          'a row of sources and a row of targets unless "format: edge-index" is set',
           '0 1 1 2\n3 2 4 0\n',
           'format: edge-index',
         ],
         [
-          'JSON arrays of sources and targets without format: edge-index',
+          'JSON arrays of sources and targets unless "format: edge-index" is set',
           '[[0, 1, 1, 2], [3, 2, 4, 0]]',
           'format: edge-index',
         ],
@@ -213,7 +217,7 @@ describe('the graph file loader', () => {
           'endpoints: [2, 3]',
         ],
         [
-          'start and end columns that could be times rather than endpoints',
+          'columns named "start" and "end" that could be times rather than endpoints',
           'a,b,start,end\nx,y,1,5\ny,z,2,6\n',
           'endpoints: [1, 2]',
         ],
@@ -337,7 +341,12 @@ describe('the graph file loader', () => {
     ['a row that is commented out', 'sensor,temp\ns1,21\n# s2,99\ns3,23\n', '', [21, 23]],
     ['currency amounts', 'shop,price\na,"$1,200.50"\nb,-$3\n', '', [1200.5, -3]],
     ['a year as a column name', 'city,2024\na,1\nb,2\n', '', [1, 2]],
-    ['a person called Max', 'name,v\nAnna,1\n#2,2\nMax,7\n', '', [1, 2, 7]],
+    [
+      "a last row for a person named Max, which isn't a summary row",
+      'name,v\nAnna,1\n#2,2\nMax,7\n',
+      '',
+      [1, 2, 7],
+    ],
     ['an unlabeled total row', 'name,v\na,1\nb,2\n,3\n', '', 'Line 4'],
     ['periods that could be thousands separators', 'n;p\na;1.500 €\nb;950 €\n', '', 'thousands'],
     ['all values on one line', '10.5,11.5,12.5\n', '', [10.5, 11.5, 12.5]],

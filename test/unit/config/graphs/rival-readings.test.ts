@@ -12,7 +12,12 @@ describe('an ambiguous edge list', () => {
     ['a weighted ring', '0,1,4|1,2,7|2,3,5|3,4,9|4,5,2|5,0,6', [6, 6], 'endpoints'],
     ['a weighted star', 'sensor,gateway,ms|1,0,35|2,0,48|3,0,22|4,0,61', [5, 4], 'endpoints'],
     ['a labeled star', 'kitchen hub wifi|garage hub zigbee|attic hub wifi', [4, 3], 'endpoints'],
-    ['a line whose weights could be nodes', '1,2,4|2,3,5|3,4,1|4,5,2', [5, 4], 'adjacency'],
+    [
+      'a path graph whose weights could be node IDs',
+      '1,2,4|2,3,5|3,4,1|4,5,2',
+      [5, 4],
+      'adjacency',
+    ],
     ['two weighted edges', '1 2 1|1 3 2', [3, 2], 'edge-index'],
     ['two separate rings', '0,1,4|1,2,4|2,0,9|3,4,9|4,5,9|5,3,9', [6, 6], 'endpoints'],
     [
@@ -29,7 +34,12 @@ describe('an ambiguous edge list', () => {
     ],
     ['a leading edge count', '6|0 1 5|0 2 3|0 3 8|1 2 4|1 3 7|2 3 9', [6, 6], 'header'],
     ['a weighted LGL file', '# 0|1 5|2 7|# 1|2 8', [5, 3], 'LGL'],
-    ['a weighted first edge that touches no other', 'A B 2.5|C D 4.6|D E 2.3', [5, 3], 'header'],
+    [
+      'a weighted first edge that shares no node with the other edges',
+      'A B 2.5|C D 4.6|D E 2.3',
+      [5, 3],
+      'header',
+    ],
     ["pandas' numbered header", '0,1,2|2,1,5|3,1,3|4,1,9|5,1,5', [6, 5], 'header'],
     [
       "pandas' export of a star",
@@ -66,7 +76,7 @@ describe('an ambiguous edge list', () => {
     '0,0,1|1,0,2|2,1,2|3,2,3|4,1,3',
     '901,1,2|907,2,3|911,3,1|915,3,4',
   ]) {
-    it(`is rejected when the first two columns don't look like endpoints, as in ${lines}`, () => {
+    it(`is rejected when the first two columns don't look like endpoints, as in "${lines}"`, () => {
       expect(() => read(lines)).to.throw('endpoints: [2, 3]');
       expect(read(lines, { endpoints: [2, 3] }).warnings).to.deep.equal([]);
     });

@@ -43,7 +43,7 @@ describe('regions from a delay file', () => {
     });
   }
 
-  it('are matched to numeric input IDs, and to ASCII spellings of names such as Tromsø', () => {
+  it('are matched to nodes with numeric IDs, and to nodes with ASCII spellings such as Tromso for Tromsø', () => {
     const text = 'nodes: {inputs: {file: ids.csv, column: v}}\naveraging: {}';
     const placed = (ids: string, titles: readonly string[]) => {
       const rows = titles.map((title, i) =>
@@ -56,14 +56,14 @@ describe('regions from a delay file', () => {
     expect(placed('Tromso,1\nLodz,2', ['Łódź', 'Tromsø'])).to.deep.equal(['Tromsø', 'Łódź']);
   });
 
-  it('produce a single error for several negative delays', () => {
+  it('are rejected with a single error when several delays are negative', () => {
     const negative = { 'ms.csv': ',a,b\na,0,-1\nb,-1,0\n' };
     expect(() => regions('nodes: {count: 2}\ngossip: {mode: push}', '', negative)).to.throw(
       /^.*negative.*$/,
     );
   });
 
-  it('use an explicit node assignment in preference to a matching name', () => {
+  it("follow an explicit node-to-region assignment even when the node's name matches another region", () => {
     const text = 'gossip: {mode: push, topology: g.csv}';
     expect(regions(text, ', nodes: {Bern: Oslo}')).to.deep.equal(['Oslo', 'São Paulo', 'Oslo']);
   });
@@ -80,7 +80,7 @@ describe('weights from a file', () => {
     expect(() => warnings('0.5,0.5,0\n0.5,-0.001,0.501\n0,0.5,0.5\n')).to.throw('-0.001');
   });
 
-  it('trigger a warning when their row sums differ from 1 by more than rounding explains', () => {
+  it('trigger a warning when their row sums differ from 1 by more than a rounding error', () => {
     expect(warnings('0.33,0.33,0.33\n0.33,0.33,0.33\n0.5,0,0.5\n')).to.deep.equal([]);
     const [warning = ''] = warnings('1,1,0\n1,1,1\n0,1,1\n');
     expectMentions(warning, 2, 3);
@@ -107,7 +107,7 @@ describe("a graph whose node names aren't valid IDs", () => {
   });
 });
 
-describe('a section that is swept as a whole', () => {
+describe('an entire configuration section used as a sweep value', () => {
   const files = {
     'g.txt': 'a b\na c\na d\nb c\nb d\nc d\n',
     'in.csv': 'v\n1\n2\n3\n4\n',
@@ -126,7 +126,7 @@ describe('a section that is swept as a whole', () => {
     ],
     nodes: ['{inputs: in.csv}', '{inputs: [1, 2, 3]}'],
   })) {
-    it(`loads the same way as a top-level ${name} section`, () => {
+    it(`loads the same way as a top-level "${name}" section`, () => {
       const { cells } = expandSweep(
         load(textOf({ ...top, sweep: `{${name}: [${values.join(', ')}]}` }), files),
       );

@@ -33,7 +33,8 @@ describe('matrixIn', () => {
     'written in MATLAB without semicolons': `W = [${rows(' ').trim()}];`,
     'printed by MATLAB': `W =\n\n${rows('   ')}`,
     'in JSON': JSON.stringify(numbers),
-    'with rows in another order': ',a,b,c\nc,81,71,0\na,0,12.5,80\nb,13,0,70.25\n',
+    'whose rows are ordered differently from its columns':
+      ',a,b,c\nc,81,71,0\na,0,12.5,80\nb,13,0,70.25\n',
     'with an empty diagonal': ',a,b,c\na,,12.5,80\nb,13,-,70.25\nc,81,71,NA\n',
   })) {
     it(`reads delays and weights from a matrix ${source}`, () => {
@@ -83,7 +84,7 @@ describe('an adjacency matrix', () => {
     ['a missing row', ',a,b,c\na,0,1,1\nb,1,0,0\n', 'c'],
     ['words for entries', ',a,b,c\na,no,yes,yes\nb,yes,no,no\nc,yes,no,no\n', 'matrix'],
     ['letters for entries', 'F T T\nT F F\nT F F\n', 'matrix'],
-    ['totals', ',a,b,Total\na,0,1,1\nb,1,0,1\nTotal,1,1,2\n', 'Total'],
+    ['a row and a column of totals', ',a,b,Total\na,0,1,1\nb,1,0,1\nTotal,1,1,2\n', 'Total'],
     ['-1 for a missing link', '0 2 -1 3\n2 0 4 -1\n-1 4 0 5\n3 -1 5 0\n', -1],
   ] as const) {
     it(`is rejected, rather than read as an edge list, when it has ${what}`, () => {
@@ -95,7 +96,7 @@ describe('an adjacency matrix', () => {
 describe('a graph file with about as many rows as columns', () => {
   for (const [what, text, nodes, edges] of [
     ['a complete graph from NetworkX', '0 1 2 3\n1 2 3\n2 3\n3\n', 4, 6],
-    ['a complete graph with colons', '1: 2 3 4\n2: 3 4\n3: 4\n', 4, 6],
+    ['a complete graph as "node: neighbors" lines', '1: 2 3 4\n2: 3 4\n3: 4\n', 4, 6],
     ['a star', '0 1 2 3\n1 0\n2 0\n3 0\n', 4, 3],
     ['a triangle', '0 1 2\n1 0 2\n2 0 1\n', 3, 3],
     [

@@ -1,4 +1,7 @@
-/** A generated file must give its original numbers or a clear error, whatever its layout and even if it's damaged. */
+/**
+ * Reading a generated file must return the original numbers or throw a clear error, regardless of the file's layout and
+ * even if it's corrupted.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -73,7 +76,8 @@ describe('a generated data file @slow', () => {
 });
 
 /**
- * Reads a file as a user would. Whenever an error suggests a setting, it retries with the correct value for that file.
+ * Reads a file as a user would: whenever an error suggests a setting, it retries with that setting's correct value for
+ * the file.
  * @returns the result, and whether any settings were needed.
  */
 function readWithAdvice(file: Export, answers: object, read: (settings: object) => unknown) {
@@ -106,13 +110,14 @@ const pairs = (edges: readonly (readonly (string | undefined)[])[]) =>
 describe('a file from R, pandas, or NumPy @slow', () => {
   const EXPORTS = quickOrLong(2000, 30_000);
 
-  it('gives the right column, if necessary with the setting that the error suggests', () => {
+  it("yields the selected column's values, either directly or after applying the settings that errors suggest", () => {
     let asked = 0;
     for (let seed = 1; seed <= EXPORTS; seed++) {
       const file = exportTable(seed);
-      // A last row that contains only the value looks like a total, and no setting overrides that.
+      // Skip files whose last row contains only the value. That row looks like a total, and no setting overrides that.
       if (/\n[,;\t]*[\d.]+[,;\t]*\n$/.test(file.text)) continue;
-      // No reader could tell a first row such as `,448,77` from a header of numbers above row labels.
+      // Skip headerless files that start with an empty cell. A first row such as `,448,77` is indistinguishable from a
+      // numeric header in a table with row labels.
       if (file.names === undefined && /^[,;\t]/.test(file.text)) continue;
       const column = seed % 4 === 0 ? file.position : (file.name ?? file.position);
       const delimiter = Object.entries({ semicolon: ';', tab: '\t', comma: ',', space: ' ' }).find(
@@ -129,7 +134,7 @@ describe('a file from R, pandas, or NumPy @slow', () => {
     expect(asked / EXPORTS).to.be.below(0.1);
   });
 
-  it('gives the right edges, if necessary with the setting that an error or a warning suggests', () => {
+  it('yields the correct edges, either directly or after applying the settings that errors or warnings suggest', () => {
     let asked = 0;
     for (let seed = 1; seed <= EXPORTS; seed++) {
       const file = exportGraph(seed);

@@ -57,12 +57,12 @@ const ENTRIES: readonly { name: string; entry: string; want: readonly Issue[] }[
     ],
   },
   {
-    name: 'rejects the share field on a pause',
+    name: 'rejects the "share" field on a pause',
     entry: '{fault: pause, nodes: one, atMs: 50, forMs: 9, share: 0.5}',
     want: [['[0].share = 0.5', 'pause', 'nodes', 'atMs', 'atRound', 'whenDecided', 'forMs']],
   },
   {
-    name: 'rejects a delay that sets share instead of ms',
+    name: 'rejects a delay that sets "share" instead of "ms"',
     entry: '{fault: delay, share: 0.5, atMs: 50}',
     want: [
       ['[0].ms', 0, 86_400_000],
@@ -80,17 +80,17 @@ const ENTRIES: readonly { name: string; entry: string; want: readonly Issue[] }[
     want: [['[0].colour = "red"', 'fault', 'nodes', 'atMs', 'atRound', 'whenDecided']],
   },
   {
-    name: 'rejects a loss fault without the share field',
+    name: 'rejects a loss fault without the "share" field',
     entry: '{fault: loss, atMs: 0, forMs: 1}',
     want: [['[0].share', 0, 1]],
   },
   {
-    name: 'rejects a share above 1',
+    name: 'rejects a "share" above 1',
     entry: '{fault: reorder, share: 20, atMs: 0}',
     want: [['[0].share = 20', 0, 1]],
   },
   {
-    name: 'rejects a partition without nodes',
+    name: 'rejects a partition without the "nodes" field',
     entry: '{fault: partition, atMs: 0, forMs: 1}',
     want: [['[0].nodes', ...NODES]],
   },
@@ -190,7 +190,7 @@ describe('the faults.schedule entry schema', () => {
 
   it('covers every fault type that the engines support', () => {
     const kinds = discriminatorValues(schemasAt(['faults', 'schedule', 0, 'fault']));
-    // The engines run a split as a partition.
+    // The schema also accepts `split`, which isn't in `ACTION_KINDS` because the engines run it as a `partition`.
     expect(kinds).to.have.members([...ACTION_KINDS, 'split']);
   });
 });

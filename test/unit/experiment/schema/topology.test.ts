@@ -99,8 +99,8 @@ describe('agreement.topology', () => {
     ["a graph that's too large to verify against non-equivocating Byzantine nodes", `${text('ring', { count: 200 }).replace('iabc', 'w-msr')}faults: {liars: {nodes: 1, strategy: extreme}}`, ['7: agreement.topology = "ring"', 18, 200, 'agreement.outsideModel']],
     ['a large disconnected graph', text('["n1 > n2"]', { count: 19, f: 0 }), ['7: agreement.topology = ["n1 > n2"]', 'n19', 'No node can reach', 'agreement.outsideModel']],
     ["an f that even a complete graph can't tolerate", text('complete', { f: 3 }), ['6: agreement.f = 3', 'sync-graph', 7, 2, 'agreement.outsideModel']],
-    ['stop: rounds when the graph needs more than maxRounds rounds', text('{kind: core, size: 3}', { more: '  stop: rounds\n' }), ['8: agreement.stop = "rounds"', 'agreement.maxRounds', 200, 'master']],
-    ['stop: local with sync-graph', text('complete', { more: '  stop: local\n' }), ['8: agreement.stop = "local"', 'sync-graph', 'master', 'rounds']],
+    ["\"stop: rounds\" when the graph needs more rounds than maxRounds allows", text('{kind: core, size: 3}', { more: '  stop: rounds\n' }), ['8: agreement.stop = "rounds"', 'agreement.maxRounds', 200, 'master']],
+    ["\"stop: local\" in the sync-graph model", text('complete', { more: '  stop: local\n' }), ['8: agreement.stop = "local"', 'sync-graph', 'master', 'rounds']],
     ["a rule that sync-graph doesn't support", text('complete').replace('iabc', 'mean'), ['5: agreement.rule = "mean"', 'sync-graph', 'w-msr', 'iabc']],
   ]; // prettier-ignore
   for (const [what, yaml, want] of refused) {

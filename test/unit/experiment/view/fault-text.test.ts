@@ -14,7 +14,9 @@ const text = (fields: Readonly<Record<string, Json>>, at = 2000): string | undef
     new Timeline(),
   );
 
-/** The progress lines for faults that affect n1. A restart brings the node back as soon as it ends. */
+/**
+ * Returns the progress lines for the given faults on n1. When a `restart` fault ends, the node comes back immediately.
+ */
 function linesOf(
   ...faults: (readonly [kind: Parameters<typeof actionOf>[0], from: number, to: number])[]
 ): string[] {
@@ -50,7 +52,7 @@ describe('faultText', () => {
     expect(lines.map((line) => parseFloat(line))).to.deep.equal([0.4, 0.5]);
   });
 
-  it('omits the end of a pause that a restart has already ended', () => {
+  it("doesn't report the end of a pause if the node was restarted during the pause", () => {
     const lines = linesOf(['pause', 650, 950], ['restart', 700, 720]);
     expect(lines.map((line) => parseFloat(line))).to.deep.equal([0.65, 0.7, 0.72]);
   });
@@ -59,7 +61,7 @@ describe('faultText', () => {
     for (const kind of COMMON_FAULTS) {
       const [begins, ends] = linesOf([kind, 2000, 3000]);
       expectMentions(begins ?? '', 2000, 'n1');
-      // A crash is permanent.
+      // A crash is permanent, so it has no end line to check.
       if (kind !== 'crash') expectMentions(ends ?? '', 3000, 'n1');
       expect(ends?.split(': ')[1], kind).to.not.equal(begins?.split(': ')[1]);
     }

@@ -62,14 +62,14 @@ describe('pairMessages with a time window', () => {
     expect({ sent, dropped }).to.deep.equal({ sent: 5, dropped: 1 });
   });
 
-  it('starts earlier when too few messages follow fromMs', () => {
+  it('includes earlier messages when there are too few after fromMs to fill the window', () => {
     const { shown } = pairMessages(records, { fromMs: 4, max: 3 });
     expect(linesOf(shown)).to.have.members(['n1>n2 3..', 'n1>n2 3..6', 'n1>n2 4..7']);
   });
 });
 
 describe('inferMessages', () => {
-  it("infers a message from the start of the sender's round to when the receiver uses the value", () => {
+  it("treats a value as sent when the sender's round starts, and as received when the receiver uses it", () => {
     const { records } = new Trace()
       .add('n1', 'round', { round: 0, value: 1, heard: [] }, 1)
       .add('n2', 'round', { round: 0, value: 3, heard: [] }, 2)

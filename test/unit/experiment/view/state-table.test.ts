@@ -17,7 +17,7 @@ describe('the node state table', () => {
     ]);
   });
 
-  it('lists conflicting entries of a long value before entries that some nodes lack', () => {
+  it("lists a long array's conflicting entries first, then the entries that some nodes are missing", () => {
     const rows = rowsOf(
       { log: logOf(1, 1, 1, 2) },
       { log: logOf(1, 1, 1, 3) },
@@ -37,7 +37,7 @@ describe('the node state table', () => {
     expect(rows).to.deep.equal([['all.x', '1', '2']]);
   });
 
-  it("doesn't round away a difference", () => {
+  it('shows unrounded values when rounding would make them look equal', () => {
     const states = [
       ['n1', { x: 1.2 }],
       ['n2', { x: 1.4 }],
@@ -46,7 +46,7 @@ describe('the node state table', () => {
     expect(table?.rows).to.deep.equal([['x', '1.2', '1.4']]);
   });
 
-  it('counts the differences that it leaves out', () => {
+  it('shows the number of omitted differences when there are too many to list', () => {
     const rows = rowsOf({ log: logOf(1, 1, 1, 1, 1, 1, 1) }, { log: logOf(2, 2, 2, 2, 2, 2, 2) });
     expect(rows?.at(-1)?.[0]).to.equal('log (2 more)');
   });

@@ -34,13 +34,13 @@ describe('formatSignificant', () => {
   });
 });
 
-describe('count', () => {
+describe('count()', () => {
   it('uses the singular only for 1', () => {
     expect([0, 1, 2].map((n) => count(n, 'send'))).to.deep.equal(['0 sends', '1 send', '2 sends']);
   });
 });
 
-describe('wrap', () => {
+describe('wrap()', () => {
   const cases: readonly [text: string, width: number, want: string[]][] = [
     ['', 20, ['']],
     ['all on one line', 20, ['all on one line']],
@@ -73,7 +73,7 @@ describe('wrap', () => {
   });
 });
 
-describe('truncate', () => {
+describe('truncate()', () => {
   it('joins text into one line and marks truncation with an ellipsis', () => {
     expect(truncate('  just fits', 11)).to.equal('  just fits');
     expect(truncate('  too long', 9)).to.equal('  too lo…');

@@ -24,7 +24,7 @@ const fault = (at: number, kind: string, turn: string, ...nodes: readonly Json[]
 
 const END = record(2000, 'end', { orderly: true, cause: 'over', runMs: 2000 });
 
-describe('the text for the end of a fault', () => {
+describe('the progress line for the end of a fault', () => {
   const deaths: Readonly<Record<string, TraceRecord>> = {
     'reported its own crash': record(100, 'crash', { afterSends: 3 }, n2),
     'was killed by the schedule': fault(100, 'crash', 'begin', 'n2'),
@@ -32,7 +32,7 @@ describe('the text for the end of a fault', () => {
   };
   for (const [how, death] of Object.entries(deaths)) {
     for (const kind of ['pause', 'partition']) {
-      it(`omits a node that ${how} when a ${kind} ends`, () => {
+      it(`omits a node that ${how} before the ${kind} ended`, () => {
         const dead = new Timeline();
         dead.observe(death);
         const both = faultText(fault(200, kind, 'heal', 'n1', 'n2'), dead) ?? '';

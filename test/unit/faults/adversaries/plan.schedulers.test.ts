@@ -40,7 +40,7 @@ describe('schedulerRule', () => {
     );
   }
 
-  it("delays each side's messages from the f farthest nodes on the other side with slow-side and withhold", () => {
+  it('delays the messages that a node gets from the f farthest nodes on the other side (slow-side, withhold)', () => {
     for (const strategy of ['slow-side', 'withhold'] as const) {
       expect(late(strategy, 2)).to.deep.equal({
         n1: 'n4,n5',
@@ -55,13 +55,13 @@ describe('schedulerRule', () => {
     }
   });
 
-  it('delays all messages to and from one node with slow-node', () => {
+  it('delays all messages to and from one node (slow-node)', () => {
     const all = 'n1,n2,n4,n5,n6';
     const slow = { n1: 'n3', n2: 'n3', n3: all, n4: 'n3', n5: 'n3', n6: 'n3' };
     expect(late('slow-node', 1, n(3))).to.deep.equal(slow);
   });
 
-  it('delays READY for the f highest origins with core-split, and delays reports to the high side twice as long', () => {
+  it('delays READY messages about the f highest-valued nodes and REPORT messages to the high side (core-split)', () => {
     const scheduler = { strategy: 'core-split', holdMs: millis(50) } as const;
     const held = (to: NodeId, body: AgreementMessage): Copies | undefined =>
       schedulerRule({ scheduler, sides }, { f: 2, lens }, { from: n(1), to })?.apply(
@@ -79,7 +79,7 @@ describe('schedulerRule', () => {
     }
     expect(held(n(3), report)).to.deep.equal([1]);
     expect(held(n(2), report)).to.deep.equal([101]);
-    // n6 isn't on either side.
+    // n6 isn't on either side, so no delay rule applies to it.
     expect(held(n(6), report)).to.equal(undefined);
   });
 
@@ -91,7 +91,7 @@ describe('schedulerRule', () => {
 describe('planCrashLadder', () => {
   const all = ids('n1', 'n2', 'n3', 'n4', 'n5');
 
-  it("passes the outlier to each round's crashing nodes, and finally to a surviving node", () => {
+  it("times crashes so that the outlier value passes through each round's crashing nodes to a survivor", () => {
     expect(planCrashLadder({ ids: all, ranked: all, rungs: [1, 2] })).to.deep.equal([
       { node: 'n1', afterSends: 2 },
       { node: 'n2', afterSends: 4 + 3 },

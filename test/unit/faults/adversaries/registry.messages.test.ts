@@ -73,7 +73,7 @@ describe('a Byzantine node that adds or omits messages', () => {
     expect(said[1]).to.deep.equal(value(1e9, 3));
   });
 
-  it('sends each peer one halted message and then goes silent (premature-halt)', () => {
+  it('sends each peer one "halted" message and then goes silent (premature-halt)', () => {
     const tongue = createByzantineStrategy('premature-halt', stage);
     const halted = { kind: 'halted', round: 0, value: 1e9 };
     expect(tongue.send(n(1), value(0.25))).to.deep.equal([halted]);

@@ -27,7 +27,7 @@ describe('ADVERSARIES', () => {
   });
 });
 
-describe('split-brain', () => {
+describe('the split-brain strategy', () => {
   it('sends the maximum to nodes in the upper half of the range, and the minimum to the rest', () => {
     const values = [0, 1, 4, 5, 6, 10];
     const claims = values.map((_, index) => forgedValueFor('split-brain', values, n(index + 1)));
@@ -80,13 +80,13 @@ describe('a Byzantine node that forges its value', () => {
     expect(claims).to.deep.equal([[value(3, 0)], [value(1, 1)], [value(3, 2)]]);
   });
 
-  it("sends every node the maximum (mimic) or that node's own value (equivocate)", () => {
+  it("sends every receiver the maximum (mimic), or echoes each receiver's value back to it (equivocate)", () => {
     const to = [1, 2, 3].map(n);
     expect(to.map((id) => forgedValueFor('mimic', [3, 1, 2], id))).to.deep.equal([3, 3, 3]);
     expect(to.map((id) => forgedValueFor('equivocate', [3, 1, 2], id))).to.deep.equal([3, 1, 2]);
   });
 
-  it('sends seeded random values up to one spread outside the honest range (random)', () => {
+  it('sends seeded random values from the honest range, extended by its width on each side (random)', () => {
     expect(forgedValueFor('random', [0, 1], n(1), 4)).to.equal(
       forgedValueFor('random', [0, 1], n(2), 4),
     );
@@ -98,13 +98,13 @@ describe('a Byzantine node that forges its value', () => {
       .flat()
       .map((said) => ('value' in said ? Number(said.value) : Number.NaN));
     expect(new Set(claims).size).to.equal(2000);
-    // The values are uniform over [-1, 8). The chance that none of 2000 falls within 0.1 of a given end is (1 -
-    // 0.1/9)^2000 = 2e-10.
+    // The values are uniform over [-1, 8), so the smallest and largest should be within 0.1 of those bounds. The chance
+    // that all 2000 samples miss a given bound by more is (1 - 0.1/9)^2000 = 2e-10.
     expect(Math.min(...claims)).to.be.within(-1, -0.9);
     expect(Math.max(...claims)).to.be.within(7.9, 8);
   });
 
-  it('deviates by at most 1 when the known values are all equal or there are none (random)', () => {
+  it("stays within 1 of the honest values if they're all equal, or of its own value if it knows none (random)", () => {
     for (const values of [[4, 4], []]) {
       const centre = values[0] ?? 0.25;
       for (let seed = 0; seed < 200; seed++) {
@@ -123,8 +123,9 @@ describe('a Byzantine node that forges its value', () => {
     );
   });
 
-  it("sends each side the farthest value that's within one spread of n - 2f honest values (fringe)", () => {
-    // With one Byzantine node and four honest nodes, the forged value must be within one spread of three honest values.
+  it("sends each side the most extreme value that's still close to n - 2f honest values (fringe)", () => {
+    // "Close" means no farther away than the width of the honest range. With one Byzantine node and four honest nodes,
+    // the forged value must be close to three honest values.
     const values = [0, 0, 0.5, 2];
     expect([1, 3, 4].map((id) => forgedValueFor('fringe', values, n(id)))).to.deep.equal([
       -1.5, -1.5, 2,
@@ -137,7 +138,7 @@ describe('a Byzantine node that forges its value', () => {
     expect(exact.send(n(4), value('1/7'))).to.deep.equal([value('1')]);
   });
 
-  it('falls back to an honest value on overflow, or to its own when it knows none (fringe)', () => {
+  it('sends an honest value if the forged one would overflow, or its own if it knows no others (fringe)', () => {
     const far = [-1.7e308, 1.7e308, 1.7e308];
     expect(forgedValueFor('fringe', far, n(2))).to.equal(1.7e308);
     expect(forgedValueFor('fringe', [], n(1))).to.equal(0.25);

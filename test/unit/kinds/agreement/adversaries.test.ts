@@ -26,7 +26,7 @@ function adversaryWith(strategy: string): unknown {
 describe('sidesOf', () => {
   const plan = { ids: idsOf(5), inputs: { n1: '1/2', n2: 1, n3: 0, n4: '1/3', n5: 0 } };
 
-  it('sorts nodes by exact input and splits them at the midpoint, which counts as high', () => {
+  it('sorts nodes by input and splits them at the midpoint, putting a node at the midpoint on the high side', () => {
     const sides = sidesOf({ ...plan, arithmetic: 'rational' });
     expect(sides).to.deep.equal({ low: ['n3', 'n5', 'n4'], high: ['n1', 'n2'] });
   });
@@ -52,7 +52,7 @@ describe('adversary planning', () => {
     });
   });
 
-  it("includes Byzantine nodes in the sides for own-side, and omits sides when they aren't needed", () => {
+  it('assigns Byzantine nodes to sides for the "own-side" strategy, and plans no sides for "omit"', () => {
     expect(adversaryWith('own-side')).to.deep.equal({
       strategy: 'own-side',
       sides: { low: ['n2', 'n3', 'n4', 'n1'], high: ['n6', 'n5'] },
@@ -60,7 +60,7 @@ describe('adversary planning', () => {
     expect(adversaryWith('omit')).to.deep.equal({ strategy: 'omit' });
   });
 
-  it('expands a crash ladder into explicit crashes in the resolved experiment', () => {
+  it('expands faults.crash.ladder into explicit crashes in the resolved experiment', () => {
     const config = experimentOf({
       name: 'ladder',
       nodes: six,
@@ -108,10 +108,10 @@ async function spreadLeft(rule: string, ladder: readonly number[], lows: number)
   return reportAgreement(plan.setup.plan, records).rounds[ladder.length]?.exactSpread ?? 'none';
 }
 
-describe('a crash ladder', () => {
+describe('a crash ladder (a fixed number of crashes in each round)', () => {
   const LADDERS = [[3], [2, 1], [1, 2], [1, 1, 1]];
   for (const rule of ['mean', 'midpoint', 'select']) {
-    it(`slows ${rule} the most when the first nodes to crash have input 0 and the rest have 1`, async () => {
+    it(`slows the "${rule}" rule the most when the first nodes to crash have input 0 and the rest have 1`, async () => {
       for (const ladder of LADDERS) {
         const left = await Promise.all(
           [1, 2, 3, 4, 5, 6].map((lows) => spreadLeft(rule, ladder, lows)),
@@ -122,7 +122,7 @@ describe('a crash ladder', () => {
     });
   }
 
-  it('leaves 2/35 of the spread with 7 nodes, the mean rule, and [2, 1] crashes per round', async () => {
+  it('leaves 2/35 of the initial spread under the "mean" rule when two of 7 nodes crash, and then one more', async () => {
     expect(await spreadLeft('mean', [2, 1], 2)).to.equal('2/35');
     expect(await spreadLeft('mean', [2, 1], 3)).to.equal('8/175');
   });
@@ -151,7 +151,7 @@ describe('a run with malformed messages', () => {
   });
 });
 
-describe('usableLiars', () => {
+describe('usableStrategies', () => {
   it('returns only the Byzantine strategies that apply to the model', () => {
     const all = usableStrategies('async-byzantine');
     expect(all).to.include('withhold-and-split').and.not.include('forged-sender');

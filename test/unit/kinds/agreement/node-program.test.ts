@@ -24,7 +24,7 @@ function told(arithmetic: ArithmeticName, ...facts: readonly Fact[]): unknown[] 
 }
 
 describe("an agreement node's status", () => {
-  it('is null before the first round has ended', () => {
+  it('reports null for the round, value, and spread before the first round has ended', () => {
     expect(told('float', { kind: 'decide', round: 3 })).to.deep.equal([null, null, null]);
   });
 

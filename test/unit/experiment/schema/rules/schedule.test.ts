@@ -21,14 +21,14 @@ interface Case extends ScheduleText {
 /** Schedule entries that conflict with each other or with the rest of the experiment. */
 const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
   {
-    name: 'rejects nodes: minority in a two-node cluster',
+    name: 'rejects "nodes: minority" in a two-node cluster',
     nodes: 2,
     agreement: 'f: 0',
     entries: ['{fault: partition, nodes: minority, atMs: 0, forMs: 1}'],
     want: [['6: faults.schedule[0].nodes = "minority"']],
   },
   {
-    name: 'rejects counts that exceed the number of honest nodes',
+    name: 'rejects "nodes" and "whenDecided" counts that exceed the number of honest nodes',
     agreement: 'model: sync-byzantine, f: 2',
     entries: ['{fault: duplicate, share: 0.5, nodes: 6, whenDecided: 6}'],
     more: '  liars: {nodes: 2}',
@@ -107,7 +107,8 @@ const TOGETHER: readonly (Case & { readonly want: readonly Issue[] })[] = [
   {
     name: 'rejects delays and reordering that together are too long for synchronous rounds',
     agreement: 'model: sync-crash, f: 2',
-    // At most 10 + 50 + 20 ms apply at once, because the second delay starts when the first one ends.
+    // The worst-case delay is 10 ms (network) + 50 ms (delay fault) + 20 ms (reordering). The 40 ms delay doesn't add
+    // to it, because it starts when the 50 ms delay ends.
     entries: [
       '{fault: delay, ms: 50, atMs: 0, forMs: 100}',
       '{fault: delay, ms: 40, atMs: 100}',
@@ -193,7 +194,7 @@ describe('faults.schedule validation', () => {
     ]);
   });
 
-  it('labels a schedule that violates the fault model when outsideModel is label', () => {
+  it('accepts and flags a schedule that violates the fault model when "outsideModel: label" is set', () => {
     const labelled = scheduleText({
       agreement: 'f: 0, outsideModel: label',
       entries: ['{fault: pause, nodes: one, atMs: 0}'],

@@ -57,7 +57,7 @@ const stuck = scenario({
 });
 
 describe('the contraction check', () => {
-  it('rounds a bound of 1/3 up, so that "or less" stays true', () => {
+  it('reports a contraction factor of 1/3 as 34%, rounding up so that it remains an upper bound', () => {
     const percentages = finding('contraction', exactRounds.plan, exactRounds.records).detail.match(
       /[\d.]+%/g,
     );
@@ -75,12 +75,12 @@ describe('the contraction check', () => {
     { name: 'a synchronous round has a crash', from: syncCrash, tells: ['2/7'] },
     { name: 'Byzantine nodes equivocate', from: syncByzantine, tells: [0.5] },
     {
-      name: "nodes substitute their own values for a silent node's",
+      name: "nodes use their own values in place of a silent node's missing value",
       from: silentByzantine,
       tells: ['2/3'],
     },
     {
-      name: 'blocks of rounds on a graph shrink the spread',
+      name: 'the spread on a graph shrinks enough over each multi-round block',
       from: graphRounds,
       tells: [0.125, 2],
     },
@@ -101,7 +101,8 @@ describe('the contraction check', () => {
     {
       name: 'a round widens the spread but stays within the cumulative bound',
       from: fcaRounds,
-      // 4/7 of 4/5 is 16/35.
+      // The cumulative bound starts at 4/5 and shrinks by a factor of 4/7 per round, to 16/35 and then 64/245. The
+      // edited spread grows from 0 to 1/6, which is still within it.
       doctor: (trace) =>
         ['n1', 'n2', 'n3', 'n4', 'n5'].reduce<readonly TraceRecord[]>(
           (records, node) =>
@@ -135,7 +136,7 @@ describe('the contraction check', () => {
       tells: [1, 2, 0.45, 1.725],
     },
     {
-      name: 'a block of rounds on a graph shrinks the spread too little',
+      name: 'the spread on a graph shrinks too little over a multi-round block',
       from: stuck,
       plan: { propagation: 1 },
       tells: [0, 1, 0.9],
@@ -147,7 +148,7 @@ describe('the contraction check', () => {
       tells: [2, 3, 0.0111111, 0.00740741, '1/3'],
     },
     {
-      name: 'a node that crashes later holds an outlying value',
+      name: 'a node holds an outlying value before it crashes',
       from: asyncCrash,
       doctor: (trace) => edit(trace, { node: 'n5', kind: 'round', round: 3 }, { value: 0.5 }),
       tells: [2, 3, '1/3'],
@@ -167,7 +168,7 @@ describe('the contraction check', () => {
       tells: [2, 3, '1/90', '1/3'],
     },
     {
-      name: 'nodes differ after a synchronous round without a crash',
+      name: 'values still differ after a crash-free synchronous round',
       from: syncCrash,
       doctor: (trace) =>
         edit(
@@ -180,20 +181,20 @@ describe('the contraction check', () => {
       tells: [2, 3, 0],
     },
     {
-      name: 'nodes differ after a synchronous round whose crash is missing from the trace',
+      name: 'values still differ after a synchronous round whose crash is missing from the trace',
       from: syncCrash,
       doctor: (trace) =>
         renumber(trace.filter(({ kind }) => !['crash', 'gone', 'missing'].includes(kind))),
       tells: [0, 1, 0.8, '1/120'],
     },
     {
-      name: 'the estimation round widens the spread',
+      name: 'the spread grows in the first round, in which nodes estimate how many rounds they need',
       from: localHalts,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: 41 }),
       tells: [0, 1, 39.9, 40.5],
     },
     {
-      name: 'a later value is outside the range that a node used to estimate its rounds',
+      name: 'a value falls outside the range that a node used earlier to estimate its round count',
       from: localHalts,
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: 39 }),
       tells: ['n3', 39, 1, 0.3, 0.9],
@@ -213,7 +214,7 @@ describe('the contraction check', () => {
       tells: [8, 9, 0.4],
     },
     {
-      name: 'all running nodes move away from the halted nodes',
+      name: 'the values of all running nodes move away from those of the halted nodes',
       from: localHalts,
       doctor: (trace) =>
         ['n1', 'n2', 'n4', 'n7'].reduce(
@@ -223,7 +224,7 @@ describe('the contraction check', () => {
       tells: [12, 13, 1],
     },
     {
-      name: 'one node moves away after others have halted',
+      name: "one node's value moves away from the rest after other nodes have halted",
       from: localHalts,
       doctor: (trace) => {
         const last = trace.findLast(({ kind }) => kind === 'round')!;

@@ -53,7 +53,7 @@ describe('the integrity check for echo rounds', () => {
       tells: ['n1', '1/3', 1, 'midpoint', '1/2'],
     },
     {
-      name: 'a node is counted for an ECHO2 that it never sent',
+      name: 'a quorum includes an ECHO2 message that was never sent',
       from: binaryRounds,
       doctor: (trace) => {
         const value = find(trace, { node: 'n2', kind: 'echo2', round: 1 })['value'];
@@ -63,7 +63,7 @@ describe('the integrity check for echo rounds', () => {
       tells: ['n1', 1, 'ECHO2', 'n2'],
     },
     {
-      name: 'a node is counted for an ECHO that it never sent',
+      name: 'a quorum includes an ECHO message that was never sent',
       from: binaryRounds,
       doctor: (trace) => remove(trace, { node: 'n2', kind: 'echo', round: 0 }),
       tells: ['n1', 0, 'ECHO', 'n2'],

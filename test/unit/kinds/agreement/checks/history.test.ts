@@ -32,7 +32,7 @@ describe('a trace', () => {
     expect(one).to.equal(same).and.to.not.equal(other);
   });
 
-  it("gets the same check results however the nodes' records are interleaved", () => {
+  it("gets the same check results regardless of how the nodes' records are interleaved", () => {
     const { records } = memoryRun(options);
     const gathered = [nodeId('master'), ...plan.ids.toReversed()].flatMap((id) =>
       records.filter(({ node }) => node === id),
@@ -40,7 +40,7 @@ describe('a trace', () => {
     expect(judgeAgreement(plan, gathered)).to.deep.equal(judgeAgreement(plan, records));
   });
 
-  it('gets the same check results at trace level full', () => {
+  it('gets the same check results with and without "trace.level: full"', () => {
     const full = memoryRun({ ...options, full: true }).records;
     expect(full.some(({ kind }) => kind === 'receive')).to.equal(true);
     expect(judgeAgreement(plan, full)).to.deep.equal(
@@ -54,7 +54,7 @@ describe('a trace', () => {
     expect(judgeAgreement(plan, read)).to.deep.equal(judgeAgreement(plan, records));
   });
 
-  it("places a crash in the node's last recorded round, even if the node's state had advanced further", () => {
+  it('passes its checks even when a node crashes in a later round than the last one that it recorded', () => {
     let ahead = 0;
     for (let seed = 0; seed < 60; seed++) {
       const inputs = [0, 1, 2, 3, 4, 5];

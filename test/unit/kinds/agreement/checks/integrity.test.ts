@@ -91,7 +91,7 @@ const HEARING: readonly Case[] = [
     tells: ['n3', 2, 'n1'],
   },
   {
-    name: "a live node is omitted one round before it's reported missing",
+    name: "a node omits a live peer's value but doesn't report it missing until the next round",
     from: syncCrash,
     doctor: (trace) => {
       const [, , out] = sendersInRecord(trace, N3_ROUND_3);
@@ -259,7 +259,7 @@ describe('the integrity check', () => {
     { name: 'a correct run uses rational arithmetic', from: exactRounds, tells: [49] },
     { name: 'nodes halt one after another', from: localHalts, tells: [78] },
     {
-      name: "nodes substitute their own values for a silent Byzantine node's",
+      name: "nodes use their own values in place of a silent Byzantine node's missing value",
       from: silentByzantine,
       tells: [36],
     },

@@ -41,13 +41,13 @@ describe('the messages check', () => {
     },
     { name: "nodes announce that they're halting", from: localHalts, tells: [42] },
     {
-      name: 'a node exceeds the bound in a run with Byzantine nodes',
+      name: "a node exceeds the bound in a run with Byzantine nodes, where the bound doesn't apply",
       from: graphRounds,
       doctor: sentMore(100),
       tells: [21],
     },
     {
-      name: 'a node exceeds the bound on a lossy network',
+      name: 'a node exceeds the bound on a lossy network, where retransmissions are allowed',
       from: exactRounds,
       doctor: sentMore(100),
       plan: { resendMs: planOf({ inputs: [0] }).roundMs },
@@ -69,7 +69,7 @@ describe('the messages check', () => {
       tells: ['n3', 43, 6, 42, 7],
     },
     {
-      name: 'a node sends more extra messages than its halt announcement explains',
+      name: 'a node exceeds the bound even after allowing for its halt announcements',
       from: localHalts,
       doctor: sentMore(100),
       tells: ['n3', 6, 84, 13],

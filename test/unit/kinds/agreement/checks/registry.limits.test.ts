@@ -1,4 +1,4 @@
-/** Boundary cases for the agreement checks that need a handwritten trace. */
+/** Tests boundary cases of the agreement checks, using traces that are constructed record by record. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { AgreementHistory } from '../../../../../pkg/kinds/agreement/checks/history.ts';
@@ -34,7 +34,10 @@ function historyOf({ inputs, agreement, lines }: Run): AgreementHistory {
 
 const table = tablesOf(historyOf, judgeHistory);
 
-/** With these weights, the limit is 0.5 and rho is 0.5. */
+/**
+ * Builds a two-node run with mixing weights. The values converge to a limit of 0.5, and the per-round contraction
+ * factor (rho) is 0.5.
+ */
 const mixed = (...lines: Line[]): Run => ({
   inputs: [0, 1],
   agreement: { model: 'sync-graph', f: 0, epsilon: 0.125, weights: { step: 0.25 } },
@@ -46,7 +49,7 @@ const decided = (value: number): Run => mixed(['n1', 'decide', { round: 0, value
 const narrowed = (distance: number): Run =>
   mixed(holds('n1', 1, 0.5 - distance), holds('n2', 1, 0.5 + distance));
 
-describe('mixing weights', () => {
+describe('checks for a run with mixing weights', () => {
   table('limit', [
     ['pass', 'a decision is exactly epsilon above the limit', decided(0.625)],
     [
@@ -90,7 +93,7 @@ const witnessed = (...senders: string[]): Run => ({
   ),
 });
 
-describe('reliable broadcast with witnesses', () => {
+describe('checks for an async-witness run', () => {
   table('integrity', [
     ['pass', 'two nodes have n - f senders in common', witnessed('n2', 'n1', 'n3')],
     [
@@ -107,7 +110,7 @@ describe('whyOracleWaited', () => {
     [0.125, true],
     [0.125 + 1e-12, false],
   ] as const) {
-    it(`${isExcused ? 'blames' : "doesn't blame"} a stalled node when the others are ${apart} apart and epsilon is 0.125`, () => {
+    it(`${isExcused ? 'blames' : "doesn't blame"} a stalled node when the other nodes' values are ${apart} apart and epsilon is 0.125`, () => {
       const history = historyOf({
         inputs: [0, 1, 1],
         agreement: { model: 'async-crash', f: 1, epsilon: 0.125 },

@@ -45,7 +45,7 @@ const CASES: readonly MutantCase[] = [
     caughtBy: ['integrity'],
   },
   {
-    name: 'has an off-by-one error in the select rule',
+    name: 'has an off-by-one error in the "select" rule',
     mutant: MUTANTS.trimsOneMore,
     plan: CRASHING,
     caughtBy: ['integrity', 'contraction'],
@@ -114,9 +114,9 @@ const CASES: readonly MutantCase[] = [
 
 const SEEDS = 12;
 
-describe('a mutant among honest nodes @slow', () => {
+describe('mutation testing of the agreement checks @slow', () => {
   for (const { name, mutant, plan, strategy, caughtBy } of CASES) {
-    it(`is caught by ${caughtBy.join(', ')} when it ${name}`, () => {
+    it(`catches a node that ${name} (failing checks: ${caughtBy.join(', ')})`, () => {
       const failed = new Set<string>();
       for (let seed = 0; seed < SEEDS; seed++) {
         const { records } = memoryRun({
@@ -134,7 +134,7 @@ describe('a mutant among honest nodes @slow', () => {
     });
   }
 
-  it('makes the run inconclusive when it never decides', () => {
+  it('reports an inconclusive run when a node never decides', () => {
     const { records } = memoryRun({
       plan: CRASHING,
       seed: 1,
@@ -148,7 +148,7 @@ describe('a mutant among honest nodes @slow', () => {
     expectMentions(termination.detail, 'n2', INCOMPLETE_RUN_TEXT);
   });
 
-  it('is caught by crash-budget when more than f nodes crash', () => {
+  it('reports a crash-budget failure when more than f nodes crash', () => {
     const crashes = ['n2', 'n3', 'n4'].map((id) => ({ node: nodeId(id), afterSends: 9 }));
     const plan = { ...CRASHING, crashes };
     const { records } = memoryRun({ plan, seed: 1, faults: DELAY });

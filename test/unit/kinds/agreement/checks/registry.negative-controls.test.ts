@@ -1,6 +1,6 @@
 /**
- * Negative controls: runs that must fail in theory. If one of them passed every check, the checks would prove nothing.
- * For each model's requirements, see "Models" and "Averaging rules" in docs/reference/algorithms.md.
+ * Negative controls: runs that theory says must fail. If one of them passed every check, the checks would prove
+ * nothing. For each model's requirements, see "Models" and "Averaging rules" in docs/reference/algorithms.md.
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';

@@ -10,7 +10,10 @@ import {
 } from '../../../../support/agreement/doctor.ts';
 import { asyncCrash, exactRounds, itJudges } from '../../../../support/agreement/scenarios.ts';
 
-/** n4 stalls after round 1, so the oracle can't choose a stop round. The other nodes give up in round 4. */
+/**
+ * Edits a trace so that n4 stalls after round 1, which keeps the master from choosing a stop round. The other nodes run
+ * out of rounds in round 4.
+ */
 const stuck = (trace: readonly TraceRecord[]): readonly TraceRecord[] =>
   renumber(
     interrupt(trace).flatMap((record) => {
@@ -21,7 +24,7 @@ const stuck = (trace: readonly TraceRecord[]): readonly TraceRecord[] =>
     }),
   );
 
-describe('termination', () => {
+describe('the termination check', () => {
   itJudges('termination', 'pass', [
     {
       name: 'all surviving nodes have decided',
@@ -52,7 +55,7 @@ describe('termination', () => {
       tells: ['n4', 200],
     },
     {
-      name: 'nodes give up more than epsilon apart while the oracle waits for a stalled node',
+      name: 'nodes run out of rounds with values more than epsilon apart while the master waits for a stalled node',
       from: asyncCrash,
       doctor: (trace) =>
         stuck(trace).map((record) =>
@@ -76,7 +79,7 @@ describe('termination', () => {
       tells: ['n4', INCOMPLETE_RUN_TEXT],
     },
     {
-      name: 'nodes give up within epsilon of each other while the oracle waits for a stalled node',
+      name: 'nodes run out of rounds with values within epsilon while the master waits for a stalled node',
       from: asyncCrash,
       doctor: stuck,
       tells: ['n1', 'n3', 'n6', 'n7', 3, 'n4'],
@@ -88,7 +91,7 @@ describe('termination', () => {
       tells: ['n4'],
     },
     {
-      name: 'a node is undecided and an unplanned crash brings the total above f',
+      name: 'a node is undecided and an unplanned crash brings the number of crashes above f',
       from: asyncCrash,
       doctor: (trace) => declareDead(remove(trace, { node: 'n4', kind: 'decide' }), 'n1', false),
       tells: ['n4', 4, 'n1', 3, 2],

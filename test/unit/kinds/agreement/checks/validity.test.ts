@@ -11,7 +11,7 @@ import {
   syncByzantine,
 } from '../../../../support/agreement/scenarios.ts';
 
-describe('validity', () => {
+describe('the validity check', () => {
   itJudges('validity', 'pass', [
     {
       name: 'all values are in range',
@@ -32,7 +32,8 @@ describe('validity', () => {
     {
       name: 'a value is outside the input range but within the margin that sync-fca allows',
       from: fcaRounds,
-      // This is half of the allowed margin, which is 2/7 of the 4/5 bound.
+      // The allowed margin is 2/7 of delta (4/5), or 8/35. The value -1/70 is half of that margin below the smallest
+      // input, 0.1.
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '-1/70' }),
       tells: ['sync-fca', '8/15'],
     },
@@ -42,7 +43,7 @@ describe('validity', () => {
     {
       name: 'a value exceeds the margin that async-delphi allows',
       from: delphiRounds,
-      // The inputs range from 0.1 to 0.9.
+      // The inputs range from 0.1 to 0.9 and the margin is 0.8, so 9/5 is above the upper limit of 1.7.
       doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '9/5' }),
       tells: ['n3', 1, '9/5', -0.7, 1.7, 'async-delphi', 0.8],
     },

@@ -29,31 +29,31 @@ const REFUSED: readonly (readonly [
   want: Issue,
 ])[] = [
   [
-    "forged-sender in a model whose messages don't name their origin",
+    'the "forged-sender" strategy in a model whose messages don\'t name their origin',
     ASYNC,
     'liars: {nodes: 1, strategy: forged-sender}',
     ['liars.strategy = "forged-sender"', 'async-byzantine'],
   ],
   [
-    'broadcast-split in a model without reliable broadcast',
+    'the "broadcast-split" strategy in a model without reliable broadcast',
     SYNC,
     'liars: {nodes: 1, strategy: broadcast-split}',
     ['liars.strategy = "broadcast-split"', 'sync-byzantine'],
   ],
   [
-    'witness-lies in a model without witness reports',
+    'the "witness-lies" strategy in a model without witness reports',
     SYNC,
     'liars: {nodes: 1, strategy: witness-lies}',
     ['liars.strategy = "witness-lies"', 'sync-byzantine'],
   ],
   [
-    'premature-halt in a model without halt messages',
+    'the "premature-halt" strategy in a model without halt messages',
     WITNESS,
     'liars: {nodes: 1, strategy: premature-halt}',
     ['liars.strategy = "premature-halt"', 'async-witness'],
   ],
   [
-    'withhold-and-split in a synchronous model',
+    'the "withhold-and-split" strategy in a synchronous model',
     SYNC,
     'liars: {nodes: 1, strategy: withhold-and-split}',
     ['liars.strategy = "withhold-and-split"', 'sync-byzantine', 'split-brain'],
@@ -61,7 +61,7 @@ const REFUSED: readonly (readonly [
   ...['omit', 'own-side', 'malformed'].map(
     (strategy) =>
       [
-        `${strategy} in sync-mixed, which counts faults by type`,
+        `the "${strategy}" strategy in sync-mixed, which counts faults by type`,
         MIXED,
         `liars: {nodes: 1, strategy: ${strategy}}`,
         [`liars.strategy = "${strategy}"`, 'sync-mixed', 'silent'],
@@ -86,13 +86,13 @@ const REFUSED: readonly (readonly [
     ['scheduler.strategy = "slow-side"', 'sync-crash'],
   ],
   [
-    'core-split in a model without witness reports',
+    'the "core-split" scheduler in a model without witness reports',
     'f: 1',
     'scheduler: {strategy: core-split}',
     ['scheduler.strategy = "core-split"', 'async-crash', 'slow-side'],
   ],
   [
-    'a scheduler that conflicts with the one that withhold-and-split implies',
+    'a scheduler other than "withhold" combined with the "withhold-and-split" strategy',
     ASYNC,
     'liars: {nodes: 1, strategy: withhold-and-split}, scheduler: {strategy: slow-node, node: n1}',
     ['scheduler.strategy = "slow-node"', 'withhold-and-split', 'withhold'],
@@ -104,19 +104,19 @@ const REFUSED: readonly (readonly [
     ['scheduler.strategy = "slow-side"', 'own-side'],
   ],
   [
-    'slow-node without a target node',
+    'the "slow-node" scheduler without a target node',
     'f: 1',
     'scheduler: {strategy: slow-node}',
     ['scheduler.node', 'slow-node'],
   ],
   [
-    'slow-node with an unknown target node',
+    'the "slow-node" scheduler with an unknown target node',
     'f: 1',
     'scheduler: {strategy: slow-node, node: n8}',
     ['scheduler.node = "n8"', 'n1', 'n7'],
   ],
   [
-    'a target node for the slow-side scheduler',
+    'a target node for the "slow-side" scheduler',
     'f: 1',
     'scheduler: {strategy: slow-side, node: n1}',
     ['scheduler.node = "n1"', 'slow-side'],
@@ -178,11 +178,11 @@ describe('adversary validation', () => {
     [WITNESS, 'scheduler: {strategy: core-split}, highSide: 4'],
     ['f: 1', 'scheduler: {strategy: slow-node, node: n4}'],
     [CRASH, 'crash: {ladder: [1, 0, 2]}'],
-    // An explicit crash plan overrides `crash.ladder`.
+    // This ladder exceeds the fault budget, but it's accepted because an explicit crash plan overrides `crash.ladder`.
     [CRASH, 'crash: {ladder: [2, 2]}, plan: []'],
   ];
   for (const [agreement, faults] of accepted) {
-    it(`accepts ${faults} with ${agreement}`, () => {
+    it(`accepts the fault settings "${faults}" with "${agreement}"`, () => {
       expect(configErrorLines(text(agreement, faults))).to.deep.equal([]);
     });
   }
