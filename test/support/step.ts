@@ -29,7 +29,7 @@ export class Stepper<M> {
   }
 }
 
-export const factsIn = <M>(effects: readonly Effect<M>[]): Fact[] =>
+export const emittedEventsIn = <M>(effects: readonly Effect<M>[]): Fact[] =>
   effects.flatMap((effect) => (effect.kind === 'emit' ? [effect.fact] : []));
 
 export const sendsIn = <M>(effects: readonly Effect<M>[]): (readonly [NodeId, M])[] =>

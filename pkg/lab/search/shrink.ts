@@ -17,7 +17,7 @@ interface ShrinkOptions<K extends KindName> {
   /** Reports whether a valid experiment fails in the same way. Must be deterministic. */
   readonly fails: (config: ExperimentConfig<K>) => Promise<boolean>;
   readonly admits?: ((config: ExperimentConfig<K>) => boolean) | undefined;
-  /** The maximum number of calls to `fails`. */
+  /** The maximum number of calls to `fails`, apart from a few at the end to renumber the nodes. */
   readonly triesMax: number;
   /** Aborting returns the smallest case found so far. */
   readonly signal?: AbortSignal;

@@ -12,7 +12,7 @@ import {
 import {
   childrenOf,
   commandLine,
-  program,
+  startPackageScript,
   printedValuesOf,
 } from '../../support/services/script.ts';
 import { isFree, occupyPort } from '../../support/network/ports.ts';
@@ -104,7 +104,7 @@ describe("status.spawn() with a child that can't start", () => {
       ['too long', 'long(1_000_000)'],
     ];
     const calls = spawns.map(([name, config]) => `spawn(${JSON.stringify(name)}, ${config});`);
-    parent = program(bench, `${SPAWNING} ${calls.join('\n')}`);
+    parent = startPackageScript(bench, `${SPAWNING} ${calls.join('\n')}`);
     await answered(parent, spawns.length);
     await taken.close();
   });
@@ -140,7 +140,12 @@ describe("status.spawn() with a child that can't start", () => {
     const text = `${SPAWNING} spawn('large', long(600_000), () => d.local.status.stop(() => {}));`;
     // Set a 4 MiB stack to limit the environment to 1 MiB. Linux allows a quarter of the stack size, and macOS always
     // allows 1 MiB.
-    const limited = program(bench, text, ['/bin/sh', '-c', 'ulimit -s 4096; exec "$@"', 'sh']);
+    const limited = startPackageScript(bench, text, [
+      '/bin/sh',
+      '-c',
+      'ulimit -s 4096; exec "$@"',
+      'sh',
+    ]);
     await answered(limited, 1);
     const { code, message = '' } = answers(limited).get('large')?.error ?? {};
     expect(code).to.equal('ERR_SPAWN');
@@ -164,7 +169,7 @@ describe('spawned node processes', () => {
 
   it('run onStart locally or remotely, keep the secret out of argv, and exit when the parent is killed', async () => {
     const onStart = "() => console.log('on', process.env.HOST_NAME)";
-    const parent = program(
+    const parent = startPackageScript(
       bench,
       `${SPAWNING}
       spawn('here', {});
@@ -187,7 +192,7 @@ describe('spawned node processes', () => {
 
   it("make spawn() report the signal if they're killed during boot, and exit if their parent is killed during boot", async () => {
     const then = "() => { spawn('second', hanging); spawn('third', {}); }";
-    const parent = program(bench, `${SPAWNING} spawn('first', hanging, ${then});`);
+    const parent = startPackageScript(bench, `${SPAWNING} spawn('first', hanging, ${then});`);
     // Read the PID only once. A second lookup could miss the child, and PID 0 would signal the test runner's own
     // process group.
     let child: number | undefined;
@@ -205,7 +210,7 @@ describe('spawned node processes', () => {
   });
 
   it('exit when their parent crashes with an uncaught exception', async () => {
-    const parent = program(
+    const parent = startPackageScript(
       bench,
       `${SPAWNING} spawn('one', {}); setTimeout(() => { throw new Error('bug'); });`,
     );
@@ -238,7 +243,7 @@ describe('spawned node processes', () => {
       await stranger.local.status.stop();
       await d.all.status.stop();
     `;
-    const parent = program(bench, text);
+    const parent = startPackageScript(bench, text);
     expect((await parent.end()).code, parent.transcript()).to.equal(0);
     const ports = printedValuesOf(parent)[0]?.slice(1) ?? [];
     const sources = parent.stderr
@@ -257,7 +262,7 @@ describe('spawned node processes', () => {
       say('pids', Object.values(values));
       await d.all.status.stop();
     `;
-    const parent = program(bench, text);
+    const parent = startPackageScript(bench, text);
     const { code } = await parent.end(2 * HANG_TIMEOUT_MS);
     expect(code, parent.transcript()).to.equal(0);
     const said = Object.fromEntries(printedValuesOf(parent) as [string, unknown[]][]);
@@ -277,7 +282,7 @@ describe('spawned node processes', () => {
       say('port', server.address.port);
       server.close(() => say('closed'));
     `;
-    const parent = program(bench, text);
+    const parent = startPackageScript(bench, text);
     const { code } = await parent.end();
     expect(code, parent.transcript()).to.equal(0);
     expect(childrenOf(parent)).to.deep.equal([]);

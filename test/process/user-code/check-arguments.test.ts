@@ -1,6 +1,10 @@
 /** Checks that invariants and checks get the same arguments over TCP as they do in a reference interpreter. */
 import { expect } from 'chai';
-import { drawScenario, experimentFor, observeRun } from '../../support/interpreter/executions.ts';
+import {
+  randomProtocolScenario,
+  experimentFor,
+  observeRun,
+} from '../../support/interpreter/executions.ts';
 import { Interpreter } from '../../support/interpreter/interpreter.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -27,7 +31,7 @@ describe('the arguments of invariants and checks over TCP', () => {
     'a restart': { schedule: [{ fault: 'restart', nodes: ['n1'], atMs: 700, forMs: 10 }] },
   }).entries()) {
     it(`match those in the reference interpreter after ${fault}`, async () => {
-      const [scenario, folder] = [drawScenario(seed), newFolder()];
+      const [scenario, folder] = [randomProtocolScenario(seed), newFolder()];
       const { seen, schedule } = await observeRun(
         experimentFor(scenario, folder, { engine: 'tcp', faults }),
         1,

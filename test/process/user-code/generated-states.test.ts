@@ -4,7 +4,7 @@ import { quickOrLong } from '../../support/effort.ts';
 import { SEEDS_FOR_ALL_SHAPES } from '../../support/states/generate.ts';
 import {
   compareVerdicts,
-  expectLiveVerdicts,
+  expectCorrectVerdicts,
   seedsUpTo,
   singleRun,
 } from '../../support/states/verdicts.ts';
@@ -15,6 +15,6 @@ describe('predicates on generated states over TCP', () => {
 
   it("give the same verdict for the master's copy of a state as for the original object", async () => {
     const seeds = seedsUpTo(quickOrLong(5, 12 * SEEDS_FOR_ALL_SHAPES));
-    expectLiveVerdicts(await compareVerdicts(singleRun('tcp'), seeds, folder));
+    expectCorrectVerdicts(await compareVerdicts(singleRun('tcp'), seeds, folder));
   });
 });

@@ -9,7 +9,7 @@ import { describe, it } from 'mocha';
 import { explore, run, type ExperimentInput } from '../../../pkg/lab/index.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import {
-  referenceMoments,
+  referenceInvariantStates,
   referenceOutcomes,
   TABLE_FILE,
   type TableSettings,
@@ -136,7 +136,7 @@ describe('the model checker, compared with a reference implementation', () => {
     it(`evaluates invariants on exactly the reachable global states: ${name}`, async () => {
       for (let seed = 1; seed <= quickOrLong(4, 40); seed++) {
         const settings = { ...CLASSES[name]!, seed };
-        const moments = referenceMoments(settings);
+        const moments = referenceInvariantStates(settings);
         const limits = { seed, duplicates: 0, copies: 9 };
         const experiment = experimentOf(settings, moments, ONLY_MOMENTS);
         const { verdict, violation } = explore(experiment, limits);

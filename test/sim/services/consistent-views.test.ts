@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import { quickOrLong } from '../../support/effort.ts';
-import { runAgreement } from '../../support/services/agreement.ts';
+import { runGroupConvergenceScenario } from '../../support/services/agreement.ts';
 import {
   awaitResponse,
   services,
@@ -42,7 +42,7 @@ describe('replicated group state in the simulator', () => {
   for (const seed of SEEDS) {
     it(`eventually converges on every node (seed ${seed})`, async () => {
       const cluster = new SimulatedCluster({ seed, membership: true });
-      await runAgreement(cluster, seed, 40);
+      await runGroupConvergenceScenario(cluster, seed, 40);
       await cluster.end();
     });
   }

@@ -4,11 +4,11 @@ import { Random } from '../../../pkg/core/random.ts';
 import { exploreExperiment } from '../../../pkg/lab/explore/explore.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import {
-  drawScenario,
+  randomProtocolScenario,
   experimentFor,
   observeRun,
   spyOnChecks,
-  drawCrashSchedule,
+  randomCrashSchedule,
 } from '../../support/interpreter/executions.ts';
 import { Interpreter } from '../../support/interpreter/interpreter.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -24,9 +24,13 @@ describe('the arguments of invariants and checks', () => {
   it(`match those from a reference interpreter in ${PROTOCOLS * RUNS_EACH} simulated runs`, async () => {
     let interrupted = 0;
     for (let seed = 1; seed <= PROTOCOLS; seed++) {
-      const [scenario, folder, random] = [drawScenario(seed), newFolder(), Random.fromSeed(seed)];
+      const [scenario, folder, random] = [
+        randomProtocolScenario(seed),
+        newFolder(),
+        Random.fromSeed(seed),
+      ];
       for (let run = 0; run < RUNS_EACH; run++) {
-        const faults = drawCrashSchedule(scenario, random);
+        const faults = randomCrashSchedule(scenario, random);
         const { seen, schedule } = await observeRun(
           experimentFor(scenario, folder, { faults }),
           run,
@@ -42,7 +46,7 @@ describe('the arguments of invariants and checks', () => {
 
   it('match those from a reference interpreter in every state that the model checker reaches', async () => {
     for (let seed = 1; seed <= quickOrLong(25, PROTOCOLS); seed++) {
-      const scenario = drawScenario(seed);
+      const scenario = randomProtocolScenario(seed);
       const config = experimentFor(scenario, newFolder());
       const seen = await spyOnChecks(() => [
         ...exploreExperiment(config, 1, { crashes: 1, restarts: 1 }),

@@ -7,7 +7,7 @@ import { quickOrLong } from '../../support/effort.ts';
 import { generateProtocol, SEEDS_FOR_ALL_SHAPES } from '../../support/states/generate.ts';
 import {
   compareVerdicts,
-  expectLiveVerdicts,
+  expectCorrectVerdicts,
   modelChecker,
   randomSearch,
   seedsUpTo,
@@ -27,7 +27,7 @@ describe('predicates on generated states', () => {
   ] as const) {
     it(`get the same verdict from "${name}" as when they're evaluated directly on the node's state`, async () => {
       const seeds = seedsUpTo(seedCount);
-      expectLiveVerdicts(await compareVerdicts(engine, seeds, folder));
+      expectCorrectVerdicts(await compareVerdicts(engine, seeds, folder));
     });
   }
 

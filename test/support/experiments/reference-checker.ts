@@ -65,7 +65,7 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
 }
 
 /** All combinations of node states that an invariant can see. */
-export function referenceMoments(settings: TableSettings): readonly string[] {
+export function referenceInvariantStates(settings: TableSettings): readonly string[] {
   return search(settings, true).moments;
 }
 

@@ -25,7 +25,7 @@ const STATEMENTS = [
  * Generates a protocol from a seed. Each handler logs its own invocation, and then runs state assignments and effects
  * in a random order.
  */
-export function drawScenario(seed: number): Scenario {
+export function randomProtocolScenario(seed: number): Scenario {
   const random = Random.fromSeed(seed);
   const body = (...required: string[]) =>
     random
@@ -51,7 +51,7 @@ export function drawScenario(seed: number): Scenario {
 }
 
 /** Generates one crash and at most one restart, each at a fixed time or in the middle of a handler. */
-export function drawCrashSchedule({ inputs }: Scenario, random: Random): object {
+export function randomCrashSchedule({ inputs }: Scenario, random: Random): object {
   const [first, second] = random.shuffle(Object.keys(inputs));
   const when = () => ({
     atMs: pick([0, random.uniform(0, 15)], random),

@@ -345,7 +345,7 @@ async function compare(run: Run, sid: string, node: NodeInfo): Promise<void> {
 }
 
 /** Runs one random scenario. On failure, the error lists every operation performed and every problem found. */
-export async function runAgreement(
+export async function runGroupConvergenceScenario(
   cluster: SimulatedCluster,
   seed: number,
   steps: number,

@@ -177,7 +177,7 @@ export async function compareVerdicts(
  * Asserts that no verdict is wrong, that only `exotic` predicates get `unknown`, and that over 75% of verdicts are
  * definite.
  */
-export function expectLiveVerdicts(comparisons: readonly Comparison[]): void {
+export function expectCorrectVerdicts(comparisons: readonly Comparison[]): void {
   const mistakes = comparisons
     .filter(
       ({ outcome, predicate }) =>

@@ -7,7 +7,7 @@ import {
   parseAveragingMessage,
   type AveragingMessage,
 } from '../../../../../pkg/algorithms/gossip/averaging/message.ts';
-import { Stepper, factsIn, sendsIn } from '../../../../support/step.ts';
+import { Stepper, emittedEventsIn, sendsIn } from '../../../../support/step.ts';
 import type { AveragingProtocol } from '../../../../../pkg/algorithms/gossip/plan.ts';
 
 function averaging(mode: AveragingProtocol, self = 'n1', value = 8) {
@@ -65,7 +65,7 @@ describe('GossipAveraging', () => {
     node.start();
     const turns = Array.from({ length: 5 }, () => node.fire('cycle'));
     expect(turns.map((effects) => sendsIn(effects).length)).to.deep.equal([1, 1, 1, 0, 0]);
-    expect(turns.map((effects) => factsIn(effects).map(({ kind }) => kind))).to.deep.equal([
+    expect(turns.map((effects) => emittedEventsIn(effects).map(({ kind }) => kind))).to.deep.equal([
       [],
       ['average'],
       ['average'],

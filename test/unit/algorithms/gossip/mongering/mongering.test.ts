@@ -9,7 +9,7 @@ import {
 } from '../../../../../pkg/algorithms/gossip/mongering/mongering.ts';
 import type { MongeringOptions } from '../../../../../pkg/algorithms/gossip/mongering/settings.ts';
 import { payloadBytes } from '../../../../../pkg/algorithms/gossip/rumor.ts';
-import { Stepper, factsIn, sendsIn, timersIn } from '../../../../support/step.ts';
+import { Stepper, emittedEventsIn, sendsIn, timersIn } from '../../../../support/step.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map(nodeId);
 const ROUND_MS = 100;
@@ -47,7 +47,9 @@ describe('RumorMongering in push mode', () => {
     expect(node.start()).to.deep.equal([]);
     node.now = 130;
     const heard = node.hear('n2', rumor('n2:1', 2));
-    expect(factsIn(heard)).to.deep.equal([{ kind: 'deliver', id: 'n2:1', from: 'n2', hops: 2 }]);
+    expect(emittedEventsIn(heard)).to.deep.equal([
+      { kind: 'deliver', id: 'n2:1', from: 'n2', hops: 2 },
+    ]);
     expect(sendsIn(heard)).to.deep.equal([]);
     expect(timersIn(heard)).to.deep.equal([70]);
     const told: string[][] = [];
@@ -244,13 +246,13 @@ describe('RumorMongering with a stopping rule', () => {
   it('pushes its own rumor and reports each acknowledgment once', () => {
     const node = mongering({ stop: { kind: 'counter', k: 9, feedback: true } });
     const effects = node.command('publish', { payload: 'x' });
-    expect(factsIn(effects)).to.deep.equal([
+    expect(emittedEventsIn(effects)).to.deep.equal([
       { kind: 'publish', id: 'n1:1', bytes: payloadBytes('x'), told: [] },
     ]);
     node.now = 100;
     const [sent] = sendsIn(node.fire('round'));
     const answer = { kind: 'heard', id: 'n1:1', fresh: true } as const;
-    expect(factsIn(node.hear(sent![0], answer))).to.deep.equal([
+    expect(emittedEventsIn(node.hear(sent![0], answer))).to.deep.equal([
       { kind: 'acked', id: 'n1:1', from: sent![0], fresh: true },
     ]);
     expect(node.hear(sent![0], answer)).to.deep.equal([]);

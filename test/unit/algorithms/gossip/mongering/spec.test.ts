@@ -8,7 +8,7 @@ import {
   type SpecMessage,
 } from '../../../../../pkg/algorithms/gossip/mongering/spec.ts';
 import { payloadBytes } from '../../../../../pkg/algorithms/gossip/rumor.ts';
-import { Stepper, factsIn, sendsIn } from '../../../../support/step.ts';
+import { Stepper, emittedEventsIn, sendsIn } from '../../../../support/step.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map(nodeId);
 
@@ -41,7 +41,7 @@ describe('SpecGossip', () => {
     const told = sends.map(([to]) => to);
     expect(new Set(told).size).to.equal(2);
     expect(told).to.not.include('n1');
-    expect(factsIn(effects)).to.deep.equal([
+    expect(emittedEventsIn(effects)).to.deep.equal([
       { kind: 'publish', id: 'n1.7:1', bytes: payloadBytes([1, 2]), told },
     ]);
     expect(process.payloadOf('n1.7:1')).to.deep.equal([1, 2]);
@@ -50,7 +50,9 @@ describe('SpecGossip', () => {
   it('delivers, acknowledges, and forwards a new rumor, incrementing its hop count', () => {
     const { node, process } = spec();
     const effects = node.hear('n2', rumor('n9:4', 3));
-    expect(factsIn(effects)).to.deep.equal([{ kind: 'deliver', id: 'n9:4', from: 'n2', hops: 3 }]);
+    expect(emittedEventsIn(effects)).to.deep.equal([
+      { kind: 'deliver', id: 'n9:4', from: 'n2', hops: 3 },
+    ]);
     expect(process.payloadOf('n9:4')).to.equal('news');
     const [answer, ...told] = sendsIn(effects);
     expect(answer).to.deep.equal(['n2', { kind: 'heard', id: 'n9:4', fresh: true }]);
@@ -70,7 +72,7 @@ describe('SpecGossip', () => {
     const { node } = spec();
     node.command('publish', { payload: 'mine' });
     const effects = node.hear('n3', rumor('n1.7:1', 2, 'mine'));
-    expect(factsIn(effects)).to.deep.equal([]);
+    expect(emittedEventsIn(effects)).to.deep.equal([]);
     expect(sendsIn(effects).length).to.equal(1);
   });
 
@@ -79,13 +81,13 @@ describe('SpecGossip', () => {
     const told = sendsIn(node.command('publish', { payload: 0 })).map(([to]) => to);
     const stranger = IDS.find((id) => id !== 'n1' && !told.includes(id))!;
     const answer = { kind: 'heard', id: 'n1.7:1', fresh: true } as const;
-    expect(factsIn(node.hear(told[1]!, answer))).to.deep.equal([
+    expect(emittedEventsIn(node.hear(told[1]!, answer))).to.deep.equal([
       { kind: 'acked', id: 'n1.7:1', from: told[1], fresh: true },
     ]);
     expect(node.hear(told[1]!, answer)).to.deep.equal([]);
     expect(node.hear(stranger, answer)).to.deep.equal([]);
     expect(node.hear(told[0]!, { ...answer, id: 'n1.7:2' })).to.deep.equal([]);
-    expect(factsIn(node.hear(told[0]!, { ...answer, fresh: false }))).to.deep.equal([
+    expect(emittedEventsIn(node.hear(told[0]!, { ...answer, fresh: false }))).to.deep.equal([
       { kind: 'acked', id: 'n1.7:1', from: told[0], fresh: false },
     ]);
   });
