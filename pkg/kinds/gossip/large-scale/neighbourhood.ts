@@ -83,19 +83,3 @@ export class Neighbourhood implements LargeScaleCursor, PeerList {
     return rows?.subarray((starts[this.number] ?? 0) + 1, starts[this.number + 1]);
   }
 }
-
-/** Loads these nodes' peer lists into the CPU cache. The loop bodies are short so that cache misses can overlap. */
-export function prefetchRows(
-  { starts, rows }: FlatGraph,
-  nodes: ArrayLike<number>,
-  first: number,
-  end: number,
-): number {
-  let sum = 0;
-  for (let i = first; i < end; i++) sum ^= starts[nodes[i] ?? 0] ?? 0;
-  for (let i = first; i < end; i++) {
-    const node = nodes[i] ?? 0;
-    sum ^= (rows[starts[node] ?? 0] ?? 0) ^ (rows[(starts[node + 1] ?? 1) - 1] ?? 0);
-  }
-  return sum;
-}
