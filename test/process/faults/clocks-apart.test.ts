@@ -27,7 +27,7 @@ describe('nodes whose clocks are seconds apart', () => {
     else process.env['NODE_OPTIONS'] = usual;
   });
 
-  it('have their timestamps corrected, so that no rumor appears to arrive 400 ms or more before it was sent', async () => {
+  it('have their timestamps corrected, so that no rumor appears to finish spreading 400 ms or more before it was sent', async () => {
     const out = join(folder(), 'run');
     const messages = { count: 30, perSecond: 60 };
     const experiment = { experiment: 'gossip', nodes: { count: 4 }, gossip: { messages } } as const;

@@ -30,7 +30,7 @@ const program = process.argv[1] ?? '';
 if (program.endsWith('node.cjs')) {
   const file = require('node:path').join(program, '..', 'version.txt');
   const { renameSync, writeFileSync } = require('node:fs');
-  // Others read it at this moment.
+  // Replace the file atomically, because other processes may be reading it.
   writeFileSync(file + process.pid, '${OTHER}');
   renameSync(file + process.pid, file);
 }`;

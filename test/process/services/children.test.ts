@@ -37,7 +37,7 @@ const SPAWNING = `
   };
   const hanging = { onStart: () => new Promise(() => {}) };
   const long = (letters) => {
-    // Of two bytes each.
+    // Each of these letters takes two bytes.
     const text = 'é'.repeat(letters);
     return { onStart: new Function('return () => console.log("it has", "' + text + '".length)')() };
   };
@@ -136,7 +136,7 @@ describe("status.spawn() with a child that can't start", () => {
     expectFailure('too long', 1_500_000, 'onStart');
   });
 
-  it("explains the limit when the configuration exceeds the system's 1 MiB environment size", async () => {
+  it("fails with ERR_SPAWN when the configuration exceeds the system's 1 MiB environment size", async () => {
     const text = `${SPAWNING} spawn('large', long(600_000), () => d.local.status.stop(() => {}));`;
     // Set a 4 MiB stack to limit the environment to 1 MiB. Linux allows a quarter of the stack size, and macOS always
     // allows 1 MiB.

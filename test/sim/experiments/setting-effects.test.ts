@@ -93,8 +93,8 @@ const NOT_TRIED: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Settings that may have no effect and no warning in the base experiments that match `bases`. The code does read them,
- * but they make no difference in those runs.
+ * Settings that are allowed to have no effect, without a warning, in the experiments that match `bases`. The code does
+ * read them, but they make no difference in those runs.
  */
 const EXEMPTIONS: readonly { path: string; bases: RegExp; reason: string }[] = [
   {

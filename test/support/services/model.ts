@@ -143,7 +143,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   },
   /**
    * Checks each member's version of `news`. This has to poll, because a member restarted by another node doesn't
-   * receive the service until the first node learns of the restart.
+   * receive the service until `model.first` learns of the restart.
    */
   async hear(model) {
     const { cluster, first, told } = model;

@@ -68,7 +68,7 @@ describe('AgreementMonitor', () => {
     expect([...master.unfinished]).to.deep.equal([n2]);
   });
 
-  it("stops waiting for a node that gave up when there's no oracle", () => {
+  it('stops waiting for a node that reaches maxRounds under "stop: local"', () => {
     const master = monitor('local');
     master.observe(record(n1, { kind: 'exhausted' }));
     expect(master.unfinished.has(n1)).to.equal(false);

@@ -273,13 +273,13 @@ describe('the master in virtual time', () => {
     });
   }
 
-  describe('with the whole run frozen at any moment by a stop (Ctrl-Z), a system sleep, or a busy master', () => {
+  describe('when the whole run freezes', () => {
     for (const [cause, minMs] of [
       ['stop', 300],
       ['sleep', 3000],
       ['work', 300],
     ] as const) {
-      it(`marks no node as failed, and records ${cause === 'work' ? 'nothing if the master was only busy' : `the length of a ${cause}`}`, async () => {
+      it(`marks no node as failed, and records ${cause === 'work' ? 'no suspension if the master was only busy' : `the time suspended after ${cause === 'stop' ? 'Ctrl-Z' : 'system sleep'}`}`, async () => {
         const random = Random.fromSeed(1).fork(cause);
         await outcomesAt(running.slice(1, -3), async (atMs) => {
           const ms = minMs + random.integer(100_000);

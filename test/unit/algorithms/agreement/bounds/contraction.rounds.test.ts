@@ -29,7 +29,7 @@ const rounds = (given: AgreementSetting, ratio: bigint, maxRounds = 1_000): numb
   roundsToReach(given, fraction(ratio), ONE, maxRounds);
 
 describe('roundsToReach', () => {
-  it('is exact for a factor of 1/b when spread/epsilon is at or next to a power of b, unlike a logarithm', () => {
+  it('avoids rounding errors when the factor is 1/b and spread/epsilon is b^k or b^k ± 1', () => {
     let large = 0;
     let small = 0;
     for (let b = 2; b <= 20; b++) {
