@@ -267,9 +267,9 @@ describe('the model checker with twins', () => {
     const { violation } = explore(config, { seed: 1 });
     expect(violation?.text).to.match(/^agreement: /);
     expect(violation?.path.join('\n')).to.include('from n1a').and.include('from n1b');
-    expect(explore(config, { seed: 1, replay: violation?.path }).violation).to.deep.equal(
-      violation,
-    );
+    const replayed = explore(config, { seed: 1, replay: violation?.path }).violation;
+    // The search stops at the first choice of twins that fails, and a later one could fail sooner.
+    expect(violation).to.deep.equal({ ...replayed, mayNotBeShortest: true });
   });
 
   for (const [name, needs] of [
