@@ -44,14 +44,15 @@ describe('the playground @slow', () => {
     if (counter === undefined) continue;
     it(`crashes one more node each time the crash counter is incremented in "${name}"`, async () => {
       const first = Number(counter.value) + 1;
+      const last = first + quickOrLong(2, 3);
       let changed = text;
-      for (let crashes = first; crashes < first + quickOrLong(3, 4); crashes++) {
+      for (let crashes = first; crashes <= last; crashes++) {
         changed = applyChoice(changed, counter.field, `${crashes}`);
         const { stage } = await simulate(changed);
         expect(stage.nodes.filter(({ dead }) => dead.length > 0)).to.have.length(crashes);
       }
       const fewerNodes = applyChoice(changed, 'nodes.count', '6');
-      expect(Number(crashCounterOf(fewerNodes)?.value)).to.be.below(first + 2);
+      expect(Number(crashCounterOf(fewerNodes)?.value)).to.be.below(last);
       expect(crashCounterOf(applyChoice(changed, counter.field, '0'))?.value).to.equal('0');
     });
   }
