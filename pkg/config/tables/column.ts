@@ -53,7 +53,10 @@ export function columnIn(text: string, selection: Selection): Column {
     throw new DataFileError('A JSON file must contain a list of numbers, such as [1, 2.5, 3].');
   const all = tablesIn(text, selection);
   const needsColumns =
-    row !== undefined || selection.rowLabels === true || (typeof column === 'number' && column > 1);
+    all.some(hasQuotedEmptyCorner) ||
+    row !== undefined ||
+    selection.rowLabels === true ||
+    (typeof column === 'number' && column > 1);
   const single = all.find(({ delimiter }) => delimiter === 'none');
   const split = all.filter((table) => table !== single);
   if (single !== undefined && !needsColumns) for (const table of split) rejectRowNumbers(table);
@@ -66,6 +69,11 @@ export function columnIn(text: string, selection: Selection): Column {
     read: () => selectedIn(table, selection),
   }));
   return agreedResult(readings, ({ values }) => values);
+}
+
+/** Whether the header is like R's `"" load`, which can't be the name of a single column. */
+function hasQuotedEmptyCorner({ rows }: Table): boolean {
+  return /^""\s+\S/.test(textHeader(rows)?.text ?? '');
 }
 
 /** Throws if lines such as `1,21` and `2,22` could be numbered rows as well as numbers with decimal commas. */
@@ -260,6 +268,7 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
   if (!isHeader)
     return (
       !MISTYPED.test(own) &&
+      !isNumberedMissingValue(own) &&
       !/^\P{L}*\d\P{L}*$/u.test(own) &&
       pairs.every(
         ([cell, below]) => below === '' || UNIT.test(cell) || isNumber(cell) !== isNumber(below),
@@ -272,6 +281,12 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
     own.split(/\s+/).every(isNumber) ||
     pairs.some(([cell]) => isNumber(cell));
   return !isData || cells.length !== data.cells.length;
+}
+
+/** Whether the text is a row number followed by a missing value, such as `1 NA`. */
+function isNumberedMissingValue(text: string): boolean {
+  const value = /^\d+\s+(\S+)$/.exec(text)?.[1];
+  return value !== undefined && isMissingValue(value);
 }
 
 interface ColumnPosition {
