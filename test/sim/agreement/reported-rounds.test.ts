@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import Papa from 'papaparse';
 import { explore, run } from '../../../pkg/lab/index.ts';
+import { Realm } from '../../../pkg/user-code/realm.ts';
 import { expectLabError } from '../../support/experiments/refusal.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -82,6 +83,12 @@ describe('an averaging rule with settings and random numbers', () => {
     expect(await valuesWith(1))
       .to.deep.equal(await valuesWith(1))
       .and.not.deep.equal(await valuesWith(2));
+  });
+
+  it('gives the same values after many other files have been loaded', async () => {
+    const before = await valuesWith(1);
+    for (let file = 0; file < 20; file++) Realm.of(`exports.file = ${file};`);
+    expect(await valuesWith(1)).to.deep.equal(before);
   });
 
   it("is rejected by the model checker, which can't try every random number", async () => {
