@@ -2,7 +2,8 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { StateRecorder } from '../../../pkg/user-code/state-recorder.ts';
+import { Realm } from '../../../pkg/user-code/realm.ts';
+import { StateRecorder, isBuiltInPrototype } from '../../../pkg/user-code/state-recorder.ts';
 
 const index = fc.nat(5);
 const leaf = fc.constantFrom(0, -0, 1, 'a', null, undefined, Infinity, Number.NaN, 1n);
@@ -21,6 +22,22 @@ function apply(all: any[], { target, key, source, leaf: value, kind }: any): voi
   else if (container instanceof Map) container.set(key, item);
   else container[key] = item;
 }
+
+describe('isBuiltInPrototype', () => {
+  for (const [source, expected] of [
+    ['Date', true],
+    ['Map', true],
+    ['class Date {}', false],
+    ['class Date extends Map {}', false],
+    ['class Date extends globalThis.Date {}', false],
+    ['class Deadline extends Date {}', false],
+  ] as const) {
+    it(`returns ${expected} for "${source}" in a protocol`, () => {
+      const { prototype } = Realm.fresh(`exports.default = ${source};`).load() as any;
+      expect(isBuiltInPrototype(prototype)).to.equal(expected);
+    });
+  }
+});
 
 describe('StateRecorder', () => {
   it('gives the same record as a new recorder after any series of changes @slow', () => {
