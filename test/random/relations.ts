@@ -85,11 +85,9 @@ async function compare(
 function damageTrace({ result, records, plan, draw, demand }: Subject): void {
   const judge = (trace: readonly TraceRecord[]) =>
     reportOf({ plan }, JSON.parse(JSON.stringify(trace)));
-  demand(
-    'the stored trace gives the same checks',
-    same(judge(records).checks, result.checks),
-    result.checks,
-  );
+  // The `faults` finding compares the run with its configuration, so the trace alone can't reproduce it.
+  const checks = result.checks.filter(({ name }) => name !== 'faults');
+  demand('the stored trace gives the same checks', same(judge(records).checks, checks), checks);
   const index = draw.random.integer(records.length);
   const record = records[index]!;
   // Don't remove a node's last record. That would look like the normal loss of records in a crash, so the checks might

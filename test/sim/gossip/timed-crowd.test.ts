@@ -94,7 +94,12 @@ describe('a large-scale simulation with message delays or a custom protocol', ()
         'sent',
         name.startsWith('push-pull') ? 'rounds' : 'lastDeliveryMs',
       ]) {
-        const [full = [], sums = []] = samples.map((runs) => runs.map((run) => run[metric] ?? NaN));
+        // A rumor has no delivery time if every message from its origin was lost.
+        const [full = [], sums = []] = samples.map((runs) =>
+          runs
+            .filter((run) => metric !== 'lastDeliveryMs' || run['payloadsPerDelivery'] !== null)
+            .map((run) => run[metric] ?? NaN),
+        );
         const standardError = Math.sqrt(varianceOfMean(full) + varianceOfMean(sums));
         expect(meanOf(sums), metric).to.be.closeTo(meanOf(full), 3.5 * standardError + 1e-9);
       }

@@ -38,7 +38,7 @@ export function figureOf<K extends Figure['kind']>(
 }
 
 /** Asserts the invariants that the rendering code relies on. */
-export function expectValidPage(page: Page): void {
+export function expectValidPage(page: Page, ids: readonly string[] = []): void {
   // Reject NaN and Infinity, which JSON can't represent. We collect the bad fields and assert once, because one
   // assertion per number would be slow.
   const wrong: string[] = [];
@@ -47,7 +47,10 @@ export function expectValidPage(page: Page): void {
     return value;
   });
   expect(wrong, "fields that aren't finite numbers").to.deep.equal([]);
-  expect(page.summary).to.match(/^(?:[A-Z0-9]|n\d).*[^.\s]$/);
+  expect(page.summary).to.match(/^.+[^.\s]$/);
+  // A node's name keeps its case at the start of a sentence.
+  if (!ids.includes(page.summary.split(/[ ,]/)[0]!))
+    expect(page.summary).to.match(/^(?:[A-Z0-9]|n\d)/);
   for (const figure of page.figures) {
     expect(figure.title, figure.kind).to.match(/^\S.*[^.\s]$/);
     expect(figure.caption, figure.title).to.match(/^[A-Z].*\.$/s);
