@@ -12,6 +12,11 @@ const VALUES = [
   'new Set()',
   'new Set([1])',
   'new Map()',
+  ...[1, 2].flatMap((n) => [
+    `new (class extends Date { valueOf() { return 0; } })(${n})`,
+    `new (class extends Set { *[Symbol.iterator]() {} })([${n}])`,
+    `new (class extends Map { [Symbol.iterator]() { return this.values(); } })([[${n}, 0]])`,
+  ]),
   '({ a: 1, b: 2 })',
   '({ b: 2, a: 1 })',
   '"\\ud800"',
