@@ -1,12 +1,14 @@
 /** Reads one number per node from a single table column or row. */
 import { count, shortList } from '../../core/wording.ts';
 import { readNumber } from '../exact-numbers.ts';
+import { columnWarnings } from './column-warnings.ts';
 import { hasHeader, tablesIn } from './delimiters.ts';
 import {
   countsUp,
   decimalMarkOf,
   isMissingValue,
   isNumber,
+  isPlaceholder,
   isWholeNumber,
   standardNumber,
   type Cell,
@@ -32,8 +34,7 @@ export interface Column {
   readonly labels: readonly (readonly string[])[];
   /** Where the values were found. */
   readonly place: string;
-  /** The skipped lines that the user may have meant as data. */
-  readonly skipped?: readonly number[];
+  readonly warnings?: readonly string[];
 }
 
 /** Selects a column or row by name, or by position starting at 1. */
@@ -106,7 +107,8 @@ function couldBeSeveralColumns(table: Table, single: Table): boolean {
   return hasIds || body[0] === table.rows[0] || !hasHeader(single);
 }
 
-function selectedIn(table: Table, { column, row, firstCell, rowLabels }: Selection): Column {
+function selectedIn(table: Table, selection: Selection): Column {
+  const { column, row, firstCell, rowLabels } = selection;
   const start = firstCell ?? (rowLabels === undefined ? undefined : rowLabels ? 'name' : 'value');
   const [only, second] = table.rows;
   const cells = only?.cells.slice(0, filledWidth(only.cells)) ?? [];
@@ -126,7 +128,7 @@ function selectedIn(table: Table, { column, row, firstCell, rowLabels }: Selecti
       labels: [],
       place: `line ${only.line}`,
     };
-  return row === undefined ? numbersInColumn(table, column) : numbersInRow(table, row, start);
+  return row === undefined ? numbersInColumn(table, selection) : numbersInRow(table, row, start);
 }
 
 function valuesOf(cells: readonly Cell[], table: Table): readonly unknown[] {
@@ -140,7 +142,7 @@ function notNumber({ line, text }: Cell): string {
   return `Line ${line} has ${cellText(text)} instead of a number.`;
 }
 
-function numbersInColumn(table: Table, column: string | number | undefined): Column {
+function numbersInColumn(table: Table, { column, ...layout }: Selection): Column {
   const { place, header } =
     typeof column === 'string' ? columnTitled(table, column) : columnAt(table, column);
   const cellOf = ({ line, cells }: Row): Cell => ({ line, text: cells[place] ?? '' });
@@ -182,32 +184,11 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
     values,
     labels,
     place: `column ${place + 1}, starting at line ${data.line}`,
-    skipped: skippedLines(table, body, place, titles?.line ?? data.line),
+    warnings: columnWarnings(
+      { table, header: titles, body, place },
+      typeof column === 'string' ? { ...layout, header: true } : layout,
+    ),
   };
-}
-
-/**
- * Finds the skipped lines that the user may have meant as data. A label such as `#f00` looks like a comment, and a
- * missing value in a single column looks like a blank line.
- */
-function skippedLines(
-  { comments }: Table,
-  body: readonly Row[],
-  place: number,
-  after: number,
-): readonly number[] {
-  const width = usualWidth(body);
-  const commented = comments.filter(
-    ({ line, cells }) => line > after && cells.length === width && isNumber(cells[place]),
-  );
-  const commentLines = new Set(comments.map(({ line }) => line));
-  const blank =
-    width > 1
-      ? []
-      : body.filter(({ line }, i) => body[i + 1]?.line === line + 2 && !commentLines.has(line + 1));
-  return [...commented.map(({ line }) => line), ...blank.map(({ line }) => line + 1)].toSorted(
-    (a, b) => a - b,
-  );
 }
 
 /** Distinguishes a header, which fills several cells, from a caption, which fills only the first cell. */
@@ -268,7 +249,7 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
   if (!isHeader)
     return (
       !MISTYPED.test(own) &&
-      !isNumberedMissingValue(own) &&
+      !isPlaceholder(own) &&
       !/^\P{L}*\d\P{L}*$/u.test(own) &&
       pairs.every(
         ([cell, below]) => below === '' || UNIT.test(cell) || isNumber(cell) !== isNumber(below),
@@ -281,12 +262,6 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
     own.split(/\s+/).every(isNumber) ||
     pairs.some(([cell]) => isNumber(cell));
   return !isData || cells.length !== data.cells.length;
-}
-
-/** Whether the text is a row number followed by a missing value, such as `1 NA`. */
-function isNumberedMissingValue(text: string): boolean {
-  const value = /^\d+\s+(\S+)$/.exec(text)?.[1];
-  return value !== undefined && isMissingValue(value);
 }
 
 interface ColumnPosition {

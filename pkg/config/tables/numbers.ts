@@ -67,6 +67,14 @@ export function isMissingValue(cell: string): boolean {
   return MISSING.test(cell);
 }
 
+/** Whether a cell stands in for a finite number, as `Inf` and `<NA>` do. A row number may come first, as in `1 NA`. */
+export function isPlaceholder(cell: string): boolean {
+  const value = cell.replace(/^\d+\s+/, '');
+  return (
+    value !== '' && (isMissingValue(value) || /^(?:[+-]?inf(?:inity)?|<na>|\.|"")$/i.test(value))
+  );
+}
+
 /** Whether the cells are consecutive integers starting at 0 or 1. */
 export function countsUp(cells: readonly string[]): boolean {
   const first = cells[0] === '0' ? 0 : 1;
