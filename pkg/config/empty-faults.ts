@@ -1,4 +1,4 @@
-/** A fault on 0 nodes is no fault. That lets a sweep over the number of faulty nodes start from its baseline. */
+/** A fault on 0 nodes is ignored. That lets a sweep over the number of faulty nodes start from its baseline. */
 import type { Experiment } from '../experiment/experiment.ts';
 import { faultsOf, kindSetting } from '../experiment/schema/nodes.ts';
 import type { Path } from '../experiment/schema/problem.ts';
