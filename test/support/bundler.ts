@@ -1,5 +1,5 @@
 /**
- * `.mocharc.yaml` loads this file so that esbuild is loaded before any test changes the working directory. esbuild
+ * `test/mocha/base.cjs` loads this file so that esbuild is loaded before any test changes the working directory. esbuild
  * spawns its processes in the directory where it was first loaded. If that were a temporary folder, later tests in the
  * same process would fail with `spawn esbuild ENOENT` once the folder was removed.
  */

@@ -1,6 +1,6 @@
 /**
  * Fixes the seed for property tests so that failures are reproducible. Set `PROPERTY_SEED` to try other values. Loaded
- * by `.mocharc.yaml`.
+ * by `test/mocha/base.cjs`.
  */
 import { configureGlobal } from 'fast-check';
 
