@@ -18,12 +18,13 @@ type NodeState =
   | 'drained'
   | 'dead';
 
-type NodeEvent = 'join' | 'ready' | 'go' | 'crash' | 'drain' | 'report' | 'die' | 'restart';
+type NodeEvent =
+  'join' | 'leave' | 'ready' | 'go' | 'crash' | 'drain' | 'report' | 'die' | 'restart';
 
 const TRANSITIONS: Transitions<NodeState, NodeEvent> = {
   starting: { join: 'joined', die: 'dead' },
-  // Before the run starts, a manually started node can be restarted and join again.
-  joined: { join: 'joined', ready: 'ready', die: 'dead' },
+  // Until all nodes have joined, a manually started node can leave and join again, possibly from another address.
+  joined: { join: 'joined', leave: 'starting', ready: 'ready', die: 'dead' },
   ready: { go: 'running', die: 'dead' },
   running: { crash: 'crashed', drain: 'draining', die: 'dead' },
   crashed: { die: 'dead' },

@@ -71,8 +71,6 @@ export class MasterLink {
 
   linkUp(): void {
     clearTimeout(this.#lostTimer);
-    const isFirstConnection = this.#lostTimer === undefined;
-    if (isFirstConnection && this.#options.byHand) this.#join();
     this.#lostTimer = undefined;
   }
 
@@ -100,7 +98,8 @@ export class MasterLink {
     clearTimeout(this.#lostTimer);
   }
 
-  #join(): void {
+  /** Tells the master where this node listens. */
+  join(): void {
     const { ip: own, port } = this.#node.self;
     const ip = WILDCARDS.has(own)
       ? announcedIp(this.#node.mesh.localIpTo(MASTER) ?? own, this.#options.master.ip)

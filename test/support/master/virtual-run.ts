@@ -83,7 +83,7 @@ export function agreementPlan(f: number, fields: object = {}): RunPlan {
 }
 
 export async function virtualRun(
-  plan: RunPlan,
+  { byHand = false, ...plan }: RunPlan & { readonly byHand?: boolean },
   ...interventions: readonly Intervention[]
 ): Promise<VirtualRun> {
   const clock = new VirtualRunClock();
@@ -97,7 +97,7 @@ export async function virtualRun(
       limits: plan.config.network,
       header: {},
       allowOverBudget: false,
-      start: { by: 'master' },
+      start: { by: byHand ? 'hand' : 'master' },
       log: () => undefined,
       observe(event) {
         if (event.kind === 'record') records.push(event.record);
@@ -105,7 +105,11 @@ export async function virtualRun(
           times[event.kind] = clock.time.now();
       },
     },
-    { clock, process: machine, createPort: (events) => (nodes = new ScriptedNodes(clock, events)) },
+    {
+      clock,
+      process: machine,
+      createPort: (events) => (nodes = new ScriptedNodes(clock, events, !byHand)),
+    },
   );
   const cancels = interventions.map(([atMs, act]) =>
     clock.after(millis(atMs), () => act(nodes, master, machine)),
