@@ -21,6 +21,9 @@ import { applyFaultRequest, parseFaultRequest } from '../lab/injected-faults.ts'
 import type { ExperimentConfig, Result } from '../experiment/experiment.ts';
 import { resolvedOf } from '../lab/planner.ts';
 import { resolveRun } from '../lab/resolve.ts';
+import { commandText, displayPath } from './invocation.ts';
+import { printNotice } from './view/notice.ts';
+import { shellWord } from '../core/shell-word.ts';
 
 /** The minimum time between snapshots. It's longer than the 200 ms that a node's records can take to arrive. */
 const REFRESH_MS = 250;
@@ -34,6 +37,9 @@ const FLUSH_TIMEOUT_MS = 1000;
 
 /** The event that notifies the browser that faults can now be injected. */
 const BEGIN_EVENT = 'event: begin\ndata: now\n\n';
+
+/** Nobody can select a node and click a button in a run that's shorter than this. */
+const USABLE_MS = 2000;
 
 const REQUEST_BYTES_MAX = 100_000;
 
@@ -69,7 +75,7 @@ export class LiveView {
   }
 
   static async open(config: ExperimentConfig, seed: number): Promise<LiveView> {
-    const plan = await resolveRun(config, seed, { disturbed: true });
+    const plan = await resolveRun(config, seed, { isLive: true });
     const secret = randomBytes(16).toString('hex');
     const server = await servePages((...request) => view.#route(...request));
     const view = new LiveView(server, secret, plan);
@@ -118,6 +124,12 @@ export class LiveView {
   async end(result: Result): Promise<void> {
     clearTimeout(this.#timer);
     this.#faults = undefined;
+    if (result.verdict === 'pass' && result.timing.runMs < USABLE_MS) {
+      const longer = shellWord(displayPath(packageFile('#examples/failure-detection.yaml')));
+      printNotice(
+        `This run left little time to inject faults. For a longer run, try: ${commandText('run')} ${longer} --ui --open`,
+      );
+    }
     if (this.#clients.size === 0) return;
     const text = eventText('end', pageOf(result, this.#plan.setup.plan, this.#records));
     const flushes = [...this.#clients].map(

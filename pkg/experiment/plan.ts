@@ -49,6 +49,8 @@ export interface PlanContext extends Pick<RunPlan, 'nodes' | 'schedule'> {
   readonly random: Random;
   /** Whether node or link faults can lose messages. If so, nodes have to request missing messages again. */
   readonly canLose: boolean;
+  /** Whether a user can inject faults during the run, so that nodes have to be prepared for any fault. */
+  readonly isLive?: boolean;
 }
 
 /** A plan's random choices. Writing them to the experiment file makes the run reproducible. */

@@ -15,7 +15,7 @@ import { planRun, type PlanOptions } from './planner.ts';
 export async function resolveRun<K extends KindName>(
   config: ExperimentConfig<K>,
   seed: number,
-  options: Pick<PlanOptions, 'disturbed'> = {},
+  options: Pick<PlanOptions, 'isLive'> = {},
 ): Promise<RunPlan<ExperimentPlan<K>>> {
   return planRun<K>(config, seed, { ...options, lengthMs: await lengthMsOf(config, seed) });
 }

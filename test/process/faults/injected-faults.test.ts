@@ -12,6 +12,9 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { fiveNodes } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { Result } from '../../../pkg/experiment/experiment.ts';
+import { applyFaultRequest, parseFaultRequest } from '../../../pkg/lab/injected-faults.ts';
+import { run as runFile } from '../../../pkg/lab/index.ts';
+import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 
 const [N1, N2, N3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 
@@ -63,6 +66,55 @@ describe('faults injected during a run', () => {
     expect(schedule[0]).to.have.property('forMs').above(0);
     expect(result.config.faults.schedule).to.deep.equal(schedule);
   });
+
+  const inline = inlineProtocols();
+  const experiments: Record<string, () => object> = {
+    agreement: () => ({
+      experiment: 'agreement',
+      nodes: { count: 5 },
+      agreement: { f: 2, rule: 'mean', stop: { after: 6 } },
+      network: { delayMs: { min: 30, max: 60 }, resendMs: 20 },
+    }),
+    gossip: () => ({
+      experiment: 'gossip',
+      nodes: { count: 4 },
+      gossip: { mode: 'push-pull', messages: { count: 10, perSecond: 10, from: ['n1'] } },
+    }),
+    // The check reads the states of crashed nodes, which a killed process can't report at the end.
+    'a custom protocol': () =>
+      inline(
+        `export default {
+          state: () => ({ heard: 0 }),
+          start: (node) => node.after(20, 'beat'),
+          timer(node) { node.broadcast('beat'); node.after(20, 'beat'); },
+          message(node) { node.emit('heard'); if (++node.state.heard === 100) node.decide(1); },
+          checks: { counts: ({ nodes }) => nodes.every(({ state }) => state.heard >= 0) },
+        };`,
+        { nodes: { count: 3 }, protocol: { f: 1 } },
+      ),
+  };
+  for (const [name, experiment] of Object.entries(experiments))
+    for (const fault of ['crash', 'restart', 'pause', 'partition']) {
+      it(`pass ${name} after the ${fault} and heal buttons, as the same schedule does`, async () => {
+        const counts = { n2: 0, others: 0 };
+        const { result, path } = await run(
+          { ...experiment(), engine: 'tcp' },
+          ({ node }, faults) => {
+            const click = (body: object) =>
+              queueMicrotask(() => applyFaultRequest(parseFaultRequest(body, [N2]), faults));
+            if (node === N2 && ++counts.n2 === 2) click({ fault, nodes: [N2] });
+            if (node !== N2 && counts.n2 >= 2 && ++counts.others === 10) click({ fault: 'heal' });
+          },
+        );
+
+        const scheduled = await runFile(join(path, 'config.yaml'), { engine: 'sim' });
+        expect(result.config.faults.schedule.map((entry) => entry.fault)).to.deep.equal([fault]);
+        expect([result.verdict, scheduled.verdict], JSON.stringify(result.checks)).to.deep.equal([
+          'pass',
+          'pass',
+        ]);
+      });
+    }
 
   it('mark the result as outsideModel when they exceed the fault budget', async () => {
     const few = fiveNodes({
