@@ -13,8 +13,8 @@ engine: tcp # tcp runs one process per node; sim runs all nodes in one process, 
 # seed: 7 # makes random choices repeatable; by default, a random seed is chosen and printed
 
 nodes:
-  count: 7 # n1 to n7
-  inputs: [0.30, 0.40, 0.50, 0.90, 0.10, 0.75, 0.20] # each node's initial value
+  # One initial value per node, for n1 to n7. For ten nodes with random values, replace the next line with `count: 10`.
+  inputs: [0.30, 0.40, 0.50, 0.90, 0.10, 0.75, 0.20]
 
 agreement:
   model: async-crash # nodes can crash, and delays are unbounded; --list algorithms shows all models

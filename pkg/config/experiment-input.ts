@@ -21,7 +21,8 @@ type NodesField<Section> = object extends Section
   ? { readonly nodes?: Section | undefined }
   : { readonly nodes: Section };
 
-/** `count` is optional, because a list of inputs implies it. */
+/** `count` is optional, because a list of inputs implies it. `inputs` is optional too, because it has a default. */
 type WithOptionalCount<Section> = Section extends { count: number }
-  ? Omit<Section, 'count'> & { count?: number | undefined }
+  ? | (Omit<Section, 'count'> & { count?: number | undefined })
+    | (Omit<Section, 'inputs'> & { inputs?: undefined })
   : Section;

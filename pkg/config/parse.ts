@@ -17,12 +17,16 @@ import {
   valueText,
   type Path,
   type Problem,
+  valueAt,
 } from '../experiment/schema/problem.ts';
 import { validate } from './validate.ts';
 import { withDefaults } from './written-settings.ts';
 import type { YamlSource } from './yaml-source.ts';
 import { inlineWithSweep } from './tables/swept-files.ts';
 import { yamlWarnings } from './yaml-warnings.ts';
+import { DEFAULT_INPUTS_NOTE } from '../experiment/schema/sections/nodes.ts';
+import { withImpliedCount } from './dependent-defaults.ts';
+import { propertiesOf } from '../core/json.ts';
 
 // Re-export the types for every experiment kind, because the web pages compile against our declaration files.
 export type * from '../kinds/registry.ts';
@@ -53,7 +57,9 @@ export function parseExperiment(
     const inlined = inlineWithSweep(normalize(written, [], written), (each) =>
       inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each)),
     );
-    return { ...inlined, data: withDefaults(inlined.data) };
+    const data = withDefaults(withImpliedCount(inlined.data, source.value));
+    if (!setsInputs(inlined.data) && setsInputs(data)) addNote(data, DEFAULT_INPUTS_NOTE);
+    return { ...inlined, data };
   };
   const { data, problems: unread } = complete(value);
   const doubts = yamlWarnings(
@@ -82,6 +88,14 @@ export function parseExperiment(
     ...located.toSorted((a, b) => rank(a) - rank(b)),
     ...issues,
   ]);
+}
+
+function setsInputs(data: unknown): boolean {
+  const swept = Object.keys(propertiesOf(valueAt(data, ['sweep']))).flatMap(sweptNames);
+  return (
+    valueAt(data, ['nodes', 'inputs']) !== undefined ||
+    swept.some((name) => name === 'nodes' || name.startsWith('nodes.inputs'))
+  );
 }
 
 /**

@@ -117,6 +117,8 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
     issue.code === 'invalid_value' ? issue.values.map(String) : discriminatorValues(schemas);
   const comma = typeof value === 'string' ? commaAdvice(value, schemas) : undefined;
   if (comma !== undefined) return comma;
+  const swept = sweepAdvice(value, path, schemas, names);
+  if (swept !== undefined) return `must be ${words}. ${swept}`;
   const sibling = typeof value === 'string' ? siblingAccepting(value, path, root) : undefined;
   if (sibling !== undefined) return `must be ${words}. Did you mean to set ${sibling}?`;
   if (typeof value === 'string' && names.length > 0) {
@@ -134,6 +136,26 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
     issue.code === 'too_big' ? schemas.find((node) => 'reason' in node)?.['reason'] : '';
   const why = typeof reason === 'string' && reason !== '' ? ` ${reason}` : '';
   return `must be ${words.replace(/^a number that is /, '')}.${why}${percentHint(issue, value)}`;
+}
+
+/** Suggests a sweep if a setting that takes one number or name got several, as in `1,2,3` or `[1, 2, 3]`. */
+function sweepAdvice(
+  value: unknown,
+  path: Path,
+  schemas: readonly SchemaNode[],
+  names: readonly string[],
+): string | undefined {
+  const items = typeof value === 'string' ? value.split(/,\s*/) : value;
+  if (!isArray(items) || items.length < 2 || path.length < 2 || path[0] === 'sweep')
+    return undefined;
+  const types = new Set(schemas.flatMap(branches).map(({ type }) => type));
+  const takesNumber = types.has('number') || types.has('integer');
+  const texts = items.map(String);
+  const areValues = texts.every(
+    (text) => names.includes(text) || (takesNumber && /^-?[\d.]+(?:e-?\d+)?$/.test(text)),
+  );
+  if (!areValues || types.has('array') || typeof path.at(-1) === 'number') return undefined;
+  return `To compare several values, use a sweep: --set 'sweep.${pathText(path)}=[${texts.join(', ')}]'`;
 }
 
 /** Explains the type errors that wouldn't be obvious from the value alone. */

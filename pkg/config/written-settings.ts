@@ -2,7 +2,7 @@
  * Keeps track of what a sweep's file said before its defaults were applied. Some defaults depend on other settings, so
  * each combination has to start from what was written, just like a run with `--set`.
  */
-import { isArray } from '../core/json.ts';
+import { isArray, isSameJson } from '../core/json.ts';
 import { type Path, isMapping, valueAt } from '../experiment/schema/problem.ts';
 import { withDependentDefaults } from './dependent-defaults.ts';
 import { setAt } from './overrides.ts';
@@ -49,6 +49,17 @@ function filledIn(written: unknown, resolved: unknown, path: Path): (readonly [s
   return Object.entries(resolved).flatMap(([key, value]) =>
     filledIn(valueAt(written, [key]), value, [...path, key]),
   );
+}
+
+/** Whether a setting has the schema's default, or the default that follows from the other settings. */
+export function hasDefaultValue(config: unknown, name: string): boolean {
+  const path = name.split('.');
+  const value = valueAt(config, path);
+  if (value === undefined) return true;
+  const isIn = (data: unknown): boolean =>
+    isSameJson(value, valueAt(experimentSchema.safeParse(data).data, path));
+  const rest = withoutField(config, path);
+  return isIn(rest) || isIn(withDependentDefaults(rest));
 }
 
 /** Returns a copy without the setting at a path. */

@@ -4,7 +4,7 @@ import { axesOf, combinationsOf } from '../config/combinations.ts';
 import { withDependentDefaults } from '../config/dependent-defaults.ts';
 import { mapPaths } from '../config/paths.ts';
 import { validate } from '../config/validate.ts';
-import { withoutField } from '../config/written-settings.ts';
+import { withoutField, hasDefaultValue } from '../config/written-settings.ts';
 import { isRecord, isSameJson } from '../core/json.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { randomFaultsOf } from '../experiment/random-faults.ts';
@@ -12,6 +12,8 @@ import { WINDOW_MS } from '../experiment/schema/sections/random-faults.ts';
 import { RUN_MS } from '../experiment/schema/sections/run.ts';
 import { differingCode, type CodeDigests } from './code/code-version.ts';
 import { shortList } from '../core/wording.ts';
+import { RESEND_MS } from '../experiment/schema/sections/network.ts';
+import { OWN_VERSION } from './own-version.ts';
 
 /** An experiment and the hashes of the code that it references. Data from its CSV files is part of `config`. */
 export interface ExperimentVersion {
@@ -36,13 +38,8 @@ const LISTED_MAX = 4;
 export function differenceOf(stored: StoredVersion, now: ExperimentVersion): string | undefined {
   const { experiment } = validate(stored.config);
   if (experiment === undefined) return 'the stored experiment is invalid';
-  // Releases up to 0.4, which didn't store their build, had a lower default time limit for synchronous rounds.
-  const hasOldLimit =
-    stored.build === undefined &&
-    experiment.experiment === 'agreement' &&
-    experiment.master.runMs === RUN_MS;
-  const master = { ...experiment.master, ...(hasOldLimit && { runMs: now.config.master.runMs }) };
-  const before = { ...experiment, master, name: experiment.name ?? '' };
+  const named = { ...experiment, name: experiment.name ?? '' };
+  const before = stored.build === OWN_VERSION ? named : withGrownDefaults(named, now.config);
   // Without hashes, paths are the only way to tell whether the code is the same.
   const [a, b] =
     stored.code === undefined
@@ -54,6 +51,28 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
     code && `the code in ${code} is different`,
   ].filter((clause) => clause !== undefined);
   return clauses.length === 0 ? undefined : clauses.join(', and ');
+}
+
+/**
+ * Updates the defaults that were constants in earlier releases and now grow with other settings, so that the same file
+ * still counts as the same experiment. Use this only for runs that will be repeated.
+ */
+export function withGrownDefaults(
+  stored: ExperimentConfig,
+  now: ExperimentConfig,
+): ExperimentConfig {
+  if (stored.experiment !== 'agreement' || now.experiment !== 'agreement') return stored;
+  const { master, network } = stored;
+  const hasOldResend =
+    network.resendMs === RESEND_MS &&
+    now.network.resendMs > RESEND_MS &&
+    hasDefaultValue(now, 'network.resendMs');
+  const hasOldLimit = master.runMs === RUN_MS || hasOldResend;
+  return {
+    ...stored,
+    master: { ...master, ...(hasOldLimit && { runMs: now.master.runMs }) },
+    network: { ...network, ...(hasOldResend && { resendMs: now.network.resendMs }) },
+  };
 }
 
 /** Returns a clause that names the settings that differ, or undefined if there are none. */

@@ -5,6 +5,7 @@ import { experimentDocument } from '../../config/yaml-text.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { type UnknownRecord, isRecord } from '../../core/json.ts';
+import { withDependentDefaults } from '../../config/dependent-defaults.ts';
 
 /** The configuration sections that all experiment kinds share. Each can be omitted partly or entirely. */
 const COMMON_SECTIONS = ['network', 'trace', 'faults', 'master', 'security'] as const;
@@ -18,7 +19,9 @@ export function minimalYaml(config: ExperimentConfig): string {
   const { sections, search } = kindOf(config);
   let data: UnknownRecord = { ...config };
   const attempt = (candidate: UnknownRecord): void => {
-    if (canonical !== undefined && canonicalForm(candidate) === canonical) data = candidate;
+    // Loading the file applies the defaults that depend on other settings, which can differ from the schema's.
+    const forms = [candidate, withDependentDefaults(candidate)].map(canonicalForm);
+    if (canonical !== undefined && forms.every((form) => form === canonical)) data = candidate;
   };
   for (const name of ['nodes', ...sections, ...COMMON_SECTIONS]) {
     attempt(without(data, name));

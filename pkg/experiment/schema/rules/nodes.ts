@@ -97,7 +97,7 @@ export const inputRules: readonly ConfigRule[] = [
       else if (inputs.length !== n) {
         refuse.withoutValue(
           'nodes.inputs',
-          `Expected one input per node (${n} in total), but got ${inputs.length}. Set nodes.count to ${inputs.length}, or use random inputs: {uniform: {min: 0, max: 1}}.`,
+          `Expected one input per node (${n} in total), but got ${inputs.length}. Set nodes.count to ${inputs.length}, or use random inputs with --set 'nodes.inputs={uniform: {min: 0, max: 1}}'.`,
         );
       }
     },

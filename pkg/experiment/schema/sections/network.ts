@@ -127,6 +127,9 @@ const links = z.strictObject({
     }),
 });
 
+/** The default for `network.resendMs`, unless the network is slow. */
+export const RESEND_MS = 200;
+
 const about = {
   summary: 'These settings apply to every link for the whole run.',
   description: 'Message delays, link faults, and size limits.',
@@ -147,11 +150,14 @@ export const agreementNetworkSchema = links
       }),
     resendMs: millisSchema
       .gt(0)
-      .default(200)
+      .default(RESEND_MS)
       .meta({
+        summary:
+          'How long a node waits without progress before it requests missing messages again. The default grows to twice the longest delay.',
         description:
           'How long a node waits without progress before it requests missing messages again. This setting applies if `loss` is above 0, or if ' +
-          '`faults.schedule` has a loss or partition. A smaller value recovers sooner but sends more messages.',
+          '`faults.schedule` has a loss or partition. A smaller value recovers sooner but sends more messages. On a slow network, ' +
+          'the default is twice the longest delay, or 10 times the mean of an exponential delay.',
         unit: 'ms',
       }),
   })

@@ -9,6 +9,7 @@ import {
   portSchema,
   valueSchema,
 } from './values.ts';
+import { setDefault, valueAt } from '../problem.ts';
 
 /** The maximum number of nodes when each node has its own links and trace records. */
 export const NODES_MAX = 1000;
@@ -36,13 +37,23 @@ const inputsOf = <Value extends z.ZodType>(value: Value) =>
       title: 'a list with one value per node, {uniform: {min, max}}, or a file such as data.csv',
       summary:
         "Each node's starting value, as a list, `{uniform: {min, max}}`, or a " +
-        '[file](reference/experiment-file.md#inputs). Custom protocols accept any values, not only numbers.',
+        '[file](reference/experiment-file.md#inputs). Agreement and averaging default to uniform values from 0 to 1. ' +
+        'Custom protocols accept any values, not only numbers.',
       description:
         'The value that each node starts with. A custom protocol can list any values, not just numbers. If a file has several numeric columns, choose one with ' +
-        '`{file: data.csv, column: price}`.',
+        '`{file: data.csv, column: price}`. For agreement and averaging, the default is `{uniform: {min: 0, max: 1}}`.',
     });
 
 const inputs = inputsOf(valueSchema);
+
+/** Gives random inputs to nodes that have only a count. This runs on the file's data, before validation. */
+export function addDefaultInputs(data: unknown): void {
+  if (valueAt(data, ['nodes']) !== undefined)
+    setDefault(data, 'nodes', 'inputs', { uniform: { min: 0, max: 1 } });
+}
+
+export const DEFAULT_INPUTS_NOTE =
+  "Using uniformly random inputs from 0 to 1, because nodes.inputs isn't set.";
 
 /** The schema for `nodes.count`, where `most` is the limit for this experiment kind. */
 const count = (most: number) => z.int().min(1).max(most);
@@ -133,7 +144,7 @@ const about = {
 };
 
 export const nodesSchema = z
-  .union([counted.meta({ required: ['inputs'] }), z.array(listed).min(1).max(NODES_MAX)])
+  .union([counted.meta({ required: [] }), z.array(listed).min(1).max(NODES_MAX)])
   .meta(about);
 
 const withoutInputs = counted.extend({ inputs: inputs.optional() }).meta({ required: [] });
