@@ -33,7 +33,7 @@ const SIGNATURES: readonly (readonly [RegExp, Language])[] = [
 
 /** Matches the extra files and folders that come from editors, archivers, and `--start`. */
 export const CLUTTER =
-  /^(?:\..*|__MACOSX|__pycache__|node_modules|runs|venv|murmuration\.py|.*\.config\.[cm]?[jt]s)$/;
+  /^(?:\..*|__MACOSX|__pycache__|node_modules|runs|venv|murmuration\.py|.*\.config\.[cm]?[jt]s|.*:Zone\.Identifier)$/;
 
 const BYTES_MAX = 20 * 2 ** 20;
 const FILES_MAX = 1000;
@@ -76,6 +76,20 @@ export function programIn(path: string, challenge: Challenge, scratch: string): 
   if (UNREADABLE_ARCHIVE.test(path))
     throw refusal('is in an unsupported archive format. Unpack it, or use a zip file');
   throw refusal("isn't a JavaScript, TypeScript, or Python program, and it isn't executable");
+}
+
+/** Whether a folder or zip file has several programs or archives in it, as the export of a whole class does. */
+export function mayHoldSeveral(path: string, scratch: string): boolean {
+  const isFolder = statSync(path).isDirectory();
+  if (!isFolder && !isZip(path)) return false;
+  try {
+    const entries = entriesOf(isFolder ? path : unpack(path, scratch));
+    return entries.filter((entry) => isMain(entry) || /\.zip$/i.test(entry.path)).length > 1;
+  } catch (error) {
+    // Grading has already reported why the archive can't be unpacked.
+    if (error instanceof LabError) return false;
+    throw error;
+  }
 }
 
 const isZip = (path: string): boolean => submittedText(path).startsWith('PK\u0003\u0004');

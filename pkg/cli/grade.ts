@@ -1,5 +1,5 @@
 /** `grade`: checks student submissions, and writes a score and a reason for each one to CSV and JSON files. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gradeAttempt, type Grade, notGraded } from '../challenge/grader.ts';
 import { canvasStudentOf } from '../challenge/canvas.ts';
@@ -17,11 +17,13 @@ import { isHelpOrVersion, createParser } from './parser.ts';
 import { labelledLine } from './view/verdict-lines.ts';
 import { printable } from './view/printable.ts';
 import { numberOption, stringOption } from './option-types.ts';
+import { mayHoldSeveral } from '../challenge/submission.ts';
+import { withTemporaryFolder } from '../lab/temporary-folder.ts';
 
 const COLUMNS = ['submission', 'verdict', 'points', 'of', 'world', 'promise', 'reason'] as const;
 
 /** Files to skip because they aren't submissions, even though they match `submissions/*`. */
-const IGNORED = new Set(['murmuration.py', '__pycache__']);
+const IGNORED = /^(?:murmuration\.py|__pycache__|.*:Zone\.Identifier)$/;
 
 const DETAILS = `A submission is a file, a folder, or a zip file. Other archives get an unknown
 verdict. A zip file can be up to 256 MiB and, not counting node_modules, can
@@ -60,7 +62,7 @@ export const main = defineCommand('grade', async (argv, script) => {
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
   const [name, ...paths] = args._.map(String);
-  const programs = onePerStudent(paths.filter((path) => !IGNORED.has(basename(path))));
+  const programs = onePerStudent(paths.filter((path) => !IGNORED.test(basename(path))));
   if (name === undefined || programs.length === 0) {
     throw new UsageError(
       `Specify a challenge and submissions, as in: ${script} rounds submissions/*`,
@@ -111,6 +113,7 @@ export const main = defineCommand('grade', async (argv, script) => {
   const left = programs.slice(grades.length);
   if (left.length > 0)
     process.stdout.write(printable(`\nInterrupted. Not graded: ${left.join(', ')}\n`));
+  else process.stdout.write(printable(await wholeClassHint(programs)));
   const tables = labelledLine('Results', `${displayPath(folder)} (grades.csv, grades.json)`);
   const again = labelledLine(
     'Details',
@@ -121,6 +124,16 @@ export const main = defineCommand('grade', async (argv, script) => {
     ? EXIT.unknown
     : EXIT.pass;
 });
+
+/** Points out that a class's export counts as one submission, if that may be what the user passed. */
+async function wholeClassHint([path, ...others]: readonly string[]): Promise<string> {
+  if (path === undefined || others.length > 0) return '';
+  if (!(await withTemporaryFolder(async (scratch) => mayHoldSeveral(path, scratch)))) return '';
+  const fix = statSync(path).isDirectory()
+    ? `pass ${shellWord(path.replace(/\/$/, ''))}/* instead`
+    : 'unzip it and pass FOLDER/*';
+  return `\n${path} has several programs, but was graded as one submission. To grade a whole class, ${fix}.\n`;
+}
 
 const MOODLE_NOTE = /_assignsubmission_(?:onlinetext|comments)/;
 

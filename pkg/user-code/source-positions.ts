@@ -59,7 +59,11 @@ export class SourcePositions {
     // Subtract 2, because the source map is 0-based and omits the header line (see `experiment/user-code/bundle.ts`).
     const entry = this.#map?.findEntry(line - 2, Math.min(column - 1, COLUMNS_MAX));
     if (entry === undefined || !('originalSource' in entry)) return undefined;
-    return `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
+    // A source map's file names are URLs.
+    const file = entry.originalSource.replaceAll(/(?:%[\dA-F]{2})+/gi, (escaped) =>
+      Buffer.from(escaped.replaceAll('%', ''), 'hex').toString(),
+    );
+    return `${file}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
   }
 }
 

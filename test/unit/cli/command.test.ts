@@ -89,7 +89,8 @@ describe('CLI commands', () => {
       for (const option of ['--help', '-h']) {
         const { code, out, err } = await captured(() => main([option]));
         expect(code).to.equal(0);
-        expectMentions(out, `cmd/${name}.js FILE`, '--config', '--seed');
+        expect(out).to.match(new RegExp(`cmd/${name}\\.js'? FILE`));
+        expectMentions(out, '--config', '--seed');
         expect(err).to.equal('');
       }
     });
@@ -111,7 +112,7 @@ describe('CLI commands', () => {
     code: number,
     ...facts: Mention[],
   ][] = [
-    [run, [], 64, 'cmd/run.js config.yaml'],
+    [run, [], 64, 'cmd/run.js', 'config.yaml'],
     [run, ['--config'], 64, 'config'],
     [run, [...X, '--nope'], 64, 'nope'],
     [run, [...X, 'extra'], 64, 'extra'],
