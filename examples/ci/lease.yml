@@ -16,7 +16,7 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: 22 }
       - run: npm ci
-      - run: node --test test/lease/lease.test.mjs
+      - run: npx mocha --timeout 60000 test/lease/lease.test.mjs
       - if: github.event_name == 'schedule'
         run: >
           npx --no-install murmuration sim --config lease.yaml --swarm
