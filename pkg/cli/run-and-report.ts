@@ -84,7 +84,7 @@ async function runInLockedFolder(options: RunAndReportOptions): Promise<number> 
     });
     const report =
       unwritten === undefined ? await tryWriteReport(folder.path, withCommand) : undefined;
-    if (!quiet) out.write(runFooter(path, screen, report));
+    if (!quiet) out.write(runFooter(result, path, screen, report));
     if (unwritten !== undefined) throw unwritten;
     // Don't open the report if the live view is already open in a browser.
     if (report !== undefined && open && live === undefined) await openReport(report);

@@ -8,13 +8,17 @@ import {
   type ScopedText,
   type SettingDescription,
 } from '../config/describe-setting.ts';
-import { definitionsUnder } from '../config/settings.ts';
+import { definitionsUnder, allSettings } from '../config/settings.ts';
 import { getOrInsert } from '../core/maps.ts';
 import { hangingIndent, wrap } from '../experiment/view/text.ts';
 import { KIND_LIST } from '../kinds/kind-lookup.ts';
 
+/** Longer lists of constraints are only shown on request, because they would bury the description. */
+const CONSTRAINTS_MAX = 8;
+
 /** @param name A key of `allSettings()`. */
-export function settingHelp(name: string, width: number): string {
+export function settingHelp(name: string, width: number, details = false): string {
+  const example = allSettings().get(name)?.[0]?.node['example'];
   const setting = describeSetting(name);
   const { parent, isAlternative, kinds, forms, accepts, defaults, settings } = setting;
   const limits = [isLimitedToKinds(setting) ? kindsScope(kinds) : '', forms].filter(Boolean);
@@ -29,19 +33,25 @@ export function settingHelp(name: string, width: number): string {
   return blocksText([
     [name],
     ...paragraphs.map((text) => wrap(withPlainLinks(text), width)),
-    [...factLines('Accepts:  ', accepts, width), ...factLines('Default:  ', values, width)],
-    constraintLines(name, width),
+    [
+      ...factLines('Accepts:  ', accepts, width),
+      ...factLines('Default:  ', values, width),
+      ...(typeof example === 'string' ? hangingIndent('Example:  ', example, width) : []),
+    ],
+    constraintLines(name, width, details),
     settings.length === 0 ? [] : settingLines(settings),
   ]);
 }
 
 /** Lists the constraints between this setting and others. */
-function constraintLines(name: string, width: number): readonly string[] {
+function constraintLines(name: string, width: number, details: boolean): readonly string[] {
   const kindsByDoc = new Map<string, string[]>();
   for (const [kind, { rules }] of KIND_LIST)
     for (const { doc, reads } of rules)
       if (doc !== undefined && reads.includes(name))
         getOrInsert(kindsByDoc, doc, () => []).push(kind);
+  if (kindsByDoc.size > CONSTRAINTS_MAX && !details)
+    return [`Add --details to see its ${kindsByDoc.size} constraints.`];
   const { kinds } = describeSetting(name);
   const lines = [...kindsByDoc].flatMap(([doc, owners]) => {
     const scope = owners.length < kinds.length ? kindsScope(owners) : '';

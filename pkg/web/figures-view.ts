@@ -20,7 +20,7 @@ export class FiguresView {
     const highlight = (name: string): void => {
       for (const view of this.#views) view.highlight(name);
     };
-    this.#views = figures.map((figure) => figureView(figure, highlight));
+    this.#views = withOneOpenDiagram(figures).map((figure) => figureView(figure, highlight));
     for (const [i, view] of this.#views.entries()) {
       if (isWide(figures, i)) view.element.classList.add('wide');
     }
@@ -31,6 +31,16 @@ export class FiguresView {
   setTime(atMs: number | undefined): void {
     for (const view of this.#views) view.setTime(atMs);
   }
+}
+
+/** Collapses the diagrams after the one that explains a failure, because they show the same run. */
+function withOneOpenDiagram(figures: readonly Figure[]): readonly Figure[] {
+  const first = figures.findIndex(({ kind }) => kind === 'sequence');
+  return figures.map((figure, i) =>
+    first >= 0 && i > first && (figure.kind === 'sequence' || figure.kind === 'messages')
+      ? { ...figure, isDetailed: true }
+      : figure,
+  );
 }
 
 /** Whether a figure takes up a full row. Only pairs of adjacent line charts share a row. */

@@ -21,7 +21,8 @@ import { messageLineAt, messageTooltip, nodeRowAt } from './hit-test.ts';
 import { hideTooltip, showTooltip, tooltipOf } from './tooltips.ts';
 import { TimeWindow } from './time-window.ts';
 
-const HELP = 'Drag to pan, press + or − to zoom, and hover over a line to see the message.';
+const HELP = 'Drag to pan, and press + or − to zoom.';
+const MESSAGE_HELP = ' Hover over a line to see the message.';
 const ZOOM_FACTOR = 0.6;
 const PAN_SHARE = 0.2;
 
@@ -35,6 +36,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
   #layout: MessageLayout | undefined;
   readonly #diagram: ResponsiveSvg;
   readonly #overview: ResponsiveSvg;
+  readonly #messageHelp = element('span', {}, MESSAGE_HELP);
   readonly #tables: DataTablesView;
   readonly #count = element('span', { class: 'soft', role: 'status' });
   readonly #filters = element('span', { class: 'filters' });
@@ -65,7 +67,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.element = element(
       'div',
       {},
-      element('p', { class: 'caption screen' }, HELP),
+      element('p', { class: 'caption screen' }, HELP, this.#messageHelp),
       bar,
       this.#overview.element,
       this.#diagram.element,
@@ -95,7 +97,8 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#layout = layout;
     const all = this.#figure.messages.sentMs.length;
     const sampleNote = layout.lines.length < layout.inView ? ' (showing a sample)' : '';
-    this.#count.hidden = all === 0;
+    for (const part of [this.#count, this.#messageHelp, this.#overview.element])
+      part.hidden = all === 0;
     this.#count.textContent = `${layout.inView.toLocaleString('en')} of ${all.toLocaleString('en')} messages in view${sampleNote}`;
     const drawing = messagesDrawing(this.#figure, width, this.#viewport, layout);
     return svgElement(drawing, this.#figure.title);

@@ -18,7 +18,7 @@ export function showPage(root: HTMLElement, page: Page): void {
     checksView({ checks: page.checks.filter((check) => !later.includes(check)) }),
     figures.element,
     ...(later.length === 0 ? [] : [checksView({ checks: later })]),
-    ...(page.repeat === undefined ? [] : [repeatView(page.repeat)]),
+    ...(page.repeat === undefined ? [] : [repeatView(page.repeat, page.canVary)]),
   );
   enableTooltips(root);
 }
@@ -28,6 +28,7 @@ export function installPalette(): void {
   document.head.append(element('style', {}, paletteCss()));
 }
 
-function repeatView(command: string): HTMLElement {
-  return element('footer', {}, 'Reproduce these results: ', element('code', {}, command));
+function repeatView(command: string, canVary = false): HTMLElement {
+  const label = canVary ? 'Run again: ' : 'Reproduce these results: ';
+  return element('footer', {}, label, element('code', {}, command));
 }

@@ -50,7 +50,7 @@ export default {
       'In which handler does a node find out that it has heard from every other node?',
       'Once a node has node.ids.length numbers, call decide with their mean.',
     ],
-    'each decides on the mean of all inputs': [
+    'every decision is the mean of all inputs': [
       {
         when: (run) =>
           hasWrongDivisor(run) && run.nodes.every(({ isNamed, heard }) => !isNamed || heard === 4),

@@ -3,7 +3,7 @@ export default {
   // Don't shrink a failing run to a cluster that's too small to be a fair test.
   needs: ({ n }) => n > 2,
   checks: {
-    'each decides on the mean of all inputs'({ nodes }) {
+    'every decision is the mean of all inputs'({ nodes }) {
       const mean = nodes.reduce((sum, { input }) => sum + input, 0) / nodes.length;
       const wrong = nodes.find(
         ({ decided, decision }) =>

@@ -11,6 +11,12 @@ type Row = readonly string[];
 /** The width that a column needs in addition to its text: one border and two spaces. */
 const COLUMN_FRAME = 3;
 
+/** Whether a table's columns fit side by side. Each column is a heading followed by its cells. */
+export function fitsWidth(table: readonly (readonly string[])[], width: number): boolean {
+  const widths = table.map((cells) => Math.max(...cells.map(({ length }) => length)));
+  return widths.reduce((sum, each) => sum + each + COLUMN_FRAME, 1) < width;
+}
+
 /**
  * Formats a table to fit the terminal. Columns that don't fit continue in another table below, as in R. If no other
  * column fits next to the key columns, each row is printed as a block of lines instead.
@@ -23,9 +29,8 @@ export function fittedTable(
   columns = Infinity,
 ): string {
   const all = [...head.keys()];
-  const widths = all.map((i) => Math.max(...[head, ...rows].map((row) => row[i]?.length ?? 0)));
-  const fits = (part: readonly number[]): boolean =>
-    part.reduce((sum, i) => sum + (widths[i] ?? 0) + COLUMN_FRAME, 1) < columns;
+  const cellsOf = (i: number): Row => [head, ...rows].map((row) => row[i] ?? '');
+  const fits = (part: readonly number[]): boolean => fitsWidth(part.map(cellsOf), columns);
   const leading = all.slice(0, keys);
   const parts: number[][] = [];
   for (const i of all.slice(keys)) {

@@ -21,6 +21,11 @@ export function labelledLine(label: string, value: string, dim = (text: string) 
   return `  ${dim(`${label}:`.padEnd('Reproduce:  '.length))}${printable(value)}`;
 }
 
+/** Labels the command that repeats a run. Only the simulator is sure to give the same result. */
+export function repeatLabel(engine: string): string {
+  return engine === 'sim' ? 'Reproduce' : 'Run again';
+}
+
 export function verdictColour(paint: TerminalColours, verdict: Verdict): (text: string) => string {
   return { pass: paint.green, fail: paint.red, unknown: paint.yellow }[verdict];
 }

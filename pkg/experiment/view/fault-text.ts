@@ -2,7 +2,7 @@
 
 import { ACTION_KINDS, type CutAction } from '../../faults/schedule.ts';
 import { wasOrWere, count, names, percent, shortList } from '../../core/wording.ts';
-import type { NodeId } from '../../core/ids.ts';
+import { type NodeId, compareNodeIds } from '../../core/ids.ts';
 import type { BandRole } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import type { FaultResult } from '../common-result.ts';
@@ -83,12 +83,14 @@ export function clockJumpText(nodes: readonly NodeId[], ms: number): string {
   return `the clock on ${namesOrCount(nodes)} jumps ${ms < 0 ? 'back' : 'forward'} by ${duration(Math.abs(ms))}`;
 }
 
+const LINKS_LISTED = 4;
+
 function cutText(edges: CutAction['edges'], ends: readonly NodeId[], begins: boolean): string {
   const state = begins ? 'cut' : 'restored';
   if (typeof edges === 'number') return `${percent(edges)} of the links are ${state}`;
-  return ends.length === 2
-    ? `the link between ${namesOrCount(ends)} is ${state}`
-    : `links between ${namesOrCount(ends)} are ${state}`;
+  if (ends.length === 2) return `the link between ${namesOrCount(ends)} is ${state}`;
+  const links = new Set(edges.map((edge) => edge.toSorted(compareNodeIds).join('–')));
+  return `the links ${shortList([...links], LINKS_LISTED, LINKS_LISTED)} are ${state}`;
 }
 
 /** Describes a `faults.plan` crash or an unplanned crash. Returns undefined for other records. */

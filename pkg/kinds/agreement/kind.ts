@@ -19,7 +19,7 @@ import {
 import { agreementSearch } from './search/search.ts';
 import { agreementView } from './view/view.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
-import type { AgreementMessage } from '../../algorithms/agreement/protocol.ts';
+import { type AgreementMessage, isSynchronous } from '../../algorithms/agreement/protocol.ts';
 import { AGREEMENT_IGNORED } from './ignored-settings.ts';
 import { withDrawnGraph } from './drawn-graph.ts';
 
@@ -81,5 +81,6 @@ export const agreement: Kind<'agreement'> = {
   report: ({ plan, adversary }, records) => reportAgreement(plan, records, adversary?.strategy),
   search: agreementSearch,
   explore: exploreAgreement,
+  inapplicableChecks: (config) => (isSynchronous(config.agreement) ? [] : ['synchrony']),
   view: agreementView,
 };

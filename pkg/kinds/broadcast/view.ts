@@ -174,7 +174,10 @@ function missingPerRead(
 function latencyFigure({ stable, stableLatencies }: BroadcastMeasures): TableFigure {
   const rows = Object.entries(stableLatencies)
     .toSorted(([a], [b]) => Number(a) - Number(b))
-    .map(([quantile, ms]) => [`${Number((100 * Number(quantile)).toFixed(1))}%`, ms] as const);
+    .map(
+      ([quantile, ms]) =>
+        [`${Number((100 * Number(quantile)).toFixed(1))}%`, roundPageMs(ms)] as const,
+    );
   return {
     kind: 'table',
     title: `Within ${duration(stableLatencies['0.5'] ?? 0)} of being broadcast, half of the values were visible to every read`,

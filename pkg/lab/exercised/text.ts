@@ -8,9 +8,18 @@ import { runCount, type Totals } from './tally.ts';
 import type { TableFigure } from '../../report/page.ts';
 import { groupBy } from '../../core/maps.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
+import { faultsOf } from '../../experiment/schema/nodes.ts';
 
-/** Summarizes a run's faults, such as `Faults injected: 3 crashes`. Returns undefined if it had none. */
-export function exercisedSentence({ faults }: Exercised): string | undefined {
+/**
+ * Summarizes a run's faults, such as `Faults injected: 3 crashes`. Returns undefined if it had none.
+ * @param given The experiment as the user wrote it, if it's known.
+ */
+export function exercisedSentence(
+  exercised: Exercised,
+  given?: ExperimentConfig,
+): string | undefined {
+  const { faults } = exercised;
   const [tested, idle, missed]: [string[], string[], string[]] = [[], [], []];
   for (const kind of FAULT_KINDS) {
     const { planned = 0, began = 0, effective = 0 } = faults[kind] ?? {};
@@ -23,7 +32,10 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
     };
     add(tested, effective);
     if (kind !== 'restart') add(idle, began - effective);
-    add(missed, planned - began);
+    add(
+      missed,
+      planned - began - (kind === 'crash' ? unreachedRandomCrashes(exercised, given) : 0),
+    );
   }
   const unfinished = (faults.restart?.began ?? 0) - (faults.restart?.effective ?? 0);
   const sentences = [
@@ -34,6 +46,16 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
     missed.length > 0 && `Didn't happen before the run ended: ${joinWords(missed)}`,
   ].filter((sentence) => sentence !== false);
   return sentences.length === 0 ? undefined : sentences.join('. ');
+}
+
+/** Counts the crashes that `faults.crash.probability` drew for after the end. Nobody asked for those, so they weren't missed. */
+function unreachedRandomCrashes(
+  { missed }: Exercised,
+  given: ExperimentConfig | undefined,
+): number {
+  const { plan, crash } = given === undefined ? {} : faultsOf(given);
+  if (plan !== undefined || (crash?.probability ?? 0) === 0) return 0;
+  return Object.keys(missed).filter((path) => path.startsWith('faults.plan')).length;
 }
 
 /** Returns a warning if the run asked for random faults but its seed didn't choose any. */
@@ -61,7 +83,11 @@ const BUILT_IN_CONDITIONS = new Map([
 ]);
 
 /** Returns a row for each fault kind and each `sometimes` condition, plus rows for the checks that ran. */
-export function totalsRows(totals: Totals, check?: string): readonly TestedRow[] {
+export function totalsRows(
+  totals: Totals,
+  config: ExperimentConfig,
+  check?: string,
+): readonly TestedRow[] {
   const { exercised, seen, unreported } = totals;
   const runs = runCount(totals) - unreported;
   const share = (number: number, of = runs): string =>
@@ -74,7 +100,13 @@ export function totalsRows(totals: Totals, check?: string): readonly TestedRow[]
     const idle = isIdleTold ? ` (${lack} in ${count(began - effective, 'other run')})` : '';
     return [[capitalize(FAULT_KIND_INFO[kind].many), `${share(effective)}${idle}`]];
   });
-  const checksByRuns = groupBy(Object.entries(exercised.checks), ([, made]) => made);
+  const inapplicable = kindOf(config).inapplicableChecks?.(config) ?? [];
+  const checksByRuns = groupBy(
+    Object.entries(exercised.checks).filter(
+      ([name, made]) => made > 0 || !inapplicable.includes(name),
+    ),
+    ([, made]) => made,
+  );
   const checks = [...checksByRuns]
     .toSorted(([a], [b]) => b - a)
     .map(([made, same]): TestedRow => [

@@ -1,5 +1,5 @@
 /** Simulates one run for the playground, and collects its result, report, animation, and debugger steps. */
-import { pageOf } from '../page.ts';
+import { explainedPageOf } from '../page.ts';
 import { resolveDraws } from '../../config/resolved.ts';
 import { buildResult } from '../result.ts';
 import type { Page } from '../../report/page.ts';
@@ -71,7 +71,7 @@ export async function play(
   return {
     records,
     result,
-    page: pageOf(result, plan.setup.plan, records),
+    page: await explainedPageOf(result, plan, records, new Map(hurried)),
     stage: stageOf(ids, new Set(liars), records),
     steps: steps.steps,
     flights: flightsOf(records, steps.steps),

@@ -10,7 +10,6 @@ import type {
 } from '../page.ts';
 import { axisTitle } from './axes.ts';
 import type { MessageViewport } from './message-layout.ts';
-import { numberText } from './text.ts';
 
 export type DataTable = Pick<TableFigure, 'columns' | 'rows'> & { readonly name: string };
 
@@ -63,15 +62,11 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
   }
 }
 
-/** Renders a table as HTML. Numbers are rounded unless `exact` is true. */
-export function tableHtml({ name, columns, rows }: DataTable, exact = true): string {
+/** Renders a table as HTML. Numbers keep all their digits, so that different values never look the same. */
+export function tableHtml({ name, columns, rows }: DataTable): string {
   const classes = columns.map((_, i) =>
     rows.every((row) => typeof row[i] !== 'string') ? ' class="number"' : '',
   );
-  const cell = (value: string | number | null | undefined): string => {
-    if (typeof value === 'number') return exact ? String(value) : numberText(value);
-    return escape(value ?? '');
-  };
   const more = rows.length - ROWS_MAX;
   return [
     `<table>${name === '' ? '' : `<caption>${escape(name)}</caption>`}<thead><tr>`,
@@ -80,7 +75,8 @@ export function tableHtml({ name, columns, rows }: DataTable, exact = true): str
     ...rows
       .slice(0, ROWS_MAX)
       .map(
-        (row) => `<tr>${row.map((v, i) => `<td${classes[i] ?? ''}>${cell(v)}</td>`).join('')}</tr>`,
+        (row) =>
+          `<tr>${row.map((v, i) => `<td${classes[i] ?? ''}>${escape(String(v ?? ''))}</td>`).join('')}</tr>`,
       ),
     '</tbody></table>',
     more > 0

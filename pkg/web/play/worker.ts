@@ -80,7 +80,7 @@ async function playReply(
   return {
     kind: 'played',
     warnings: [...(config.fromFiles?.warnings ?? []), ...settingNotes(config)],
-    controls: controlsOf(config),
+    controls: controlsOf(config, run.records.filter(({ kind }) => kind === 'crash').length),
     scene: playSceneOf(config, run),
     graph: graphStageOf(config, seed, run),
   };

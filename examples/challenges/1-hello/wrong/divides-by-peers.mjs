@@ -1,4 +1,4 @@
-// Breaks: each decides on the mean of all inputs
+// Breaks: every decision is the mean of all inputs
 // Divides the sum of five numbers by the number of peers, which is four.
 export default {
   state: ({ input }) => ({ sum: input, count: 0 }),

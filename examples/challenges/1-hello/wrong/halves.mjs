@@ -1,4 +1,4 @@
-// Breaks: each decides on the mean of all inputs
+// Breaks: every decision is the mean of all inputs
 // Averages two numbers at a time, so numbers that arrive later get more weight.
 export default {
   state: ({ input }) => ({ value: input, count: 1 }),

@@ -187,6 +187,8 @@ export class PlainLines {
     const progress = this.#progress;
     progress.observe(event);
     if (event.kind !== 'record') return phaseLines(event);
+    // A crash can complete several rounds at once. The next record says if the run stops in one of them.
+    if (event.record.kind === 'crash' || event.record.kind === 'gone') return this.#newEvents();
     return [...this.#newEvents(), ...this.#completeRounds(), ...stopLine(event)];
   }
 

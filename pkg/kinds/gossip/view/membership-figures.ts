@@ -46,7 +46,7 @@ export function membershipFigures(history: GossipHistory): readonly Figure[] {
   const subjects = ids.filter((id) => wasSuspected(id) || bandsAt(id).length > 0);
   if (subjects.length === 0) return [];
   const shown = sampleOf(subjects, GROUPS_MAX);
-  const neverSuspected = ids.filter((id) => !wasSuspected(id));
+  const neverSuspected = ids.filter((id) => !subjects.includes(id));
   return [
     {
       kind: 'spans',

@@ -116,7 +116,7 @@ describe('AgreementProgress', () => {
     expect(known.living).to.equal(2);
   });
 
-  it('omits rounds after the stop round unless every live node reached them', () => {
+  it('omits rounds after the stop round even if every live node reached them', () => {
     const stopped = [
       ...round(0, { n1: 1, n2: 1, n3: 1 }),
       ...round(1, { n1: 1 }),
@@ -129,7 +129,7 @@ describe('AgreementProgress', () => {
         .map(({ round: r }) => r),
     ).to.deep.equal([0]);
     const all = progress([...stopped, ...round(1, { n2: 1, n3: 1 })]);
-    expect(all.rounds().map(({ round: r }) => r)).to.deep.equal([0, 1]);
+    expect(all.rounds().map(({ round: r }) => r)).to.deep.equal([0]);
   });
 
   it('excludes Byzantine nodes from spreads and counts, even when they crash', () => {
