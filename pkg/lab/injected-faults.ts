@@ -10,6 +10,11 @@ import type { ExperimentConfig } from '../experiment/experiment.ts';
 import type { ScheduledAction, ScheduledFault } from '../faults/schedule.ts';
 import type { FaultControl } from './fault-runner.ts';
 import { asRecord } from '../wire/schema.ts';
+import type { RunPlan } from '../experiment/plan.ts';
+import { faultsOf, kindSetting, byzantineIds } from '../experiment/schema/nodes.ts';
+import { faultyNodesOf } from '../experiment/schedule.ts';
+import { names } from '../core/wording.ts';
+import { isKilling } from '../experiment/schema/schedule-entry.ts';
 
 /** The faults that a user can inject from the browser. `restart` keeps nodes down until the fault is healed. */
 const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
@@ -33,6 +38,22 @@ export function parseFaultRequest(body: unknown, ids: readonly NodeId[]): FaultR
   const named = Array.isArray(nodes) ? ids.filter((id) => nodes.includes(id)) : [];
   if (named.length === 0) throw new RangeError('"nodes" must list at least one node in this run');
   return { action, nodes: named };
+}
+
+/**
+ * Random crashes leave room within f for a scheduled crash, but they're drawn before a user can inject one.
+ * @throws {RangeError} if the request exceeds f only because of those crashes.
+ */
+export function assertRoomFor(request: FaultRequest, { config, setup, schedule }: RunPlan): void {
+  if (request === 'heal' || !isKilling(request.action.kind) || faultsOf(config).plan !== undefined)
+    return;
+  const f = kindSetting(config, 'f') ?? Infinity;
+  const drawn = setup.plan.crashes.map(({ node }) => node);
+  const chosen = new Set([...byzantineIds(config), ...faultyNodesOf(schedule), ...request.nodes]);
+  if (chosen.size <= f && new Set([...chosen, ...drawn]).size > f)
+    throw new RangeError(
+      `Another crash would exceed f = ${f}, because this run has random crashes for ${names(drawn)}. To choose the crashes yourself, add --set faults.crash.probability=0.`,
+    );
 }
 
 export function applyFaultRequest(request: FaultRequest, faults: FaultControl): void {

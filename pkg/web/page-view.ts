@@ -10,12 +10,18 @@ export function showPage(root: HTMLElement, page: Page): void {
   document.title = `${page.summary} · ${page.name}`;
   const figures = new FiguresView();
   figures.show(page.figures);
-  // If a sequence diagram explains the failure, keep it near the top by moving the other checks below the figures.
+  // If a sequence diagram explains the failure, keep it near the top by moving the checks below the figures. The
+  // headline already names one failure, so the failed checks only stay if there are several.
   const isExplained = page.figures.some(({ kind }) => kind === 'sequence');
-  const later = page.checks.filter(({ verdict }) => isExplained && verdict !== 'fail');
+  const failed = page.checks.filter(({ verdict }) => verdict === 'fail');
+  const later = page.checks.filter(
+    (check) => isExplained && (failed.length === 1 || !failed.includes(check)),
+  );
   root.replaceChildren(
     headerView(page),
-    checksView({ checks: page.checks.filter((check) => !later.includes(check)) }),
+    ...(isExplained && failed.length === 1
+      ? []
+      : [checksView({ checks: page.checks.filter((check) => !later.includes(check)) })]),
     figures.element,
     ...(later.length === 0 ? [] : [checksView({ checks: later })]),
     ...(page.repeat === undefined ? [] : [repeatView(page.repeat, page.canVary)]),

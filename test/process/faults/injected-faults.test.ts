@@ -12,9 +12,14 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { fiveNodes } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { Result } from '../../../pkg/experiment/experiment.ts';
-import { applyFaultRequest, parseFaultRequest } from '../../../pkg/lab/injected-faults.ts';
+import {
+  applyFaultRequest,
+  parseFaultRequest,
+  assertRoomFor,
+} from '../../../pkg/lab/injected-faults.ts';
 import { run as runFile } from '../../../pkg/lab/index.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 const [N1, N2, N3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 
@@ -115,6 +120,23 @@ describe('faults injected during a run', () => {
         ]);
       });
     }
+
+  it('are refused if random crashes have used up f', () => {
+    const plan = planRun(
+      configOf(
+        { ...experiments['agreement']!(), faults: { crash: { probability: 1 } } },
+        { folder: '.' },
+      ),
+      1,
+    );
+    const { ids, crashes } = plan.setup.plan;
+    const spared = ids.find((id) => !crashes.some(({ node }) => node === id));
+    const click = (fault: string, id: unknown) => () =>
+      assertRoomFor(parseFaultRequest({ fault, nodes: [id] }, ids), plan);
+    expect(click('crash', spared)).to.throw('faults.crash.probability');
+    expect(click('crash', crashes[0]?.node)).to.not.throw();
+    expect(click('pause', spared)).to.not.throw();
+  });
 
   it('mark the result as outsideModel when they exceed the fault budget', async () => {
     const few = fiveNodes({

@@ -52,8 +52,7 @@ export function addDefaultInputs(data: unknown): void {
     setDefault(data, 'nodes', 'inputs', { uniform: { min: 0, max: 1 } });
 }
 
-export const DEFAULT_INPUTS_NOTE =
-  "Using uniformly random inputs from 0 to 1, because nodes.inputs isn't set.";
+export const DEFAULT_INPUTS_NOTE = 'nodes.inputs defaults to uniformly random values from 0 to 1.';
 
 /** The schema for `nodes.count`, where `most` is the limit for this experiment kind. */
 const count = (most: number) => z.int().min(1).max(most);
@@ -133,7 +132,7 @@ const listed = z.strictObject({
 });
 
 const about = {
-  title: '{count, inputs} or a list of {id, ip, port, input}',
+  title: '{count}, {inputs}, or a list of {id, ip, port, input}',
   summary:
     'Use these settings, or list the nodes one by one, as in `[{id: a, input: 0, ip: 10.0.0.1, port: ' +
     '7001}]`. An entry can also have a `host` to run on, and a `listen` address that differs from its ' +
