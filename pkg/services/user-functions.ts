@@ -8,6 +8,8 @@ export interface UserCall {
   readonly reply: Reply;
   /** Whether the result is optional. If so, a function that doesn't use its callback is done when it returns. */
   readonly mayReturnNothing?: boolean;
+  /** Is told which argument is the callback, if any is. */
+  readonly onCallback?: (position: number) => void;
 }
 
 /**
@@ -17,13 +19,16 @@ export interface UserCall {
 export function callUserFunction(
   fn: Callable,
   self: unknown,
-  { args, reply, mayReturnNothing = false }: UserCall,
+  { args, reply, mayReturnNothing = false, onCallback }: UserCall,
 ): void {
   const answer = replyOnce((error, ...values) => reply(asResponseError(error), ...values));
   try {
     const position = callbackPosition(fn, args.length, self);
     const all = [...args];
-    if (position !== undefined) all[position] = answer;
+    if (position !== undefined) {
+      all[position] = answer;
+      onCallback?.(position);
+    }
     const result: unknown = Reflect.apply(fn, self, all);
     if (isThenable(result)) {
       result.then(

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Reply } from '../../../pkg/services/method.ts';
 import { callUserFunction } from '../../../pkg/services/user-functions.ts';
+import { doubtfulCallback } from '../../../pkg/services/callback-use.ts';
 
 /** Each method responds with 42 when called with the arguments `[21]`. */
 const METHODS = [
@@ -70,6 +71,30 @@ function responseOf(source: string, fields = {}): Promise<unknown> {
 }
 
 describe('a user-defined service method', () => {
+  for (const source of [
+    '(function (x, done) { this.helper.join(x, done); })',
+    '(function (x, ack = () => {}) { return this.helper.set(x, ack); })',
+  ]) {
+    it(`can pass its callback to a helper that's named like a built-in method: ${source}`, async () => {
+      const respond = runInThisContext('(x, reply) => { setImmediate(reply, null, 2 * x); }');
+      expect(await responseOf(source, { helper: { join: respond, set: respond } })).to.deep.equal([
+        null,
+        42,
+      ]);
+    });
+  }
+
+  for (const [source, doubted] of [
+    ['(key, ttlMs) => { setTimeout(() => {}, ttlMs); }', 'ttlMs'],
+    ['(key, then) => { then(null, key); }', undefined],
+    ['(key, done) => { setTimeout(done, 1); }', undefined],
+    ['(key, callback) => { store.get(key, callback); }', undefined],
+  ] as const) {
+    it(`gets ${doubted === undefined ? 'no' : 'a'} warning about its callback: ${source}`, () => {
+      expect(doubtfulCallback(runInThisContext(source), 1)).to.equal(doubted);
+    });
+  }
+
   it('responds with undefined if it returns nothing and has no callback parameter', async () => {
     expect(await responseOf('(x) => {}')).to.deep.equal([null, undefined]);
   });
