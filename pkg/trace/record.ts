@@ -30,14 +30,13 @@ export type TraceRecord = JsonObject & {
  */
 export function sortRecords(records: readonly TraceRecord[]): TraceRecord[] {
   const latest = new Map<NodeId, number>();
-  const ordered = records
+  return records
     .map((record) => {
       const at = Math.max(record.at, latest.get(record.node) ?? -Infinity);
       latest.set(record.node, at);
       return at === record.at ? record : { ...record, at };
     })
-    .toSorted((a, b) => a.at - b.at);
-  return [0, 1, 2].flatMap((rank) => ordered.filter((r) => rankOf(r) === rank));
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || a.at - b.at);
 }
 
 /** The `run` record comes first and the `end` record last, regardless of their timestamps. */

@@ -132,6 +132,19 @@ export function reportingMissingFields<T extends object>(label: string, object: 
   return Object.setPrototypeOf(object, prototype);
 }
 
+/**
+ * Returns a frozen copy of an object from `reportingMissingFields`. Freezing the object itself would make V8 create a
+ * hidden class each time, which only a full garbage collection frees.
+ */
+export function frozenCopy<T extends object>(object: T): Readonly<T> {
+  const empty: object = Reflect.construct(constructorFor(Object.getPrototypeOf(object)), []);
+  return Object.freeze(Object.assign(empty, object));
+}
+
+const constructorFor = memoizeWeakly((prototype: object) =>
+  Object.assign(function () {}, { prototype }),
+);
+
 /** Lists the fields that a handler reads from its second parameter. */
 const keysReadBy = memoizeWeakly((handler: object): readonly string[] => {
   const { syntax, node } = parseFunction(handler) ?? {};

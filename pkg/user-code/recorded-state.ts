@@ -90,9 +90,7 @@ export function storeNodeState(
   };
 }
 
-export function readNodeState(stored: {
-  readonly [Key in keyof StoredState]?: Json | undefined;
-}): LatestState {
+export function readNodeState(stored: Readonly<Record<string, Json | undefined>>): LatestState {
   const { finished, before } = stored;
   return {
     recorded: fromStoredState(stored),

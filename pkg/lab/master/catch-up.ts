@@ -4,6 +4,7 @@ import type { RunMonitor } from '../../experiment/run-monitor.ts';
 import type { FaultRunner } from '../fault-runner.ts';
 import type { Restarts } from './restarts.ts';
 import type { RunContext } from './run-context.ts';
+import { SLACK_MS } from '../../trace/run-lag.ts';
 
 /** The longest wait, unless the run itself is longer. */
 const WAIT_MS = 10_000;
@@ -12,7 +13,10 @@ const WAIT_MS = 10_000;
 const QUICK_POLLS = 3;
 const POLL_MS = 10;
 
-/** @returns how much of the schedule is still missing, in ms. It's 0 if the nodes caught up. */
+/**
+ * Gives up at once if the protocol keeps a node busy, because then more time would only make the run longer.
+ * @returns how much of the schedule is still missing, in ms. It's 0 if the nodes caught up.
+ */
 export async function catchUp(
   run: RunContext,
   faults: FaultRunner,
@@ -31,8 +35,15 @@ export async function catchUp(
   for (let polls = 1; clock.now() < limitAt; polls++) {
     const pending = new Map<NodeId, number | undefined>();
     const asked = awaited();
+    const saturated = new Set<NodeId>();
     const ask = async (id: NodeId): Promise<void> => {
-      pending.set(id, await port.earliestPendingMs(id, limitAt - clock.now()));
+      const leftMs = limitAt - clock.now();
+      const [ms, isSaturated] = await Promise.all([
+        port.earliestPendingMs(id, leftMs),
+        port.isSaturated(id, leftMs),
+      ]);
+      pending.set(id, ms);
+      if (isSaturated) saturated.add(id);
       waits.recheck();
     };
     for (const id of asked) void ask(id);
@@ -43,7 +54,12 @@ export async function catchUp(
     if (times.every((ms) => ms !== undefined))
       behindMs = endsAt - Math.min(restarts.reachedMs, ...times);
     if (behindMs <= 0) return 0;
-    if (polls >= QUICK_POLLS) await waits.within(POLL_MS, isOver);
+    if (polls < QUICK_POLLS) continue;
+    if (saturated.size > 0 && behindMs > SLACK_MS && restarts.reachedMs >= endsAt) {
+      run.lateness.addLag({ isSaturated: true });
+      break;
+    }
+    await waits.within(POLL_MS, isOver);
   }
   return behindMs;
 }

@@ -9,6 +9,7 @@ import type { NodesPort, RunClock } from './environment.ts';
 import { NodeTable } from './node-table.ts';
 import type { MasterOptions } from './options.ts';
 import { WaitSet } from './wait-set.ts';
+import { Lateness } from './lateness.ts';
 
 /** The phases of a run (see `master.ts`). Restarts happen only in `running`, and crashes are ignored in `over`. */
 type Phase = 'joining' | 'connecting' | 'running' | 'draining' | 'over';
@@ -20,6 +21,7 @@ export class RunContext {
   readonly recorder: Recorder<MasterFact | MonitorFact>;
   readonly nodes: NodeTable;
   readonly waits: WaitSet;
+  readonly lateness = new Lateness();
 
   /** When the trace started, as measured by `wallMs`. */
   startedAt: number | undefined;

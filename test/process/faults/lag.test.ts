@@ -100,6 +100,28 @@ describe('a TCP run on a slow machine', () => {
     expect(verdict, details).to.equal('pass');
   });
 
+  it("doesn't let a timer fire after settleMs while it waits for late work", async () => {
+    const { verdict, details } = await runWith({ LAG_MS: '30' }, fixture('settle.yaml'));
+    expect(verdict, details).not.to.equal('pass');
+  });
+
+  it('passes a protocol that keeps its nodes busy, without waiting for it to catch up', async () => {
+    const { verdict, details } = await runWith(
+      {},
+      fixture('window.yaml'),
+      'protocol.checks=./window-checks.mjs',
+    );
+    expect(verdict, details).to.equal('pass');
+    expect(details).to.include('kept its nodes busy');
+  });
+
+  it('ends early with a verdict if its trace is about to fill the heap', async () => {
+    const env = { NODE_OPTIONS: '--max-old-space-size=64' };
+    const { verdict, details } = await runWith(env, fixture('fast.yaml'), 'protocol.settings.n=-1');
+    expect(verdict, details).to.equal('unknown');
+    expect(details).to.include('--max-old-space-size');
+  });
+
   it("waits for a restart that's scheduled just before the run ends", async () => {
     const { verdict, details } = await runWith({ LAG_MS: '50' }, fixture('forget.yaml'));
     expect(verdict, details).to.equal('fail');

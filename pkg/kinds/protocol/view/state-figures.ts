@@ -1,5 +1,5 @@
 /** Plots each simple state field over time. Nodes only record their states if the protocol has invariants. */
-import type { NodeId } from '../../../core/ids.ts';
+import { type NodeId, millis } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
 import { objectOf } from '../../../checkers/record-fields.ts';
 import type { Band, Figure, Series, SpansFigure } from '../../../report/page.ts';
@@ -7,6 +7,7 @@ import { duration } from '../../../core/rounding.ts';
 import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
 import { roundPageMs } from '../../../experiment/view/time-axis.ts';
 import type { ProtocolHistory, ProtocolNodeHistory } from '../checks/history.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
 
 /** The maximum number of fields to plot. More would be hard to compare. */
 const FIELDS_MAX = 4;
@@ -34,8 +35,9 @@ export function stateFigures(
   bands: readonly StateBand[],
   endMs: number,
 ): readonly Figure[] {
-  const states = honest.flatMap(({ states: own }) => own.map(({ state }) => state));
-  const fields = new Set(states.flatMap((state) => Object.keys(objectOf(state) ?? {})));
+  const fields = new Set<string>();
+  for (const { states } of honest)
+    for (const { state } of states) for (const field in objectOf(state)) fields.add(field);
   return [...fields]
     .flatMap((field) => figureOf(field, honest, { bands, endMs }) ?? [])
     .slice(0, FIELDS_MAX);
@@ -47,14 +49,13 @@ function figureOf(
   nodes: readonly ProtocolNodeHistory[],
   { bands, endMs }: { readonly bands: readonly StateBand[]; readonly endMs: number },
 ): Figure | undefined {
-  const values = new Set(
-    nodes.flatMap(({ states }) => states.map(({ state }) => objectOf(state)?.[field] ?? null)),
-  );
-  const all = [...values];
-  if (all.length < 2) return undefined;
-  const numbers = all.filter((value) => typeof value === 'number');
-  const isNumber = numbers.length === all.length;
-  const isCategorical = all.length <= CATEGORIES_MAX && all.every(isCategory);
+  const isAlways = (test: (value: Json) => boolean): boolean =>
+    nodes.every(({ states }) => states.every((record) => test(valueIn(record, field))));
+  const values = new Set<Json>();
+  const hasFewValues = isAlways((value) => values.add(value).size <= CATEGORIES_MAX);
+  if (values.size < 2) return undefined;
+  const isNumber = isAlways((value) => typeof value === 'number');
+  const isCategorical = hasFewValues && [...values].every(isCategory);
   if (!isNumber && !isCategorical) return undefined;
   if (!isNumber) return lanesFigure(field, nodes, { bands, endMs });
   const shown = sampleOf(nodes);
@@ -63,16 +64,17 @@ function figureOf(
     title: `The value of "${field}" at each node`,
     caption: `Each line is a node.${samplingNote(shown.length, nodes.length, 'nodes')}`,
     x: { name: 'time', unit: 'ms' },
-    y: { name: field, ...(numbers.every(Number.isInteger) && { counted: true }) },
+    y: { name: field, ...(isAlways(Number.isInteger) && { counted: true }) },
     series: shown.map(({ id, dead, states }, variant): Series => ({
       name: id,
       ...(shown.length <= DISTINCT_MAX
         ? { role: 'compared', variant }
         : { role: dead ? 'crashed' : 'correct' }),
       stepped: true,
-      points: sampleOf(changesOf(states, field, dead ? 0 : endMs), POINTS_MAX).map(
-        ({ at, value }) => [roundPageMs(at), Number(value)],
-      ),
+      points: sampleOf(changesOf(states, field, dead ? 0 : endMs), POINTS_MAX).map((record) => [
+        roundPageMs(record.at),
+        Number(valueIn(record, field)),
+      ]),
     })),
     bands: bands.map(withoutIds),
   };
@@ -135,7 +137,8 @@ function stretchesOf(
   const { id, dead, crash, states } = node;
   const until = dead ? (crash?.at ?? states.at(-1)?.at ?? endMs) : endMs;
   const changes = changesOf(states, field, 0);
-  return changes.flatMap(({ at, value }, i): ValueInterval[] => {
+  return changes.flatMap((record, i): ValueInterval[] => {
+    const [{ at }, value] = [record, valueIn(record, field)];
     const end = changes[i + 1]?.at ?? until;
     const state = typeof value === 'string' ? value : JSON.stringify(value);
     return end > at
@@ -184,9 +187,15 @@ function changesOf(
   states: ProtocolNodeHistory['states'],
   field: string,
   endMs: number,
-): readonly { readonly at: number; readonly value: Json }[] {
-  const values = states.map(({ at, state }) => ({ at, value: objectOf(state)?.[field] ?? null }));
-  const last = values.at(-1);
-  const changes = values.filter(({ value }, i) => value !== values[i - 1]?.value);
-  return last === undefined ? [] : [...changes, { ...last, at: Math.max(last.at, endMs) }];
+): readonly TraceRecord[] {
+  const last = states.at(-1);
+  const changes = states.filter(
+    (record, i) => i === 0 || valueIn(record, field) !== valueIn(states[i - 1], field),
+  );
+  if (last !== undefined) changes.push({ ...last, at: millis(Math.max(last.at, endMs)) });
+  return changes;
+}
+
+function valueIn(record: TraceRecord | undefined, field: string): Json {
+  return objectOf(record?.['state'])?.[field] ?? null;
 }
