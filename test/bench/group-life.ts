@@ -5,8 +5,9 @@ const MEMBERS = 100;
 const address = { ip: '127.0.0.1', port: 0, membership: process.argv[2] === 'detection' };
 const status = { service: 'status', method: 'get' };
 
-const { node, all } = createDistribution(address);
-await node.start();
+const distribution = createDistribution(address);
+await distribution.node.start();
+const { all } = distribution;
 const startedAt = performance.now();
 await Promise.all(Array.from({ length: MEMBERS }, () => all.status.spawn(address)));
 for (const { values } of [
