@@ -3,7 +3,7 @@ module.exports = {
   ...require('./base.cjs'),
   spec: [
     'dist/test/{unit,paper}/**/*.test.js',
-    'dist/test/process/commands/{by-hand,command-line,figure-export,init-protocol,learning-commands}.test.js',
+    'dist/test/process/commands/{by-hand,command-line,figure-export,learning-commands}.test.js',
     'dist/test/process/commands/{play,report,run,sim,sweep}.test.js',
     'dist/test/process/maelstrom/{glomers,nodes}.test.js',
     'dist/test/process/package/{lab-api,stored-data}.test.js',

@@ -4,7 +4,7 @@ import type { RunMonitor } from '../../experiment/run-monitor.ts';
 import type { FaultRunner } from '../fault-runner.ts';
 import type { Restarts } from './restarts.ts';
 import type { RunContext } from './run-context.ts';
-import { SLACK_MS } from '../../trace/run-lag.ts';
+import { RACE_MS } from '../../trace/run-lag.ts';
 
 /** The longest wait, unless the run itself is longer. */
 const WAIT_MS = 10_000;
@@ -55,7 +55,7 @@ export async function catchUp(
       behindMs = endsAt - Math.min(restarts.reachedMs, ...times);
     if (behindMs <= 0) return 0;
     if (polls < QUICK_POLLS) continue;
-    if (saturated.size > 0 && behindMs > SLACK_MS && restarts.reachedMs >= endsAt) {
+    if (saturated.size > 0 && behindMs > RACE_MS && restarts.reachedMs >= endsAt) {
       run.lateness.addLag({ isSaturated: true });
       break;
     }

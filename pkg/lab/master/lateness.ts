@@ -6,7 +6,7 @@ import {
   type LateWork,
   NO_LAG,
   type RunLag,
-  SLACK_MS,
+  RACE_MS,
   SPAN_STEP_MS,
   type WorkDone,
   worstLag,
@@ -69,7 +69,7 @@ export class Lateness {
     const { ms, isSaturated } = this.#overtaken(resultMs, finishedAt);
     const overrunMs = Math.min(latestMs, finishedAt) - resultMs;
     return {
-      ms: Math.max(ms, overrunMs > SLACK_MS ? overrunMs : 0),
+      ms: Math.max(ms, overrunMs > RACE_MS ? overrunMs : 0),
       isSaturated: isSaturated || this.#lag.isSaturated,
     };
   }
@@ -77,7 +77,7 @@ export class Lateness {
   /** A node that's killed can't report its last moments, so work that was late just before the event counts too. */
   #overtaken(scheduledMs: number, happenedAt: number): Overtaking {
     const work = [...this.#late.values()].filter(
-      (it) => it.scheduledMs < scheduledMs - SLACK_MS && it.runsAt > happenedAt - 2 * SLACK_MS,
+      (it) => it.scheduledMs < scheduledMs - RACE_MS && it.runsAt > happenedAt - 2 * RACE_MS,
     );
     return {
       ms: work.reduce((most, it) => Math.max(most, scheduledMs - it.scheduledMs), 0),

@@ -55,7 +55,11 @@ describe('overwrite protection', () => {
   const newFolder = temporaryFolders();
   let cwd = '';
   const type = (command: string, ...more: string[]) =>
-    call(PROGRAM, [...command.split(' '), ...more], { cwd });
+    call(
+      PROGRAM,
+      [...command.split(' ').map((word) => word.replace('$ROOT', REPO_ROOT)), ...more],
+      { cwd },
+    );
 
   function folderWith(names: readonly string[]): string {
     const folder = newFolder();
@@ -112,7 +116,7 @@ describe('overwrite protection', () => {
     ['master mine.yaml --set master.port=1 --out', 'protocol.js'],
     [`${SWEEP} --out`, 'sweep.lock'],
     ['sim mine.yaml --shard 1/2 --out', 'search.lock'],
-    [`maelstrom test -w echo --bin ${join(REPO_ROOT, 'cmd/glomers/echo.js')} --out`, 'results.edn'],
+    ['maelstrom test -w echo --bin $ROOT/cmd/glomers/echo.js --out', 'results.edn'],
   ] as const) {
     it(`preserves the user's ${name} when the "${command.split(' ', 1).join('')}" command needs that file name`, async () => {
       const folder = folderWith([name]);

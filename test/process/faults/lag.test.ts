@@ -15,8 +15,8 @@ describe('a TCP run on a slow machine', () => {
   async function runWith(delays: Record<string, string>, file: string, ...settings: string[]) {
     const env = { NODE_OPTIONS: `--require ${JSON.stringify(fixture('busy.cjs'))}`, ...delays };
     const args = [file, '--json', ...settings.flatMap((each) => ['--set', each])];
-    const { verdict, checks } = await bench.lab('run', args, { env }).result();
-    return { verdict, details: checks.map(({ detail }) => detail).join('\n') };
+    const { verdict, checks, cause } = await bench.lab('run', args, { env }).result();
+    return { verdict, details: [...checks.map(({ detail }) => detail), cause].join('\n') };
   }
 
   function experimentWith(name: string, source: string) {

@@ -28,7 +28,8 @@ describe('a custom protocol run', () => {
     const { code, stdout } = await run('--config', fixture('sweep-strategy'), '--out', 'sweep');
     expect(code).to.equal(1);
     expectMentions(stdout, 'faults.liars.strategy');
-    const printed = /cmd\/run\.js (--config .*)/.exec(stdout)?.[1] ?? '';
-    expect((await run(...printed.split(' '), '--out', 'again')).code).to.equal(1);
+    const printed = /cmd\/run\.js'? (--config .*)/.exec(stdout)?.[1] ?? '';
+    const words = printed.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", ''));
+    expect((await run(...words, '--out', 'again')).code).to.equal(1);
   });
 });

@@ -26,7 +26,12 @@ function compareCombinations(base: object, sweep: object): number {
       'sweep=null',
       ...[...values, ...inherited].map(({ name, value }) => `${name}=${JSON.stringify(value)}`),
     ]);
-  for (const cell of cells) expect(cell.config, combinationText(cell)).to.deep.equal(alone(cell));
+  // A sweep prints its notes once, so its combinations don't have any.
+  for (const cell of cells)
+    expect({ ...cell.config, fromFiles: null }, combinationText(cell)).to.deep.equal({
+      ...alone(cell),
+      fromFiles: null,
+    });
   for (const cell of skipped)
     expect(() => planRun(alone(cell), 1), combinationText(cell)).to.throw();
   return cells.length;

@@ -112,8 +112,8 @@ describe('model checking of built-in experiment types', () => {
   });
 
   const refused: readonly (readonly [object, advice: string])[] = [
-    [agreement({ model: 'sync-crash', stop: 'rounds' }), 'agreement.model=async-crash'],
-    [agreement({ stop: 'master' }), 'agreement.stop=local'],
+    [agreement({ model: 'sync-crash', stop: 'rounds' }), "'agreement={model: async-crash"],
+    [agreement({ stop: 'master' }), 'agreement.stop=rounds'],
     [gossip({ mode: 'reliable' }), 'gossip.mode=spec'],
     [{ ...gossip({ mode: 'spec' }), engine: 'sim', nodes: { count: 2000 } }, 'nodes.count=3'],
     [broadcast('direct'), 'broadcast.variant=flood'],
