@@ -7,23 +7,20 @@ const MB = 2 ** 20;
 /** The heap limit includes the space for young objects, which can't hold a trace. Newer versions of V8 have more of it. */
 const YOUNG_BYTES = 48 * MB;
 
-/** The share of the free heap that a run may fill. Checking it and drawing its report need the rest. */
-const RUN_SHARE = 0.6;
+/** V8 gives up before the heap is completely full. */
+const USABLE_SHARE = 0.85;
+
+/** What checking a trace and drawing its report need for each record. */
+const CHECK_BYTES_EACH = 150;
 
 const RECORDS_PER_READING = 256;
 
 export class HeapGuard {
   readonly #controller = new AbortController();
-  readonly #limit: number;
-  readonly #allowed: number;
-  #collectAbove: number;
+  readonly #limit = getHeapStatistics().heap_size_limit - YOUNG_BYTES;
+  /** Keeps collections apart, because each one stops the run for a while. */
+  #collectAbove = 0;
   #records = 0;
-
-  constructor() {
-    const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics();
-    this.#limit = limit - YOUNG_BYTES;
-    this.#allowed = this.#collectAbove = used + RUN_SHARE * (this.#limit - used);
-  }
 
   /** Is aborted when the run has to end. */
   get signal(): AbortSignal {
@@ -33,12 +30,13 @@ export class HeapGuard {
   /** Call this for each record that the run keeps. */
   countRecord(): void {
     if (++this.#records % RECORDS_PER_READING !== 0 || this.signal.aborted) return;
-    if (getHeapStatistics().used_heap_size < this.#collectAbove) return;
+    const allowed = USABLE_SHARE * this.#limit - CHECK_BYTES_EACH * this.#records;
+    if (getHeapStatistics().used_heap_size < Math.max(allowed, this.#collectAbove)) return;
     const used = liveBytes();
-    this.#collectAbove = Math.max(this.#allowed, used + this.#limit / 16);
-    if (used < this.#allowed) return;
+    this.#collectAbove = used + this.#limit / 16;
+    if (used < allowed) return;
     this.#controller.abort(
-      `its trace was about to outgrow the memory limit (shorten the run, or set NODE_OPTIONS=--max-old-space-size=${Math.round((2 * this.#limit) / MB)})`,
+      `it was about to outgrow the memory limit (shorten the run, or set NODE_OPTIONS=--max-old-space-size=${Math.round((2 * this.#limit) / MB)})`,
     );
   }
 }

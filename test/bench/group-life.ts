@@ -7,13 +7,14 @@ const status = { service: 'status', method: 'get' };
 
 const distribution = createDistribution(address);
 await distribution.node.start();
-const { all } = distribution;
+await distribution.local.groups.put('workers', {});
+const workers: typeof distribution.all = Reflect.get(distribution, 'workers');
 const startedAt = performance.now();
-await Promise.all(Array.from({ length: MEMBERS }, () => all.status.spawn(address)));
+await Promise.all(Array.from({ length: MEMBERS }, () => workers.status.spawn(address)));
 for (const { values } of [
-  await all.gossip.send(['nid'], status).delivered,
-  await all.comm.send(['nid'], status),
+  await workers.gossip.send(['nid'], status).delivered,
+  await workers.comm.send(['nid'], status),
 ])
-  if (Object.keys(values).length <= MEMBERS) throw new Error("Some members didn't respond");
-await all.status.stop();
+  if (Object.keys(values).length < MEMBERS) throw new Error("Some members didn't respond");
+await workers.status.stop();
 process.send?.(performance.now() - startedAt, () => process.disconnect());

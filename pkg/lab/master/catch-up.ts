@@ -13,6 +13,9 @@ const WAIT_MS = 10_000;
 const QUICK_POLLS = 3;
 const POLL_MS = 10;
 
+/** If busy nodes got less CPU than this, the machine is slow, so more time may let them finish. */
+const CORES_MIN = 0.75;
+
 /**
  * Gives up at once if the protocol keeps a node busy, because then more time would only make the run longer.
  * @returns how much of the schedule is still missing, in ms. It's 0 if the nodes caught up.
@@ -35,15 +38,15 @@ export async function catchUp(
   for (let polls = 1; clock.now() < limitAt; polls++) {
     const pending = new Map<NodeId, number | undefined>();
     const asked = awaited();
-    const saturated = new Set<NodeId>();
+    let cores = 0;
     const ask = async (id: NodeId): Promise<void> => {
       const leftMs = limitAt - clock.now();
-      const [ms, isSaturated] = await Promise.all([
+      const [ms, share] = await Promise.all([
         port.earliestPendingMs(id, leftMs),
-        port.isSaturated(id, leftMs),
+        port.saturatedCores(id, leftMs),
       ]);
       pending.set(id, ms);
-      if (isSaturated) saturated.add(id);
+      cores += share;
       waits.recheck();
     };
     for (const id of asked) void ask(id);
@@ -55,7 +58,7 @@ export async function catchUp(
       behindMs = endsAt - Math.min(restarts.reachedMs, ...times);
     if (behindMs <= 0) return 0;
     if (polls < QUICK_POLLS) continue;
-    if (saturated.size > 0 && behindMs > RACE_MS && restarts.reachedMs >= endsAt) {
+    if (cores >= CORES_MIN && behindMs > RACE_MS && restarts.reachedMs >= endsAt) {
       run.lateness.addLag({ isSaturated: true });
       break;
     }
