@@ -12,4 +12,4 @@ experiment: protocol
 protocol: { file: ./bracha.mjs, f: 1, forMs: 1000 }
 nodes: { inputs: [10, 20, 30, 40] }
 network: { delayMs: { min: 1, max: 20 } }
-faults: { liars: { nodes: 1, strategy: twins } }
+faults: { liars: { nodes: 1, placement: random, strategy: twins } }

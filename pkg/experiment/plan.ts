@@ -111,3 +111,8 @@ export function listedOrDrawnCrashes(
     random,
   });
 }
+
+/** Returns how fast a simulated node's clock runs. `random` is the run's root stream. */
+export function clockRateOf(id: NodeId, drift: number, random: Random): number {
+  return 1 + random.fork('sim').fork(`clock:${id}`).uniform(-drift, drift);
+}

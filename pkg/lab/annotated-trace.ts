@@ -6,6 +6,8 @@ import type { TraceRecord } from '../trace/record.ts';
 import { recordedMs } from '../trace/recorder.ts';
 import { simEngine } from './sim/simulate.ts';
 import type { StepInterceptor } from './sim/step-interceptor.ts';
+import { shownState } from '../user-code/shown-state.ts';
+import { fromStoredState } from '../user-code/recorded-state.ts';
 
 /** Limits on the replay's size and duration, because copying a node's state at each step costs time and memory. */
 const ITEMS_MAX = 150_000;
@@ -33,7 +35,9 @@ export async function replayWithDetails(
     const timers = effects.flatMap((effect): StepNote['timers'] =>
       'timer' in effect ? [[effect.timer, effect.kind === 'setTimer' ? effect.afterMs : null]] : [],
     );
-    items.push({ node, at: recordedMs(atMs), event, timers, state: view()['state'] });
+    const fields = view();
+    const state = 'state' in fields ? shownState(fromStoredState(fields)) : undefined;
+    items.push({ node, at: recordedMs(atMs), event, timers, state });
     return effects;
   };
   await simEngine({ fast: false, watch, untilMs: untilMs + 1, ...(hurried && { hurried }) })(

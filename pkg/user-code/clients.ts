@@ -16,6 +16,9 @@ const TIMER_PREFIX = 'request#';
 /** Escapes `TIMER_PREFIX` in a user's timer name. Request IDs are numeric, so this can't match a request timer. */
 const ESCAPED_PREFIX = `${TIMER_PREFIX}#`;
 
+/** Starts the names of the timers in `loopback.ts`. Escaping keeps a user's timers apart from these too. */
+export const LOOPBACK_PREFIX = `${TIMER_PREFIX}self`;
+
 /** Escapes a user's timer name so that it can't be mistaken for a request timer. */
 export function escapeTimerName(name: string): string {
   return name.startsWith(TIMER_PREFIX) ? name.replace(TIMER_PREFIX, ESCAPED_PREFIX) : name;
@@ -45,7 +48,11 @@ export class Clients {
   }
 
   static isRequestTimer(timer: string): boolean {
-    return timer.startsWith(TIMER_PREFIX) && !timer.startsWith(ESCAPED_PREFIX);
+    return (
+      timer.startsWith(TIMER_PREFIX) &&
+      !timer.startsWith(ESCAPED_PREFIX) &&
+      !timer.startsWith(LOOPBACK_PREFIX)
+    );
   }
 
   /**

@@ -19,8 +19,8 @@ export class TimerRateLimit {
   #sinceMs = -Infinity;
   #firings = 0;
 
-  /** Counts a fired timer, and throws a `RangeError` that names the timer if the limit is exceeded. */
-  countFiring(timer: string, now: Millis): void {
+  /** Counts a fired timer, or a node's message to itself, and throws a `RangeError` if the limit is exceeded. */
+  countFiring(timer: string | undefined, now: Millis): void {
     // Start a new window after 1 ms, or if time went backward, which happens when the model checker reuses a process.
     if (now >= this.#sinceMs + 1 || now < this.#sinceMs) {
       this.#sinceMs = now;
@@ -28,6 +28,10 @@ export class TimerRateLimit {
     }
     this.#firings += 1;
     if (this.#firings <= FIRINGS_MAX) return;
+    if (timer === undefined)
+      throw new RangeError(
+        `The node sent itself more than ${FIRINGS_MAX} messages within one millisecond. To wait for something, use a timer.`,
+      );
     throw new RangeError(
       `More than ${FIRINGS_MAX} timers fired within one millisecond, most recently ${JSON.stringify(timer)}. A timer that resets itself needs a nonzero delay.`,
     );

@@ -42,7 +42,7 @@ const GUESSES: Readonly<Record<string, string>> = {
 const CONTAINERS = ['state', 'args', 'data', 'settings'];
 
 /** JavaScript and common libraries probe any object for these. */
-const PROBED = /^(?:then|toJSON|length|inspect|nodeType)$|^[$@_]/;
+const PROBED = /^(?:then|toJSON|length|inspect|nodeType|href)$|^[$@_]/;
 
 const WARNINGS_MAX = 50;
 const NONE: readonly string[] = [];
@@ -136,9 +136,9 @@ export function reportingMissingFields<T extends object>(label: string, object: 
  * Returns a frozen copy of an object from `reportingMissingFields`. Freezing the object itself would make V8 create a
  * hidden class each time, which only a full garbage collection frees.
  */
-export function frozenCopy<T extends object>(object: T): Readonly<T> {
+export function frozenCopy<T extends object>(object: T, more: PropertyDescriptorMap): Readonly<T> {
   const empty: object = Reflect.construct(constructorFor(Object.getPrototypeOf(object)), []);
-  return Object.freeze(Object.assign(empty, object));
+  return Object.freeze(Object.defineProperties(Object.assign(empty, object), more));
 }
 
 const constructorFor = memoizeWeakly((prototype: object) =>

@@ -13,6 +13,7 @@ import { ExternalProgram, StarvedError, HangError } from './program.ts';
 import type { UserCodeFact } from './facts.ts';
 import { ProgramError } from './program-output.ts';
 import { storeNodeState, toStoredState } from './recorded-state.ts';
+import { Loopback } from './loopback.ts';
 
 export class ProgramProcess implements Process<UserMessage> {
   readonly #options: UserProcessOptions;
@@ -25,7 +26,12 @@ export class ProgramProcess implements Process<UserMessage> {
   #failed = false;
   #decided = false;
   #state: Json | undefined;
+  /** See `RecordedState.exact`. It takes time to compute, so we only ask for it if a check may need it. */
+  #exact: Json | undefined;
+  #canAskForExact = false;
   #recordedState: Json | undefined;
+  #recordedExact: Json | undefined;
+  readonly #loopback = new Loopback();
   /** The variables outside the state that the program says it has changed. */
   #variables: readonly string[] = [];
   #sends = 0;
@@ -90,8 +96,12 @@ export class ProgramProcess implements Process<UserMessage> {
   view(): JsonObject {
     if (!this.#started) return { state: null, unstarted: true };
     if (this.#state === undefined) return {};
+    if (this.#canAskForExact && !this.#failed) {
+      this.#canAskForExact = false;
+      this.#exact = exactIn(this.#program.request({ event: { kind: 'exact' }, now: 0 })['exact']);
+    }
     return storeNodeState(
-      this.#crashState ?? { recorded: { state: this.#state } },
+      this.#crashState ?? { recorded: { state: this.#state, exact: this.#exact } },
       this.#variables,
     );
   }
@@ -129,6 +139,11 @@ export class ProgramProcess implements Process<UserMessage> {
         return { kind: event.name, peer: toPlainData(id, 'peer') };
       }
       case 'timer': {
+        const message = this.#loopback.receive(event.timer);
+        if (message !== undefined) {
+          this.#timerRate.countFiring(undefined, now);
+          return { kind: 'message', from: this.#options.self, message };
+        }
         if (!Clients.isRequestTimer(event.timer)) {
           const timer = unescapeTimerName(event.timer);
           this.#timerRate.countFiring(timer, now);
@@ -147,8 +162,18 @@ export class ProgramProcess implements Process<UserMessage> {
   #callProgram(event: JsonObject, now: Millis): readonly Effect<UserMessage>[] {
     const date = timeOfDay(this.#options.plan, this.#options.self, now);
     const mayCrash = this.#options.mayCrash?.(this.#sends + 1, Infinity) === true;
-    const answer = this.#program.request({ event, now, date, ...(mayCrash && { mayCrash }) });
-    const { effects, state, states, variables } = answer;
+    const { isReal, plan, self } = this.#options;
+    const mayBeKilled = isReal && plan.killed?.includes(self) === true;
+    const answer = this.#program.request({
+      event,
+      now,
+      date,
+      ...(mayCrash && { mayCrash }),
+      ...(mayBeKilled && { mayBeKilled }),
+    });
+    const { effects, state, variables, exact, hasExact } = answer;
+    this.#exact = exactIn(exact);
+    this.#canAskForExact = hasExact === true;
     const before = this.#state;
     if (state !== undefined) this.#state = toPlainData(state, 'state');
     if (isArray(variables)) this.#variables = variables.map(String);
@@ -158,7 +183,7 @@ export class ProgramProcess implements Process<UserMessage> {
     });
     this.#sends += asked.filter(({ kind }) => kind === 'send').length;
     const on = programEventText(event);
-    if (mayCrash) this.#noteCrashStates(asked, isArray(states) ? states : [], before, on);
+    if (mayCrash) this.#noteCrashStates(asked, answer, before, on);
     const withTimers = asked.flatMap((effect) => {
       const { kind, id } = effect.kind === 'emit' ? effect.fact : { kind: '' };
       return [effect, ...(kind === 'answer' ? this.#clients.onAnswer(id, now) : [])];
@@ -166,19 +191,22 @@ export class ProgramProcess implements Process<UserMessage> {
     return [...withTimers, ...this.#recordState(on)];
   }
 
-  /** @param states The program's state at each effect, if it reports them. */
+  /** `states` has the program's state at each effect, if it reports them. */
   #noteCrashStates(
     effects: readonly Effect<UserMessage>[],
-    states: readonly unknown[],
+    { states, exactStates }: Readonly<Record<string, unknown>>,
     before: Json | undefined,
     on: string,
   ): void {
     if (this.#state === undefined) return;
-    const recorded = { state: this.#state };
+    const recorded = { state: this.#state, exact: this.#exact };
     const inexact = { recorded, on, ...(before !== undefined && { before: { state: before } }) };
     for (const [i, effect] of effects.entries()) {
-      if (i < states.length)
-        this.#crashStates.add(effect, { state: toPlainData(states[i], `states[${i}]`) });
+      if (isArray(states) && i < states.length)
+        this.#crashStates.add(effect, {
+          state: toPlainData(states[i], `states[${i}]`),
+          exact: isArray(exactStates) ? exactIn(exactStates[i]) : undefined,
+        });
       else this.#crashStates.addInexact(effect, inexact);
     }
     this.#crashStates.endHandler(recorded, on);
@@ -192,9 +220,12 @@ export class ProgramProcess implements Process<UserMessage> {
       toPlainData(watchedPart(this.#state, watch), 'state'),
       this.#recordedState,
     );
-    if (state === this.#recordedState) return [];
+    const exact = this.#exact && sharingParts(this.#exact, this.#recordedExact);
+    if (state === this.#recordedState && (exact === undefined || exact === this.#recordedExact))
+      return [];
+    this.#recordedExact = exact;
     this.#recordedState = state;
-    return [emit({ kind: 'state', ...toStoredState({ state }, this.#variables), on })];
+    return [emit({ kind: 'state', ...toStoredState({ state, exact }, this.#variables), on })];
   }
 
   /**
@@ -206,6 +237,8 @@ export class ProgramProcess implements Process<UserMessage> {
     checkPayloadField(effect, path);
     const has = (key: string): boolean => key in effect;
     const data = (key: string): Json => toPlainData(effect[key] ?? null, `${path}.${key}`);
+    const exact = data('exact') !== null && { exact: data('exact') };
+    if (effect['send'] === this.#options.self) return this.#loopback.send(data('message'));
     if (has('send')) {
       const to = this.#peers.find((id) => id === effect['send']);
       if (to === undefined) {
@@ -230,15 +263,17 @@ export class ProgramProcess implements Process<UserMessage> {
       this.#decided = true;
       // Record the state even if it doesn't change, because invariants see the decision together with that record.
       this.#recordedState = undefined;
-      return emit({ kind: 'decide', value: data('decide') });
+      return emit({ kind: 'decide', value: data('decide'), ...exact });
     }
-    if (has('answer')) return emit({ kind: 'answer', id: data('answer'), value: data('value') });
+    if (has('answer'))
+      return emit({ kind: 'answer', id: data('answer'), value: data('value'), ...exact });
     if (has('save')) return emit({ kind: 'save', value: data('save') });
     if (has('emit')) {
       return emit({
         kind: 'fact',
         name: asString(effect['emit'], `${path}.emit`),
         data: data('data'),
+        ...exact,
       });
     }
     if (has('log'))
@@ -247,6 +282,10 @@ export class ProgramProcess implements Process<UserMessage> {
       `${path} must have one of the keys send, after, cancel, decide, answer, save, emit, or log, but got ${JSON.stringify(effect)}`,
     );
   }
+}
+
+function exactIn(field: unknown): Json | undefined {
+  return toPlainData(field ?? null, 'exact') ?? undefined;
 }
 
 function programEventText({ kind, from, timer }: JsonObject): string {

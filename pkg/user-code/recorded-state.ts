@@ -7,6 +7,8 @@ import { isRecord, type Json } from '../core/json.ts';
 export type RecordedState = {
   readonly state: Json;
   readonly types?: StateType | undefined;
+  /** An external program's own encoding of a state that JSON alters. Only that program's checks read it. */
+  readonly exact?: Json | undefined;
 };
 
 /** The keys that lead from the root of a state to one of its parts. */
@@ -42,6 +44,7 @@ export type StateType = {
 export type StoredState = {
   readonly state: Json;
   readonly types?: Json;
+  readonly exact?: Json;
   readonly variables?: readonly string[];
   /** See `LatestState`. */
   readonly finished?: Json;
@@ -50,21 +53,24 @@ export type StoredState = {
 
 /** @param variables The top-level variables that the node's handlers have changed. */
 export function toStoredState(
-  { state, types }: RecordedState,
+  { state, types, exact }: RecordedState,
   variables: readonly string[],
 ): StoredState {
-  return { state, ...(types && { types }), ...(variables.length > 0 && { variables }) };
+  return {
+    state,
+    ...(types && { types }),
+    ...(exact !== undefined && { exact }),
+    ...(variables.length > 0 && { variables }),
+  };
 }
 
 /** Reads a stored state without validating `types`. Malformed types lead to an `unknown` verdict later. */
 export function fromStoredState({
   state = null,
   types,
-}: {
-  readonly state?: Json | undefined;
-  readonly types?: Json | undefined;
-}): RecordedState {
-  return { state, types: isRecord(types) ? types : undefined };
+  exact,
+}: Readonly<Record<string, Json | undefined>>): RecordedState {
+  return { state, types: isRecord(types) ? types : undefined, exact };
 }
 
 /** A node's latest state, which for a crashed node is its state at the crash point. */

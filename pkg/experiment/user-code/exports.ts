@@ -34,7 +34,12 @@ export function exportsOf(
   const realm = Realm.of(code);
   let parts: Readonly<Record<string, unknown>>;
   try {
-    parts = evaluated.get(realm) ?? asRecord(realm.loadWithTimeLimit(), 'export default');
+    const exported = evaluated.get(realm) ?? realm.loadWithTimeLimit();
+    if (typeof exported === 'function')
+      throw new Error(
+        'export default must be an object, but got a function. For a class, export an instance, as in: export default new MyProtocol()',
+      );
+    parts = asRecord(exported, 'export default');
     evaluated.set(realm, parts);
   } catch (error) {
     const { text, where } = realm.describe(error);

@@ -18,6 +18,8 @@ export interface LedgerEntry {
   readonly node: NodeId;
   readonly at: number;
   readonly value: Json;
+  /** See `RecordedState.exact`. */
+  readonly exact?: Json;
 }
 
 /** The outcome of a request. A timestamp is undefined if that event never happened. */
@@ -82,12 +84,20 @@ export class Ledger {
       KINDS.has(kind) && !this.#liars.includes(node) ? USER_CODE_FACTS.read(record) : undefined;
     if (fact?.kind === 'decide') {
       const earlier = this.#decisions.get(node) ?? [];
-      this.#decisions.set(node, [...earlier, { node, at, value: fact.value }]);
+      this.#decisions.set(node, [
+        ...earlier,
+        { node, at, value: fact.value, ...(fact.exact !== undefined && { exact: fact.exact }) },
+      ]);
     }
     if (fact?.kind === 'resume') this.#dropBacklog(node, fact.since ?? at);
     if (fact?.kind === 'request') return this.#ask(fact.id, at);
     if (fact?.kind === 'answer' && fact.id !== null)
-      return this.#answer(Number(fact.id), { node, at, value: fact.value });
+      return this.#answer(Number(fact.id), {
+        node,
+        at,
+        value: fact.value,
+        ...(fact.exact !== undefined && { exact: fact.exact }),
+      });
     return undefined;
   }
 

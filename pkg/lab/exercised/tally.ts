@@ -10,6 +10,8 @@ export interface RunSummary {
   readonly verdict: Verdict;
   /** Set if the run's verdict is `unknown` only because the run didn't test what it was meant to test. */
   readonly vacuous?: true | undefined;
+  /** The first check that was inconclusive, and why. */
+  readonly reason?: string | undefined;
   /** The faults and checks that the run tested. Missing from runs stored by older versions of Murmuration. */
   readonly exercised?: Exercised | undefined;
   readonly seen?: ConditionsMet | undefined;

@@ -196,6 +196,7 @@ export function tallyText({ tally, vacuous }: Pick<Totals, 'tally' | 'vacuous'>)
 function vacuousText({ exercised: { faults, checks } }: Totals, check: string | undefined): string {
   const reasons = [
     Object.keys(faults).some((kind) => kind !== 'lie') && 'no scheduled fault started',
+    ('restart' in faults || 'crash' in faults) && 'no node was up at the end',
     'lie' in faults && 'a Byzantine node behaved honestly',
     'linearizable' in checks && 'no request or no cas succeeded',
     check !== undefined && `the "${check}" check didn't apply`,

@@ -1,6 +1,5 @@
 /** Simulates one run for the playground, and collects its result, report, animation, and debugger steps. */
 import { explainedPageOf } from '../page.ts';
-import { resolveDraws } from '../../config/resolved.ts';
 import { buildResult } from '../result.ts';
 import type { Page } from '../../report/page.ts';
 import { sortRecords, type TraceRecord, recordFilter } from '../../trace/record.ts';
@@ -9,10 +8,11 @@ import { flightsOf, type Flight } from './flights.ts';
 import { stageOf, type Stage } from './stage.ts';
 import { StepLog, type Steps } from './steps.ts';
 import type { ExperimentConfig, Result } from '../../experiment/experiment.ts';
-import { drawsOf } from '../planner.ts';
+import { resolvedOf } from '../planner.ts';
 import { resolveRun } from '../resolve.ts';
 import { MESSAGE_FACTS } from '../../trace/facts.ts';
 import { withoutMessages } from '../../trace/messages.ts';
+import { withTrace } from '../../experiment/schema/nodes.ts';
 
 export interface PlayOptions {
   readonly seed: number;
@@ -64,7 +64,7 @@ export async function play(
   const crowded = messages > MESSAGES_MAX;
   // If over the limit, drop all message records, or some messages would look lost. The checks don't use them.
   const records = sortRecords(crowded ? withoutMessages(kept) : kept);
-  const resolved = resolveDraws(config, drawsOf(plan));
+  const resolved = withTrace(resolvedOf(plan), config.trace.level === 'full' ? 'full' : 'facts');
   const result = buildResult({ plan, resolved, records, ending });
   const { ids } = plan.setup.plan;
   const liars = result.faults.filter(({ kind }) => kind === 'liar').map(({ node }) => node);

@@ -16,6 +16,8 @@ export interface TableSettings {
   readonly f?: number;
   readonly timers?: boolean;
   readonly coins?: boolean;
+  /** Whether nodes also send to themselves. */
+  readonly loopback?: boolean;
   readonly facts?: boolean;
   readonly ordered?: boolean;
   readonly loss?: boolean;
@@ -124,10 +126,14 @@ function search(settings: TableSettings, keepsStates: boolean) {
         cancel,
         pick: (items: unknown[]) => items[coin],
         after: (ms: number, name: string) => cancel(name).push([name, TICKS_PER_MS * ms]),
-        send: effect((id: string, body: number) => {
+        send(id: string, body: number) {
           const to = ids.indexOf(id);
-          if (['new', 'on'].includes(world.nodes[to]!.life)) world.net.push([i, to, body]);
-        }),
+          if (to === i) me.timers.push([`self ${body}`, 0]);
+          else
+            effect(
+              () => ['new', 'on'].includes(world.nodes[to]!.life) && world.net.push([i, to, body]),
+            )();
+        },
         emit: effect((name: string) => world.facts.push({ node: ids[i]!, name })),
         save: effect((value: unknown) => settings.restart && (me.saved = value)),
         answer: effect(
@@ -182,7 +188,11 @@ function search(settings: TableSettings, keepsStates: boolean) {
           key,
           i,
           (_, me) => me.timers.splice(due, 1),
-          (node) => protocol.timer(node, timers[due]![0]),
+          (node) => {
+            const [name] = timers[due]!;
+            if (name.startsWith('self ')) protocol.message(node, Number(name.slice(5)), ids[i]);
+            else protocol.timer(node, name);
+          },
         );
       else if (timers.length > 0)
         edit(key, (next) => next.nodes[i]!.timers.forEach((timer) => timer[1]--));

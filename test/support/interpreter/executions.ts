@@ -34,6 +34,7 @@ export function randomProtocolScenario(seed: number): Scenario {
   const isLarge = random.chance(0.3);
   const reply = isLarge ? '' : 'if (value > 0) node.send(from, 0);';
   const [atStart = '', atTimer = ''] = random.shuffle(['node.broadcast(value);', '']);
+  const toSelf = random.chance(0.4) ? 'node.send(node.id, 0);' : '';
   const source = `{
     state: () => ({ count: 0, seen: new Set() }),
     start(node, saved) {
@@ -42,7 +43,7 @@ export function randomProtocolScenario(seed: number): Scenario {
       node.state.saved = saved;
       if (node.id === 'n1') { ${body(atStart, "node.after(5, 'go');")} }
     },
-    timer(node, name) { node.log(['timer', name]); const value = 7; ${body(atTimer)} },
+    timer(node, name) { node.log(['timer', name]); const value = 7; ${body(atTimer, toSelf)} },
     message(node, value, from) { node.log(['message', value, from]); ${body(reply)} },
     invariants: { moments: () => true },
     checks: { ends: () => true },

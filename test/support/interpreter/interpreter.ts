@@ -34,6 +34,12 @@ export interface World {
   pending: Action[];
 }
 
+const isLoopback = ({ node, call }: Action) => call?.[0] === 'message' && call[2] === node;
+
+/** A node's messages to itself arrive in order. */
+const isNextInOrder = (action: Action, pending: readonly Action[]) =>
+  !isLoopback(action) || pending.find((it) => isLoopback(it) && it.node === action.node) === action;
+
 const CRASH = new Error('crash');
 
 export const textOf = (value: unknown): string =>
@@ -81,7 +87,11 @@ export class Interpreter {
       peers,
       input: own.input,
       state: own.state,
-      send,
+      // A message to the node itself isn't traffic, so it isn't a crash point.
+      send: (to: string, message: unknown) =>
+        to === id
+          ? world.pending.push({ node: id, call: ['message', message, id] })
+          : send(to, message),
       broadcast: (message: unknown) => peers.map((to) => send(to, message)),
       after: (_: number, name: string) => world.pending.push({ node: id, call: ['timer', name] }),
       save: effect((value: unknown) => (world.saved[id] = value)),
@@ -144,6 +154,7 @@ export class Interpreter {
         world.nodes,
         world.saved,
         world.pending.map(textOf).toSorted(),
+        world.pending.filter(isLoopback).map(textOf),
         gone,
         hasRestarted,
       ]);
@@ -154,7 +165,9 @@ export class Interpreter {
       const idle = nodes.filter(({ dead, state }) => dead || state === null).map(({ id }) => id);
       const steps = [
         ...idle.map((node): Action => ({ node, call: ['start'] })),
-        ...world.pending.filter(({ node }) => !idle.includes(node)),
+        ...world.pending.filter(
+          (action) => !idle.includes(action.node) && isNextInOrder(action, world.pending),
+        ),
       ];
       if (steps.length === 0) ends.add(this.argumentIn(world, 'check'));
       const attempt = (step: Action, crash = {}) => {

@@ -1,9 +1,11 @@
 /** Interprets what a user's check returned or threw. */
+import { inspect } from 'node:util';
 import { type Outcome, toSentence } from '../../../checkers/check.ts';
 import { LabError } from '../../../core/errors.ts';
 import { duration } from '../../../core/rounding.ts';
 import { UnreadableError, needsInternals } from '../../../user-code/check-module.ts';
 import type { Realm } from '../../../user-code/realm.ts';
+import { ellipsize } from '../../../core/wording.ts';
 
 /** Converts the return value of a user's check into violation messages. */
 export function violationsIn(found: unknown, name: string): readonly string[] {
@@ -31,13 +33,32 @@ export function parseViolation(found: unknown): {
 } {
   if (typeof found !== 'object' || found === null) return { text: String(found) };
   const part = (name: string): unknown => Reflect.get(found, name);
+  if (typeof part('then') === 'function')
+    throw new Error(
+      "A check can't be async, because it has to return its result. Remove async and await.",
+    );
   const [text, at, node] = [part('text'), part('at'), part('node')];
   return {
-    text: String(text),
+    text:
+      typeof text === 'string'
+        ? text
+        : ellipsize(
+            inspect(text ?? withPlainPrototype(found), {
+              depth: 3,
+              breakLength: Infinity,
+              compact: true,
+            }),
+            VALUE_CHARS_MAX,
+          ),
     ...(typeof at === 'number' ? { at } : {}),
     ...(typeof node === 'string' ? { node } : {}),
   };
 }
+
+const VALUE_CHARS_MAX = 200;
+
+/** A node's record would otherwise be printed with the name of its prototype. */
+const withPlainPrototype = (value: object): object => ('decided' in value ? { ...value } : value);
 
 /** Returns the time and node of the first violation, if the check reported them. */
 export function momentOf(found: unknown): Pick<Outcome, 'moment'> {

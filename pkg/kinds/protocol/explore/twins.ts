@@ -51,7 +51,11 @@ export function* twinChoices({
         (event) => event.split(';')[0] === STORED_EVENTS.start(twinName(plan.ids, id, 0)),
       );
     yield plan.ids.filter(hasStarted);
-  } else if (liars.strategy === 'twins' && typeof liars.nodes === 'number')
+  } else if (
+    liars.strategy === 'twins' &&
+    typeof liars.nodes === 'number' &&
+    liars.placement !== 'last'
+  )
     yield* subsets(
       plan.ids.filter((id) => twinCandidates(config).includes(id)),
       liars.nodes,

@@ -8,6 +8,7 @@ import type { SequenceStep } from '../../../report/page.ts';
 import { isActive, triggerOf } from './key-steps.ts';
 import type { RunStep, Send } from './run-steps.ts';
 import { roundedJson, stateChanges, timerText } from './step-words.ts';
+import { loopbackMessageOf } from '../../../user-code/loopback.ts';
 
 export type DiagramRow = Pick<SequenceStep, 'role' | 'event'> & {
   readonly atMs: number;
@@ -121,7 +122,12 @@ function effectTexts(step: RunStep, { endMs, isBrief }: RowStyle): readonly stri
     ...facts.filter(({ kind }) => !isBrief || kind !== 'save').map(({ text }) => text),
     ...sendTexts(sends, endMs),
     ...timers
-      .filter(({ afterMs }) => !isBrief || (afterMs === null && !isActive(step)))
+      .filter(
+        ({ name, afterMs }) =>
+          !isBrief ||
+          loopbackMessageOf(name) !== undefined ||
+          (afterMs === null && !isActive(step)),
+      )
       .map(({ name, afterMs }) => timerText(name, afterMs && Number(afterMs.toFixed(1)))),
   ];
   const isIdle = received !== undefined && after !== undefined && !isActive(step);

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
-import { crashExcuseFor } from '../../../../../pkg/kinds/protocol/checks/interrupted.ts';
+import { attemptCheck } from '../../../../../pkg/kinds/protocol/checks/second-attempts.ts';
 import type { LatestState } from '../../../../../pkg/user-code/recorded-state.ts';
 
 const [LOCKED, FREE] = [{ state: 'locked' }, { state: 'free' }];
@@ -16,9 +16,9 @@ function verdictFor(...states: LatestState[]) {
     decision: undefined,
     state,
   }));
-  return crashExcuseFor(crashed, (nodes) =>
+  return attemptCheck({ nodes: crashed }, ({ nodes }) =>
     nodes.every(({ state }) => typeof state !== 'string' && state.recorded === FREE),
-  )?.verdict;
+  ).excuse?.verdict;
 }
 
 describe("a check that's violated because two nodes crashed in the middle of a handler", () => {

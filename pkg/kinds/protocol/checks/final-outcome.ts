@@ -1,0 +1,37 @@
+/** Gives a verdict for one of the user's checks at the end of a run, in any language. */
+import { conclude, type Outcome } from '../../../checkers/check.ts';
+import { lagExcuse, wasReordered } from '../../../checkers/timing.ts';
+import type { ProtocolHistory } from './history.ts';
+import type { NodeSnapshot } from './node-record.ts';
+import { type CheckAttempt, attemptCheck, excusedSentence } from './second-attempts.ts';
+import { firstViolationIn, momentOf, violationsIn } from './user-results.ts';
+
+/** @throws whatever the check throws, unless a crash point explains it. */
+export function finalOutcome(
+  name: string,
+  history: ProtocolHistory,
+  nodes: readonly NodeSnapshot[],
+  call: (attempt: CheckAttempt) => unknown,
+): Outcome {
+  const { unfinishedReason, timeline } = history;
+  const lagMs = timeline.end?.lag?.maxMs ?? 0;
+  const { found, excuse } = attemptCheck(
+    { nodes, end: { lagMs, paused: timeline.pausedForGood } },
+    call,
+  );
+  if (excuse?.warns) history.warnings.add(`${name}: ${excusedSentence(excuse)}`);
+  const violations = excuse?.verdict === 'pass' ? [] : violationsIn(found, name);
+  const outcome = conclude({
+    violations,
+    // Don't report a failure for an unfinished run, because the events that the check expects might have come later.
+    excuse:
+      unfinishedReason ?? excuse?.reason ?? (wasReordered(timeline) ? lagExcuse(lagMs) : undefined),
+    doubts: [unfinishedReason],
+    confirmed: `Your check found no ${excuse === undefined ? '' : 'other '}violations.`,
+  });
+  return {
+    ...outcome,
+    ...(outcome.verdict === 'fail' && { violation: firstViolationIn(found) }),
+    ...(violations.length > 0 && momentOf(found)),
+  };
+}

@@ -1,0 +1,123 @@
+/**
+ * Sends `{"kind": "check", "run": ...}` to an external program. The program responds with `{"violations": [...]}`, or
+ * with one list per check: `{"violations": {"agreement": [...], "validity": [...]}}`. For each check, it can also list
+ * the variables that it `reads`, or give a sentence under `errors`, `doubts`, or `warnings`.
+ */
+import { type Finding, inconclusive, type Outcome } from '../../../checkers/check.ts';
+import { errorText } from '../../../core/errors.ts';
+import { type Json, type JsonObject, ownField, propertiesOf } from '../../../core/json.ts';
+import { ExternalProgram } from '../../../user-code/program.ts';
+import { asRecord } from '../../../wire/schema.ts';
+import { runOf } from './arguments.ts';
+import { nodeTime } from './check-clock.ts';
+import { finalOutcome } from './final-outcome.ts';
+import { inTraceOrder, type ProtocolHistory } from './history.ts';
+import { JSON_READER } from './node-record.ts';
+import { type CheckAttempt, callDespiteCrashes } from './second-attempts.ts';
+
+/** A check read something that its program couldn't restore. */
+class CheckDoubt extends Error {}
+
+export function programFindings(
+  program: readonly string[],
+  history: ProtocolHistory,
+): readonly Finding[] {
+  // Skip the program if we lack permission to start it. Its earlier findings are then copied from the stored result.
+  if ('permission' in process && !process.permission.has('child')) return [];
+  const { finalNodes } = history;
+  const request = (attempt: CheckAttempt): Record<string, unknown> => {
+    const response = ExternalProgram.of(program, 'checks').request({
+      event: checkEvent(history, attempt),
+      now: 0,
+    });
+    const { violations = {} } = response;
+    return {
+      ...response,
+      violations: Array.isArray(violations)
+        ? { own: violations }
+        : asRecord(violations, 'violations'),
+    };
+  };
+  try {
+    const first = callDespiteCrashes(finalNodes, (nodes) => ({
+      nodes,
+      response: request({ nodes }),
+    }));
+    const lost = finalNodes.find(({ state }) => state === 'lost');
+    const outcomeOf = (name: string): Outcome => {
+      const part = (field: string, response = first.response): unknown =>
+        ownField(propertiesOf(response[field]), name);
+      const stale = history.changedVariables.find((it) => [part('reads')].flat().includes(it));
+      if (stale !== undefined)
+        return inconclusive(
+          `Your handlers modify ${stale}, so checks can't read it (each node has its own copy). Store it on self.`,
+        );
+      if (lost !== undefined)
+        return inconclusive(`${lost.id}'s state wasn't recorded before it crashed.`);
+      try {
+        return finalOutcome(name, history, finalNodes, (attempt) => {
+          const isFirst = attempt.nodes === first.nodes && attempt.timeScale === undefined;
+          const response = isFirst ? first.response : request(attempt);
+          const [error, doubt, warning] = ['errors', 'doubts', 'warnings'].map((field) =>
+            part(field, response),
+          );
+          if (typeof doubt === 'string') throw new CheckDoubt(doubt);
+          if (typeof error === 'string') throw new Error(error);
+          if (typeof warning === 'string') history.warnings.add(`${name}: ${warning}`);
+          return part('violations', response);
+        });
+      } catch (error) {
+        return errorOutcome(error);
+      }
+    };
+    return Object.keys(propertiesOf(first.response['violations'])).map((name) => ({
+      name,
+      ...outcomeOf(name),
+    }));
+  } catch (error) {
+    return [{ name: 'own', ...errorOutcome(error) }];
+  }
+}
+
+function errorOutcome(error: unknown): Outcome {
+  const what =
+    error instanceof CheckDoubt ? "couldn't finish" : 'threw an error before it reached a verdict';
+  return { verdict: 'unknown', detail: `Your check ${what}: ${errorText(error)}` };
+}
+
+/** `exact` hands back what the program recorded beside the JSON values, as `[list, index, field, value]`. */
+function checkEvent(history: ProtocolHistory, { nodes, timeScale = 1 }: CheckAttempt): JsonObject {
+  const { plan, ledger, honest, timeline } = history;
+  const run = JSON.parse(JSON.stringify(runOf(history, JSON_READER, nodes, timeScale)));
+  for (const node of run.nodes.concat(run.living))
+    node.now = nodeTime(plan, node.id, timeline.endMs * timeScale);
+  const exact = [
+    ...entriesOf(
+      'nodes',
+      'state',
+      nodes.map(({ state }) => (typeof state === 'string' ? undefined : state.recorded)),
+    ),
+    ...entriesOf(
+      'nodes',
+      'decision',
+      nodes.map(({ id }) => ledger.decisionOf(id)),
+    ),
+    ...entriesOf(
+      'requests',
+      'answer',
+      ledger.requests.map(({ answer }) => answer),
+    ),
+    ...entriesOf('facts', 'data', honest.flatMap(({ facts }) => facts).toSorted(inTraceOrder)),
+  ];
+  return { kind: 'check', run, ...(exact.length > 0 && { exact }) };
+}
+
+function entriesOf(
+  list: string,
+  field: string,
+  items: readonly ({ readonly exact?: Json | undefined } | undefined)[],
+): readonly Json[] {
+  return items.flatMap(({ exact } = {}, i) =>
+    exact === undefined ? [] : [[list, i, field, exact]],
+  );
+}

@@ -1,0 +1,91 @@
+/** A Python check sees a value that equals the node's, or it's inconclusive. */
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { run, search } from '../../../pkg/lab/index.ts';
+import { REPO_ROOT } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const script = (value: string, holds: string) => `
+import json, threading
+from collections import deque
+from enum import Enum
+from murmuration import Node, run
+Role = Enum("Role", "FOLLOWER LEADER")
+class Box:
+    def __init__(self): self.size = 1
+class Mine(Node):
+    def start(self, saved=None): self.send(self.id, {0: "hello"})
+    def message(self, message, sender):
+        assert (message, sender) == ({0: "hello"}, self.id)
+        self.x = ${value}
+def check(run):
+    x = run["living"][0]["state"]["x"]
+    return [] if ${holds} else ["violated"]
+run(Mine, checks={"mine": check})`;
+
+describe('a Python check', () => {
+  const folder = temporaryFolders();
+
+  function experimentOf(source: string, inputs = [1]) {
+    const place = folder();
+    copyFileSync(
+      join(REPO_ROOT, 'examples/protocol/murmuration.py'),
+      join(place, 'murmuration.py'),
+    );
+    writeFileSync(join(place, 'mine.py'), source);
+    const protocol = {
+      program: ['python3', join(place, 'mine.py')],
+      forMs: 1500,
+      f: inputs.length - 1,
+      twice: false,
+    };
+    return { experiment: 'protocol', engine: 'sim', seed: 1, protocol, nodes: { inputs } } as const;
+  }
+
+  for (const engine of ['sim', 'tcp'] as const) {
+    it(`sees generated states, decisions, and events as live and crashed nodes had them (${engine})`, async () => {
+      const source = readFileSync(join(REPO_ROOT, 'test/fixtures/protocol/values.py'), 'utf8');
+      const faults = {
+        plan: [{ node: 'n1', afterSends: 1 }],
+        schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1200 }],
+      } as const;
+      const { checks } = await run({ ...experimentOf(source, [1, 2, 3]), engine, faults });
+      expect(
+        checks.find(({ name }) => name === 'equal'),
+        JSON.stringify(checks),
+      ).to.include({ verdict: 'pass' });
+    });
+  }
+
+  for (const [value, holds, verdict] of [
+    ['Role.LEADER', 'x is not Role.LEADER', 'fail'],
+    ['{0: 1}', 'x.get(0) is None', 'fail'],
+    ['deque()', 'len(x) == 0', 'pass'],
+    ['[threading.Lock(), 1]', 'x[1] == 1', 'pass'],
+    ['threading.Lock()', 'x != 1', 'unknown'],
+    // These checks were written for JSON.
+    ['Role.LEADER', 'x != "Role.LEADER"', 'fail'],
+    ['Role.LEADER', 'not x.endswith("LEADER")', 'fail'],
+    ['Role.LEADER', 'x not in {"Role.LEADER", "other"}', 'unknown'],
+    ['{0: 1}', '"0" not in x', 'fail'],
+    ['{0: 1}', 'all(key != "0" for key in x)', 'unknown'],
+    ['{2, 1}', 'x != [1, 2]', 'fail'],
+    ['{2, 1}', 'x[0] == 1 and json.dumps(x)', 'pass'],
+    ['Box()', 'x["size"] == x.get("size") == x.size and x == {"size": 1}', 'pass'],
+  ] as const) {
+    it(`gives ${verdict} for ${holds} if x is ${value}`, async () => {
+      const finding = (await run(experimentOf(script(value, holds)))).checks.at(-1)!;
+      expect(finding, finding.detail).to.include({ name: 'mine', verdict });
+      if (verdict === 'unknown') expect(finding.detail).to.include("state['x']");
+    });
+  }
+
+  it("doesn't keep the log handlers of earlier runs", async () => {
+    const setup =
+      'import logging\nlog = logging.getLogger("mine")\nlog.addHandler(logging.NullHandler())';
+    const experiment = experimentOf(setup + script('len(log.handlers)', 'x == 1'));
+    expect((await search(experiment, { runs: 5, jobs: 1 })).verdict).to.equal('pass');
+  });
+});
