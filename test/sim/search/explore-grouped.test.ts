@@ -4,16 +4,15 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mock } from 'node:test';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf, loadConfig } from '../../../pkg/config/load.ts';
 import { exploreExperiment } from '../../../pkg/lab/explore/explore.ts';
 import { finishSearch } from '../../../pkg/sim/explore/search.ts';
-import { CheckModule } from '../../../pkg/user-code/check-module.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { viewsDuring } from '../../support/experiments/checked-views.ts';
 
 const FOLDER = join(REPO_ROOT, 'test/fixtures/explore');
 
@@ -41,6 +40,7 @@ const CLASSES: Readonly<Record<string, FaultClass>> = {
   requests: { n: 2, fuel: 2, has: 'timers', requests: ['n1', 'n2', 'n1'] },
   'requests and a restart': { n: 2, fuel: 1, has: 'timers restart', requests: ['n1', 'n1'] },
   twins: { n: 3, fuel: 2, has: 'twins coins' },
+  'twins and a restart': { n: 3, fuel: 1, has: 'twins restart coins' },
   'twins on ordered links': { n: 3, fuel: 2, has: 'twins ordered coins' },
   'runs that end when all nodes decide': { n: 2, fuel: 5, has: 'timers untimed' },
   'runs that end with the last response': {
@@ -86,27 +86,16 @@ function searchesOf({ n, fuel, has = '', requests }: FaultClass, bug: object) {
     finishSearch(exploreExperiment(config, 1, { ...bounds, replay }, grouping));
 }
 
-/** Collects the values that the invariant and the check observe during model checking. */
-function viewsDuring(search: () => unknown) {
-  const spy = mock.method(CheckModule.prototype, 'call');
-  try {
-    search();
-    return new Set(spy.mock.calls.map(({ result }) => (result as { text?: string })?.text));
-  } finally {
-    mock.reset();
-  }
-}
-
 describe('grouped model checking of random protocols', () => {
   for (const [name, faults] of Object.entries(CLASSES)) {
-    it(`shows checks every value that they would see without grouping, with ${name}`, function () {
+    it(`shows checks every value that they would see without grouping, with ${name}`, async function () {
       this.timeout(quickOrLong(120_000, 1_200_000));
       for (let seed = 1; seed <= quickOrLong(4, 20); seed++) {
         for (const [index, view] of Object.keys(ODDS).entries()) {
           const search = searchesOf(faults, { seed: 10 * seed + index, view });
           if (faults.has?.includes('untimed') && search('never').verdict === 'fail') continue;
-          const grouped = viewsDuring(() => search('always'));
-          const missed = [...viewsDuring(() => search('never'))].filter(
+          const grouped = await viewsDuring(() => search('always'));
+          const missed = [...(await viewsDuring(() => search('never')))].filter(
             (text) => !grouped.has(text),
           );
           expect(grouped.size).to.be.above(1);
@@ -142,14 +131,14 @@ const load = (file: string, ...sets: string[]) =>
 describe('grouped model checking with its ungrouped fallback', () => {
   const folder = temporaryFolders();
 
-  function reportOf(members: string) {
+  function reportOf(members: string, count = 2, limits = {}) {
     const file = join(folder(), 'protocol.mjs');
     writeFileSync(file, `export default { ${members} };`);
     const config = configOf(
-      { experiment: 'protocol', protocol: { file }, nodes: { count: 2 } },
+      { experiment: 'protocol', protocol: { file }, nodes: { count } },
       { folder: REPO_ROOT },
     );
-    return finishSearch(exploreExperiment(config, 1, {}, 'always'));
+    return finishSearch(exploreExperiment(config, 1, limits, 'always'));
   }
 
   const violationOf = (members: string) => reportOf(members).violation?.text;
@@ -165,6 +154,24 @@ describe('grouped model checking with its ungrouped fallback', () => {
     );
     expect(verdicts).to.deep.equal(['pass', 'unknown']);
   });
+
+  for (const [votes, empty, add, isAboutOrder] of [
+    ['a Set', 'new Set()', 'votes.add(from)', true],
+    ['a Map', 'new Map()', 'votes.set(from, 1)', true],
+    ['an object', '{}', 'votes[from] = 1', true],
+    ['a list', '[]', 'votes.push(from)', true],
+    ['slots', 'ids.map(() => false)', 'votes[ids.indexOf(from)] = true', false],
+  ] as const) {
+    it(`${isAboutOrder ? 'blames' : "doesn't blame"} the order of votes in ${votes}`, () => {
+      const members = `state: ({ ids }) => ({ votes: ${empty} }),
+        start(node) { if (node.id !== 'n1') node.send('n1', 0); },
+        message({ state: { votes }, ids }, _, from) { ${add}; },
+        invariants: { any: () => true }`;
+      const { growth } = reportOf(members, 9, { states: 5000 });
+      expect(growth?.field).to.equal('state.votes');
+      expect(growth?.text.includes('one slot per node')).to.equal(isAboutOrder);
+    });
+  }
 
   it('still fails an invariant that reads a property descriptor', () => {
     const members = `state: () => ({ bad: true }), start: (node) => node.decide(1),
@@ -203,6 +210,19 @@ describe('model checking with default limits', function () {
     expect(
       finishSearch(exploreExperiment(config, 1, { replay: violation?.path })).violation?.text,
     ).to.equal(violation?.text);
+  });
+
+  it('keeps the proof of approximate agreement although the ordinary search reaches its limit', () => {
+    const config = load('examples/model-checking/approximate.yaml');
+    expect(finishSearch(exploreExperiment(config, 1, { states: 10_000 })).verdict).to.equal('pass');
+  });
+
+  it('confirms a "sometimes" condition that only the longest runs meet', () => {
+    const checks = `protocol.checks=${join(FOLDER, 'commits.mjs')}`;
+    const config = load('examples/model-checking/two-phase.yaml', 'nodes.count=9', checks);
+    expect(finishSearch(exploreExperiment(config, 1, { states: 100_000 })).verdict).to.equal(
+      'pass',
+    );
   });
 
   it('passes two-phase commit on nine nodes within 10,000 states', () => {

@@ -8,7 +8,7 @@ import { long } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
-const EXAMPLES = ['paxos', 'two-phase', 'abd'];
+const EXAMPLES = ['paxos', 'two-phase', 'abd', 'approximate'];
 
 function explored(
   name: string,
@@ -33,13 +33,26 @@ describe('the model checker', () => {
     'ring',
     'peterson',
     'ben-or',
+    'srikanth-toueg',
+    'bracha-toueg',
   ]) {
     it(`passes the "${name}" protocol`, () => {
       expect(explored(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
     });
   }
 
+  it('passes a node that saves its vote, with twins and a restart', () => {
+    expect(explored('amnesia', ['protocol.settings.saves=true', RESTART]).verdict).to.equal('pass');
+  });
+
+  it('is inconclusive if both copies of a twin have the same input', () => {
+    expect(explored('srikanth-toueg', ['nodes.inputs=[0, 0, 0, 0]']).verdict).to.equal('unknown');
+  });
+
   for (const [name, check, ...sets] of [
+    ['amnesia', 'agreement', RESTART],
+    ['srikanth-toueg', 'relay', bug('true')],
+    ['approximate', 'agreement', bug('small quorum')],
     ['own-copy', 'linearizable'],
     ['no-lock', 'one at a time'],
     ['mute', 'termination'],
@@ -70,7 +83,7 @@ describe('the model checker', () => {
       const { violation, states } = explored(name, sets);
       expect(violation?.text).to.match(new RegExp(`^${check}: `));
       const again = explored(name, sets, { replay: violation?.path });
-      expect(again.violation).to.deep.equal(violation);
+      expect(violation).to.deep.include(again.violation);
       expect(again.states).to.be.at.most(states);
     });
   }

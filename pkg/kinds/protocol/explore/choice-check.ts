@@ -18,6 +18,7 @@ import { StateSpace } from './state-space.ts';
 import { isAboutMessage, readingsBehind } from './step-text.ts';
 import { growthOf } from './growth.ts';
 import { type NodeId } from '../../../core/ids.ts';
+import type { StateChecker } from './state-checker.ts';
 
 type Task = ExploreTask<'protocol'>;
 
@@ -48,11 +49,6 @@ export class ChoiceCheck {
     return this.#space.nodes.digest.isSlow;
   }
 
-  get isMostlySilent(): boolean {
-    const { all, silent } = this.#space.taken;
-    return 2 * silent > all;
-  }
-
   /** Repeats a search until none of its assumptions turns out to be wrong. */
   *run(
     search: (space: StateSpace, limits: SearchLimits) => PausingSearch<SearchResult>,
@@ -73,11 +69,11 @@ export class ChoiceCheck {
     }
   }
 
-  /** Whether this search would have the same caveats as another, if it ended now. */
-  agreesWith({ doubts, absences }: ChoiceExploration): boolean {
+  /** Whether real runs so far justify the caveats that a finished grouped search has, and its lack of others. */
+  agreesWith(grouped: ChoiceCheck): boolean {
     return isSameJson(
-      [...this.#doubts(true), ...this.#absences].toSorted(),
-      [...doubts, ...absences].toSorted(),
+      [...this.#doubts(true), ...this.#absences(grouped.#space.witness)].toSorted(),
+      [...grouped.#doubts(true), ...grouped.#absences()].toSorted(),
     );
   }
 
@@ -101,7 +97,7 @@ export class ChoiceCheck {
       ...warningsField(own.warnings),
       ...(notes.length > 0 && { notes }),
       doubts: this.#doubts(isExhaustive),
-      absences: isExhaustive ? this.#absences : [],
+      absences: isExhaustive ? this.#absences() : [],
     };
   }
 
@@ -118,11 +114,15 @@ export class ChoiceCheck {
     ].filter((doubt) => doubt !== false);
   }
 
-  get #absences(): readonly string[] {
+  /** @param witness Has checked other runs of the same model. */
+  #absences(witness?: StateChecker): readonly string[] {
     const { model, transitions, judge } = this.#space;
     const isUnanimous =
       model.plan.liars.length > 0 && !model.isReplay && !transitions.equivocation.hasSeen;
-    return [...(isUnanimous ? [SAME_MESSAGES] : []), ...judge.unmetConditions];
+    const unmet = judge.unmetConditions.filter(
+      (it) => witness?.unmetConditions.includes(it) ?? true,
+    );
+    return [...(isUnanimous ? [SAME_MESSAGES] : []), ...unmet];
   }
 }
 

@@ -54,18 +54,44 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
     .slice(0, COMPARED_MAX)
     .map((number) => nodes.snapshots.get(number).recorded.state);
   const { path, values } = mostVaried('state', states);
+  const unordered = countIgnoringOrder(values);
+  const advice =
+    2 * unordered <= values.length
+      ? `, but only ${formatInteger(unordered)} if you ignore the order of its entries. If that order doesn't matter, keep one slot per node: start with votes = ids.map(() => null), and set votes[node.ids.indexOf(from)].`
+      : '. If that field can grow forever, put a limit on it.';
   return growth(
     path,
-    `, and ${path} takes ${formatInteger(values)} different values. If that field can grow forever, put a limit on it.`,
+    `, and ${path} takes ${formatInteger(values.length)} different values${advice}`,
   );
+}
+
+type FieldValue = Json | undefined;
+
+/** Arrays count as unordered only if they grow and have no gaps, because otherwise they already have slots. */
+function countIgnoringOrder(values: readonly FieldValue[]): number {
+  const grows = new Set(values.flatMap(arrayLengthsIn)).size > 2;
+  const keyOf = (value: unknown): string => {
+    if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+    const isBag = grows && Array.isArray(value) && !value.includes(null);
+    const entries = Object.entries(value).map(
+      ([key, item]) => `${isBag ? '' : key}:${keyOf(item)}`,
+    );
+    return `{${entries.toSorted().join()}}`;
+  };
+  return new Set(values.map(keyOf)).size;
+}
+
+function arrayLengthsIn(value: unknown): readonly number[] {
+  if (Array.isArray(value)) return [value.length, ...value.flatMap(arrayLengthsIn)];
+  return isRecord(value) ? Object.values(value).flatMap(arrayLengthsIn) : [];
 }
 
 /** Finds the field with the most distinct values. Descends into a subfield that accounts for most of those values. */
 function mostVaried(
   path: string,
-  all: readonly (Json | undefined)[],
-): { readonly path: string; readonly values: number } {
-  const values = new Set(all.map((value) => JSON.stringify(value))).size;
+  all: readonly FieldValue[],
+): { readonly path: string; readonly values: readonly FieldValue[] } {
+  const values = [...new Map(all.map((value) => [JSON.stringify(value), value])).values()];
   const records = all.filter((value) => isRecord(value));
   const keys = new Set(records.flatMap((record) => Object.keys(record)));
   // An object with this many keys is probably a map, so report the object as a whole.
@@ -73,8 +99,8 @@ function mostVaried(
   const valuesOf = (key: string) => records.map((record) => record[key]);
   const [top] = [...keys]
     .map((key) => mostVaried(`${path}.${key}`, valuesOf(key)))
-    .toSorted((a, b) => b.values - a.values);
-  return top !== undefined && (path === 'state' || 2 * top.values > values)
+    .toSorted((a, b) => b.values.length - a.values.length);
+  return top !== undefined && (path === 'state' || 2 * top.values.length > values.length)
     ? top
     : { path, values };
 }

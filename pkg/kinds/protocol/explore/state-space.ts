@@ -4,7 +4,7 @@ import type { HangGuard } from './guard.ts';
 import { Histories } from './histories.ts';
 import { type ExploredModel, type Reading, changedVariables } from './model.ts';
 import { NoOpMessageFilter } from './no-op-messages.ts';
-import { LocalStateSpace, type LocalOutcome } from './nodes.ts';
+import { LocalStateSpace } from './nodes.ts';
 import { StateChecker } from './state-checker.ts';
 import { describeTransition } from './step-text.ts';
 import { type GlobalState, GlobalTransitions, type Transition } from './transitions.ts';
@@ -21,8 +21,8 @@ export class StateSpace {
   readonly transitions: GlobalTransitions;
   readonly hasChecks: boolean;
   judge: StateChecker;
-  /** How many transitions the ordinary search has taken, and how many of them sent nothing. */
-  readonly taken = { all: 0, silent: 0 };
+  /** Has seen only real runs, along routes that the grouped search found. */
+  witness: StateChecker | undefined;
   readonly #reads: ReadonlySet<Reading>;
   readonly #newRunner: () => UserCheckRunner;
 
@@ -61,13 +61,13 @@ export class StateSpace {
     this.judge = this.#newJudge(this.own);
   }
 
-  /** Returns a system whose checks haven't seen any state yet. */
-  systemWithNewChecks(): System {
-    return this.system(this.#newJudge(this.#newRunner()));
+  /** Returns a checker that hasn't seen any state yet. */
+  newChecker(): StateChecker {
+    return this.#newJudge(this.#newRunner());
   }
 
   system(judge = this.judge): System {
-    const { transitions, nodes, idle, taken } = this;
+    const { transitions, nodes, idle } = this;
     const isOutdated = (): boolean => this.isOutdated;
     return {
       initial: transitions.initial,
@@ -82,14 +82,9 @@ export class StateSpace {
       expand: (cluster, visit) => transitions.expand(cluster, visit),
       isEnd: (cluster) => transitions.isEnd(cluster),
       isFault: (transition) => transitions.isOptional(transition),
-      judge: (cluster, transition, isNew) => {
-        taken.all += 1;
-        if (transition.kind === 'loss' || isSilent(transition.outcome)) taken.silent += 1;
-        return (
-          judge.judgeTransition(transition) ??
-          (isNew ? judge.judgeState(cluster, transitions.isEnd(cluster)) : undefined)
-        );
-      },
+      judge: (cluster, transition, isNew) =>
+        judge.judgeTransition(transition) ??
+        (isNew ? judge.judgeState(cluster, transitions.isEnd(cluster)) : undefined),
       judgeTrap: (worlds) => judge.judgeTrap(worlds),
       describe: (transition) => describeTransition(transition, nodes),
       get isOutdated() {
@@ -101,8 +96,4 @@ export class StateSpace {
   #newJudge(own: UserCheckRunner): StateChecker {
     return new StateChecker(this.model, this.nodes, this.histories, own);
   }
-}
-
-function isSilent({ sends, diesAfter }: LocalOutcome): boolean {
-  return sends.length === 0 && diesAfter === undefined;
 }

@@ -10,6 +10,7 @@ import { twinName, type Twin } from '../../../faults/twin-splits.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
 import { secondInputs } from '../../../user-code/twins.ts';
 import { twinCandidates } from '../twin-candidates.ts';
+import { liarPlacementOf } from '../byzantine-variants.ts';
 
 /** A process in the model: an honest node, or one copy of a Byzantine node. */
 export interface Actor {
@@ -51,11 +52,7 @@ export function* twinChoices({
         (event) => event.split(';')[0] === STORED_EVENTS.start(twinName(plan.ids, id, 0)),
       );
     yield plan.ids.filter(hasStarted);
-  } else if (
-    liars.strategy === 'twins' &&
-    typeof liars.nodes === 'number' &&
-    liars.placement !== 'last'
-  )
+  } else if (typeof liars.nodes === 'number' && liarPlacementOf(liars) === 'random')
     yield* subsets(
       plan.ids.filter((id) => twinCandidates(config).includes(id)),
       liars.nodes,

@@ -1,4 +1,4 @@
-/** Turns a violation that the grouped search suspects into a real run, by using the ordinary transitions. */
+/** Turns a state that the grouped search found into a real run, by using the ordinary transitions. */
 import { itemAt } from '../../../../core/item-at.ts';
 import {
   type PausingSearch,
@@ -10,27 +10,29 @@ import type { LocalOutcome } from '../nodes.ts';
 import type { StateSpace } from '../state-space.ts';
 import type { Situations } from './situations.ts';
 import { type Situation, type StepSignal, isUnbornTwin } from './situations.ts';
+import type { StateChecker } from '../state-checker.ts';
 
-export interface SuspectedViolation {
+export interface GroupedFinding {
   readonly signals: readonly StepSignal[];
-  /** The situations in which a check fails. A node that isn't listed can end anywhere. */
+  /** The situations in which a check fails or a condition holds. A node that isn't listed can end anywhere. */
   readonly ends: readonly Situation[];
 }
 
 /** For each situation that a node can be in, some steps that lead there. */
 type Routes = Map<Situation, readonly LocalOutcome[]>;
 
-/** Runs the ordinary search on only the steps that lead to the suspected violation. */
-export function confirmViolation(
+/** Runs the ordinary search on only the steps that lead to a finding. */
+export function confirmFinding(
   space: StateSpace,
   situations: Situations,
-  suspected: SuspectedViolation,
+  finding: GroupedFinding,
   limits: SearchLimits,
+  judge: StateChecker = space.newChecker(),
 ): PausingSearch<SearchResult> {
   const steps = new Set(
-    space.model.actors.flatMap((_, node) => routeOf(node, situations, suspected)),
+    space.model.actors.flatMap((_, node) => routeOf(node, situations, finding)),
   );
-  const whole = space.systemWithNewChecks();
+  const whole = space.system(judge);
   const expand: typeof whole.expand = (state, visit) =>
     whole.expand(state, (next, step) => {
       if (
@@ -47,7 +49,7 @@ export function confirmViolation(
 function routeOf(
   node: number,
   situations: Situations,
-  { signals, ends }: SuspectedViolation,
+  { signals, ends }: GroupedFinding,
 ): readonly LocalOutcome[] {
   const extend = (from: Routes, to: Routes, wanted: StepSignal | undefined): Routes => {
     for (const [situation, route] of from)
