@@ -46,7 +46,7 @@ describe('a Python check', () => {
 
   for (const engine of ['sim', 'tcp'] as const) {
     it(`sees generated states, decisions, and events as live and crashed nodes had them (${engine})`, async () => {
-      const source = readFileSync(join(REPO_ROOT, 'test/fixtures/protocol/values.py'), 'utf8');
+      const source = readFileSync(join(REPO_ROOT, 'test/fixtures/searches/values.py'), 'utf8');
       const faults = {
         plan: [{ node: 'n1', afterSends: 1 }],
         schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1200 }],
@@ -63,6 +63,7 @@ describe('a Python check', () => {
     ['Role.LEADER', 'x is not Role.LEADER', 'fail'],
     ['{0: 1}', 'x.get(0) is None', 'fail'],
     ['deque()', 'len(x) == 0', 'pass'],
+    ['2**70 + 1', 'x % 2 == 1', 'pass'],
     ['[threading.Lock(), 1]', 'x[1] == 1', 'pass'],
     ['threading.Lock()', 'x != 1', 'unknown'],
     // These checks were written for JSON.

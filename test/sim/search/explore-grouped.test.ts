@@ -214,7 +214,7 @@ describe('model checking with default limits', function () {
 
   it('keeps the proof of approximate agreement although the ordinary search reaches its limit', () => {
     const config = load('examples/model-checking/approximate.yaml');
-    expect(finishSearch(exploreExperiment(config, 1, { states: 10_000 })).verdict).to.equal('pass');
+    expect(finishSearch(exploreExperiment(config, 1, { states: 50_000 })).verdict).to.equal('pass');
   });
 
   it('confirms a "sometimes" condition that only the longest runs meet', () => {

@@ -51,7 +51,7 @@ describe('the model checker', () => {
 
   for (const [name, check, ...sets] of [
     ['amnesia', 'agreement', RESTART],
-    ['srikanth-toueg', 'relay', bug('true')],
+    ['srikanth-toueg', 'unforgeable', bug('true')],
     ['approximate', 'agreement', bug('small quorum')],
     ['own-copy', 'linearizable'],
     ['no-lock', 'one at a time'],

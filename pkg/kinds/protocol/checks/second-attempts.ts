@@ -110,7 +110,7 @@ const SECOND_ATTEMPTS = {
       : [],
 } satisfies Record<string, SecondAttempt>;
 
-export interface CheckResult {
+export interface AttemptedCheck {
   /** What the check returned. */
   readonly found: unknown;
   readonly excuse?: ViolationExcuse | undefined;
@@ -123,7 +123,7 @@ export interface CheckResult {
 export function attemptCheck(
   circumstances: Circumstances,
   call: (attempt: CheckAttempt) => unknown,
-): CheckResult {
+): AttemptedCheck {
   const { nodes } = circumstances;
   let found: unknown;
   try {
