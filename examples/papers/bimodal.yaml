@@ -1,5 +1,5 @@
 # A gossip multicast reaches every surviving node only if its fan-out is high enough.
-# Source: Birman et al. 1999, "Bimodal multicast" (here without its repair phase).
+# Source: Kermarrec, Massoulié, and Ganesh 2003, "Probabilistic reliable dissemination in large-scale systems".
 # Expected figure: 3%, 65%, and 94% of the rumors reach everyone, or 0%, 28%, and 79% with 40 crashes.
 #
 #   node cmd/run.js --config examples/papers/bimodal.yaml --out runs/bimodal

@@ -8,7 +8,7 @@ import { KIND_LIST } from '../kinds/kind-lookup.ts';
 import { sweptNames } from './combinations.ts';
 import { branches, knownKeys, schemasAt } from './schema.ts';
 import { LongNumber } from './exact-numbers.ts';
-import { addNote, inlineTables, type Tables } from './tables/inline.ts';
+import { inlineTables, type Tables } from './tables/inline.ts';
 import { applyOverrides, parsePath, setAt, type Override, type Overrides } from './overrides.ts';
 import {
   isMapping,
@@ -27,6 +27,7 @@ import { yamlWarnings } from './yaml-warnings.ts';
 import { DEFAULT_INPUTS_NOTE } from '../experiment/schema/sections/nodes.ts';
 import { withImpliedCount } from './dependent-defaults.ts';
 import { propertiesOf } from '../core/json.ts';
+import { addNote } from '../experiment/schema/sections/common.ts';
 
 // Re-export the types for every experiment kind, because the web pages compile against our declaration files.
 export type * from '../kinds/registry.ts';

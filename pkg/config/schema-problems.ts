@@ -85,11 +85,16 @@ function intendedBranch(
   value: unknown,
 ): readonly Issue[] | undefined {
   const keys = typeof value === 'object' && value !== null ? Object.keys(value).length : Infinity;
+  // A branch that takes any keys knows them all, so it also has to accept `file` to beat a branch for a file.
+  const rejectsFile = (issues: readonly Issue[]): number =>
+    Number(
+      typeof valueAt(value, ['file']) === 'string' && issues.some(({ path }) => path[0] === 'file'),
+    );
   const rated = alternatives
     .filter((issues) => !issues.some((i) => i.path.length === 0 && i.code === 'invalid_type'))
     .map((issues) => ({ issues, unknown: issues.reduce((sum, i) => sum + unknownKeys(i), 0) }))
     .filter(({ unknown }) => unknown < keys || (keys === 0 && Array.isArray(value)))
-    .toSorted((a, b) => a.unknown - b.unknown);
+    .toSorted((a, b) => rejectsFile(a.issues) - rejectsFile(b.issues) || a.unknown - b.unknown);
   return rated[0]?.issues;
 }
 

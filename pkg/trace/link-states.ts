@@ -49,6 +49,28 @@ export class LinkStates {
     return this.#spansWhere((phase) => ids.some((id) => isSeparated(phase, [first, id], ids)));
   }
 
+  /** Returns the periods in which a node could neither send nor receive anything, while some other nodes could. */
+  isolations(ids: readonly NodeId[]): readonly (Span & { readonly id: NodeId })[] {
+    const isIsolated = ({ faults }: Phase, id: NodeId): boolean =>
+      ids.every(
+        (peer) =>
+          peer === id ||
+          (dropsAll(faults, { from: id, to: peer }) && dropsAll(faults, { from: peer, to: id })),
+      );
+    return ids.flatMap((id) =>
+      this.#spansWhere(
+        (phase) => isIsolated(phase, id) && !ids.every((other) => isIsolated(phase, other)),
+      ).map((span) => ({ ...span, id })),
+    );
+  }
+
+  /** Leaves out the faults during a span that affect no link between these nodes. */
+  among(ids: readonly NodeId[], span: Span): LinkStates {
+    const matters = (fault: LinkFault): boolean =>
+      ids.some((from) => ids.some((to) => from !== to && affects(fault, { from, to })));
+    return new LinkStates(this.faults.filter((fault) => !overlaps(fault, span) || matters(fault)));
+  }
+
   /** Returns the periods in which `isBad` holds for the worst link to or from any node in `ends`. */
   badSpans(
     ends: readonly NodeId[],

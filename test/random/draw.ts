@@ -17,6 +17,7 @@ export const KINDS = [
   'vectors',
   'clocks',
   'broadcast',
+  'graph-agreement',
 ] as const;
 export type Kind = (typeof KINDS)[number];
 
@@ -54,6 +55,8 @@ function draw(
   switch (kind) {
     case 'agreement':
       return drawAgreement(seed, engine, random);
+    case 'graph-agreement':
+      return drawGraphAgreement(random);
     case 'rumors':
     case 'membership':
     case 'averaging':
@@ -79,24 +82,64 @@ function drawAgreement(seed: number, engine: ExperimentConfig['engine'], random:
   return { ...drawn, master: { ...master, ...(engine === 'tcp' && { runMs: 60_000 }) } };
 }
 
+function drawGraph(random: Random): unknown {
+  const seed = random.integer(100);
+  return pick(
+    [
+      'complete',
+      'wheel',
+      { kind: 'chord', offsets: [1, 2, 3] },
+      { kind: 'erdos-renyi', probability: 0.8, connected: true, seed },
+      { kind: 'preferential-attachment', m: 3, seed },
+    ],
+    random,
+  );
+}
+
+function drawGraphAgreement(random: Random): object {
+  const sequence = [drawGraph(random), drawGraph(random)];
+  return {
+    experiment: 'agreement',
+    nodes: { count: 5 + random.integer(5) },
+    agreement: {
+      model: 'sync-graph',
+      f: 'max',
+      epsilon: 0.01,
+      topology: pick([sequence[0], { sequence }], random),
+      weights: pick(['equal', 'equal', 'metropolis', { step: 0.1 }], random),
+      stop: pick(['master', { after: 100 }], random),
+    },
+    faults: { liars: { nodes: 'f', strategy: pick(['constant', 'split-brain', 'mimic'], random) } },
+  };
+}
+
 function drawGossip(kind: 'rumors' | 'membership' | 'averaging', random: Random): object {
   const count = 2 + random.integer(kind === 'averaging' ? 9 : 14);
   const mode = pick(['reliable', 'reliable', 'spec', 'push', 'pull', 'push-pull'], random);
+  const more = random.fork('more');
   return {
     experiment: 'gossip',
     nodes: kind === 'averaging' ? { count, inputs: drawNumbers(count, random) } : { count },
     ...(kind === 'rumors' && {
       gossip: {
         mode,
-        messages: { count: 1 + random.integer(30), perSecond: pick([5, 50, 1000], random) },
+        messages: {
+          count: 1 + random.integer(30),
+          perSecond: pick([5, 50, 1000], random),
+          from: pick(['all', 'random'], more),
+        },
+        ...(more.chance(0.3) && { peersPerRound: 2 + more.integer(2) }),
       },
     }),
     ...((kind === 'membership' || (kind === 'rumors' && random.chance(0.3))) && { membership: {} }),
     ...(kind === 'averaging' && {
-      averaging: { protocol: pick(['push-pull', 'pairwise', 'push-sum'], random) },
+      averaging: {
+        protocol: pick(['push-pull', 'pairwise', 'push-sum'], random),
+        ...(more.chance(0.3) && { stop: { after: 60 } }),
+      },
     }),
     network: drawNetwork(random),
-    faults: { schedule: drawSchedule(random) },
+    faults: { schedule: drawSchedule(random), ...(more.chance(0.2) && { random: { cuts: 2 } }) },
   };
 }
 

@@ -42,6 +42,7 @@ const IRREGULAR: ReadonlySet<TopologyName> = new Set([
   'edges',
   'geometric',
   'erdos-renyi',
+  'preferential-attachment',
   'barbell',
   'tree',
 ]);

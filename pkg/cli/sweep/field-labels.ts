@@ -38,6 +38,7 @@ const WORDS: Readonly<Record<string, FieldLabels>> = {
   'liars.nodes': { ...plain('Byzantine nodes'), alias: 'liars' },
   'liars.value': { ...plain('Byzantine value'), alias: 'value of the liars' },
   'liars.strategy': plain('attack'),
+  'strategy.file': plain('attack'),
   'messages.count': plain('rumors'),
   fanOut: plain('fan-out'),
   fPer: plain('f per'),
@@ -59,6 +60,14 @@ const VAGUE = /^(?:.|min|max|mean|count|probability|nodes|file|kind|size|value|r
 export function fieldWords(path: string): FieldLabels {
   const known = Object.entries(WORDS).find(([end]) => `.${path}`.endsWith(`.${end}`));
   if (known !== undefined) return known[1];
+  const [, entry, time] = /^faults\.schedule\[(\d+)\]\.(for|at)Ms$/.exec(path) ?? [];
+  if (entry !== undefined) {
+    const fault = entry === '0' ? 'fault' : `fault ${Number(entry) + 1}`;
+    return {
+      ...inMs(`${fault} ${time === 'at' ? 'start' : 'duration'}`),
+      alias: `schedule[${entry}] ${time}`,
+    };
+  }
   const parts = path.split('.');
   const isVague = VAGUE.test(parts.at(-1) ?? '') && parts.at(-2) !== 'settings';
   return labelsFromName(parts.slice(isVague ? -2 : -1).join(' '));

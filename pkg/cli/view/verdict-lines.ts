@@ -30,7 +30,7 @@ export function verdictColour(paint: TerminalColours, verdict: Verdict): (text: 
   return { pass: paint.green, fail: paint.red, unknown: paint.yellow }[verdict];
 }
 
-/** Formats the warnings about a user's code that go below the verdict, even with `--quiet`. */
+/** Formats the warnings about a user's code and data that go below the verdict, even with `--quiet`. */
 export function codeWarningLines({
   warnings = [],
 }: {

@@ -79,6 +79,6 @@ function trimmed(row: Row): Row {
     : row;
 }
 
-function plainInteger(cell: string): string {
+export function plainInteger(cell: string): string {
   return WHOLE_DECIMAL.test(cell) ? String(Number(cell)) : cell;
 }

@@ -4,7 +4,7 @@
  */
 import { getOrInsert } from '../../core/maps.ts';
 import { shortList } from '../../core/wording.ts';
-import { isNumber } from '../tables/numbers.ts';
+import { isNumber, isWholeNumber } from '../tables/numbers.ts';
 import { AmbiguousFileError, DataFileError } from '../tables/readings.ts';
 import type { Table, Row } from '../tables/rows.ts';
 import { hasLabels } from './edge-ends.ts';
@@ -115,9 +115,11 @@ export function rivalHeaderWarning(
     : undefined;
 }
 
-/** Whether each node has at most one row, and the cells after the second column could be more nodes. */
+/** Whether the cells after the second column could be more nodes. */
 function mayHoldNeighbors(rows: readonly Row[]): boolean {
   const longer = rows.filter(({ cells }) => cells.length > 2);
+  const isRagged = rows.some(({ cells }) => cells.length !== rows[0]?.cells.length);
+  if (isRagged && longer.every(({ cells }) => cells.every(isWholeNumber))) return longer.length > 0;
   if (longer.length === 0 || new Set(rows.map(({ cells }) => cells[0])).size < rows.length)
     return false;
   const nodes = new Set(rows.flatMap(({ cells }) => cells.slice(0, 2)));
@@ -129,7 +131,7 @@ function mayHoldNeighbors(rows: readonly Row[]): boolean {
 /** Returns a warning if the rows that we read as edges look like lists of neighbors. */
 export function rivalLayoutWarning({ rows }: EdgeList, { comments }: Table): string | undefined {
   if (mayHoldNeighbors(rows))
-    return "Only the first two cells of each line were read. If each line lists a node's neighbors, set {file: ..., format: adjacency}. If not, set format: edges.";
+    return "Only the first two cells of each line were read. If each line lists a node's neighbors, set {file: ..., format: adjacency}, and add rowLabels: false if the lines don't start with their node. If not, set format: edges.";
   const isLgl =
     comments.length > 1 &&
     comments[0]?.line === 1 &&

@@ -4,7 +4,7 @@ import type { Copies, DirectedLink, LinkRule } from '../link-rules.ts';
 import type { MessageLens } from '../lens.ts';
 import type { Scheduler, Sides } from './adversary.ts';
 import type { StrategyName, SchedulerName } from './names.ts';
-import { BYZANTINE_STRATEGIES, SCHEDULERS } from './registry.ts';
+import { SCHEDULERS, type StrategyChoice, strategyTraits } from './registry.ts';
 import type { SendTiming } from '../byzantine.ts';
 
 export interface SchedulerPlan {
@@ -39,8 +39,8 @@ export function sendTimingOf({ scheduler }: AdversaryPlan, synchronous: boolean)
 }
 
 /** Returns the scheduler that a strategy is paired with, if any. */
-export function schedulerOf(strategy: StrategyName | undefined): SchedulerName | undefined {
-  return strategy === undefined ? undefined : BYZANTINE_STRATEGIES[strategy].scheduler;
+export function schedulerOf(strategy: StrategyChoice | undefined): SchedulerName | undefined {
+  return strategy === undefined ? undefined : strategyTraits(strategy).scheduler;
 }
 
 /**

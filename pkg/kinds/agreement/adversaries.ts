@@ -5,11 +5,11 @@ import { exactValue } from '../../algorithms/agreement/spread.ts';
 import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
 import type { Sides } from '../../faults/adversaries/adversary.ts';
 import type { AdversaryPlan, SchedulerPlan } from '../../faults/adversaries/plan.ts';
-import { BYZANTINE_STRATEGIES } from '../../faults/adversaries/registry.ts';
 import { type AgreementConfig, schedulerConfigOf } from './schema.ts';
 import { cutBy, DECIDABLE_NODES_MAX } from '../../algorithms/topology/conditions.ts';
 import { nodeIds } from '../../experiment/schema/nodes.ts';
 import { agreementGraphOf } from './graph.ts';
+import { strategyTraits } from '../../faults/adversaries/registry.ts';
 
 /** Decides which nodes are deceived and how. The plan depends only on the configuration and the inputs. */
 export function adversaryPlan(config: AgreementConfig, plan: AgreementPlan): AdversaryPlan {
@@ -22,7 +22,7 @@ export function adversaryPlan(config: AgreementConfig, plan: AgreementPlan): Adv
   };
   const sides = sidesFor(config, plan, scheduler !== undefined);
   return {
-    ...(liars === undefined ? {} : { strategy: liars.strategy }),
+    ...(typeof liars?.strategy === 'string' && { strategy: liars.strategy }),
     ...(liars?.lastRound === undefined ? {} : { lastRound: liars.lastRound }),
     ...(liars?.strategy === 'constant' && { value: liars.value ?? 0 }),
     ...(sides === undefined ? {} : { sides }),
@@ -37,7 +37,7 @@ function sidesFor(
   scheduled: boolean,
 ): Sides | undefined {
   const { liars, highSide } = config.faults;
-  const wanted = liars === undefined ? undefined : BYZANTINE_STRATEGIES[liars.strategy].sides;
+  const wanted = liars === undefined ? undefined : strategyTraits(liars.strategy).sides;
   if (wanted === 'everyone') return sidesOf(plan);
   const honest = { ...plan, ids: plan.ids.filter((id) => !plan.liars.includes(id)) };
   if (wanted === 'cut') return cutSides(config, plan) ?? sidesOf(honest);

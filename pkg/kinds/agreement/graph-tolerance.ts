@@ -1,7 +1,6 @@
 /** Determines whether an experiment's graph tolerates its Byzantine nodes, and explains why if it doesn't. */
 import type { NodeId } from '../../core/ids.ts';
-import type { ByzantineStrategy } from '../../faults/adversaries/adversary.ts';
-import { BYZANTINE_STRATEGIES } from '../../faults/adversaries/registry.ts';
+import { BYZANTINE_STRATEGIES, strategyTraits } from '../../faults/adversaries/registry.ts';
 import {
   cutBy,
   DECIDABLE_NODES_MAX,
@@ -17,7 +16,20 @@ import { isRobustCirculant } from '../../algorithms/topology/conditions-any-size
 import { count, joinWords } from '../../core/wording.ts';
 import type { RuleViolation } from '../../experiment/schema/rules/rule.ts';
 
-type Weakness = string | RuleViolation;
+type Weakness = string | (RuleViolation & { readonly isUndecided?: true });
+
+/** Whether a graph that `graphWeakness` rejects might tolerate f faults after all. */
+export function mayTolerate(experiment: AgreementExperiment): boolean {
+  const { f, fPer } = experiment.agreement;
+  // Every (f + 1, f + 1)-robust graph has an in-degree of at least 2f (LeBlanc et al. 2013).
+  const needed = fPer === 'neighbourhood' ? f + 1 : 2 * f + Number(!allFaultsSymmetric(experiment));
+  if (leastInDegree(agreementGraphOf(experiment) ?? []) < needed) return false;
+  const weakness = graphWeakness(experiment);
+  return (
+    stagesOf(experiment) !== undefined ||
+    (typeof weakness === 'object' && weakness.isUndecided === true)
+  );
+}
 
 /** Explains why the graph isn't known to tolerate its Byzantine nodes. Returns undefined if it does tolerate them. */
 export function graphWeakness(experiment: AgreementExperiment): Weakness | undefined {
@@ -88,7 +100,7 @@ function symmetricFaultHint(f: number): string {
   const strategies = Object.entries(BYZANTINE_STRATEGIES).flatMap(([name, { symmetry }]) =>
     symmetry === 'symmetric' ? [name] : [],
   );
-  return `On this graph, w-msr tolerates ${count(f, 'Byzantine node')} if faults.liars.strategy sends the same value to all nodes (${joinWords(strategies, 'or')})`;
+  return `On this graph, w-msr tolerates ${count(f, 'Byzantine node')} if faults.liars.strategy sends the same value to all nodes (${joinWords([...strategies, 'a file with symmetric: true'], 'or')})`;
 }
 
 /** Checks that the graph is (f + 1, f + 1)-robust, as W-MSR requires (LeBlanc et al. 2013). This needs n > 2f. */
@@ -140,10 +152,11 @@ export function localBudgetExcess(experiment: AgreementExperiment): string | und
   return undefined;
 }
 
-function undecidedText(n: number, f: number, per = 'graph'): RuleViolation {
+function undecidedText(n: number, f: number, per = 'graph'): Weakness {
   const size = 2 * f + 1;
   const core = `${size} nodes that send to and receive from all others, as in {kind: core, size: ${size}}, or `;
   return {
+    isUndecided: true,
     text: `Murmuration can't verify that this ${n}-node graph tolerates f = ${f}, because it can check graphs like this only for up to ${DECIDABLE_NODES_MAX} nodes`,
     fix:
       `A larger graph needs ${per === 'graph' ? core : ''}edges from each node to the next ${4 * f + 1} nodes, as in {kind: chord} ` +
@@ -155,7 +168,7 @@ function undecidedText(n: number, f: number, per = 'graph'): RuleViolation {
 function allFaultsSymmetric(experiment: AgreementExperiment): boolean {
   const { liars } = experiment.faults;
   const { rule, f } = experiment.agreement;
-  const strategy: ByzantineStrategy | undefined = liars && BYZANTINE_STRATEGIES[liars.strategy];
+  const strategy = liars && strategyTraits(liars.strategy);
   return (
     rule !== 'iabc' && strategy?.symmetry === 'symmetric' && byzantineIds(experiment).length >= f
   );

@@ -23,8 +23,8 @@ import { type AgreementMessage, isSynchronous } from '../../algorithms/agreement
 import { AGREEMENT_IGNORED } from './ignored-settings.ts';
 import { withDrawnGraph } from './drawn-graph.ts';
 
-/** The file name under which a custom rule is saved in the run folder. */
-const RULE_FILE = 'rule.js';
+/** The names under which the user's code is saved in the run folder. */
+const [RULE_FILE, ATTACKER_FILE] = ['rule.js', 'attacker.js'];
 
 /** Rewrites the path to the experiment's custom rule, if it has one. */
 function withRuleIn(config: AgreementConfig, place: (file: string) => string): AgreementConfig {
@@ -32,6 +32,13 @@ function withRuleIn(config: AgreementConfig, place: (file: string) => string): A
   if (typeof rule === 'string') return config;
   const placed = { ...rule, file: place(rule.file) };
   return { ...config, agreement: { ...config.agreement, rule: placed } };
+}
+
+function withAttackerIn(config: AgreementConfig, place: (file: string) => string): AgreementConfig {
+  const { liars } = config.faults;
+  if (typeof liars?.strategy !== 'object') return config;
+  const strategy = { ...liars.strategy, file: place(liars.strategy.file) };
+  return { ...config, faults: { ...config.faults, liars: { ...liars, strategy } } };
 }
 
 declare module '../../experiment/experiment.ts' {
@@ -61,21 +68,34 @@ export const agreement: Kind<'agreement'> = {
   ignored: AGREEMENT_IGNORED,
   checks: AGREEMENT_CHECKS,
   mapPaths: (config, change) =>
-    withRuleIn(config, (file) => change(file, { field: 'agreement.rule.file' })),
-  userCodeFilesOf: ({ code }) =>
-    code === undefined
+    withAttackerIn(
+      withRuleIn(config, (file) => change(file, { field: 'agreement.rule.file' })),
+      (file) => change(file, { field: 'faults.liars.strategy.file' }),
+    ),
+  userCodeFilesOf: ({ code, attacker }) =>
+    (code ?? attacker) === undefined
       ? undefined
       : {
-          files: { [RULE_FILE]: code },
-          withLocalPaths: (config) => withRuleIn(config, () => `./${RULE_FILE}`),
+          files: {
+            ...(code !== undefined && { [RULE_FILE]: code }),
+            ...(attacker && { [ATTACKER_FILE]: attacker.code }),
+          },
+          withLocalPaths: (config) =>
+            withAttackerIn(
+              withRuleIn(config, () => `./${RULE_FILE}`),
+              () => `./${ATTACKER_FILE}`,
+            ),
         },
   plan: (given, context) => {
     const config = withDrawnGraph(given, context.random);
     const plan = agreementPlan(config, context);
     return { plan, adversary: adversaryPlan(config, plan) };
   },
-  mapUserCode: (plan, change) =>
-    plan.code === undefined ? plan : { ...plan, code: change(plan.code) },
+  mapUserCode: (plan, change) => ({
+    ...plan,
+    ...(plan.code !== undefined && { code: change(plan.code) }),
+    ...(plan.attacker && { attacker: { ...plan.attacker, code: change(plan.attacker.code) } }),
+  }),
   inputsOf: ({ inputs }) => inputs,
   monitor: (plan) => new AgreementMonitor(plan),
   report: ({ plan, adversary }, records) => reportAgreement(plan, records, adversary?.strategy),

@@ -2,13 +2,17 @@
 import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import type { Model } from '../../algorithms/agreement/plan.ts';
 import { isSynchronous } from '../../algorithms/agreement/protocol.ts';
-import type { ByzantineStrategy, Scheduler } from '../../faults/adversaries/adversary.ts';
+import type { Scheduler } from '../../faults/adversaries/adversary.ts';
 import {
   STRATEGY_NAMES,
   type StrategyName,
   type SchedulerName,
 } from '../../faults/adversaries/names.ts';
-import { BYZANTINE_STRATEGIES, SCHEDULERS } from '../../faults/adversaries/registry.ts';
+import {
+  SCHEDULERS,
+  type StrategyChoice,
+  strategyTraits,
+} from '../../faults/adversaries/registry.ts';
 import type { LensFeature } from '../../faults/lens.ts';
 import { hasLensFeature } from './lens.ts';
 
@@ -22,9 +26,8 @@ const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
 };
 
 /** Explains why a Byzantine strategy doesn't work with a model. Returns undefined if it does. */
-export function whyStrategyUnusable(name: StrategyName, model: Model): string | undefined {
-  const { needs, sides, scheduler, truthful, partial }: ByzantineStrategy =
-    BYZANTINE_STRATEGIES[name];
+export function whyStrategyUnusable(choice: StrategyChoice, model: Model): string | undefined {
+  const { needs, sides, scheduler, truthful, partial } = strategyTraits(choice);
   if (truthful !== true && ALGORITHMS[model].tolerates === 'omissions') {
     return `In ${model}, nodes can omit messages but can't forge them. Use omit, own-side, silent, or silent-after.`;
   }

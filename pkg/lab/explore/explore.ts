@@ -1,5 +1,5 @@
 /** Model checks an experiment of any kind. The verdict depends on what the search found and what it left out. */
-import type { Verdict } from '../../checkers/check.ts';
+import { type Verdict, warningsField } from '../../checkers/check.ts';
 import { LabError } from '../../core/errors.ts';
 import { faultsLeftOut, type Coverage, type GivenBounds } from '../../experiment/coverage.ts';
 import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
@@ -56,7 +56,10 @@ export function* exploreExperiment<K extends KindName>(
   });
   let next = search.next();
   for (; next.done !== true; next = search.next()) if (watch.look()) yield next.value;
-  const { doubts, ...found } = next.value;
+  const { doubts, ...found } = {
+    ...next.value,
+    ...warningsField(config.fromFiles?.warnings, next.value.warnings),
+  };
   const leftOut = [
     ...(prefix === undefined || found.violation !== undefined ? [] : [replayText(prefix, found)]),
     ...faultsLeftOut(config, found.covered, settings),

@@ -2,7 +2,7 @@
 import { pageOf } from '../page.ts';
 import type { Page } from '../../report/page.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
-import { exercisedReportOf, reportOf, summaryOf } from '../result.ts';
+import { exercisedReportOf, reportOf, completeResult } from '../result.ts';
 import type { Metrics } from '../../experiment/search/kind-search.ts';
 import type { StoredRun } from './stored-run.ts';
 import type { Result } from '../../experiment/experiment.ts';
@@ -15,8 +15,7 @@ export function recheckInProcess(run: StoredRun): Result {
     stored.exercised === undefined
       ? reportOf(run.setup(), run.records())
       : exercisedReportOf(stored.config, run.setup(), run.records());
-  const result: Result = { ...stored, ...report };
-  return { summary: summaryOf(result), ...result };
+  return completeResult({ ...stored, ...report });
 }
 
 /** Returns the data for the run's report. */

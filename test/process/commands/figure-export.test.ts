@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
 import { call } from '../../support/processes/tcp-run-command.ts';
+import { parseSweepJson } from '../../../pkg/lab/sweep/report.ts';
+import { withRatio } from '../../../pkg/cli/sweep/ratios.ts';
 
 const EXPERIMENT = `experiment: gossip
 engine: sim
@@ -35,6 +37,49 @@ describe('report --to svg', () => {
     const svg = await svgOf('sweep --y sent --width 85mm --height 55mm --no-title --no-background');
     expect(svg).to.include('width="85mm" height="55mm"').and.include('>total messages sent</text>');
     expect(svg).not.to.match(/<rect|by rewire<\/text>/);
+  });
+
+  it("plots a ratio from each run's own values", async () => {
+    expect(await svgOf('sweep --y sent/nodes.count')).to.include('messages sent per node');
+    const sweep = join(folder, 'sweep');
+    const report = parseSweepJson(readFileSync(join(sweep, 'sweep.json'), 'utf8'));
+    const ratio = (name: string) => withRatio(report, sweep, name).cells[0]!.measured[name];
+    const lines = readFileSync(join(sweep, 'runs.jsonl'), 'utf8').trim().split('\n');
+    const [a, b] = lines.map((line) => JSON.parse(line)).filter(({ cell }) => cell === 0);
+    expect(ratio('sent/rounds')?.mean).to.be.closeTo(
+      (a.sent / a.rounds + b.sent / b.rounds) / 2,
+      1e-9,
+    );
+    expect(ratio('sent/gossip.topology.degree')?.mean).to.equal((a.sent + b.sent) / 8);
+    expect(ratio('sent/rewire')).to.include({ mean: null, missing: 2 });
+    expect(() => ratio('sent/nothing')).to.throw('nothing');
+    expect(report.notes?.join()).to.include('from=random');
+  });
+
+  it('says if an export leaves figures behind or changes what a file shows', async () => {
+    const noticeFor = async (more: string) =>
+      (await command(`report sweep --to svg --out paper${more}`)).stderr;
+    expect([await noticeFor(''), await noticeFor('')]).to.deep.equal(['', '']);
+    expect(await noticeFor(' --y sent'))
+      .to.include('1-lines.svg now shows')
+      .and.include('left over');
+  });
+
+  it('draws one curve per algorithm from settings that vary together, without merging rows', async () => {
+    const rows =
+      '[[1, sync-crash, 4], [2, sync-crash, 7], [1, async-crash, 6], [2, async-crash, 8], [2, async-crash, 9]]';
+    const sweep = `{repeat: 1, "agreement.f, agreement.model, nodes.count": ${rows}}`;
+    writeFileSync(
+      join(folder, 'g.yaml'),
+      `experiment: agreement\nengine: sim\nnodes: {count: 4}\nagreement: {f: 1}\nsweep: ${sweep}`,
+    );
+    await command('run --config g.yaml --out grouped');
+    expect(await svgOf('grouped --y sent --x n --curves model'))
+      .to.include('>async-crash<')
+      .and.not.include('f = ');
+    expect(await svgOf('grouped --y sent --x f --curves model'))
+      .to.include('n = 8')
+      .and.include('n = 9');
   });
 
   it('gives 0 its own position on a logarithmic axis', async () => {

@@ -10,7 +10,15 @@
 import { supportsRule } from '../models/algorithm.ts';
 import { ALGORITHMS } from '../models/registry.ts';
 import { type AgreementSetting, settingOfPlan, type AgreementPlan } from '../plan.ts';
-import { ONE, ZERO, compare, type Rational, fraction, mul } from '../../../core/rational.ts';
+import {
+  ONE,
+  ZERO,
+  compare,
+  type Rational,
+  fraction,
+  mul,
+  rationalPower,
+} from '../../../core/rational.ts';
 import { checkResilience } from './resilience.ts';
 import { invariant } from '../../../core/errors.ts';
 import type { Arithmetic, ArithmeticName } from '../arithmetic.ts';
@@ -78,7 +86,7 @@ export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rati
   }
   const factor = provenFactor(setting);
   if (factor === undefined) return undefined;
-  return fraction(factor.n ** BigInt(rounds), factor.d ** BigInt(rounds));
+  return rationalPower(factor, rounds);
 }
 
 /**

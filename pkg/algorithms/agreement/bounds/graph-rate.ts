@@ -13,7 +13,14 @@
  * averages more values. The bound is usually far from tight, but it proves termination and limits the length of a run.
  */
 import { sendersOf, type AgreementPlan } from '../plan.ts';
-import { ONE, compare, fraction, sub, type Rational } from '../../../core/rational.ts';
+import {
+  ONE,
+  compare,
+  fraction,
+  sub,
+  type Rational,
+  rationalPower,
+} from '../../../core/rational.ts';
 
 /** In any `rounds` consecutive rounds, the range shrinks to at most `factor` times its size. */
 export interface GraphRate {
@@ -60,6 +67,5 @@ export function roundsAtRate(
 
 /** Returns the largest possible ratio of the spread after `after` rounds to the initial spread, in lowest terms. */
 export function ratioAtRate({ rounds, factor }: GraphRate, after: number): Rational {
-  const blocks = BigInt(Math.floor(after / rounds));
-  return { n: factor.n ** blocks, d: factor.d ** blocks };
+  return rationalPower(factor, Math.floor(after / rounds));
 }

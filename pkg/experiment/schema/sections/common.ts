@@ -1,6 +1,8 @@
 /** The settings that are shared by the schemas for all experiment kinds. */
 import * as z from 'zod';
 import { masterSchema, securitySchema } from './run.ts';
+import { isArray, propertiesOf } from '../../../core/json.ts';
+import { isMapping, valueAt } from '../problem.ts';
 
 /** `tcp` runs real processes over TCP, and `sim` runs the simulator. */
 export const ENGINES = ['tcp', 'sim'] as const;
@@ -101,3 +103,11 @@ export type DeepReadonly<T> = unknown extends T
     : T extends readonly (infer Item)[]
       ? readonly DeepReadonly<Item>[]
       : { readonly [Key in keyof T]: DeepReadonly<T[Key]> };
+
+/** Adds a note to a file's data. Notes are printed before the run starts, and warnings become part of its result. */
+export function addNote(data: unknown, note: string, list: 'notes' | 'warnings' = 'notes'): void {
+  if (!isMapping(data)) return;
+  const earlier = valueAt(data, ['fromFiles', list]);
+  const notes = [...new Set([...(isArray(earlier) ? earlier : []), note])];
+  data['fromFiles'] = { notes: [], ...propertiesOf(data['fromFiles']), [list]: notes };
+}

@@ -1,7 +1,7 @@
 /** The `network` section, which configures message delays, link faults, and size limits. */
 import * as z from 'zod';
 import type { DeepReadonly } from './common.ts';
-import { matrixSchemas } from './table-reference.ts';
+import { delayFileSchemas } from './table-reference.ts';
 import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema, shareSchema, TIME_MS_MAX } from './values.ts';
 import { LATENCY_MS } from '../../../sim/latency.ts';
@@ -13,7 +13,7 @@ const delaysOfRegion = z
   .meta({ title: 'a list of delays, one to each region' });
 
 const regional = z.strictObject({
-  regions: z.union([z.record(z.string(), delaysOfRegion), ...matrixSchemas]).meta({
+  regions: z.union([z.record(z.string(), delaysOfRegion), ...delayFileSchemas]).meta({
     title: 'a list of delays for each region, or {file: latencies.csv}',
     summary:
       'The delays between regions, as in `{eu: [1, 40], us: [45, 1]}`, or a ' +

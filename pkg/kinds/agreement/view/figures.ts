@@ -102,7 +102,10 @@ function valuesFigure(
   const allowed = allowedRange(history);
   const [low, high] = [toNumber(allowed.low), toNumber(allowed.high)];
   const flat = rows.findIndex(({ spread }) => toNumber(spread) < (high - low) * VISIBLE);
-  const last = flat < 0 ? rows.length - 1 : Math.min(rows.length - 1, flat + 1);
+  const last =
+    flat < 0 || history.plan.isFixedLength === true
+      ? rows.length - 1
+      : Math.min(rows.length - 1, flat + 1);
   const shown = rows.slice(0, last + 1);
   const inOrder = honest.toSorted((a, b) => valueAt(a, 0) - valueAt(b, 0));
   const nodes = sampleOf(inOrder);

@@ -31,8 +31,7 @@ export function delaysOf(
   if (delays.kind !== 'regional')
     return (from, to) => latency(from, to) + sampleDelay(delays, random);
   const { ms, jitter, regionOf } = delays;
-  const placed = new Map(Object.entries(regionOf));
-  const regions = Uint16Array.from(ids, (id, node) => placed.get(id) ?? node % ms.length);
+  const regions = Uint16Array.from(ids, (id) => regionOf[id] ?? 0);
   return (from, to) =>
     latency(from, to) +
     (ms[regions[from] ?? 0]?.[regions[to] ?? 0] ?? 0) * random.uniform(1, 1 + jitter);

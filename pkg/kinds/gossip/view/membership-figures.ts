@@ -12,7 +12,7 @@ import {
   type NodeBand,
 } from '../../../experiment/view/time-axis.ts';
 import type { GossipHistory, GossipNodeHistory } from '../checks/history.ts';
-import { detectionsOf, falseAlarms, noticeCounts } from '../checks/membership.ts';
+import { detectionsOf, falseAlarms, noticeCounts, stoppedVerb } from '../checks/membership.ts';
 import { viewChanges } from '../checks/membership-views.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 import { wasOrWere } from '../../../core/wording.ts';
@@ -120,10 +120,10 @@ function titleOf(history: GossipHistory): string {
   const stopped = history.plan.ids.filter((id) => Object.hasOwn(noticed, id));
   const unnoticed = stopped.filter((id) => noticed[id]?.notBy !== 0);
   if (unnoticed.length > 0)
-    return `Some nodes didn't detect that ${namesOrCount(unnoticed)} had stopped`;
+    return `Some nodes didn't detect that ${namesOrCount(unnoticed)} had ${stoppedVerb(noticed)}`;
   if (detections.length > 0) {
     const slowest = detections.reduce((most, { ms }) => Math.max(most, ms), 0);
-    return `${namesOrCount(stopped)} stopped, and all other nodes noticed within ${duration(slowest)}`;
+    return `${namesOrCount(stopped)} ${stoppedVerb(noticed)}, and all other nodes noticed within ${duration(slowest)}`;
   }
   const states = new Set(viewChanges(history).map(({ state }) => state));
   if (states.has('dead')) return "Nodes that couldn't reach each other declared each other dead";

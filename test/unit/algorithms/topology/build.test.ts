@@ -36,6 +36,7 @@ const KNOWN: readonly (readonly [TopologySpec, number, number, number, number])[
   [{ kind: 'barbell', clique: 3 }, 6, 14, 2, 3],
   [{ kind: 'erdos-renyi', probability: 1, seed: 1 }, 5, 20, 4, 1],
   [{ kind: 'geometric', radius: 1.5, seed: 1 }, 5, 20, 4, 1],
+  [{ kind: 'preferential-attachment', m: 5, seed: 1 }, 6, 10, 1, 2],
   [{ kind: 'small-world', degree: 2, rewire: 0, seed: 1 }, 6, 12, 2, 3],
   [{ kind: 'edges', edges: [[0, 1], [1, 2], [2, 0]] }, 3, 3, 1, 2], // prettier-ignore
 ];
@@ -144,5 +145,21 @@ describe('the topology builder', () => {
       JSON.stringify(buildTopology({ kind: 'random-regular', degree: 3, seed }, 10)),
     );
     expect(new Set(drawn).size).to.be.above(15);
+  });
+});
+
+describe('preferential attachment', () => {
+  it('has the degrees that NetworkX gives', () => {
+    // Means over 3,000 graphs from barabasi_albert_graph(100, 2) in NetworkX 3.6: the first node's degree, the highest
+    // degree, and the number of nodes with two neighbors.
+    const expected = [19.3, 25.0, 48.8];
+    const samples = Array.from({ length: 300 }, (_, seed) => {
+      const degrees = buildTopology({ kind: 'preferential-attachment', m: 2, seed }, 100).map(
+        ({ length }) => length,
+      );
+      return [degrees[0]!, Math.max(...degrees), degrees.filter((degree) => degree === 2).length];
+    });
+    for (const [i, mean] of expected.entries())
+      expect(samples.reduce((sum, sample) => sum + sample[i]!, 0) / 300).to.be.closeTo(mean, 1.2);
   });
 });

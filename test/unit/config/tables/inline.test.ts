@@ -33,6 +33,16 @@ describe('regions from a delay file', () => {
     return [...regionsOf(delayMs, nodeIds(config)).values()];
   };
 
+  it("follow the nodes' numbers, however the inputs file is sorted", () => {
+    const numbered = {
+      'ms.csv': '0 1 2\n1 0 3\n2 3 0',
+      'g.csv': '0 1\n1 2',
+      'in.csv': 'node,t\n2,5.5\n0,7.5\n1,8.5',
+    };
+    const text = 'nodes: {inputs: {file: in.csv, column: t}}\naveraging: {topology: g.csv}';
+    expect(regions(text, '', numbered)).to.deep.equal(['r3', 'r1', 'r2']);
+  });
+
   for (const [source, text] of Object.entries({
     'nodes.ids': 'nodes: {ids: [Bern, Sao_Paulo, Oslo]}\ngossip: {mode: push}',
     'a graph file': 'gossip: {mode: push, topology: g.csv}',

@@ -50,6 +50,7 @@ const WRITTEN: Readonly<Record<string, string>> = {
   barbell: '{kind: barbell, clique: 3}',
   'random-regular': '{kind: random-regular, degree: 4}',
   'erdos-renyi': '{kind: erdos-renyi, probability: 0.7}',
+  'preferential-attachment': '{kind: preferential-attachment, m: 2}',
   'small-world': '{kind: small-world, degree: 4, rewire: 0.2}',
   geometric: '{kind: geometric, radius: 0.5}',
   edges: '["n1 <> n2", "n2>n3"]',

@@ -1,0 +1,79 @@
+/** Reads lists of neighbors whose layout is stated, either by a colon or arrow after each node, or by the user. */
+import { isNumber, isWholeNumber } from '../tables/numbers.ts';
+import { cellText, DataFileError } from '../tables/readings.ts';
+import { cellsIn, type Row, type Table } from '../tables/rows.ts';
+import { plainInteger } from './edge-rows.ts';
+import type { GraphOptions } from './named-graph.ts';
+
+/** A node, followed by its neighbors. */
+export type NeighborList = readonly string[];
+
+/** A line with a second marker, such as `a:7001,b:7001`, doesn't match. */
+const MARKED = /^\s*("[^"]*"|[^,;:"<>\t]+?)\s*(:|-+>)([^:>]*)$/;
+
+/** Returns undefined if neither the file nor the user says how the lists are laid out. */
+export function statedLists(
+  table: Table,
+  options: GraphOptions,
+): readonly NeighborList[] | undefined {
+  const { format, endpoints, delimiter, rowLabels, header } = options;
+  const isDeclared = format === 'adjacency';
+  if (rowLabels === true || (!isDeclared && (format ?? endpoints ?? delimiter) !== undefined))
+    return undefined;
+  const rows = header === true ? table.rows.slice(1) : table.rows;
+  const marked = markedLists(rows, isDeclared);
+  return marked ?? (isDeclared && rowLabels === false ? unlabeledLists(rows, table) : undefined);
+}
+
+/** Reads `a: b, c`, `a:b,c`, `a : b c`, and `a -> b, c`. Returns undefined for edges with weights, such as `a: b 0.5`. */
+function markedLists(
+  rows: readonly Row[],
+  isDeclared: boolean,
+): readonly NeighborList[] | undefined {
+  if (!rows.every(({ text }) => MARKED.test(text))) return undefined;
+  const lines = rows.map(({ text }) => {
+    const [, name = '', marker, rest = ''] = MARKED.exec(text) ?? [];
+    return { name, marker, rest };
+  });
+  const hasCommas = lines.some(({ rest }) => /[,;]/.test(rest));
+  const splitsAtSpaces = !hasCommas && !lines.some(({ name }) => /^[^"]* /.test(name));
+  const lists = lines.map(({ name, rest }) =>
+    cellsIn(`${name},${rest}`, splitsAtSpaces ? /[\s,[\]]+/ : /[,;[\]]/)
+      .filter((cell) => cell !== '')
+      .map(plainInteger),
+  );
+  if (isDeclared) return lists;
+  const hasArrows = lines.some(({ marker }) => marker !== ':');
+  if (lists.every(({ length }) => length <= 2)) return hasArrows ? undefined : lists;
+  const [nodes, names] = [new Set(lists.map(([node]) => node)), lists.flat()];
+  if (nodes.size < lists.length) return undefined;
+  if (names.every((name) => nodes.has(name))) return lists;
+  // After an arrow, a space can be part of a name.
+  const areAlike = names.every(isWholeNumber) || !names.some(isNumber);
+  return areAlike && (hasCommas || !hasArrows) ? lists : undefined;
+}
+
+/** Reads a file whose line i lists the neighbors of node i. A blank line is a node without any. */
+function unlabeledLists(
+  rows: readonly Row[],
+  { comments, header }: Table,
+): readonly NeighborList[] {
+  const placeOf = ({ line }: Row): number =>
+    line - 1 - Number(header === true) - comments.filter((comment) => comment.line < line).length;
+  const size = 1 + (rows.map(placeOf).at(-1) ?? 0);
+  const names = new Set(rows.flatMap(({ cells }) => cells));
+  const first = names.has('0') ? 0 : 1;
+  const stray = [...names].find((name) => !isWholeNumber(name) || Number(name) >= first + size);
+  if (stray !== undefined || !(names.has('0') || names.has(`${size}`))) {
+    const problem =
+      stray === undefined
+        ? "the file doesn't show whether it counts from 0 or 1"
+        : `${cellText(stray)} has no line`;
+    throw new DataFileError(
+      `With rowLabels: false, line i lists the neighbors of node i, but ${problem}. Start each line with its node, and remove rowLabels.`,
+    );
+  }
+  const lists = Array.from({ length: size }, (_, place) => [`${first + place}`]);
+  for (const row of rows) lists[placeOf(row)]?.push(...row.cells);
+  return lists;
+}

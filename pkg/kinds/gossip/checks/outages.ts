@@ -1,0 +1,38 @@
+/** Finds the periods in which a node looked dead to all the others: it had crashed, was paused, or was unplugged. */
+import type { NodeId } from '../../../core/ids.ts';
+import { groupBy } from '../../../core/maps.ts';
+import { GossipHistory } from './history.ts';
+import type { NodeSpan } from '../../../trace/timeline.ts';
+import { mergeSpans, overlaps } from '../../../trace/spans.ts';
+import { oncePerHistory } from '../../../checkers/derived.ts';
+
+export interface NodeOutage extends NodeSpan {
+  /** If the node was cut off from everyone, the nodes that were cut off at the same moment, including itself. */
+  readonly unplugged?: readonly NodeId[] | undefined;
+}
+
+/** Returns the outages that lasted at least `shortestMs`, in order. */
+export function nodeOutagesOf(history: GossipHistory, shortestMs: number): readonly NodeOutage[] {
+  const { timeline, endsAt } = history;
+  const isolations = isolationsOf(history).filter(
+    ({ from, to }) => Math.min(to, endsAt) - from >= shortestMs,
+  );
+  const all: readonly NodeOutage[] = [
+    ...timeline.absences,
+    ...isolations.map((span) => ({
+      ...span,
+      unplugged: isolations.filter(({ from }) => from === span.from).map(({ id }) => id),
+    })),
+  ];
+  return [...groupBy(all, ({ id }) => id).values()]
+    .flatMap((own) => mergeSpans(own, (a, b) => ({ ...a, unplugged: a.unplugged ?? b.unplugged })))
+    .filter(({ from, to }) => to - from >= shortestMs)
+    .toSorted((a, b) => a.from - b.from);
+}
+
+/** A node that didn't respond to the master may still have reached its peers, so it doesn't count. */
+const isolationsOf = oncePerHistory(({ timeline, plan }: GossipHistory): readonly NodeSpan[] =>
+  timeline.links
+    .isolations(plan.ids)
+    .filter((span) => !timeline.unresponsive.some((it) => it.id === span.id && overlaps(it, span))),
+);

@@ -1,0 +1,31 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { delaysIn } from '../../../../pkg/config/tables/link-delays.ts';
+
+const LINKS = '1,2,40\n1,3,90\n2,3,60';
+
+describe('delaysIn', () => {
+  for (const [text, options] of [
+    [LINKS, { format: 'edges' }],
+    [LINKS, { endpoints: [1, 2] }],
+    [`node1,node2,ms\n${LINKS}`, {}],
+    [`source,target,weight\n${LINKS}`, { column: 'weight' }],
+    ['60,2,3,x\n90,3,1,x\n40,1,2,x', { endpoints: [2, 3], column: 1 }],
+  ] as const) {
+    it(`reads links from ${JSON.stringify([text, options])}`, () => {
+      expect(delaysIn(text, options).entries.join(' ')).to.equal('0,40,90 40,0,60 90,60,0');
+    });
+  }
+
+  it('warns about a 3 by 3 matrix only if it could be three links', () => {
+    expect(delaysIn(LINKS, {}).warnings?.join()).to.include('format: edges');
+    expect(delaysIn(LINKS, { format: 'matrix' })).not.to.have.property('warnings');
+    expect(delaysIn('1,40,90\n40,1,60\n90,60,1', {})).not.to.have.property('warnings');
+  });
+
+  it('names the key that would make a file readable', () => {
+    expect(() => delaysIn(`${LINKS}\n1,4,20\n2,4,30\n3,4,70`, {})).to.throw('format: edges');
+    expect(() => delaysIn(`source,target,weight\n${LINKS}`, {})).to.throw('column: weight');
+    expect(() => delaysIn(LINKS, { format: 'matrix', column: 3 })).to.throw('column');
+  });
+});
