@@ -12,6 +12,9 @@ const FEW_STATES = 30;
 /** The maximum number of snapshots to compare. A sample is faster and is enough to find the growing field. */
 const COMPARED_MAX = 50_000;
 
+/** We blame the order of a field's entries if each of its contents occurs in this many orders on average. */
+const ORDERS_MIN = 1.5;
+
 export function growthOf(nodes: LocalStateSpace): Growth | undefined {
   const byNode: NodeLocalState[][] = [];
   for (let number = 0; number < nodes.size; number++) {
@@ -56,7 +59,7 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
   const { path, values } = mostVaried('state', states);
   const unordered = countIgnoringOrder(values);
   const advice =
-    2 * unordered <= values.length
+    values.length >= ORDERS_MIN * unordered
       ? `, but only ${formatInteger(unordered)} if you ignore the order of its entries. If that order doesn't matter, keep one slot per node: start with votes = ids.map(() => null), and set votes[node.ids.indexOf(from)].`
       : '. If that field can grow forever, put a limit on it.';
   return growth(
