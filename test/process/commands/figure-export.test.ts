@@ -56,9 +56,10 @@ describe('report --to svg', () => {
     expect(report.notes?.join()).to.include('from=random');
   });
 
+  const noticeFor = async (more: string) =>
+    (await command(`report sweep --to svg --out paper${more}`)).stderr;
+
   it('says if an export leaves figures behind or changes what a file shows', async () => {
-    const noticeFor = async (more: string) =>
-      (await command(`report sweep --to svg --out paper${more}`)).stderr;
     expect([await noticeFor(''), await noticeFor('')]).to.deep.equal(['', '']);
     expect(await noticeFor(' --y sent'))
       .to.include('1-lines.svg now shows')

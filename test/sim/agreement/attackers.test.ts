@@ -7,6 +7,10 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const INPUTS = [10, 25, 40, 55, 70, 85, 50];
 
+const threeNodes = (symmetric: boolean) =>
+  `experiment: agreement\nnodes: {count: 3}\nagreement: {model: sync-graph, f: 1, topology: complete}
+      faults: {liars: {nodes: 1, strategy: {file: ./a.mjs, symmetric: ${symmetric}}}}`;
+
 describe('a custom attacker', () => {
   const folder = temporaryFolders();
   const experiment = (source: string, more = '', offsets = [1, 2, 3, 4, 5]) =>
@@ -53,12 +57,9 @@ describe('a custom attacker', () => {
   });
 
   it('gets the weaker graph condition only if it is symmetric', () => {
-    const text = (symmetric: boolean) =>
-      `experiment: agreement\nnodes: {count: 3}\nagreement: {model: sync-graph, f: 1, topology: complete}
-      faults: {liars: {nodes: 1, strategy: {file: ./a.mjs, symmetric: ${symmetric}}}}`;
     const files = { 'a.mjs': 'export default () => 1;' };
-    expect(() => loadWithFiles(folder(), text(true), files)).not.to.throw();
-    expect(() => loadWithFiles(folder(), text(false), files)).to.throw();
+    expect(() => loadWithFiles(folder(), threeNodes(true), files)).not.to.throw();
+    expect(() => loadWithFiles(folder(), threeNodes(false), files)).to.throw();
   });
 
   it('stays silent if it returns null', async () => {

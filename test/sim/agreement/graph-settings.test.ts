@@ -7,14 +7,15 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const folder = temporaryFolders();
 
+const load = (topology: string, liars = 'f') =>
+  loadWithFiles(
+    folder(),
+    `experiment: agreement\nnodes: {count: 20}\nagreement: {model: sync-graph, f: max, topology: ${topology}}
+      faults: {liars: {nodes: ${liars}, strategy: constant}}`,
+  );
+
 describe('f: max', () => {
   const DENSE = '{kind: erdos-renyi, probability: 0.7, seed: 3}';
-  const load = (topology: string, liars = 'f') =>
-    loadWithFiles(
-      folder(),
-      `experiment: agreement\nnodes: {count: 20}\nagreement: {model: sync-graph, f: max, topology: ${topology}}
-      faults: {liars: {nodes: ${liars}, strategy: constant}}`,
-    );
 
   it("doesn't remove the attackers from a graph that it can't verify", () => {
     expect(() => load(DENSE)).to.throw("can't verify");
@@ -36,16 +37,16 @@ describe('f: max', () => {
   });
 });
 
-describe('weights.step on a directed graph', () => {
-  const load = (step: number) =>
-    loadWithFiles(
-      folder(),
-      `experiment: agreement\nnodes: {inputs: [10, 0, 4, 2]}
+const loadStep = (step: number) =>
+  loadWithFiles(
+    folder(),
+    `experiment: agreement\nnodes: {inputs: [10, 0, 4, 2]}
       agreement: {model: sync-graph, f: 0, weights: {step: ${step}}, topology: [n1 > n2, n2 > n3, n3 > n4, n4 > n1, n1 > n3]}`,
-    );
+  );
 
+describe('weights.step on a directed graph', () => {
   it("converges to the limit that the Laplacian's left eigenvector gives", async () => {
-    const result = await run(load(0.3));
+    const result = await run(loadStep(0.3));
     expect(result.verdict).to.equal('pass');
     expect(result)
       .to.have.nested.property('nodes[0].decision')
@@ -53,6 +54,6 @@ describe('weights.step on a directed graph', () => {
   });
 
   it("is limited by a node's senders", () => {
-    expect(() => load(0.6)).to.throw('n3 has 2 neighbors');
+    expect(() => loadStep(0.6)).to.throw('n3 has 2 neighbors');
   });
 });

@@ -103,6 +103,11 @@ const EXEMPTIONS: readonly { path: string; bases: RegExp; reason: string }[] = [
     reason: 'It matters only if a message would arrive before an earlier one on the same link.',
   },
   {
+    path: 'faults.liars.placement',
+    bases: /^protocol/,
+    reason: 'A single run uses the last node by default, and a seed can draw that node too.',
+  },
+  {
     path: 'network.roundMs',
     bases: /^agreement sync/,
     reason: 'This timeout expires only if a node is silent.',

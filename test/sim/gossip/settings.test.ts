@@ -61,9 +61,10 @@ describe('a gossip experiment', () => {
     expect(() => load(`${text}\nmaster: {runMs: 1000}`)).to.throw('runMs');
   });
 
+  const warningsFor = async (file: string) =>
+    (await run(load('gossip: {mode: push, topology: g.txt}', { 'g.txt': file }))).warnings;
+
   it('reports a warning about a data file with its result', async () => {
-    const warningsFor = async (file: string) =>
-      (await run(load('gossip: {mode: push, topology: g.txt}', { 'g.txt': file }))).warnings;
     expect((await warningsFor('1 2\n2 3 1\n3 4\n3 1'))?.join()).to.include('g.txt');
     expect(await warningsFor('1 2\n2 3')).to.equal(undefined);
   });

@@ -1,7 +1,7 @@
 /** Finds the periods in which a node looked dead to all the others: it had crashed, was paused, or was unplugged. */
 import type { NodeId } from '../../../core/ids.ts';
 import { groupBy } from '../../../core/maps.ts';
-import { GossipHistory } from './history.ts';
+import type { GossipHistory } from './history.ts';
 import type { NodeSpan } from '../../../trace/timeline.ts';
 import { mergeSpans, overlaps } from '../../../trace/spans.ts';
 import { oncePerHistory } from '../../../checkers/derived.ts';
