@@ -6,8 +6,8 @@ import type { TraceRecord } from '../trace/record.ts';
 import { recordedMs } from '../trace/recorder.ts';
 import { simEngine } from './sim/simulate.ts';
 import type { StepInterceptor } from './sim/step-interceptor.ts';
-import { shownState } from '../user-code/shown-state.ts';
-import { fromStoredState } from '../user-code/recorded-state.ts';
+import { shownState } from '../user-code/states/shown-state.ts';
+import { fromStoredState } from '../user-code/states/recorded-state.ts';
 
 /** Limits on the replay's size and duration, because copying a node's state at each step costs time and memory. */
 const ITEMS_MAX = 150_000;

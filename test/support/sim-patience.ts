@@ -1,6 +1,6 @@
 /** Speeds up tests of user code that deliberately hangs, which would otherwise take seconds each to time out. */
 import { after, before } from 'mocha';
-import { userCodeTimeouts } from '../../pkg/user-code/timeouts.ts';
+import { userCodeTimeouts } from '../../pkg/user-code/sandbox/timeouts.ts';
 
 /**
  * Shortens the user code timeouts in this thread for every test in the calling suite. Use it only when all of the

@@ -10,7 +10,7 @@ import type { runNode } from '../../maelstrom/index.ts';
 import { builtInProgram } from '../../maelstrom/own-program.ts';
 import type { ProcessEnvironment, VirtualProcess } from '../../maelstrom/virtual-nodes.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { Realm } from '../../user-code/realm.ts';
+import { Realm } from '../../user-code/sandbox/realm.ts';
 import { UsageError } from '../command.ts';
 import { NODE_LIBRARY, START_DATE_MS, installNodeGlobals } from './sandbox-globals.ts';
 

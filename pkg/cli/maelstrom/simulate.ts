@@ -5,8 +5,8 @@ import { setImmediate } from 'node:timers/promises';
 import { SILENT_OBSERVER, virtualSession } from '../../maelstrom/virtual-nodes.ts';
 import { checkTest } from '../../maelstrom/workbench/results.ts';
 import type { TestRunOptions, TestOutcome } from '../../maelstrom/workbench/run.ts';
-import { runOnce } from '../../user-code/loop-guard.ts';
-import { TimeLimitError, loopText, userCodeTimeouts } from '../../user-code/timeouts.ts';
+import { runOnce } from '../../user-code/sandbox/loop-guard.ts';
+import { TimeLimitError, loopText, userCodeTimeouts } from '../../user-code/sandbox/timeouts.ts';
 import type { Sandbox } from './sandbox.ts';
 
 /** How long to run before yielding to the event loop so that signals can be handled. */

@@ -1,7 +1,7 @@
 /** Reads the exports of a user's file, and checks for mistakes that would otherwise be silently ignored. */
 import { distance } from 'fastest-levenshtein';
 import { LabError } from '../../core/errors.ts';
-import { Realm } from '../../user-code/realm.ts';
+import { Realm } from '../../user-code/sandbox/realm.ts';
 import { asRecord } from '../../wire/schema.ts';
 
 /** What a user's file is expected to export. */

@@ -2,8 +2,8 @@
 import { isRecord } from '../../core/json.ts';
 import { isWritten, definitionOf } from '../../syntax/bindings.ts';
 import { Syntax, type Variable, keyOf } from '../../syntax/syntax.ts';
-import { Realm } from '../../user-code/realm.ts';
-import { isBuiltInPrototype } from '../../user-code/state-recorder.ts';
+import { Realm } from '../../user-code/sandbox/realm.ts';
+import { isBuiltInPrototype } from '../../user-code/states/state-recorder.ts';
 import { asRecord } from '../../wire/schema.ts';
 import type { ExportShape } from './exports.ts';
 

@@ -1,9 +1,9 @@
 /** Loads and calls a custom rule or attacker. Failures become errors that include the source line and the arguments. */
 import { LabError, invariant } from '../../core/errors.ts';
-import { findLoopLine } from '../../user-code/loop-guard.ts';
-import { runWithStepLimit } from '../../user-code/step-limit.ts';
-import { userCodeTimeouts } from '../../user-code/timeouts.ts';
-import { Realm, type ThrownError, NO_STEP } from '../../user-code/realm.ts';
+import { findLoopLine } from '../../user-code/sandbox/loop-guard.ts';
+import { runWithStepLimit } from '../../user-code/sandbox/step-limit.ts';
+import { userCodeTimeouts } from '../../user-code/sandbox/timeouts.ts';
+import { Realm, type ThrownError, NO_STEP } from '../../user-code/sandbox/realm.ts';
 import type { Random } from '../../core/random.ts';
 
 /** A custom rule or attacker failed to return a value. The message includes the location and the arguments. */

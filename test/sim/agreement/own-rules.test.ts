@@ -14,7 +14,7 @@ import { printScripts } from '../../../pkg/lab/launch/scripts.ts';
 import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
-import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
 import { detailsOf, expectMentions, textMentions, type Mention } from '../../support/facts.ts';
 import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { findShrunkFailure } from '../../support/experiments/search.ts';

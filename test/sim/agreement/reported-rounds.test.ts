@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import Papa from 'papaparse';
 import { explore, run } from '../../../pkg/lab/index.ts';
-import { Realm } from '../../../pkg/user-code/realm.ts';
+import { Realm } from '../../../pkg/user-code/sandbox/realm.ts';
 import { expectLabError } from '../../support/experiments/refusal.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';

@@ -8,7 +8,7 @@ import { nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
-import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { gossipConfig } from '../../support/experiments/config.ts';
 import { expectMentions, type Mention } from '../../support/facts.ts';

@@ -1,7 +1,7 @@
 /** When a custom protocol exceeds a limit, Murmuration reports a protocol error instead of hanging or ignoring it. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
 import { expectMentions, type Mention } from '../../support/facts.ts';
 import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
 

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
 import { expectMentions, type Mention } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { sandboxOf } from '../../../pkg/cli/maelstrom/sandbox.ts';
-import { takeDescriptor } from '../../../pkg/user-code/program.ts';
+import { takeDescriptor } from '../../../pkg/user-code/programs/program.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 describe('a missing private Node.js API', () => {

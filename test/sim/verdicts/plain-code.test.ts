@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import type { ExperimentInput } from '../../../pkg/config/experiment-input.ts';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
-import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { cpuSlowdownFactor } from '../../support/processes/crowding.ts';
 import { REPO_ROOT } from '../../support/repository.ts';

@@ -1,6 +1,6 @@
 /** Spies on the checks of `fixtures/explore/hidden-bug.mjs`. */
 import { mock } from 'node:test';
-import { CheckModule } from '../../../pkg/user-code/check-module.ts';
+import { CheckModule } from '../../../pkg/user-code/sandbox/check-module.ts';
 
 /** Collects the values that the invariant and the check observe while a task runs. */
 export async function viewsDuring(task: () => unknown) {

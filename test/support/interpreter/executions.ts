@@ -8,7 +8,7 @@ import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { engineFor } from '../../../pkg/lab/engine-for.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { CheckModule } from '../../../pkg/user-code/check-module.ts';
+import { CheckModule } from '../../../pkg/user-code/sandbox/check-module.ts';
 import { textOf, type Action, type Scenario, type SeenArguments } from './interpreter.ts';
 import { pick, Random } from '../../../pkg/core/random.ts';
 

@@ -1,8 +1,8 @@
 /** The clocks that a user's invariant or check can read. They all show the moment that's being checked. */
 import { ownField } from '../../../core/json.ts';
-import type { CheckModule } from '../../../user-code/check-module.ts';
+import type { CheckModule } from '../../../user-code/sandbox/check-module.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
-import type { StepEnvironment } from '../../../user-code/realm.ts';
+import type { StepEnvironment } from '../../../user-code/sandbox/realm.ts';
 
 /** The context for code that doesn't belong to a node, and so has no random stream or log. */
 export const CHECK_CONTEXT = {

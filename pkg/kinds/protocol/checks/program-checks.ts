@@ -6,7 +6,7 @@
 import { type Finding, inconclusive, type Outcome } from '../../../checkers/check.ts';
 import { errorText } from '../../../core/errors.ts';
 import { type Json, type JsonObject, ownField, propertiesOf } from '../../../core/json.ts';
-import { ExternalProgram } from '../../../user-code/program.ts';
+import { ExternalProgram } from '../../../user-code/programs/program.ts';
 import { asRecord } from '../../../wire/schema.ts';
 import { runOf } from './arguments.ts';
 import { nodeTime } from './check-clock.ts';

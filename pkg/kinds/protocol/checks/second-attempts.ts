@@ -5,7 +5,7 @@
 import { USUAL_LAG_MS, lagExcuse } from '../../../checkers/timing.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { names } from '../../../core/wording.ts';
-import { TimeLimitError } from '../../../user-code/timeouts.ts';
+import { TimeLimitError } from '../../../user-code/sandbox/timeouts.ts';
 import type { NodeSnapshot } from './node-record.ts';
 import { violationsIn } from './user-results.ts';
 

@@ -3,8 +3,8 @@ import { inspect } from 'node:util';
 import { type Outcome, toSentence } from '../../../checkers/check.ts';
 import { LabError } from '../../../core/errors.ts';
 import { duration } from '../../../core/rounding.ts';
-import { UnreadableError, needsInternals } from '../../../user-code/check-module.ts';
-import type { Realm } from '../../../user-code/realm.ts';
+import { UnreadableError, needsInternals } from '../../../user-code/sandbox/check-module.ts';
+import type { Realm } from '../../../user-code/sandbox/realm.ts';
 import { ellipsize } from '../../../core/wording.ts';
 
 /** Converts the return value of a user's check into violation messages. */

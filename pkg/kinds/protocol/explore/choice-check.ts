@@ -9,7 +9,7 @@ import {
   type SearchLimits,
   type SearchResult,
 } from '../../../sim/explore/search.ts';
-import { Realm } from '../../../user-code/realm.ts';
+import { Realm } from '../../../user-code/sandbox/realm.ts';
 import { FLOATS } from './choices.ts';
 import type { HangGuard } from './guard.ts';
 import { modelOf, type ExploredModel, type Reading } from './model.ts';

@@ -5,8 +5,8 @@
  */
 import type { Effect } from '../../../core/process.ts';
 import type { PausingSearch, SearchProgress } from '../../../sim/explore/search.ts';
-import { runGuarded, runOnce } from '../../../user-code/loop-guard.ts';
-import { TimeLimitError, userCodeTimeouts } from '../../../user-code/timeouts.ts';
+import { runGuarded, runOnce } from '../../../user-code/sandbox/loop-guard.ts';
+import { TimeLimitError, userCodeTimeouts } from '../../../user-code/sandbox/timeouts.ts';
 
 /** After this long, a batch stops starting work on new states. */
 const BATCH_MS = 20;

@@ -8,7 +8,7 @@ import { STORED_EVENTS } from '../../../core/stored-phrases.ts';
 import type { ExploreTask } from '../../../experiment/explore.ts';
 import { twinName, type Twin } from '../../../faults/twin-splits.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
-import { secondInputs } from '../../../user-code/twins.ts';
+import { secondInputs } from '../../../user-code/byzantine/twins.ts';
 import { twinCandidates } from '../twin-candidates.ts';
 import { liarPlacementOf } from '../byzantine-variants.ts';
 

@@ -4,7 +4,7 @@
  */
 import { type UnknownRecord, isRecord, ownField } from '../../../../core/json.ts';
 import { memoizeWeakly } from '../../../../core/memoize.ts';
-import type { RecordedState } from '../../../../user-code/recorded-state.ts';
+import type { RecordedState } from '../../../../user-code/states/recorded-state.ts';
 
 /** Whether a state is a plain object whose fields are independent. Any other state counts as read in full. */
 const isSeparable = memoizeWeakly(

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import { attemptCheck } from '../../../../../pkg/kinds/protocol/checks/second-attempts.ts';
-import type { LatestState } from '../../../../../pkg/user-code/recorded-state.ts';
+import type { LatestState } from '../../../../../pkg/user-code/states/recorded-state.ts';
 
 const [LOCKED, FREE] = [{ state: 'locked' }, { state: 'free' }];
 const REPORTED: LatestState = { recorded: LOCKED, finished: FREE };

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { currentCalls, RandomFlow } from '../../../../../pkg/kinds/protocol/explore/random-flow.ts';
 import { Syntax } from '../../../../../pkg/syntax/syntax.ts';
-import { BUNDLE_NAME } from '../../../../../pkg/user-code/source-positions.ts';
+import { BUNDLE_NAME } from '../../../../../pkg/user-code/sandbox/source-positions.ts';
 
 /** Runs a handler and returns whether every random float that it generates is used only as timer jitter. */
 function isJitter(handler: string, helpers = ''): boolean {

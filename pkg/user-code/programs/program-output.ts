@@ -1,0 +1,69 @@
+/** Parses an external program's output: its responses, and its traceback if it exits with an error. */
+import { basename } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { isRecord, tryParseJson } from '../../core/json.ts';
+import { asRecord } from '../../wire/schema.ts';
+
+/** Matches a string, `NaN`, `Infinity`, or a number that may have too many digits for JavaScript to keep exactly. */
+const TOKEN = /"(?:[^"\\]+|\\.)*"|-?Infinity|NaN|-?\d[\d.eE+-]{15,}/g;
+const MAY_BE_INEXACT = /\d{16}|Infinity|NaN/;
+const MARK = '\u{E000}';
+
+/**
+ * Parses a program's response. In the `state` field, numbers that JavaScript can't represent become strings.
+ * @returns undefined if the line isn't a JSON object.
+ * @throws {RangeError} if an effect contains such a number, because the number wouldn't arrive intact.
+ */
+export function parseAnswer(line: string): Readonly<Record<string, unknown>> | undefined {
+  const marked = MAY_BE_INEXACT.test(line)
+    ? line.replaceAll(TOKEN, (token) => (isExact(token) ? token : `"${MARK}${token}"`))
+    : line;
+  const answer = tryParseJson(marked);
+  if (!isRecord(answer)) return undefined;
+  if (marked === line) return answer;
+  refuseMarked(answer['effects'], 'effects');
+  return asRecord(JSON.parse(marked.replaceAll(`"${MARK}`, '"')), 'answer');
+}
+
+function isExact(token: string): boolean {
+  if (token.startsWith('"')) return true;
+  return /^-?\d+$/.test(token) ? String(Number(token)) === token : Number.isFinite(Number(token));
+}
+
+function refuseMarked(value: unknown, path: string): void {
+  if (typeof value === 'string' && value.startsWith(MARK)) {
+    throw new RangeError(
+      `${path} is ${value.slice(1, 40)}${value.length > 40 ? '...' : ''}, which can't be serialized as a number. Send it as a string instead.`,
+    );
+  }
+  if (typeof value !== 'object' || value === null) return;
+  for (const [key, item] of Object.entries(value))
+    refuseMarked(item, Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`);
+}
+
+/** An external program exited with an error at a known line. */
+export class ProgramError extends Error {
+  /** The location, as `file:line`. */
+  readonly where: string;
+
+  constructor(message: string, where: string) {
+    super(message);
+    this.where = where;
+  }
+}
+
+/** Matches files that aren't the user's: Python's standard library, installed packages, and `murmuration.py`. */
+const FOREIGN_FILE = /^<|[/\\]lib[/\\]python\d|(?:site|dist)-packages|(?:^|[/\\])murmuration\.py$/i;
+
+/** Extracts the error from a Python traceback, if there is one. Its location is the last frame in user code. */
+export function tracebackError(log: readonly string[]): ProgramError | undefined {
+  const lines = log.map((line) => stripVTControlCharacters(line));
+  const frames = lines.flatMap((line, place) => {
+    const [, file, number] = /^ {2}File "(.+)", line (\d+)/.exec(line) ?? [];
+    return file === undefined ? [] : [{ file, number, place }];
+  });
+  const own = frames.findLast(({ file }) => !FOREIGN_FILE.test(file));
+  const text = lines.slice(frames.at(-1)?.place).find((line) => /^\S/.test(line));
+  if (own === undefined || text === undefined) return undefined;
+  return new ProgramError(text, `${basename(own.file)}:${own.number}`);
+}

@@ -1,0 +1,320 @@
+/** Runs an external program in any language as a process. Each event and each response is one line of JSON. */
+import { millis, type Millis, type NodeId } from '../../core/ids.ts';
+import { ownField, type Json, type JsonObject, isArray } from '../../core/json.ts';
+import {
+  BACK,
+  DOWN,
+  type Effect,
+  type Event,
+  type Process,
+  type Fact,
+} from '../../core/process.ts';
+import { asArray, asNumber, asRecord, asString } from '../../wire/schema.ts';
+import { type CrashState, CrashStates, interruptedFact } from '../states/crash-states.ts';
+import { EFFECTS_MAX, TimerRateLimit, toSendable, LOG_CHARS_MAX } from '../sandbox/limits.ts';
+import { Clients, escapeTimerName, unescapeTimerName } from '../clients.ts';
+import { eventText, type UserProcessOptions } from '../handler-process.ts';
+import { toPlainData, watchedPart, sharingParts } from '../plain-data.ts';
+import { type UserMessage, timeOfDay } from '../plan.ts';
+import { ExternalProgram, StarvedError, HangError } from './program.ts';
+import type { UserCodeFact } from '../facts.ts';
+import { ProgramError } from './program-output.ts';
+import { storeNodeState, toStoredState } from '../states/recorded-state.ts';
+import { Loopback } from '../loopback.ts';
+
+export class ProgramProcess implements Process<UserMessage> {
+  readonly #options: UserProcessOptions;
+  readonly #program: ExternalProgram;
+  readonly #clients: Clients;
+  readonly #peers: readonly NodeId[];
+  readonly #early: Event<UserMessage>[] = [];
+  readonly #timerRate = new TimerRateLimit();
+  #started = false;
+  #failed = false;
+  #decided = false;
+  #state: Json | undefined;
+  /** See `RecordedState.exact`. It takes time to compute, so we only ask for it if a check may need it. */
+  #exact: Json | undefined;
+  #canAskForExact = false;
+  #recordedState: Json | undefined;
+  #recordedExact: Json | undefined;
+  readonly #loopback = new Loopback();
+  /** The variables outside the state that the program says it has changed. */
+  #variables: readonly string[] = [];
+  #sends = 0;
+  readonly #crashStates = new CrashStates();
+  #crashState: CrashState | undefined;
+
+  /** @param copy Identifies this copy of the node. Each copy runs its own instance of the program. */
+  constructor(options: UserProcessOptions, copy: string) {
+    this.#options = options;
+    const { self, plan, random, saved, isReal } = options;
+    const { ids, inputs, settings, f, program = [] } = plan;
+    this.#peers = plan.speaksTo?.[self] ?? ids.filter((id) => id !== self);
+    this.#clients = new Clients(self, plan);
+    this.#program = ExternalProgram.of(program, `${self}${copy}`);
+    const init = {
+      kind: 'init',
+      self,
+      ids,
+      peers: this.#peers,
+      input: ownField(inputs, self) ?? null,
+      settings,
+      f,
+      seed: random.fork('program').uint32(),
+      ...(saved === undefined ? {} : { saved }),
+    };
+    this.#program.notify({ event: init, now: 0 });
+    // In real time, wait for the program to finish starting up before the run starts.
+    if (isReal) this.#program.waitForAnswers();
+  }
+
+  step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
+    if (this.#failed) return [];
+    if (!this.#started && event.kind !== 'start') {
+      this.#early.push(event);
+      return [];
+    }
+    this.#crashStates.beginStep();
+    const effects: Effect<UserMessage>[] = [];
+    const events = event.kind === 'start' ? [event, ...this.#early.splice(0)] : [event];
+    for (const each of events) {
+      if (this.#failed) break;
+      try {
+        if (each.kind === 'start') effects.push(...this.#start(now));
+        const programEvent = this.#toProgramEvent(each, now, effects);
+        if (programEvent !== undefined) effects.push(...this.#callProgram(programEvent, now));
+      } catch (error) {
+        this.#failed = true;
+        const text = error instanceof Error ? error.message : String(error);
+        const starved = error instanceof StarvedError ? { starved: true } : {};
+        const on = eventText(each);
+        const hung = error instanceof HangError ? { hung: true } : {};
+        const where =
+          error instanceof ProgramError || error instanceof HangError ? error.where : null;
+        effects.push(emit({ kind: 'threw', text, where, stack: [], on, ...starved, ...hung }));
+      }
+      for (const text of this.#program.takeLog()) effects.push(emit({ kind: 'log', text }));
+    }
+    return effects;
+  }
+
+  /** Returns the state, if the program reports one in `{"effects": [...], "state": ...}`. */
+  view(): JsonObject {
+    if (!this.#started) return { state: null, unstarted: true };
+    if (this.#state === undefined) return {};
+    if (this.#canAskForExact && !this.#failed) {
+      this.#canAskForExact = false;
+      this.#exact = exactIn(this.#program.request({ event: { kind: 'exact' }, now: 0 })['exact']);
+    }
+    return storeNodeState(
+      this.#crashState ?? { recorded: { state: this.#state, exact: this.#exact } },
+      this.#variables,
+    );
+  }
+
+  interrupt(last: Effect<UserMessage>): Fact | undefined {
+    this.#crashState = this.#crashStates.after(last);
+    return this.#crashState && interruptedFact(this.#crashState, this.#variables);
+  }
+
+  #start(now: Millis): readonly Effect<UserMessage>[] {
+    this.#started = true;
+    const restarted = this.#options.saved !== undefined;
+    const timers = this.#clients.initialTimers(now, restarted);
+    return restarted ? [...timers, emit({ kind: 'resume', since: now })] : timers;
+  }
+
+  /**
+   * Converts an event to the program's format, or returns undefined if the program shouldn't see it. For a client
+   * request, this also appends the `request` trace record and the client's next timer to `effects`.
+   */
+  #toProgramEvent(
+    event: Event<UserMessage>,
+    now: Millis,
+    effects: Effect<UserMessage>[],
+  ): JsonObject | undefined {
+    switch (event.kind) {
+      case 'start':
+        return { kind: 'start' };
+      case 'message':
+        return { kind: 'message', from: event.from, message: event.body.body };
+      case 'command': {
+        effects.push(...this.#clients.onCommand(event.name, event.args, now));
+        if (event.name !== DOWN && event.name !== BACK) return undefined;
+        const { id } = asRecord(event.args, 'args');
+        return { kind: event.name, peer: toPlainData(id, 'peer') };
+      }
+      case 'timer': {
+        const message = this.#loopback.receive(event.timer);
+        if (message !== undefined) {
+          this.#timerRate.countFiring(undefined, now);
+          return { kind: 'message', from: this.#options.self, message };
+        }
+        if (!Clients.isRequestTimer(event.timer)) {
+          const timer = unescapeTimerName(event.timer);
+          this.#timerRate.countFiring(timer, now);
+          return { kind: 'timer', timer };
+        }
+        const [request, timers] = this.#clients.issue(event.timer, now);
+        if (request === undefined) return undefined;
+        const { id, name, args } = request;
+        const asked = { kind: 'request', id, name, args } as const;
+        effects.push(emit(asked), ...timers);
+        return asked;
+      }
+    }
+  }
+
+  #callProgram(event: JsonObject, now: Millis): readonly Effect<UserMessage>[] {
+    const date = timeOfDay(this.#options.plan, this.#options.self, now);
+    const mayCrash = this.#options.mayCrash?.(this.#sends + 1, Infinity) === true;
+    const { isReal, plan, self } = this.#options;
+    const mayBeKilled = isReal && plan.killed?.includes(self) === true;
+    const answer = this.#program.request({
+      event,
+      now,
+      date,
+      ...(mayCrash && { mayCrash }),
+      ...(mayBeKilled && { mayBeKilled }),
+    });
+    const { effects, state, variables, exact, hasExact } = answer;
+    this.#exact = exactIn(exact);
+    this.#canAskForExact = hasExact === true;
+    const before = this.#state;
+    if (state !== undefined) this.#state = toPlainData(state, 'state');
+    if (isArray(variables)) this.#variables = variables.map(String);
+    const asked = asArray(effects, 'effects', EFFECTS_MAX).map((given, i) => {
+      const path = `effects[${i}]`;
+      return this.#parseEffect(asRecord(toPlainData(given, path), path), path);
+    });
+    this.#sends += asked.filter(({ kind }) => kind === 'send').length;
+    const on = programEventText(event);
+    if (mayCrash) this.#noteCrashStates(asked, answer, before, on);
+    const withTimers = asked.flatMap((effect) => {
+      const { kind, id } = effect.kind === 'emit' ? effect.fact : { kind: '' };
+      return [effect, ...(kind === 'answer' ? this.#clients.onAnswer(id, now) : [])];
+    });
+    return [...withTimers, ...this.#recordState(on)];
+  }
+
+  /** `states` has the program's state at each effect, if it reports them. */
+  #noteCrashStates(
+    effects: readonly Effect<UserMessage>[],
+    { states, exactStates }: Readonly<Record<string, unknown>>,
+    before: Json | undefined,
+    on: string,
+  ): void {
+    if (this.#state === undefined) return;
+    const recorded = { state: this.#state, exact: this.#exact };
+    const inexact = { recorded, on, ...(before !== undefined && { before: { state: before } }) };
+    for (const [i, effect] of effects.entries()) {
+      if (isArray(states) && i < states.length)
+        this.#crashStates.add(effect, {
+          state: toPlainData(states[i], `states[${i}]`),
+          exact: isArray(exactStates) ? exactIn(exactStates[i]) : undefined,
+        });
+      else this.#crashStates.addInexact(effect, inexact);
+    }
+    this.#crashStates.endHandler(recorded, on);
+  }
+
+  /** Records the state in the trace if it has changed and invariants need it. */
+  #recordState(on: string): readonly Effect<UserMessage>[] {
+    const { watched, watch } = this.#options.plan;
+    if (!watched || this.#state === undefined) return [];
+    const state = sharingParts(
+      toPlainData(watchedPart(this.#state, watch), 'state'),
+      this.#recordedState,
+    );
+    const exact = this.#exact && sharingParts(this.#exact, this.#recordedExact);
+    if (state === this.#recordedState && (exact === undefined || exact === this.#recordedExact))
+      return [];
+    this.#recordedExact = exact;
+    this.#recordedState = state;
+    return [emit({ kind: 'state', ...toStoredState({ state, exact }, this.#variables), on })];
+  }
+
+  /**
+   * Parses one of the program's effects: `{"send": "n2", "message": ...}`, `{"after": 10, "timer": "tick"}`,
+   * `{"cancel": "tick"}`, `{"decide": value}`, `{"answer": id, "value": ...}`, `{"save": value}`,
+   * `{"emit": name, "data": ...}`, or `{"log": text}`.
+   */
+  #parseEffect(effect: Readonly<Record<string, unknown>>, path: string): Effect<UserMessage> {
+    checkPayloadField(effect, path);
+    const has = (key: string): boolean => key in effect;
+    const data = (key: string): Json => toPlainData(effect[key] ?? null, `${path}.${key}`);
+    const exact = data('exact') !== null && { exact: data('exact') };
+    if (effect['send'] === this.#options.self) return this.#loopback.send(data('message'));
+    if (has('send')) {
+      const to = this.#peers.find((id) => id === effect['send']);
+      if (to === undefined) {
+        throw new RangeError(
+          `${path}.send is ${JSON.stringify(effect['send'])}, which isn't a peer of ${this.#options.self}`,
+        );
+      }
+      const body = toSendable(data('message'), this.#options.plan.messageBytesMax);
+      return { kind: 'send', to, body };
+    }
+    if (has('after')) {
+      const afterMs = millis(Math.max(0, asNumber(effect['after'], `${path}.after`)));
+      const timer = escapeTimerName(asString(effect['timer'], `${path}.timer`));
+      return { kind: 'setTimer', timer, afterMs };
+    }
+    if (has('cancel')) {
+      const timer = escapeTimerName(asString(effect['cancel'], `${path}.cancel`));
+      return { kind: 'clearTimer', timer };
+    }
+    if (has('decide')) {
+      if (this.#decided) throw new Error(`${this.#options.self} has already decided`);
+      this.#decided = true;
+      // Record the state even if it doesn't change, because invariants see the decision together with that record.
+      this.#recordedState = undefined;
+      return emit({ kind: 'decide', value: data('decide'), ...exact });
+    }
+    if (has('answer'))
+      return emit({ kind: 'answer', id: data('answer'), value: data('value'), ...exact });
+    if (has('save')) return emit({ kind: 'save', value: data('save') });
+    if (has('emit')) {
+      return emit({
+        kind: 'fact',
+        name: asString(effect['emit'], `${path}.emit`),
+        data: data('data'),
+        ...exact,
+      });
+    }
+    if (has('log'))
+      return emit({ kind: 'log', text: String(effect['log']).slice(0, LOG_CHARS_MAX) });
+    throw new TypeError(
+      `${path} must have one of the keys send, after, cancel, decide, answer, save, emit, or log, but got ${JSON.stringify(effect)}`,
+    );
+  }
+}
+
+function exactIn(field: unknown): Json | undefined {
+  return toPlainData(field ?? null, 'exact') ?? undefined;
+}
+
+function programEventText({ kind, from, timer }: JsonObject): string {
+  const what = typeof kind === 'string' ? kind : 'event';
+  if (typeof from === 'string') return `${what} from ${from}`;
+  return typeof timer === 'string' ? `${what} ${timer}` : what;
+}
+
+/** The field that holds each effect's payload. It's optional, but an unknown field in its place is an error. */
+const PAYLOAD_FIELDS = { send: 'message', answer: 'value', emit: 'data' } as const;
+
+function checkPayloadField(effect: Readonly<Record<string, unknown>>, path: string): void {
+  for (const [name, payload] of Object.entries(PAYLOAD_FIELDS)) {
+    if (!(name in effect) || payload in effect) continue;
+    const [other] = Object.keys(effect).filter((key) => key !== name);
+    if (other === undefined) return;
+    throw new TypeError(
+      `${path} has the key ${JSON.stringify(other)} instead of "${payload}": ${JSON.stringify(effect)}`,
+    );
+  }
+}
+
+function emit(emitted: UserCodeFact): Effect<UserMessage> {
+  return { kind: 'emit', fact: emitted };
+}

@@ -1,0 +1,324 @@
+/**
+ * Communicates with an external program by writing a line of JSON and reading a line back. Calls block, because a
+ * simulated node must respond before time advances. Starting a program takes longer than most runs do, so later runs
+ * reuse the running program, and each `init` event resets its state.
+ */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readSync, writeSync, existsSync, statSync } from 'node:fs';
+import { availableParallelism, loadavg } from 'node:os';
+import { StringDecoder } from 'node:string_decoder';
+import { LabError, errorCode } from '../../core/errors.ts';
+import { type JsonObject, propertiesOf } from '../../core/json.ts';
+import { LineSplitter } from '../../core/line-splitter.ts';
+import { getOrInsert, setBounded } from '../../core/maps.ts';
+import { userCodeTimeouts } from '../sandbox/timeouts.ts';
+import { LOG_CHARS_MAX } from '../sandbox/limits.ts';
+import { killGroupAtExit, killProcessGroup } from '../../runtime/watchdog.ts';
+import { parseAnswer, tracebackError } from './program-output.ts';
+
+/** How many times to poll before we start sleeping between polls. Most responses take about 50 microseconds or less. */
+const BUSY_POLLS = 20;
+
+/** The maximum number of characters of output to quote in an error message. */
+const QUOTED_MAX = 200;
+
+/** The maximum number of stderr lines to keep between two responses. */
+const LOGGED_MAX = 10_000;
+
+/** The factor by which a program's timeout is extended on a busy machine. */
+const BUSY_TIMEOUT_FACTOR = 3;
+
+/** The longest gap between polls that counts toward a timeout. A longer gap means our own process was suspended. */
+const POLL_GAP_MAX_MS = 200;
+
+/** A program didn't respond, possibly because the machine is overloaded. */
+export class StarvedError extends Error {}
+
+/** A program didn't respond, although the machine wasn't busy. */
+export class HangError extends Error {
+  /** Where the program was, as `file:line`, if it printed a Python traceback when we interrupted it. */
+  readonly where: string | null;
+
+  constructor(message: string, where: string | null) {
+    super(message);
+    this.where = where;
+  }
+}
+
+/** How long to wait for a traceback from a program that we've interrupted. */
+const TRACEBACK_MS = 1000;
+
+/** The inputs that made a program hang, by digest. A failed run is replayed several times, but we only wait once. */
+const hangs = new Map<string, HangError>();
+const HANGS_MAX = 100;
+
+const programs = new Map<string, ExternalProgram>();
+/** This cell never changes, so calling `Atomics.wait` on it acts as a blocking sleep. */
+const sleepCell = new Int32Array(new SharedArrayBuffer(4));
+
+export class ExternalProgram {
+  readonly #command: readonly string[];
+  readonly #key: string;
+  readonly #child: ChildProcess;
+  readonly #stdin: number;
+  readonly #stdout: number;
+  readonly #stderr: number;
+  readonly #buffer = Buffer.alloc(65_536);
+  /** Streaming decoders, which are needed because a multibyte character may be split across two reads. */
+  readonly #outDecoder = new StringDecoder('utf8');
+  readonly #errDecoder = new StringDecoder('utf8');
+  readonly #out = new LineSplitter((line) => this.#answers.push(line));
+  readonly #answers: string[] = [];
+  readonly #err = new LineSplitter((line) => this.#addToLog(line), {
+    charactersMax: LOG_CHARS_MAX,
+    onTooLong: (beginning) => this.#addToLog(beginning),
+  });
+  #log: string[] = [];
+  #logged = 0;
+  /** How many responses we still have to read and discard. The program sends one for each `notify` call. */
+  #unread = 0;
+  /** A digest of what we've sent since the last `notify`, which starts a run. */
+  #conversation = createHash('sha1');
+
+  private constructor(command: readonly string[], key: string) {
+    this.#command = command;
+    this.#key = key;
+    const [file = '', ...args] = command;
+    this.#child = spawn(file, args, {
+      stdio: ['pipe', 'pipe', 'pipe'],
+      // Use a separate process group, or Ctrl-C would kill the program and we'd report that as a bug in the program.
+      detached: true,
+      // Disable Python's output buffering, and fix its hash seed so that set order is the same in every process.
+      env: { ...process.env, PYTHONUNBUFFERED: '1', PYTHONHASHSEED: '0' },
+    });
+    // Ignore startup errors here, because the next request reports them.
+    this.#child.on('error', () => undefined);
+    const { stdin, stdout, stderr } = this.#child;
+    const pipes = this.#child.pid === undefined ? [] : [stdin, stdout, stderr];
+    killGroupAtExit(this.#child);
+    [this.#stdin = -1, this.#stdout = -1, this.#stderr = -1] = pipes.map(takeDescriptor);
+    this.#child.unref();
+  }
+
+  /** Starts a program, or returns the running one with the same command and name. */
+  static of(command: readonly string[], name: string): ExternalProgram {
+    const key = JSON.stringify([command, name]);
+    return getOrInsert(programs, key, () => new ExternalProgram(command, key));
+  }
+
+  /**
+   * Sends a line without waiting for the response, which is discarded later. This lets programs start in parallel. If
+   * the program fails to start, `request` reports the error.
+   */
+  notify(message: JsonObject): void {
+    this.#unread += 1;
+    this.#conversation = createHash('sha1');
+    try {
+      this.#write(message);
+    } catch {
+      // Ignore the error, because the next request will fail in the same way and report it.
+    }
+  }
+
+  /** Waits until the program has responded to all notifications. */
+  waitForAnswers(): void {
+    this.#killOnError(() => this.#discardUnread());
+  }
+
+  /**
+   * Sends a line and waits for the response. Kills the program if this fails.
+   * @throws {StarvedError} if the program didn't respond and the machine is overloaded.
+   * @throws {Error} for any other failure. The message says what the program did instead of responding.
+   */
+  request(message: JsonObject): Readonly<Record<string, unknown>> {
+    return this.#killOnError(() => {
+      this.#write(message);
+      const known = hangs.size === 0 ? undefined : hangs.get(this.#inputDigest());
+      if (known !== undefined) throw known;
+      this.#discardUnread();
+      const line = this.#readLine();
+      const answer = parseAnswer(line);
+      if (answer !== undefined) return answer;
+      throw new Error(
+        `${this.#name} wrote a line that isn't a JSON object: "${line.slice(0, QUOTED_MAX)}". Print debug output to stderr instead.`,
+      );
+    });
+  }
+
+  /** Returns the lines that the program has written to stderr since the last call. */
+  takeLog(): readonly string[] {
+    this.#readLog();
+    const [log, left] = [this.#log, this.#logged - this.#log.length];
+    this.#log = [];
+    this.#logged = 0;
+    return left > 0 ? [...log, `... ${left} more lines`] : log;
+  }
+
+  #addToLog(line: string): void {
+    this.#logged += 1;
+    if (this.#log.length < LOGGED_MAX) this.#log.push(line);
+  }
+
+  get #name(): string {
+    return this.#command.join(' ');
+  }
+
+  #killOnError<T>(task: () => T): T {
+    try {
+      return task();
+    } catch (error) {
+      programs.delete(this.#key);
+      killProcessGroup(this.#child);
+      throw error;
+    }
+  }
+
+  #discardUnread(): void {
+    for (; this.#unread > 0; this.#unread -= 1) this.#readLine();
+  }
+
+  #write(message: JsonObject): void {
+    const bytes = Buffer.from(`${JSON.stringify(message)}\n`);
+    this.#conversation.update(bytes);
+    const isLate = this.#deadline();
+    for (let written = 0; written < bytes.length;) {
+      try {
+        written += writeSync(this.#stdin, bytes, written);
+      } catch (error) {
+        if (errorCode(error) !== 'EAGAIN') throw this.#exitError(error);
+        // Drain the program's output, because a program that's blocked on a full pipe won't read its input.
+        this.#readLog();
+        this.#readOutput();
+        if (isLate()) this.#giveUp("isn't reading its stdin.");
+        Atomics.wait(sleepCell, 0, 0, 0.1);
+      }
+    }
+  }
+
+  #readLine(): string {
+    const isLate = this.#deadline();
+    for (let polls = 0; ; polls += 1) {
+      const answer = this.#answers.shift();
+      if (answer !== undefined) return answer;
+      // Only read stderr once the response is slow to arrive, because an empty read throws, which is expensive.
+      if (polls > BUSY_POLLS) this.#readLog();
+      const output = this.#readOutput();
+      if (output === 'end' && this.#answers.length === 0) throw this.#exitError();
+      if (output !== 'nothing') continue;
+      if (isLate()) {
+        const rest = this.#out.unfinished + this.#outDecoder.end();
+        const partialNote =
+          rest === '' ? '' : ` (it wrote ${rest.slice(0, QUOTED_MAX)} without a newline)`;
+        this.#giveUp(
+          `didn't respond within ${userCodeTimeouts.answerMs} ms${partialNote}. Make sure that the program responds to every line and flushes stdout.`,
+        );
+      }
+      if (polls > BUSY_POLLS) Atomics.wait(sleepCell, 0, 0, 0.05);
+    }
+  }
+
+  /** Starts a timeout, and returns a function that reports whether it has expired. */
+  #deadline(): () => boolean {
+    let [waited, last] = [0, performance.now()];
+    return () => {
+      const now = performance.now();
+      waited += Math.min(now - last, POLL_GAP_MAX_MS);
+      last = now;
+      if (waited <= userCodeTimeouts.answerMs) return false;
+      return waited > BUSY_TIMEOUT_FACTOR * userCodeTimeouts.answerMs || !isMachineBusy();
+    };
+  }
+
+  #giveUp(what: string): never {
+    if (isMachineBusy())
+      throw new StarvedError(`${this.#name} ${what} The machine may also be overloaded.`);
+    const where = this.#interrupt();
+    const loop = `didn't return within ${userCodeTimeouts.answerMs} ms and may be in an infinite loop. A handler can't wait, because the next event arrives only after it returns.`;
+    const error = new HangError(`${this.#name} ${where === null ? what : loop}`, where);
+    setBounded(hangs, this.#inputDigest(), error, HANGS_MAX);
+    throw error;
+  }
+
+  /** Interrupts the program, and returns the line that it was running, unless it was waiting for input. */
+  #interrupt(): string | null {
+    this.takeLog();
+    this.#child.kill('SIGINT');
+    const endsAt = performance.now() + TRACEBACK_MS;
+    const log: string[] = [];
+    for (let hasEnded = false; !hasEnded && performance.now() < endsAt;) {
+      Atomics.wait(sleepCell, 0, 0, 5);
+      hasEnded = this.#readOutput() === 'end';
+      log.push(...this.takeLog());
+    }
+    const isReading = log.slice(-4).some((line) => /stdin|input\(/.test(line));
+    return isReading ? null : (tracebackError(log)?.where ?? null);
+  }
+
+  /** Includes the times when the program's files were modified, because an edit may have fixed the hang. */
+  #inputDigest(): string {
+    const times = this.#command.filter(existsSync).map((file) => statSync(file).mtimeMs);
+    return this.#conversation
+      .copy()
+      .update(JSON.stringify([this.#command, times]))
+      .digest('hex');
+  }
+
+  #readOutput(): 'something' | 'nothing' | 'end' {
+    const bytes = this.#read(this.#stdout);
+    if (bytes === undefined) return 'nothing';
+    this.#out.push(this.#outDecoder.write(bytes));
+    return bytes.length === 0 ? 'end' : 'something';
+  }
+
+  /** Drains stderr into the log. Call this while waiting for the program, because a full pipe would block it. */
+  #readLog(): void {
+    for (;;) {
+      const bytes = this.#read(this.#stderr);
+      if (bytes === undefined || bytes.length === 0) return;
+      this.#err.push(this.#errDecoder.write(bytes));
+    }
+  }
+
+  /** Returns undefined if there's no data yet, or an empty buffer at EOF. The bytes are valid until the next call. */
+  #read(fd: number): Buffer | undefined {
+    // Disable stack traces, because capturing one for EAGAIN costs several times as much as the read itself.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    try {
+      return this.#buffer.subarray(0, readSync(fd, this.#buffer, 0, this.#buffer.length, null));
+    } catch (error) {
+      return errorCode(error) === 'EAGAIN' ? undefined : this.#buffer.subarray(0, 0);
+    } finally {
+      Error.stackTraceLimit = stackTraceLimit;
+    }
+  }
+
+  #exitError(cause?: unknown): Error {
+    this.#readLog();
+    const log = [...this.#log, this.#err.unfinished + this.#errDecoder.end()];
+    const raised = tracebackError(log);
+    if (raised !== undefined) return raised;
+    const words = log.filter((line) => line !== '').slice(-5);
+    const last = words.length === 0 ? '' : `. Last output on stderr: ${words.join(' | ')}`;
+    return new Error(`${this.#name} exited or failed to start${last}`, { cause });
+  }
+}
+
+/** Whether the machine is busy enough to explain a slow program. */
+function isMachineBusy(): boolean {
+  const [lastMinute = 0] = loadavg();
+  return lastMinute > userCodeTimeouts.load * availableParallelism();
+}
+
+/** Detaches a pipe from the event loop and returns its file descriptor. Node.js has no documented API for this. */
+export function takeDescriptor(stream: object | null): number {
+  const handle: unknown = stream === null ? undefined : Reflect.get(stream, '_handle');
+  const { fd, readStop, unref } = propertiesOf(handle);
+  if (typeof fd !== 'number' || typeof readStop !== 'function' || typeof unref !== 'function') {
+    const text = `Node.js ${process.version} doesn't expose a pipe's file descriptor, which external programs need. Use Node.js 24.`;
+    throw new LabError('ERR_NODE_API', text);
+  }
+  for (const method of [readStop, unref]) Reflect.apply(method, handle, []);
+  return fd;
+}

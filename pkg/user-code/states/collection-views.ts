@@ -1,0 +1,140 @@
+/**
+ * The Sets and Maps that invariants receive. Version 0.2 passed them as arrays, and invariants written for that version
+ * must keep working, even with `flatMap` and `JSON.stringify`. So each Set or Map is passed as a view: a real array of
+ * its items, with a prototype that provides both the array methods and the collection methods. If both define a method,
+ * such as `keys`, the collection's method takes precedence.
+ */
+import { propertiesOf } from '../../core/json.ts';
+import { parseFunction } from '../../syntax/functions.ts';
+
+type Method = (this: unknown[], ...args: unknown[]) => unknown;
+
+/** `Set` or `Map`, from the realm of the user's code. */
+export interface CollectionClass {
+  new (items: readonly unknown[]): Iterable<unknown>;
+  readonly name: string;
+  readonly prototype: object;
+}
+
+const COLLECTION_WRITERS = new Set(['add', 'set', 'delete', 'clear']);
+const ARRAY_WRITERS = new Set([
+  'copyWithin',
+  'fill',
+  'pop',
+  'push',
+  'reverse',
+  'shift',
+  'sort',
+  'splice',
+  'unshift',
+]);
+
+const prototypes = new WeakMap<object, object>();
+
+/** The real Set or Map behind each array view. It's built on first use. */
+const collections = new WeakMap<unknown[], Iterable<unknown>>();
+
+/**
+ * Returns the prototype that makes an array also behave like a Set or Map.
+ * @param prototype The prototype of `Class`, or of a user's subclass, whose own members take precedence.
+ */
+export function viewPrototype(Class: CollectionClass, prototype: object): object {
+  const known = prototypes.get(prototype);
+  if (known !== undefined) return known;
+  const view: object = Object.create(prototype);
+  const members = membersOf(Class);
+  for (const key of Reflect.ownKeys(members)) {
+    const member = Object.getOwnPropertyDescriptor(members, key);
+    if (member !== undefined && !isOverridden(prototype, Class.prototype, key))
+      Object.defineProperty(view, key, { ...member, enumerable: false });
+  }
+  prototypes.set(prototype, view);
+  return view;
+}
+
+function isOverridden(prototype: object | null, builtIn: object, key: PropertyKey): boolean {
+  if (prototype === null || prototype === builtIn) return false;
+  return (
+    Object.hasOwn(prototype, key) || isOverridden(Reflect.getPrototypeOf(prototype), builtIn, key)
+  );
+}
+
+function membersOf(Class: CollectionClass): object {
+  const members: Record<PropertyKey, unknown> = {
+    get size(): unknown {
+      return this['length'];
+    },
+  };
+  for (const key of methodKeys(Array.prototype)) members[key] = arrayMethod(key);
+  for (const key of methodKeys(Class.prototype)) members[key] = collectionMethod(Class, key);
+  if (Class.name === 'Map') members['forEach'] = mapForEach(collectionMethod(Class, 'forEach'));
+  return members;
+}
+
+function methodKeys(prototype: object): readonly (string | symbol)[] {
+  return Reflect.ownKeys(prototype).filter(
+    (key) =>
+      key !== 'constructor' &&
+      typeof Object.getOwnPropertyDescriptor(prototype, key)?.value === 'function',
+  );
+}
+
+/** Runs an array method on a plain copy of the items. Otherwise, `map` and `filter` would try to construct a Set. */
+function arrayMethod(key: string | symbol): Method {
+  return function (...args) {
+    const items = itemsOf(this);
+    const result: unknown = Reflect.apply(Reflect.get(Array.prototype, key), items, args);
+    if (!ARRAY_WRITERS.has(String(key))) return result;
+    replaceItems(this, items);
+    collections.delete(this);
+    return result === items ? this : result;
+  };
+}
+
+function collectionMethod(Class: CollectionClass, key: string | symbol): Method {
+  return function (...args) {
+    const isWriter = COLLECTION_WRITERS.has(String(key));
+    if (isWriter && Object.isFrozen(this)) throw new TypeError(`This ${Class.name} is read-only`);
+    const collection = collections.get(this) ?? new Class(itemsOf(this));
+    collections.set(this, collection);
+    const result: unknown = Reflect.apply(Reflect.get(Class.prototype, key), collection, args);
+    if (isWriter) replaceItems(this, [...collection]);
+    return result === collection ? this : result;
+  };
+}
+
+/** Treats `map.forEach(([key, value]) => ...)` as a loop over pairs, unless the values are themselves arrays. */
+function mapForEach(forEach: Method): Method {
+  return function (...args) {
+    const [visit] = args;
+    const isDestructuring =
+      typeof visit === 'function' && parseFunction(visit)?.node?.params[0]?.type === 'ArrayPattern';
+    const isForPairs =
+      isDestructuring && !itemsOf(this).every((pair) => Array.isArray(propertiesOf(pair)[1]));
+    return (isForPairs ? arrayMethod('forEach') : forEach).apply(this, args);
+  };
+}
+
+function itemsOf(view: readonly unknown[]): unknown[] {
+  return Array.from({ length: view.length }, (_, i) => view[i]);
+}
+
+function replaceItems(view: unknown[], items: readonly unknown[]): void {
+  Object.assign(view, items, { length: items.length });
+}
+
+/**
+ * Locks a top-level Set or Map from the user's module so that we can pass it to an invariant without copying it.
+ * Modifying the collection or reading it as an array throws an error, and the caller then retries with an array view.
+ */
+export function lockCollection(collection: object): void {
+  const arrayKeys = ['0', 'length', 'toJSON', ...methodKeys(Array.prototype)].filter(
+    (key) => !(key in collection),
+  );
+  for (const key of [...COLLECTION_WRITERS, ...arrayKeys])
+    Object.defineProperty(collection, key, { get: lockedMember });
+}
+
+export function lockedMember(): never {
+  throw new TypeError("A top-level Set or Map that's part of the state is read-only");
+}

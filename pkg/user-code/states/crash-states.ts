@@ -1,0 +1,52 @@
+/**
+ * Keeps a node's state at each point in a step where the node may crash. A handler always runs to its end, and the
+ * host cuts off its effects afterward, so we have to note the state while the handler runs.
+ */
+import type { UserCodeFact } from '../facts.ts';
+import { type LatestState, type RecordedState, storeNodeState } from './recorded-state.ts';
+
+export interface CrashState extends LatestState {
+  /** Describes the event that the node was handling. */
+  readonly on: string;
+}
+
+export class CrashStates {
+  readonly #finished = new Map<object, CrashState>();
+  /** The crash points in the handler that's running. */
+  readonly #open: (readonly [effect: object, state: RecordedState])[] = [];
+
+  beginStep(): void {
+    if (this.#finished.size > 0) this.#finished.clear();
+  }
+
+  /** Notes the state at the call that produced `effect`. */
+  add(effect: object, state: RecordedState): void {
+    this.#open.push([effect, state]);
+  }
+
+  get isOpen(): boolean {
+    return this.#open.length > 0;
+  }
+
+  endHandler(finished: RecordedState, on: string): void {
+    for (const [effect, recorded] of this.#open.splice(0))
+      this.#finished.set(effect, { recorded, on, ...(recorded !== finished && { finished }) });
+  }
+
+  /** For a program that only reports its state after each handler. */
+  addInexact(effect: object, state: CrashState): void {
+    this.#finished.set(effect, state);
+  }
+
+  after(effect: object): CrashState | undefined {
+    return this.#finished.get(effect);
+  }
+}
+
+/** Returns the trace record for a handler that a crash interrupted. */
+export function interruptedFact(
+  state: CrashState,
+  variables: readonly string[],
+): UserCodeFact<'state'> {
+  return { kind: 'state', ...storeNodeState(state, variables), on: state.on, interrupted: true };
+}
