@@ -8,7 +8,7 @@ import {
   splitSecondCallback,
   type ApiAdapter,
   type Reply,
-} from '../services/method.ts';
+} from '../services/calls/method.ts';
 import type { NodeServices } from '../services/node-services.ts';
 import type { Log } from './log.ts';
 

@@ -1,15 +1,15 @@
 /** The parts of a node that its built-in services use. */
-import type { ArgumentBundler } from './argument-bundler.ts';
-import type { Groups } from './groups.ts';
+import type { ArgumentBundler } from './calls/argument-bundler.ts';
+import type { Groups } from './groups/groups.ts';
 import type { PeriodicTasks } from './periodic.ts';
 import type { ServicePorts } from './ports.ts';
-import type { Routes } from './routes.ts';
-import type { Rpc } from './rpc.ts';
+import type { Routes } from './calls/routes.ts';
+import type { Rpc } from './calls/rpc.ts';
 import type { GroupGossipConfig } from './rumors/fan-out.ts';
 import type { GroupRumors } from './rumors/rumors.ts';
 import type { ServiceProcess } from './service-process.ts';
 import type { Spawner } from './spawner.ts';
-import type { UpdateLog } from './update-log.ts';
+import type { UpdateLog } from './groups/update-log.ts';
 
 /** The configuration of a group's services. */
 export interface GroupConfig extends GroupGossipConfig {

@@ -1,12 +1,12 @@
 /** Runs functions periodically. Each task has an ID that is valid on every node. */
 import { LabError } from '../core/errors.ts';
 import type { Millis } from '../core/ids.ts';
-import { isFailure } from './call-each.ts';
-import { asError, type Reply } from './method.ts';
+import { isFailure } from './calls/call-each.ts';
+import { asError, type Reply } from './calls/method.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 import type { ServiceProcess } from './service-process.ts';
 import { asDurationMs } from './duration.ts';
-import { callUserFunction } from './user-functions.ts';
+import { callUserFunction } from './calls/user-functions.ts';
 
 export class PeriodicTasks {
   readonly #process: ServiceProcess;

@@ -3,7 +3,7 @@ import { LabError } from '../core/errors.ts';
 import { mapValues } from '../core/maps.ts';
 import { asString } from '../wire/schema.ts';
 import type { BuiltInParts } from './built-in-parts.ts';
-import type { Methods } from './method.ts';
+import type { Methods } from './calls/method.ts';
 import { nidOf, sidOf } from './node-info.ts';
 
 /** `local.status`: reports this node's identity and resource usage, spawns other nodes, and stops this node. */

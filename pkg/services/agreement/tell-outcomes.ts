@@ -3,7 +3,7 @@
  * and the caller fetches this outcome later, so a slow or failing method doesn't delay the result.
  */
 import { setBounded } from '../../core/maps.ts';
-import type { Reply } from '../method.ts';
+import type { Reply } from '../calls/method.ts';
 
 /** Bounds memory use if callers never fetch their outcomes. */
 const OUTCOMES_MAX = 16_384;

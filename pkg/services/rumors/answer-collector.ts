@@ -1,7 +1,7 @@
 /** Collects responses from several nodes until a deadline. */
 import { LabError, errorCode } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Reply } from '../method.ts';
+import type { Reply } from '../calls/method.ts';
 
 interface ResponseCollectorOptions {
   /** Maps the peer ID of each expected node to its short ID. The collector takes ownership of this map. */

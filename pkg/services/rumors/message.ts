@@ -13,7 +13,7 @@ import {
   asInteger,
   badShape,
 } from '../../wire/schema.ts';
-import { GID_MAX } from '../groups.ts';
+import { GID_MAX } from '../groups/groups.ts';
 
 /** `reliable` reaches every node that isn't partitioned from the others. `spec` follows the course handout exactly. */
 export const GROUP_GOSSIP_MODES = ['reliable', 'spec'] as const;

@@ -1,9 +1,9 @@
 /** Encodes a rumor's payload (a method and its arguments) as a string that nodes can forward without parsing. */
 import { LabError } from '../../core/errors.ts';
 import { parseJsonObject } from '../../wire/json-text.ts';
-import { asCallRequest, type CallRequest } from '../call-request.ts';
+import { asCallRequest, type CallRequest } from '../calls/call-request.ts';
 import { asNodeInfo, contactInfoOf, type NodeInfo } from '../node-info.ts';
-import type { Serializer } from '../serializer.ts';
+import type { Serializer } from '../calls/serializer.ts';
 
 /** The maximum rumor length, in characters. Any string of this length fits in a frame of the default size. */
 const RUMOR_CHARACTERS_MAX = 4_194_304;

@@ -1,7 +1,7 @@
 /** A malformed group update from a peer must not crash the node that receives it. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
+import { INTERNAL_RPC } from '../../../pkg/services/calls/rpc.ts';
 import {
   awaitResponse,
   errorOf,

@@ -8,7 +8,7 @@
 import { expect } from 'chai';
 import { errorText, invariant } from '../../../pkg/core/errors.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import type { Group } from '../../../pkg/services/groups.ts';
+import type { Group } from '../../../pkg/services/groups/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import { services, valueOf, awaitResponse, type Member, type ResponseCallback } from './cluster.ts';
 import type { SimulatedCluster } from './simulated.ts';

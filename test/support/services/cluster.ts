@@ -4,7 +4,7 @@
 import { expect } from 'chai';
 import type { GroupServices, LocalServices, MemberChange } from '../../../pkg/services/api.ts';
 import type { Template } from '../../../pkg/services/built-in-parts.ts';
-import type { Group } from '../../../pkg/services/groups.ts';
+import type { Group } from '../../../pkg/services/groups/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { Callable } from '../../../pkg/wire/values/callable.ts';
 

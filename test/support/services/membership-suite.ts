@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { MemberChange } from '../../../pkg/services/api.ts';
-import type { Group } from '../../../pkg/services/groups.ts';
+import type { Group } from '../../../pkg/services/groups/groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import { awaitResponse, services, valueOf, type Cluster, type Member } from './cluster.ts';
 import { startTestRumor } from './rumor-ears.ts';

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'chai';
 import { Random } from '../../../pkg/core/random.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import type { Service } from '../../../pkg/services/routes.ts';
+import type { Service } from '../../../pkg/services/calls/routes.ts';
 import {
   awaitResponse,
   services,

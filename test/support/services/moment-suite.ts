@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import type { Group } from '../../../pkg/services/groups.ts';
+import type { Group } from '../../../pkg/services/groups/groups.ts';
 import {
   startGroupedNodes,
   groupOf,

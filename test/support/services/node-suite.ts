@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
+import { INTERNAL_RPC } from '../../../pkg/services/calls/rpc.ts';
 import {
   awaitResponse,
   errorOf,

@@ -1,0 +1,86 @@
+/** `local.groups`: manages this node's view of the groups and their members. */
+import { LabError } from '../../core/errors.ts';
+import { mapValues } from '../../core/maps.ts';
+import { asOneOf, asRecord, asString } from '../../wire/schema.ts';
+import type { BuiltInParts, GroupConfig, Template, Templates } from '../built-in-parts.ts';
+import { type Group, GID_MAX } from './groups.ts';
+import { asNodeInfo } from '../node-info.ts';
+import type { Methods } from '../calls/method.ts';
+import { isCallable } from '../../wire/values/callable.ts';
+import { asFanOut } from '../rumors/fan-out.ts';
+import { GROUP_GOSSIP_MODES } from '../rumors/message.ts';
+import { propertiesOf } from '../../core/json.ts';
+
+export function localGroups(parts: BuiltInParts): Methods {
+  const { groups, createGroupServices, removeGroupServices } = parts;
+  return {
+    get: ([gid], reply) => reply(null, groups.get(asGid(gid))),
+    put: ([config, nodes], reply) => {
+      const groupConfig = asGroupConfig(config);
+      const group = asGroup(nodes);
+      groups.checkPut(groupConfig.gid, group);
+      createGroupServices(groupConfig, templatesIn(config));
+      reply(null, groups.put(groupConfig.gid, group));
+    },
+    add: ([gid, node], reply) => {
+      const sid = groups.add(asGid(gid), { ...asNodeInfo(node, 'node') });
+      reply(null, sid === undefined ? NO_EFFECT : { changed: true, sid });
+    },
+    rem: ([gid, sid], reply) => {
+      const node = groups.rem(asGid(gid), asString(sid, 'sid', GID_MAX));
+      reply(null, node === undefined ? NO_EFFECT : { changed: true, node });
+    },
+    del: ([gid], reply) => {
+      const name = asGid(gid);
+      const group = groups.del(name);
+      removeGroupServices(name);
+      reply(null, group);
+    },
+  };
+}
+
+/** The result of `add` or `rem` if the group doesn't exist or there is nothing to add or remove. */
+const NO_EFFECT = { changed: false };
+
+function asGid(value: unknown): string {
+  const gid = asString(value, 'gid', GID_MAX);
+  if (gid !== '') return gid;
+  throw new LabError('ERR_BAD_SHAPE', 'gid must be a group name, but got an empty string.');
+}
+
+/** Parses a group name or `{gid, subset?, mode?, fanOut?}`. */
+function asGroupConfig(value: unknown): GroupConfig {
+  if (typeof value === 'string') return { gid: asGid(value) };
+  const { gid, subset, mode, fanOut } = asRecord(value, 'group');
+  if (subset !== undefined && !isCallable(subset)) {
+    throw new LabError(
+      'ERR_BAD_SHAPE',
+      'group.subset must be a function that takes a list of short IDs and returns a number.',
+    );
+  }
+  if (subset !== undefined && fanOut !== undefined) {
+    throw new LabError('ERR_BAD_SHAPE', 'Set either group.subset or group.fanOut, but not both.');
+  }
+  return {
+    gid: asGid(gid),
+    subset,
+    mode: mode === undefined ? undefined : asOneOf(mode, 'group.mode', GROUP_GOSSIP_MODES),
+    fanOut: fanOut === undefined ? undefined : asFanOut(fanOut, 'group.fanOut'),
+  };
+}
+
+/** Extracts the templates that were sent with a group's configuration. See `ArgumentBundler`. */
+function templatesIn(config: unknown): Templates {
+  const { templates } = propertiesOf(config);
+  const found = Object.entries(propertiesOf(templates)).flatMap(
+    ([name, make]): [string, Template][] =>
+      isCallable(make) ? [[name, (own) => propertiesOf(make(own))]] : [],
+  );
+  return Object.fromEntries(found);
+}
+
+function asGroup(value: unknown): Group {
+  return mapValues(asRecord(value, 'nodes'), (node, sid) => ({
+    ...asNodeInfo(node, `nodes.${sid}`),
+  }));
+}
