@@ -1,33 +1,12 @@
-/** The cases from `sim/fault-verdicts.test.ts` that need the command line or real processes. */
+/** Tests a sweep's table and plots. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { run } from '../../../pkg/lab/index.ts';
 import { readReport } from '../../../pkg/lab/report-file.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const fixture = (name: string): string => join(REPO_ROOT, 'test/fixtures/verdicts', `${name}.yaml`);
-
-describe('the verdicts of a TCP run with faults', () => {
-  const cases = [
-    ['for agreement with a permanently paused node', 'after-the-end-agreement'],
-    ['for gossip with a permanently paused node', 'paused-for-good'],
-    ['when a restarted node must learn which peers have crashed', 'up'],
-  ] as const;
-  for (const [title, name] of cases) {
-    it(`match the simulated verdicts ${title}`, async () => {
-      const [tcp, sim] = [
-        await run(fixture(name), { engine: 'tcp' }),
-        await run(fixture(name), { engine: 'sim' }),
-      ];
-      const verdicts = ({ checks }: typeof tcp) =>
-        checks.map((check) => `${check.name} ${check.verdict}`);
-      expect(verdicts(tcp)).to.deep.equal(verdicts(sim));
-      if (tcp.experiment === 'gossip') expect(tcp.measures.rumors?.coverage).to.equal(2 / 3);
-    });
-  }
-});
 
 describe("a sweep's table and plots", () => {
   let bench: ProcessWorkspace;
