@@ -45,6 +45,11 @@ describe('the model checker', () => {
     expect(explored('amnesia', ['protocol.settings.saves=true', RESTART]).verdict).to.equal('pass');
   });
 
+  it('is inconclusive if only one copy of a twin has a value to propose', () => {
+    expect(explored('trusting').verdict).to.equal('unknown');
+    expect(explored('trusting', ['nodes.inputs=[1, 2, 3]']).verdict).to.equal('fail');
+  });
+
   it('is inconclusive if both copies of a twin have the same input', () => {
     expect(explored('srikanth-toueg', ['nodes.inputs=[0, 0, 0, 0]']).verdict).to.equal('unknown');
   });

@@ -49,6 +49,14 @@ export class ChoiceCheck {
     return this.#space.nodes.digest.isSlow;
   }
 
+  /** Replaces another search's diagnosis of its size, if this search has seen more local states. */
+  withOwnGrowth(other: ChoiceExploration): ChoiceExploration {
+    const { nodes } = this.#space;
+    return other.growth !== undefined && nodes.size > other.localStates
+      ? { ...other, growth: growthOf(nodes) }
+      : other;
+  }
+
   /** Repeats a search until none of its assumptions turns out to be wrong. */
   *run(
     search: (space: StateSpace, limits: SearchLimits) => PausingSearch<SearchResult>,
