@@ -1,11 +1,11 @@
 /**
- * `npm run compare -- [COMMIT] [FILTER...] [--ignore-wording]` runs the commands in `commands.ts` with the working tree
- * and with another commit. It lists every difference in their exit codes, terminal output, files, and report data.
+ * `npm run compare -- [COMMIT | OLD..NEW] [FILTER...] [--ignore-wording]` runs `commands.ts` and `programs.ts` with a
+ * commit and with the working tree, or with two commits. It lists every difference in their exit codes, terminal output,
+ * files, and report data, and anything that takes over 1.5 times the time or memory. Run it on an idle machine.
  *
  * A refactoring should show no differences. A rewrite of messages should show none with `--ignore-wording`.
  */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdtempSync,
@@ -15,16 +15,19 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  cpSync,
+  mkdirSync,
 } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { readReport } from '../../pkg/lab/report-file.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { COMMANDS, type Command } from './commands.ts';
 import { differences, parseOutput, TERMINAL } from './outputs.ts';
 import { EXIT } from '../../pkg/cli/exit-codes.ts';
+import { costIncreases, runMeasured, type Cost } from './costs.ts';
+import { PROGRAMS, PROJECT_FILES } from './programs.ts';
 
 const DIFFERENCES_SHOWN = 8;
 
@@ -34,65 +37,110 @@ const { values, positionals } = parseArgs({
 });
 const [commit = 'HEAD', ...filters] = positionals;
 const work = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-compare-')));
-const base = join(work, 'base');
+const checkouts: string[] = [];
 const git = (...args: string[]): void => void execFileSync('git', args, { cwd: REPO_ROOT });
 
-git('worktree', 'add', '--quiet', '--detach', base, commit);
-try {
-  symlinkSync(join(REPO_ROOT, 'node_modules'), join(base, 'node_modules'));
-  execFileSync(process.execPath, ['cmd/build.js'], { cwd: base, stdio: 'inherit' });
+interface Observed {
+  readonly outputs: object;
+  readonly cost: Cost;
+}
 
-  const waiting = COMMANDS.filter((command) =>
-    filters.every((filter) => command.join(' ').includes(filter)),
-  );
-  const total = waiting.length;
-  let differing = 0;
-  const worker = async (): Promise<void> => {
-    for (let command = waiting.shift(); command !== undefined; command = waiting.shift()) {
-      const [before, after] = [await outputsOf(base, command), await outputsOf(REPO_ROOT, command)];
-      const found = differences(before, after, '');
+type Case = readonly [name: string, run: (checkout: string) => Promise<Observed>];
+
+try {
+  const [base = '', next = REPO_ROOT] = commit.split('..').map(build);
+  let [total, differing] = [0, 0];
+  const compare = async (waiting: Case[]): Promise<void> => {
+    for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) {
+      const [name, run] = item;
+      if (!filters.every((filter) => name.includes(filter))) continue;
+      const [before, after] = [await run(base), await run(next)];
+      const found = [
+        ...costIncreases(before.cost, after.cost),
+        ...differences(before.outputs, after.outputs, '').map((line) => line.slice(1)),
+      ];
+      total += 1;
       if (found.length > 0) differing += 1;
-      console.log(
-        `${found.length === 0 ? 'same     ' : 'DIFFERENT'} exit ${after.exitCode}: ${command.join(' ')}`,
-      );
-      for (const line of found.slice(0, DIFFERENCES_SHOWN)) console.log(`    ${line.slice(1)}`);
+      console.log(`${found.length === 0 ? 'same     ' : 'DIFFERENT'} ${name}`);
+      for (const line of found.slice(0, DIFFERENCES_SHOWN)) console.log(`    ${line}`);
       if (found.length > DIFFERENCES_SHOWN)
         console.log(`    and ${found.length - DIFFERENCES_SHOWN} more`);
     }
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, worker));
-  console.log(`${differing} of ${total} commands differ from ${commit}`);
+  const commands = COMMANDS.map((command): Case => [
+    command.join(' '),
+    (checkout) => outputsOf(checkout, command),
+  ]);
+  await Promise.all(Array.from({ length: availableParallelism() }, () => compare(commands)));
+  // Programs run one at a time, because load can change the verdict of a TCP run.
+  await compare(
+    Object.entries(PROGRAMS).map(([name, steps]) => [
+      `program: ${name}`,
+      (checkout) => resultsOf(checkout, steps),
+    ]),
+  );
+  console.log(`${differing} of ${total} commands and programs differ (${commit})`);
   process.exitCode = differing === 0 && total > 0 ? 0 : 1;
 } finally {
-  git('worktree', 'remove', '--force', base);
+  for (const checkout of checkouts) git('worktree', 'remove', '--force', checkout);
   rmSync(work, { recursive: true, force: true });
 }
 
+/** Checks out and builds a commit, and returns its folder. */
+function build(revision: string): string {
+  const checkout = join(work, `checkout-${checkouts.length}`);
+  git('worktree', 'add', '--quiet', '--detach', checkout, revision);
+  checkouts.push(checkout);
+  symlinkSync(join(REPO_ROOT, 'node_modules'), join(checkout, 'node_modules'));
+  execFileSync('npm', ['run', '--silent', 'build'], { cwd: checkout, stdio: 'inherit' });
+  return checkout;
+}
+
+/** Runs a program in a new project, which uses the package and the `murmuration.py` from `checkout`. */
+async function resultsOf(checkout: string, steps: readonly string[]): Promise<Observed> {
+  const project = mkdtempSync(join(work, 'project-'));
+  for (const folder of PROJECT_FILES) cpSync(join(REPO_ROOT, folder), project, { recursive: true });
+  cpSync(join(REPO_ROOT, 'config.yaml'), join(project, 'config.yaml'));
+  cpSync(join(checkout, 'examples/protocol/murmuration.py'), join(project, 'murmuration.py'));
+  mkdirSync(join(project, 'node_modules'));
+  symlinkSync(checkout, join(project, 'node_modules/murmuration'));
+  const outputs: Record<string, object> = {};
+  let [seconds, megabytes] = [0, 0];
+  for (const [i, step] of steps.entries()) {
+    const { exitCode, stdout, stderr, cost } = await runMeasured(
+      'sh',
+      ['-c', step],
+      project,
+      project,
+    );
+    if (exitCode === EXIT.usage || exitCode === EXIT.config) throw new Error(`${step}\n${stderr}`);
+    const lines = stdout.split('\n').map((line, at) => [`line ${at + 1}`, line]);
+    outputs[`step ${i + 1}`] = { exitCode, ...Object.fromEntries(lines) };
+    [seconds, megabytes] = [seconds + cost.seconds, Math.max(megabytes, cost.megabytes)];
+  }
+  return { outputs, cost: { seconds, megabytes } };
+}
+
 /** Runs a command with the code in `checkout`. Both versions read the working tree's examples. */
-async function outputsOf(
-  checkout: string,
-  [script = '', ...args]: Command,
-): Promise<{ exitCode: number }> {
+async function outputsOf(checkout: string, [script = '', ...args]: Command): Promise<Observed> {
   const parent = mkdtempSync(join(work, 'run-'));
   const out = join(parent, 'out');
-  const child = spawn(process.execPath, [join(checkout, 'cmd', script), ...args, '--out', out], {
-    cwd: REPO_ROOT,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  const [stdout, stderr, [exitCode]] = await Promise.all([
-    text(child.stdout),
-    text(child.stderr),
-    once(child, 'exit'),
-  ]);
+  const { stdout, stderr, exitCode, cost } = await runMeasured(
+    process.execPath,
+    [join(checkout, 'cmd', script), ...args, '--out', out],
+    REPO_ROOT,
+    parent,
+  );
   // Throw on a usage error. Otherwise, a mistyped command would fail the same way in both versions and count as a
   // match.
   if (exitCode === EXIT.usage) throw new Error(`${script} ${args.join(' ')}\n${stderr}`);
   const withoutPaths = (content: string): string =>
-    content
-      .replaceAll(relative(REPO_ROOT, out), 'OUT')
-      .replaceAll(out, 'OUT')
-      .replaceAll(`${relative(REPO_ROOT, base)}/`, '')
-      .replaceAll(`${base}/`, '');
+    checkouts
+      .flatMap((folder) => [relative(REPO_ROOT, folder), folder])
+      .reduce(
+        (rest, folder) => rest.replaceAll(`${folder}/`, ''),
+        content.replaceAll(relative(REPO_ROOT, out), 'OUT').replaceAll(out, 'OUT'),
+      );
   const parse = (name: string, content: string): [string, unknown] => [
     name,
     parseOutput(name, withoutPaths(content), values['ignore-wording']),
@@ -105,10 +153,8 @@ async function outputsOf(
         : parse(name, readFileSync(join(out, name), 'utf8')),
     );
   rmSync(parent, { recursive: true });
-  return {
-    exitCode,
-    ...Object.fromEntries([parse(TERMINAL, withoutWallTime(stdout + stderr)), ...files]),
-  };
+  const parsed = [parse(TERMINAL, withoutWallTime(stdout + stderr)), ...files];
+  return { outputs: { exitCode, ...Object.fromEntries(parsed) }, cost };
 }
 
 /** Removes the elapsed times and periodic progress lines that `sim`, `explore`, and sweeps print. */
