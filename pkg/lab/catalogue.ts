@@ -2,7 +2,7 @@
 import { supportsRule } from '../algorithms/agreement/models/algorithm.ts';
 import { ALGORITHMS } from '../algorithms/agreement/models/registry.ts';
 import { NEIGHBOUR_RULES } from '../algorithms/agreement/neighbour-rules.ts';
-import { isAverage, MODELS, type RuleName } from '../algorithms/agreement/plan.ts';
+import { isAverage, MODELS, type RuleName, RULES } from '../algorithms/agreement/plan.ts';
 import { AVERAGING_RULES } from '../algorithms/agreement/rules.ts';
 import { ADVERSARIES } from '../faults/adversaries/registry.ts';
 import { TOPOLOGIES } from '../algorithms/topology/spec.ts';
@@ -48,14 +48,12 @@ export const CATALOGUE = {
     requirement: modelRequirementText(algorithm),
   })),
   rules: [
-    ...[...Object.values(AVERAGING_RULES), ...Object.values(NEIGHBOUR_RULES)].map(
-      ({ name, summary }) => ({
-        name,
-        kind: isAverage(name) ? 'complete graph' : 'sync-graph',
-        doc: summary,
-        models: modelsSupporting(name),
-      }),
-    ),
+    ...RULES.map((name) => ({
+      name,
+      kind: isAverage(name) ? 'complete graph' : 'sync-graph',
+      doc: (isAverage(name) ? AVERAGING_RULES[name] : NEIGHBOUR_RULES[name]).summary,
+      models: modelsSupporting(name),
+    })),
     {
       name: CUSTOM_RULE_NAME,
       kind: 'any graph',

@@ -2,6 +2,7 @@
 import { allToAll, type Algorithm } from './algorithm.ts';
 import { steadyFactor } from './factors.ts';
 import { HALF, ONE } from '../../../core/rational.ts';
+import { AVERAGES } from '../plan.ts';
 
 /** Settings for rounds without deadlines. A node moves on after hearing from n - f nodes, because f may be down. */
 const UNTIMED_ROUNDS: Pick<Algorithm, 'timing' | 'quorum' | 'missing'> = {
@@ -21,7 +22,7 @@ export const asyncCrash: Algorithm = {
   ...UNTIMED_ROUNDS,
   tolerates: 'crashes',
   retransmits: true,
-  rules: ['select', 'mean', 'midpoint', 'median'],
+  rules: AVERAGES,
   stops: ['master', 'rounds', 'local'],
   // Under `stop: local`, a node trims f values from each end of a list that can be as short as n - f, so n - 3f must be
   // positive. Trimming fewer values isn't enough, because two nodes can each miss a different set of f values.
@@ -45,7 +46,7 @@ export const asyncByzantine: Algorithm = {
   ...UNTIMED_ROUNDS,
   tolerates: 'lies',
   retransmits: true,
-  rules: ['select', 'mean', 'midpoint', 'median'],
+  rules: AVERAGES,
   stops: ['master', 'rounds', 'local'],
   nodesPerFault: () => 5,
   valuesUsed: ({ n, f }) => ({ least: n - f, most: n - f, own: true }),

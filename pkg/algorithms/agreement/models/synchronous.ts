@@ -1,6 +1,6 @@
 /** The algorithms whose rounds have deadlines, with their guarantees. */
 import { crashRatios, gradecastRatios, steadyFactor, worstCrashRound } from './factors.ts';
-import type { AgreementSetting, FaultMix } from '../plan.ts';
+import { type AgreementSetting, type FaultMix, AVERAGES } from '../plan.ts';
 import { HALF, ONE, ZERO, fraction, type Rational } from '../../../core/rational.ts';
 import { allToAll, type Algorithm, type Resilience } from './algorithm.ts';
 
@@ -22,7 +22,7 @@ export const syncCrash: Algorithm = {
   source: 'Dolev et al. 1986',
   ...TIMED_ROUNDS,
   tolerates: 'crashes',
-  rules: ['select', 'mean', 'midpoint', 'median'],
+  rules: AVERAGES,
   stops: ['master', 'rounds', 'local'],
   // `stop: local` requires n > 3f because round 0 trims f values from each end (see `Algorithm.trim`). n > 2f would be
   // enough if a node with m values trimmed only the f - (n - m) that its peers might miss, but trimming f is simpler.
@@ -49,7 +49,7 @@ export const syncOmission: Algorithm = {
   source: 'Fekete 1990; Azadmanesh, Kieckhafer 2000',
   ...TIMED_ROUNDS,
   tolerates: 'omissions',
-  rules: ['select', 'mean', 'midpoint', 'median'],
+  rules: AVERAGES,
   stops: ['master', 'rounds'],
   nodesPerFault: () => 2,
   condition: omissionResilience,
@@ -91,7 +91,7 @@ export const syncByzantine: Algorithm = {
   source: 'Dolev et al. 1986; Welch, Lynch 1988 (midpoint)',
   ...TIMED_ROUNDS,
   tolerates: 'lies',
-  rules: ['select', 'mean', 'midpoint', 'median'],
+  rules: AVERAGES,
   stops: ['master', 'rounds', 'local'],
   nodesPerFault: () => 3,
   valuesUsed: ({ n }) => ({ least: n, most: n, own: true }),
@@ -120,7 +120,7 @@ export const syncMixed: Algorithm = {
   source: 'Kieckhafer, Azadmanesh 1994',
   ...TIMED_ROUNDS,
   tolerates: 'lies',
-  rules: ['select', 'mean', 'midpoint', 'median'],
+  rules: AVERAGES,
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
   condition: mixedResilience,

@@ -77,7 +77,6 @@ describe('averaging rules', () => {
   it('are registered under their own names, each with a summary', () => {
     expect(Object.keys(AVERAGING_RULES).toSorted()).to.deep.equal(AVERAGES.toSorted());
     for (const name of AVERAGES) {
-      expect(AVERAGING_RULES[name].name).to.equal(name);
       expect(AVERAGING_RULES[name].summary).to.not.equal('');
     }
   });
