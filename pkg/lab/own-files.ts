@@ -75,7 +75,7 @@ export function assertReplaceable(folder: string, files: OutputFiles, source?: s
   });
   if (taken.length === 0) return;
   throw new Error(
-    `This command would overwrite ${shortList(taken, 10, 10)}, which it didn't write. ` +
+    `This command would overwrite ${shortList(taken, 10, 10)}, which ${taken.length === 1 ? "was edited or isn't" : "were edited or aren't"} Murmuration's. ` +
       `Choose a different folder, or move ${taken.length === 1 ? 'that file' : 'those files'}.`,
   );
 }

@@ -81,11 +81,7 @@ export interface MembershipSettings {
   readonly tombstoneMs: number;
 }
 
-/**
- * In `examples/failure-detection.yaml` (simulated with seed 7), these defaults detect a failure within 1.42 s. Halving
- * `suspicionMinMs` cuts that to 0.9 s. With `suspicionMinMs` and `probeMs` at 100 and `directMs` at 40, it takes
- * 0.43 s, but an overloaded node is wrongly declared dead.
- */
+/** Shorter timeouts detect failures sooner, but can get an overloaded node wrongly declared dead. */
 export const MEMBERSHIP_DEFAULTS: MembershipSettings = {
   probeMs: 250,
   directMs: 100,
