@@ -57,6 +57,9 @@ const VALUES: Readonly<Record<string, readonly unknown[]>> = {
 
 /** The settings that these tests skip, grouped by the reason. Listing a section skips all of its settings. */
 const NOT_TRIED: Readonly<Record<string, readonly string[]>> = {
+  'Its effect shows over many seeds, which custom-protocols.test.ts covers.': [
+    'faults.liars.placement',
+  ],
   'They only name things or choose what is written.': [
     'name',
     'nodes.ids',
@@ -101,11 +104,6 @@ const EXEMPTIONS: readonly { path: string; bases: RegExp; reason: string }[] = [
     path: 'network.ordered',
     bases: /^(?!.* sums)/,
     reason: 'It matters only if a message would arrive before an earlier one on the same link.',
-  },
-  {
-    path: 'faults.liars.placement',
-    bases: /^protocol/,
-    reason: 'A single run uses the last node by default, and a seed can draw that node too.',
   },
   {
     path: 'network.roundMs',
