@@ -90,6 +90,30 @@ describe('a TCP run on a slow machine', () => {
     });
   }
 
+  for (const [wanted, wrong] of [
+    [1, 'fail'],
+    [0, 'pass'],
+  ]) {
+    it(`doesn't wrongly ${wrong} if a slow handler sends after the planned end`, async () => {
+      const file = experimentWith(
+        'slow',
+        `export default {
+        state: () => ({ got: 0 }),
+        start(node) { let x = 0; for (let i = 0; i < 5e7; i++) x = (x * 31 + i) | 0; node.broadcast(x); },
+        message(node) { node.state.got++; },
+        checks: { got: ({ nodes }) => nodes.every(({ state }) => state.got === ${wanted}) },
+      };`,
+      );
+      const { verdict, details } = await runWith(
+        {},
+        file,
+        'protocol.forMs=50',
+        'network.delayMs=5',
+      );
+      expect(verdict, details).not.to.equal(wrong);
+    });
+  }
+
   it('passes with a correct protocol that never becomes quiescent', async () => {
     const { verdict, details } = await runWith(
       { LAG_MS: '20' },
