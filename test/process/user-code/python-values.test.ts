@@ -9,13 +9,17 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const script = (value: string, holds: string) => `
 import json, threading
-from collections import deque
+from collections import defaultdict, deque, namedtuple
 from enum import Enum
 from murmuration import Node, run
 Role = Enum("Role", "FOLLOWER LEADER")
 class Box:
     def __init__(self): self.size = 1
+NOOP, Entry = Box(), namedtuple("LogEntry", "term")
+def local():
+    return Enum("Local", "A")
 class Mine(Node):
+    Phase, BOTTOM = Enum("Step", "ONE"), object()
     def start(self, saved=None): self.send(self.id, {0: "hello"})
     def message(self, message, sender):
         assert (message, sender) == ({0: "hello"}, self.id)
@@ -66,7 +70,17 @@ describe('a Python check', () => {
     ['2**70 + 1', 'x % 2 == 1', 'pass'],
     ['[threading.Lock(), 1]', 'x[1] == 1', 'pass'],
     ['threading.Lock()', 'x != 1', 'unknown'],
+    [
+      '[NOOP, self.BOTTOM, self.Phase.ONE]',
+      'x[0] is NOOP and x[1] is Mine.BOTTOM and x[2] is Mine.Phase.ONE',
+      'pass',
+    ],
+    ['local().A', 'x is not Role.LEADER', 'unknown'],
+    ['Entry(1)', 'type(x) is Entry and x.term == 1', 'pass'],
+    ['defaultdict(lambda: [sender])', 'x[7] == ["n1"]', 'pass'],
+    ['[{Box(), Box()}] * 2', 'len(x[0]) == 2 and x[0] is x[1]', 'pass'],
     // These checks were written for JSON.
+    ['deque()', 'x != "deque([])"', 'unknown'],
     ['Role.LEADER', 'x != "Role.LEADER"', 'fail'],
     ['Role.LEADER', 'not x.endswith("LEADER")', 'fail'],
     ['Role.LEADER', 'x not in {"Role.LEADER", "other"}', 'unknown'],
@@ -80,6 +94,16 @@ describe('a Python check', () => {
       const finding = (await run(experimentOf(script(value, holds)))).checks.at(-1)!;
       expect(finding, finding.detail).to.include({ name: 'mine', verdict });
       if (verdict === 'unknown') expect(finding.detail).to.include("state['x']");
+    });
+  }
+
+  for (const [holds, warns] of [
+    ['str(0) not in x.keys()', true],
+    ['0 in x.keys()', false],
+  ] as const) {
+    it(`${warns ? 'gets a' : 'gets no'} warning about JSON for ${holds}`, async () => {
+      const result = await run(experimentOf(script('{0: 1}', holds)));
+      expect(JSON.stringify(result).includes('JSON forms')).to.equal(warns);
     });
   }
 
