@@ -27,6 +27,14 @@ describe('a check that reads a clock', () => {
     expect(await verdictOf('expiry', { 'network.clockDrift': 0.01 })).to.equal('unknown');
   });
 
+  it("gets the nodes' wall-clock time before a clock jumps", async () => {
+    const source = `export default { state: () => ({ began: 0 }), start(node) { node.state.began = Date.now(); },
+      invariants: { same: ({ at, nodes }) => at > 0 || nodes.every(({ state }) => state.began === Date.now()) } };`;
+    const faults = { schedule: [{ fault: 'clock', nodes: ['n1'], atMs: 50, ms: 10 }] };
+    const { checks } = await run(inline(source, { protocol: { forMs: 100 }, faults }));
+    expect(checks.find(({ name }) => name === 'same')).to.include({ verdict: 'pass' });
+  });
+
   it("can test a lease under drift with each node's own clock", async () => {
     expect(await verdictOf('drift')).to.equal('pass');
     expect(await verdictOf('drift', { 'network.clockDrift': 0.4 })).to.equal('fail');

@@ -1,7 +1,7 @@
 /** The clocks that a user's invariant or check can read. They all show the moment that's being checked. */
 import { ownField } from '../../../core/json.ts';
 import type { CheckModule } from '../../../user-code/sandbox/check-module.ts';
-import type { ProtocolPlan } from '../../../user-code/plan.ts';
+import { type ProtocolPlan, wallClockStartMs } from '../../../user-code/plan.ts';
 import type { StepEnvironment } from '../../../user-code/sandbox/realm.ts';
 
 /** The context for code that doesn't belong to a node, and so has no random stream or log. */
@@ -49,10 +49,8 @@ export class CheckClock implements StepEnvironment {
   }
 
   get date(): number {
-    return this.#readShared(
-      'Date.now()',
-      this.#plan.jumps?.some(({ atMs }) => atMs <= this.atMs) === true,
-    );
+    const hasJumped = this.#plan.jumps?.some(({ atMs }) => atMs <= this.atMs) === true;
+    return wallClockStartMs(this.#plan) + this.#readShared('Date.now()', hasJumped);
   }
 
   #readShared(what: string, hasJumped: boolean): number {
