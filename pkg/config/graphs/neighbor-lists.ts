@@ -8,8 +8,8 @@ import type { GraphOptions } from './named-graph.ts';
 /** A node, followed by its neighbors. */
 export type NeighborList = readonly string[];
 
-/** A line with a second marker, such as `a:7001,b:7001`, doesn't match. */
-const MARKED = /^\s*("[^"]*"|[^,;:"<>\t]+?)\s*(:|-+>)([^:>]*)$/;
+/** A line with a second marker or an attribute, such as `a:7001,b:7001` or `a -> b [w=1]`, doesn't match. */
+const MARKED = /^\s*("[^"]*"|[^,;:"<>\t]+?)\s*(:|-+>)([^:>=]*)$/;
 
 /** Returns undefined if neither the file nor the user says how the lists are laid out. */
 export function statedLists(
@@ -18,7 +18,7 @@ export function statedLists(
 ): readonly NeighborList[] | undefined {
   const { format, endpoints, delimiter, rowLabels, header } = options;
   const isDeclared = format === 'adjacency';
-  if (rowLabels === true || (!isDeclared && (format ?? endpoints ?? delimiter) !== undefined))
+  if (!isDeclared && (rowLabels === true || (format ?? endpoints ?? delimiter) !== undefined))
     return undefined;
   const rows = header === true ? table.rows.slice(1) : table.rows;
   const marked = markedLists(rows, isDeclared);
@@ -33,24 +33,49 @@ function markedLists(
   if (!rows.every(({ text }) => MARKED.test(text))) return undefined;
   const lines = rows.map(({ text }) => {
     const [, name = '', marker, rest = ''] = MARKED.exec(text) ?? [];
-    return { name, marker, rest };
+    return { name, marker, rest: rest.replace(/^\s*\((.*)\)\s*$/, '$1') };
   });
-  const hasCommas = lines.some(({ rest }) => /[,;]/.test(rest));
+  const hasCommas = lines.some(({ rest }) => /[,;]\s*\S/.test(rest));
   const splitsAtSpaces = !hasCommas && !lines.some(({ name }) => /^[^"]* /.test(name));
   const lists = lines.map(({ name, rest }) =>
-    cellsIn(`${name},${rest}`, splitsAtSpaces ? /[\s,[\]]+/ : /[,;[\]]/)
+    cellsIn(`${name},${rest}`, splitsAtSpaces ? /[\s,;[\]]+/ : /[,;[\]]/)
       .filter((cell) => cell !== '')
-      .map(plainInteger),
+      .map((cell) => plainInteger(cell.replace(/^'(.+)'$/, '$1'))),
   );
   if (isDeclared) return lists;
   const hasArrows = lines.some(({ marker }) => marker !== ':');
-  if (lists.every(({ length }) => length <= 2)) return hasArrows ? undefined : lists;
   const [nodes, names] = [new Set(lists.map(([node]) => node)), lists.flat()];
+  // In `a b 12:30`, the colon doesn't follow a node.
+  if (!splitsAtSpaces && !hasCommas && !lists.some(([, next]) => nodes.has(next))) return undefined;
+  if (lists.every(({ length }) => length <= 2)) return hasArrows ? undefined : lists;
   if (nodes.size < lists.length) return undefined;
   if (names.every((name) => nodes.has(name))) return lists;
+  if (lists.every((list) => list.length === 3 && isNumber(list[2]) && !nodes.has(list[2])))
+    return undefined;
   // After an arrow, a space can be part of a name.
   const areAlike = names.every(isWholeNumber) || !names.some(isNumber);
   return areAlike && (hasCommas || !hasArrows) ? lists : undefined;
+}
+
+/** Returns a warning if a neighbor's name consists of other nodes' names. */
+export function missingCommaWarning(lists: readonly NeighborList[]): string | undefined {
+  const names = new Set(lists.flat());
+  const joined = [...names].find(
+    (name) => name.includes(' ') && name.split(/ +/).every((part) => names.has(part)),
+  );
+  return joined === undefined
+    ? undefined
+    : `${cellText(joined)} was read as one node. If it's several, separate them with commas.`;
+}
+
+/** Returns a warning if the first line is a pair of words that no other line mentions, as in `node: neighbors`. */
+export function headerWarning([first = [], ...rest]: readonly NeighborList[]): string | undefined {
+  const names = new Set(rest.flat());
+  return first.length === 2 &&
+    rest.length > 0 &&
+    !first.some((name) => isNumber(name) || names.has(name))
+    ? "The first line was read as an edge. If it's a header, set {file: ..., header: true}."
+    : undefined;
 }
 
 /** Reads a file whose line i lists the neighbors of node i. A blank line is a node without any. */

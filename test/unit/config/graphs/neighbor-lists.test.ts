@@ -12,6 +12,8 @@ describe('lists of neighbors', () => {
     'A:B,C\nB:C,D',
     'A -> B, C\nB -> C, D',
     'A : B C\nB : C D',
+    'A: B C;\nB: C D;',
+    "A: ('B', 'C')\nB: ('C', 'D')",
     'A: [B, C]\nB: [C, D]\nC: []',
   ]) {
     it(`are read from ${JSON.stringify(text)}`, () => {
@@ -24,9 +26,22 @@ describe('lists of neighbors', () => {
     ['a:7001,b:7001\nb:7001,c:7001', 'a:7001-b:7001,b:7001-c:7001'],
     ['New York -> San Jose\nSan Jose -> Reno', 'New York-San Jose,San Jose-Reno'],
     ['a: b 0.5\nb: c 2', 'a-b,b-c'],
+    ['a b 12:30\nb c 12:31', 'a-b,b-c'],
+    ['1 2 w:3\n2 3 w:4', '1-2,2-3'],
+    ['1: 2 10\n2: 3 20\n3: 1 30', '1-2,2-3,3-1'],
   ] as const) {
     it(`aren't read from ${JSON.stringify(text)}`, () => expect(edgesIn(text)).to.equal(edges));
   }
+
+  it('get a warning if a comma is missing', () => {
+    expect(graphIn('a: b, c\nb: a c\nc: a, b', 'g.txt', {}).warnings.join()).to.include('"a c"');
+  });
+
+  it('get a warning if the first line may be a header', () => {
+    const text = 'node: neighbors\na: b c\nb: c';
+    expect(graphIn(text, 'g.txt', {}).warnings.join()).to.include('header: true');
+    expect(edgesIn(text, { header: true })).to.equal('a-b,a-c,b-c');
+  });
 
   it('belong to the node with their line number if rowLabels is false', () => {
     const options = { format: 'adjacency', rowLabels: false };

@@ -91,7 +91,8 @@ function readWithAdvice(file: Export, answers: object, read: (settings: object) 
       return { result: read(settings), wasAsked: Object.keys(settings).length > 0 };
     } catch (error) {
       if (!(error instanceof DataFileError)) throw error;
-      const { message } = error;
+      // None of these files lists neighbors, so the advice for that case doesn't apply.
+      const message = error.message.replace(/If each line lists .*?(?=If not)/, '');
       const given = settings;
       const answer = known.find(([key]) => !(key in given) && message.includes(`${key}: `));
       if (answer === undefined) expect.fail(`No setting helps with\n${file.text}${message}`);
