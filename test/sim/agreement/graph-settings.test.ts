@@ -19,6 +19,7 @@ describe('f: max', () => {
 
   it("doesn't remove the attackers from a graph that it can't verify", () => {
     expect(() => load(DENSE)).to.throw("can't verify");
+    expect(() => load(DENSE, '2')).to.throw("can't verify");
   });
 
   it('says if the graph may tolerate more', async () => {
