@@ -16,6 +16,7 @@ Role = Enum("Role", "FOLLOWER LEADER")
 class Box:
     def __init__(self): self.size = 1
 NOOP, Entry = Box(), namedtuple("LogEntry", "term")
+NOOP.inner, FIRST = Box(), Entry(0)
 def local():
     return Enum("Local", "A")
 class Mine(Node):
@@ -79,7 +80,13 @@ describe('a Python check', () => {
     ['Entry(1)', 'type(x) is Entry and x.term == 1', 'pass'],
     ['defaultdict(lambda: [sender])', 'x[7] == ["n1"]', 'pass'],
     ['[{Box(), Box()}] * 2', 'len(x[0]) == 2 and x[0] is x[1]', 'pass'],
+    ['NOOP', 'x is NOOP and x in {NOOP}', 'pass'],
+    ['setattr(NOOP.inner, "size", 2) or NOOP', 'x.inner.size == 2', 'pass'],
+    ['eval("(" * 60 + "1" + ",)" * 60)', 'repr(x).count("(") == 60', 'pass'],
+    ['FIRST', 'x is FIRST', 'pass'],
     // These checks were written for JSON.
+    ['FIRST', 'x != [0]', 'fail'],
+    ['NOOP', 'x != {"size": 1, "inner": {"size": 1}}', 'fail'],
     ['deque()', 'x != "deque([])"', 'unknown'],
     ['Role.LEADER', 'x != "Role.LEADER"', 'fail'],
     ['Role.LEADER', 'not x.endswith("LEADER")', 'fail'],
