@@ -46,7 +46,8 @@ describe('the model checker', () => {
   });
 
   it('is inconclusive if only one copy of a twin has a value to propose', () => {
-    expect(explored('trusting').verdict).to.equal('unknown');
+    for (const inputs of ['[10, null, null]', '[10, 0, 0]', '[n1, null, null]'])
+      expect(explored('trusting', [`nodes.inputs=${inputs}`]).verdict, inputs).to.equal('unknown');
     expect(explored('trusting', ['nodes.inputs=[1, 2, 3]']).verdict).to.equal('fail');
   });
 

@@ -29,14 +29,20 @@ export class EquivocationWatch {
   get hasSeen(): boolean {
     return (
       this.#hasSeenOtherBody ||
-      [...this.#copies.values()].some(
-        (copies) => new Set(copies.map((copy) => this.#unpromptedSends(copy))).size > 1,
-      )
+      [...this.#copies.values()].some((copies) => {
+        const sends = new Set(copies.map((copy) => this.#unpromptedSends(copy)));
+        return sends.size > 1 && !sends.has(undefined);
+      })
     );
   }
 
-  /** Describes the messages with no value that a copy has sent without getting a message first. */
-  #unpromptedSends(copy: number): string {
+  /**
+   * Describes the messages that a copy has sent without getting a message first.
+   * @returns undefined if one carries a value, or if the copy may be silent only because it has no input.
+   */
+  #unpromptedSends(copy: number): string | undefined {
+    const actor = this.#nodes.actor(copy);
+    if (actor.input === null) return undefined;
     const sent = new Set<string>();
     const reached = new Set([this.#nodes.first(copy)]);
     for (const { steps } of reached) {
@@ -45,7 +51,8 @@ export class EquivocationWatch {
         reached.add(next);
         for (const message of sends) {
           const { to, body } = this.#nodes.messages.get(message);
-          if (!carriesValue(body, this.#nodes.actor(copy))) sent.add(JSON.stringify([to, body]));
+          if (carriesValue(body, actor)) return undefined;
+          sent.add(JSON.stringify([to, body]));
         }
       }
     }
