@@ -8,6 +8,7 @@ import { validate } from '../../pkg/config/validate.ts';
 import { swarm } from '../../pkg/lab/search/job.ts';
 import { experimentOf } from '../support/experiments/simulate.ts';
 import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
+import { withDependentDefaults } from '../../pkg/config/dependent-defaults.ts';
 
 export const KINDS = [
   'agreement',
@@ -41,7 +42,7 @@ export function drawExperiment(
   const root = Random.fromSeed(seed).fork(`random:${kind}`);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const fields = { seed, ...draw(kind, seed, engine, root.fork(`${attempt}`)), engine };
-    if (validate(fields).problems.length === 0) return fields;
+    if (validate(withDependentDefaults(fields)).problems.length === 0) return fields;
   }
   throw new Error(`seed ${seed} draws no valid experiment of ${kind}`);
 }

@@ -161,6 +161,6 @@ for (const [kind, of] of lanes === 0 ? [] : counts) {
   const texts = [...of]
     .toSorted(([a], [b]) => a.localeCompare(b))
     .map(([what, times]) => `${times} ${what}`);
-  process.stdout.write(`${kind.padEnd(12)}${texts.join(', ')}\n`);
+  process.stdout.write(`${kind.padEnd(16)}${texts.join(', ')}\n`);
 }
 process.exitCode = faults === 0 ? 0 : 1;

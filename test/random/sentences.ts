@@ -13,7 +13,7 @@ type Says = (name: string, pattern: RegExp, holds: (...numbers: number[]) => boo
  * don't match.
  */
 export const EMPTY_NAMES =
-  /\bno node\b(?! (?:in|had started|started|could learn|finished|survived|was wrongly|was available|decided|came back)\b)/;
+  /\bno node\b(?! (?:in|had started|started|could learn|finished|survived|was wrongly|was down|was available|decided|came back)\b)/;
 
 export function compareSentences(result: Result, figures: readonly Figure[], demand: Demand): void {
   const { summary = '', cause, checks, traffic, verdict, cutShort } = result;

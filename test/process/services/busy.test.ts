@@ -35,6 +35,8 @@ describe('a caller that blocks its event loop', () => {
     const mark = join(folder(), 'answered');
     const remote = { node: child, service: 'witness', method: 'answer', timeoutMs: 50 };
     const answer = awaitResponse(cluster, (take) => local.comm.send([mark], remote, take));
+    // On a busy machine, the timer below could otherwise fire before the request is written.
+    await new Promise((resolve) => setImmediate(resolve));
     // Start blocking after 10 ms, when the request has been sent but the response hasn't arrived.
     setTimeout(() => {
       const begun = performance.now();
