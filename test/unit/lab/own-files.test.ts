@@ -14,7 +14,7 @@ describe('detection of generated files', () => {
   );
 
   for (const [format, name] of [
-    ['bundle', /\/(?:protocol|liar)\.js$/],
+    ['bundle', /\/(?:protocol|liar|attacker)\.js$/],
     ['counterexample', /counterexample\.txt$/],
     ['report', /report\.html$/],
     ['script', /\.sh$/],
