@@ -41,11 +41,13 @@ export class PauseGate {
   transport<M>(inner: Transport<M>): Transport<M> {
     return {
       send: (to, body, holdMs) => inner.send(to, body, holdMs),
+      nextId: (to) => inner.nextId?.(to),
       congested: () => inner.congested(),
       pause: (paused) => inner.pause(paused),
       bind: (handlers) =>
         inner.bind({
-          message: (from, body, holdMs) => this.run(() => handlers.message(from, body, holdMs)),
+          message: (from, body, holdMs, id) =>
+            this.run(() => handlers.message(from, body, holdMs, id)),
           drained: () => this.run(() => handlers.drained()),
         }),
     };
