@@ -6,7 +6,7 @@ import { isRecord } from '../../pkg/core/json.ts';
 export const TERMINAL = 'terminal';
 
 /** Fields that the comparison ignores, because they vary between runs or between builds. */
-const VOLATILE_FIELDS = new Set(['versions', 'seconds']);
+const VOLATILE_FIELDS = new Set(['versions', 'build', 'seconds']);
 
 /**
  * The report fields that hold keywords. All other strings in a report are display text, which `--ignore-wording` skips.
