@@ -4,6 +4,7 @@ module.exports = {
   ...require('./base.cjs'),
   spec: [
     'dist/test/process/commands/init-protocol.test.js',
+    'dist/test/process/experiments/engines.test.js',
     'dist/test/process/faults/{injected-faults,lag,lag.parity}.test.js',
     'dist/test/process/user-code/*.test.js',
   ],
