@@ -4,6 +4,7 @@ import { diff } from '../core/json-patch.ts';
 import type { JsonObject, Json } from '../core/json.ts';
 import type { Effect, Event, Process, Fact } from '../core/process.ts';
 import { eventText } from './handler-process.ts';
+import { isCopyOf } from './plain-data.ts';
 import type { UserMessage } from './plan.ts';
 import type { UserCodeFact } from './facts.ts';
 
@@ -27,7 +28,6 @@ export class DeterminismCheck implements Process<UserMessage> {
     this.#isOver = effects.some((effect) => effect.kind === 'emit' && effect.fact.kind === 'threw');
     if (this.#isOver) return effects;
     const compared = effects.filter(isCompared);
-    const once = compared.map((effect) => this.#keyOf(effect, 0));
     const repeated = this.#second.step(event, now);
     // If the second copy was aborted because it was starved of CPU, report that instead of comparing its effects.
     const starved = repeated.find(
@@ -35,11 +35,10 @@ export class DeterminismCheck implements Process<UserMessage> {
     );
     this.#isOver = starved !== undefined;
     if (starved !== undefined) return [...effects, starved];
-    const again = repeated.map((effect) => this.#keyOf(effect, 1));
-    const at = Array.from({ length: Math.max(once.length, again.length) }, (_, i) => i).find(
-      (i) => once[i] !== again[i],
-    );
-    if (at === undefined) return effects;
+    const count = Math.max(compared.length, repeated.length);
+    let at = 0;
+    while (at < count && this.#isSame(compared[at], repeated[at])) at += 1;
+    if (at === count) return effects;
     this.#isOver = true;
     const [one = 'nothing', other = 'nothing'] = [compared[at], repeated[at]].map(
       (effect) => effect && JSON.stringify(effect),
@@ -53,11 +52,17 @@ export class DeterminismCheck implements Process<UserMessage> {
     return [...effects, { kind: 'emit', fact }];
   }
 
-  /** Returns a string to compare. For a saved value, which may be a long log, it describes only what changed. */
-  #keyOf(effect: Effect<UserMessage>, copy: 0 | 1): string {
-    if (effect.kind !== 'emit' || effect.fact.kind !== 'save') return JSON.stringify(effect);
+  /** Whether two effects have the same JSON. Serializing is slow, so we first try comparing them directly. */
+  #isSame(once: Effect<UserMessage> | undefined, again: Effect<UserMessage> | undefined): boolean {
+    if (isSave(once) && isSave(again))
+      return this.#changeOf(once.fact, 0) === this.#changeOf(again.fact, 1);
+    return isCopyOf(once, again) || JSON.stringify(once) === JSON.stringify(again);
+  }
+
+  /** A saved value may be a long log, so we compare only what changed. */
+  #changeOf(save: Fact, copy: 0 | 1): string {
     const before = this.#saved[copy];
-    this.#saved[copy] = effect.fact['value'] ?? null;
+    this.#saved[copy] = save['value'] ?? null;
     return JSON.stringify(diff(before, this.#saved[copy]));
   }
 
@@ -73,4 +78,8 @@ export class DeterminismCheck implements Process<UserMessage> {
 /** Only the first copy records its states, so we don't compare `state` records. */
 function isCompared(effect: Effect<UserMessage>): boolean {
   return effect.kind !== 'emit' || effect.fact.kind !== 'state';
+}
+
+function isSave(effect?: Effect<UserMessage>): effect is { kind: 'emit'; fact: Fact } {
+  return effect?.kind === 'emit' && effect.fact.kind === 'save';
 }
