@@ -5,7 +5,7 @@ module.exports = {
   spec: [
     'dist/test/process/commands/init-protocol.test.js',
     'dist/test/process/experiments/engines.test.js',
-    'dist/test/process/faults/{injected-faults,lag,lag.parity}.test.js',
+    'dist/test/process/faults/@(injected-faults|lag|lag.parity).test.js',
     'dist/test/process/user-code/*.test.js',
   ],
   reporter: 'dot',
