@@ -152,6 +152,31 @@ describe('a TCP run on a slow machine', () => {
     expect(details).to.include('n2 forgot');
   });
 
+  it("doesn't mistake a planned overload for lag", async () => {
+    const file = experimentWith(
+      'heartbeats',
+      `export default {
+      state: () => ({ heard: 0, sum: 0 }),
+      start(node) { node.after(100, 'beat'); },
+      timer(node) {
+        // This outlasts the overloaded node's 1 ms break.
+        for (let i = 0; i < 300_000; i++) node.state.sum += i % 3;
+        node.broadcast('beat');
+        node.after(100, 'beat');
+      },
+      message(node) { node.state.heard++; },
+      checks: { heard: ({ nodes }) => nodes.every(({ state }) => state.heard >= 10) },
+    };`,
+    );
+    const { verdict, details } = await runWith(
+      {},
+      file,
+      'protocol.forMs=2200',
+      'faults.schedule=[{fault: burn, nodes: [n2], atMs: 500, forMs: 1000}]',
+    );
+    expect(verdict, details).to.equal('pass');
+  });
+
   it("doesn't mistake a slow boot for a crash", async () => {
     const { verdict, details } = await runWith({ BOOT_MS: '2200' }, fixture('quick-restart.yaml'));
     expect(verdict, details).to.equal('pass');
