@@ -1,5 +1,5 @@
 /** Ends a run while there's still enough memory to check its trace. */
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 const MB = 2 ** 20;
@@ -13,13 +13,17 @@ const USABLE_SHARE = 0.85;
 /** What checking a trace and drawing its report need for each record. */
 const CHECK_BYTES_EACH = 150;
 
+/**
+ * A run goes on only if a collection leaves it this much room. That keeps collections rare, which matters because TCP
+ * nodes keep running during each one, and their backlog of records still has to fit after the run ends.
+ */
+const HEADROOM_SHARE = 1 / 16;
+
 const RECORDS_PER_READING = 256;
 
 export class HeapGuard {
   readonly #controller = new AbortController();
   readonly #limit = getHeapStatistics().heap_size_limit - YOUNG_BYTES;
-  /** Keeps collections apart, because each one stops the run for a while. */
-  #collectAbove = 0;
   #records = 0;
 
   /** Is aborted when the run has to end. */
@@ -31,14 +35,18 @@ export class HeapGuard {
   countRecord(): void {
     if (++this.#records % RECORDS_PER_READING !== 0 || this.signal.aborted) return;
     const allowed = USABLE_SHARE * this.#limit - CHECK_BYTES_EACH * this.#records;
-    if (getHeapStatistics().used_heap_size < Math.max(allowed, this.#collectAbove)) return;
-    const used = liveBytes();
-    this.#collectAbove = used + this.#limit / 16;
-    if (used < allowed) return;
+    if (oldBytes() < allowed || liveBytes() < allowed - HEADROOM_SHARE * this.#limit) return;
     this.#controller.abort(
       `it was about to outgrow the memory limit (shorten the run, or set NODE_OPTIONS=--max-old-space-size=${Math.round((2 * this.#limit) / MB)})`,
     );
   }
+}
+
+/** Leaves out young objects, most of which are garbage. */
+function oldBytes(): number {
+  return getHeapSpaceStatistics()
+    .filter((space) => space.space_name !== 'new_space')
+    .reduce((sum, space) => sum + space.space_used_size, 0);
 }
 
 /** Collects garbage first, because V8 lets it grow to several times the size of the live objects. */
