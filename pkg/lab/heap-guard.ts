@@ -10,6 +10,9 @@ const YOUNG_BYTES = 48 * MB;
 /** V8 gives up before the heap is completely full. */
 const USABLE_SHARE = 0.85;
 
+/** It also gives up on a small heap that has no room to promote a full 16 MB of young objects. */
+const FREE_BYTES_MIN = 22 * MB;
+
 /** What checking a trace and drawing its report need for each record. */
 const CHECK_BYTES_EACH = 150;
 
@@ -34,7 +37,8 @@ export class HeapGuard {
   /** Call this for each record that the run keeps. */
   countRecord(): void {
     if (++this.#records % RECORDS_PER_READING !== 0 || this.signal.aborted) return;
-    const allowed = USABLE_SHARE * this.#limit - CHECK_BYTES_EACH * this.#records;
+    const usable = Math.min(USABLE_SHARE * this.#limit, this.#limit - FREE_BYTES_MIN);
+    const allowed = usable - CHECK_BYTES_EACH * this.#records;
     if (oldBytes() < allowed || liveBytes() < allowed - HEADROOM_SHARE * this.#limit) return;
     this.#controller.abort(
       `it was about to outgrow the memory limit (shorten the run, or set NODE_OPTIONS=--max-old-space-size=${Math.round((2 * this.#limit) / MB)})`,
