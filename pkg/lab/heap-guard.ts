@@ -1,6 +1,7 @@
 /** Ends a run while there's still enough memory to check its trace. */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import type { TraceRecord } from '../trace/record.ts';
 
 const MB = 2 ** 20;
 
@@ -13,8 +14,8 @@ const USABLE_SHARE = 0.85;
 /** It also gives up on a small heap that has no room to promote a full 16 MB of young objects. */
 const FREE_BYTES_MIN = 22 * MB;
 
-/** What checking a trace and drawing its report need for each record. */
-const CHECK_BYTES_EACH = 150;
+/** What checking a trace and drawing its report need. Emitted events cost more, because both steps copy their data. */
+const CHECK_BYTES_PER = { record: 150, event: 600, eventCharacter: 2.5 };
 
 /**
  * A run goes on only if a collection leaves it this much room. That keeps collections rare, which matters because TCP
@@ -22,12 +23,13 @@ const CHECK_BYTES_EACH = 150;
  */
 const HEADROOM_SHARE = 1 / 16;
 
-const RECORDS_PER_READING = 256;
+const CHECK_BYTES_PER_READING = 256 * CHECK_BYTES_PER.record;
 
 export class HeapGuard {
   readonly #controller = new AbortController();
-  readonly #limit = getHeapStatistics().heap_size_limit - YOUNG_BYTES;
-  #records = 0;
+  readonly #limit = oldBytesLimit();
+  #checkBytes = 0;
+  #nextReading = CHECK_BYTES_PER_READING;
 
   /** Is aborted when the run has to end. */
   get signal(): AbortSignal {
@@ -35,15 +37,30 @@ export class HeapGuard {
   }
 
   /** Call this for each record that the run keeps. */
-  countRecord(): void {
-    if (++this.#records % RECORDS_PER_READING !== 0 || this.signal.aborted) return;
+  count(record: TraceRecord): void {
+    this.#checkBytes += checkBytesFor(record);
+    if (this.#checkBytes < this.#nextReading || this.signal.aborted) return;
+    this.#nextReading = this.#checkBytes + CHECK_BYTES_PER_READING;
     const usable = Math.min(USABLE_SHARE * this.#limit, this.#limit - FREE_BYTES_MIN);
-    const allowed = usable - CHECK_BYTES_EACH * this.#records;
+    const allowed = usable - this.#checkBytes;
     if (oldBytes() < allowed || liveBytes() < allowed - HEADROOM_SHARE * this.#limit) return;
     this.#controller.abort(
       `it was about to outgrow the memory limit (shorten the run, or set NODE_OPTIONS=--max-old-space-size=${Math.round((2 * this.#limit) / MB)})`,
     );
   }
+}
+
+function checkBytesFor({ kind, data = null }: TraceRecord): number {
+  return kind === 'fact'
+    ? CHECK_BYTES_PER.event + CHECK_BYTES_PER.eventCharacter * JSON.stringify(data).length
+    : CHECK_BYTES_PER.record;
+}
+
+/** V8 doesn't report this limit, so we read the flag that sets it. The default is large enough for an estimate. */
+function oldBytesLimit(): number {
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  const megabytes = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  return Math.min(megabytes * MB || Infinity, getHeapStatistics().heap_size_limit - YOUNG_BYTES);
 }
 
 /** Leaves out young objects, most of which are garbage. */

@@ -1,0 +1,60 @@
+/** Simulated runs whose trace would outgrow the heap. `lag.test.ts` has the same test for TCP. */
+import { existsSync, writeFileSync } from 'node:fs';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { EXIT } from '../../../pkg/cli/exit-codes.ts';
+import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
+
+const EVENTS = {
+  numbers: 'n',
+  strings: '`${n}`.padEnd(200)',
+  'lists of objects': 'Array.from({ length: 200 }, (_, i) => ({ i, n }))',
+  'very long lists': 'Array.from({ length: 20_000 }, (_, i) => ({ i, n }))',
+};
+
+describe('a run with a small heap', () => {
+  let bench: ProcessWorkspace;
+  beforeEach(() => void (bench = new ProcessWorkspace()));
+  afterEach(() => bench.clear());
+
+  async function emit(event: string, forMs: number, flags = '') {
+    writeFileSync(
+      bench.path('emitter.mjs'),
+      `export default {
+        state: () => ({ ticks: 0 }),
+        start(node) { node.after(1, 'tick'); },
+        timer(node) { const n = ++node.state.ticks; node.emit('tick', ${event}); node.after(1, 'tick'); },
+        checks: { emitted: ({ facts }) => facts.length > 0 },
+      };`,
+    );
+    const file = bench.experiment('emitter.yaml', {
+      experiment: 'protocol',
+      engine: 'sim',
+      protocol: { file: './emitter.mjs', forMs },
+      nodes: { count: 5 },
+    });
+    const env = { NODE_OPTIONS: `--max-old-space-size=128 ${flags}` };
+    const command = bench.lab('run', [file, '--json', '--out', 'run'], { env });
+    const { code } = await command.end();
+    expect(existsSync(bench.path('run/report.html')), command.transcript()).to.equal(true);
+    return { code, cause: (await command.result()).cause };
+  }
+
+  for (const [name, event] of Object.entries(EVENTS)) {
+    it(`ends in time to check and report the ${name} that it emitted`, async () => {
+      const { code, cause } = await emit(event, 100_000);
+      expect(code).to.equal(EXIT.unknown);
+      expect(cause).to.include('--max-old-space-size=256');
+    });
+  }
+
+  it('knows its limit if V8 reserves more space for young objects, as it does in Node.js 24', async () => {
+    const { code, cause } = await emit(EVENTS.strings, 100_000, '--max-semi-space-size=64');
+    expect(code).to.equal(EXIT.unknown);
+    expect(cause).to.include('--max-old-space-size=256');
+  });
+
+  it('passes if its events fit', async () => {
+    expect((await emit(EVENTS.strings, 10_000)).code).to.equal(EXIT.pass);
+  });
+});
