@@ -1,6 +1,7 @@
 /** Ends a run while there's still enough memory to check its trace. */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import type { Json } from '../core/json.ts';
 import type { TraceRecord } from '../trace/record.ts';
 
 const MB = 2 ** 20;
@@ -14,8 +15,8 @@ const USABLE_SHARE = 0.85;
 /** It also gives up on a small heap that has no room to promote a full 16 MB of young objects. */
 const FREE_BYTES_MIN = 22 * MB;
 
-/** What checking a trace and drawing its report need. Emitted events cost more, because both steps copy their data. */
-const CHECK_BYTES_PER = { record: 150, event: 600, eventCharacter: 2.5 };
+/** What checking a trace and drawing its report need. */
+const CHECK_BYTES_PER = { record: 150, event: 450, container: 56, value: 8, character: 1.75 };
 
 /**
  * A run goes on only if a collection leaves it this much room. That keeps collections rare, which matters because TCP
@@ -50,10 +51,18 @@ export class HeapGuard {
   }
 }
 
-function checkBytesFor({ kind, data = null }: TraceRecord): number {
-  return kind === 'fact'
-    ? CHECK_BYTES_PER.event + CHECK_BYTES_PER.eventCharacter * JSON.stringify(data).length
-    : CHECK_BYTES_PER.record;
+/** An emitted event costs more, because a check gets a copy of its data, and later the report formats that data. */
+function checkBytesFor(record: TraceRecord): number {
+  if (record.kind !== 'fact') return CHECK_BYTES_PER.record;
+  const textBytes = CHECK_BYTES_PER.character * JSON.stringify(record).length;
+  return CHECK_BYTES_PER.event + Math.max(copyBytesFor(record), textBytes);
+}
+
+function copyBytesFor(data: Json): number {
+  if (typeof data !== 'object' || data === null) return CHECK_BYTES_PER.value;
+  let bytes = CHECK_BYTES_PER.container;
+  for (const part of Object.values(data)) bytes += copyBytesFor(part);
+  return bytes;
 }
 
 /** V8 doesn't report this limit, so we read the flag that sets it. The default is large enough for an estimate. */

@@ -9,6 +9,7 @@ const EVENTS = {
   numbers: 'n',
   strings: '`${n}`.padEnd(200)',
   'lists of objects': 'Array.from({ length: 200 }, (_, i) => ({ i, n }))',
+  pairs: 'Array.from({ length: 50 }, (_, i) => [i % 10, n % 10])',
   'very long lists': 'Array.from({ length: 20_000 }, (_, i) => ({ i, n }))',
 };
 
@@ -55,6 +56,8 @@ describe('a run with a small heap', () => {
   });
 
   it('passes if its events fit', async () => {
-    expect((await emit(EVENTS.strings, 10_000)).code).to.equal(EXIT.pass);
+    const members =
+      "Array.from({ length: 20 }, (_, i) => ({ sequenceNumber: i, lastHeartbeatTime: n, memberStatus: 'alive' }))";
+    expect((await emit(members, 3300)).code).to.equal(EXIT.pass);
   });
 });
