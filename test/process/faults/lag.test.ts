@@ -156,20 +156,16 @@ describe('a TCP run on a slow machine', () => {
     const file = experimentWith(
       'heartbeats',
       `export default {
-      state: () => ({ heard: 0, sum: 0 }),
+      state: () => ({ heard: 0 }),
       start(node) { node.after(100, 'beat'); },
-      timer(node) {
-        // This outlasts the overloaded node's 1 ms break.
-        for (let i = 0; i < 300_000; i++) node.state.sum += i % 3;
-        node.broadcast('beat');
-        node.after(100, 'beat');
-      },
+      timer(node) { node.broadcast('beat'); node.after(100, 'beat'); },
       message(node) { node.state.heard++; },
       checks: { heard: ({ nodes }) => nodes.every(({ state }) => state.heard >= 10) },
     };`,
     );
     const { verdict, details } = await runWith(
-      {},
+      // This outlasts the overloaded node's 1 ms break.
+      { LAG_MS: '2' },
       file,
       'protocol.forMs=2200',
       'faults.schedule=[{fault: burn, nodes: [n2], atMs: 500, forMs: 1000}]',
