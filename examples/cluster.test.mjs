@@ -2,38 +2,41 @@
 //
 //   npx mocha examples/cluster.test.mjs
 //
-// In your own project, copy this file and run `npm install --save-dev mocha chai` first.
+// In your own project, copy this file and run `npm install --save-dev mocha chai` first. It's valid TypeScript too.
 import { expect } from 'chai';
 import { run } from 'murmuration/lab';
 
-const cluster = {
-  experiment: 'agreement',
-  engine: 'tcp',
-  nodes: { inputs: [10, 20, 30, 40, 50] },
-  agreement: { model: 'async-crash', rule: 'mean', f: 2, epsilon: 0.01 },
-};
+const inputs = [10, 20, 30, 40, 50];
 
 describe('five nodes that tolerate two crashes', function () {
   // Starting processes can take longer than Mocha's default of two seconds.
   this.timeout(60_000);
 
   it('agree even though two nodes are killed', async () => {
-    const faults = { schedule: [{ fault: 'crash', nodes: ['n1', 'n5'], atMs: 0 }] };
-
-    const { verdict, summary, nodes } = await run({ ...cluster, faults });
+    const { verdict, summary, nodes } = await run({
+      experiment: 'agreement',
+      engine: 'tcp',
+      nodes: { inputs },
+      agreement: { model: 'async-crash', rule: 'mean', f: 2, epsilon: 0.01 },
+      faults: { schedule: [{ fault: 'crash', nodes: ['n1', 'n5'], atMs: 0 }] },
+    });
 
     expect(verdict, summary).to.equal('pass');
     const survivors = nodes.filter(({ fate }) => fate === 'correct');
     expect(survivors.map(({ id }) => id)).to.deep.equal(['n2', 'n3', 'n4']);
-    const decisions = survivors.map(({ decision }) => decision);
+    const decisions = survivors.map(({ decision }) => Number(decision));
     expect(Math.max(...decisions) - Math.min(...decisions)).to.be.at.most(0.01);
     for (const decision of decisions) expect(decision).to.be.within(10, 50);
   });
 
   it('lose only f nodes, even if every send can cause a crash', async () => {
-    const faults = { crash: { probability: 1 } };
-
-    const { verdict, summary, nodes } = await run({ ...cluster, faults });
+    const { verdict, summary, nodes } = await run({
+      experiment: 'agreement',
+      engine: 'tcp',
+      nodes: { inputs },
+      agreement: { model: 'async-crash', rule: 'mean', f: 2, epsilon: 0.01 },
+      faults: { crash: { probability: 1 } },
+    });
 
     expect(verdict, summary).to.equal('pass');
     expect(nodes.filter(({ fate }) => fate === 'crashed')).to.have.lengthOf(2);
