@@ -17,7 +17,7 @@ import type { TraceRecord } from '../trace/record.ts';
 import { Timeline } from '../trace/timeline.ts';
 import { openInBrowser } from './open-browser.ts';
 import { sendError, sendPage, servePages, type PageServer } from './page-server.ts';
-import { applyFaultRequest, parseFaultRequest, assertRoomFor } from '../lab/injected-faults.ts';
+import { applyFaultRequest, parseFaultRequest } from '../lab/injected-faults.ts';
 import type { ExperimentConfig, Result } from '../experiment/experiment.ts';
 import { resolvedOf } from '../lab/planner.ts';
 import { resolveRun } from '../lab/resolve.ts';
@@ -222,7 +222,6 @@ export class LiveView {
     try {
       const fault = parseFaultRequest(await readJsonBody(request), this.#plan.setup.plan.ids);
       if (this.#faults === undefined) throw new RangeError("The run isn't in progress.");
-      assertRoomFor(fault, this.#plan);
       applyFaultRequest(fault, this.#faults);
       response.writeHead(204).end();
     } catch (error) {

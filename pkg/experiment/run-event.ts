@@ -16,6 +16,8 @@ export type RunEvent =
   | { readonly kind: 'running' }
   /** One event per trace record, in arrival order. Each record is timestamped by its writer's clock. */
   | { readonly kind: 'record'; readonly record: TraceRecord }
-  | { readonly kind: 'ending'; readonly cause: string };
+  | { readonly kind: 'ending'; readonly cause: string }
+  /** A TCP run has ended, and is being simulated too. */
+  | { readonly kind: 'simulating' };
 
 export type RunObserver = (event: RunEvent) => void;

@@ -24,10 +24,13 @@ export function streamLog(
 ): Log {
   return (level, event, fields) => {
     if (level === 'debug') return;
-    const time = new Date().toISOString();
     const from = typeof source === 'string' ? source : source();
-    out.write(`${JSON.stringify({ time, level, source: from, event, ...fields })}\n`);
+    out.write(`${JSON.stringify(logEntry(from, level, event, fields))}\n`);
   };
+}
+
+export function logEntry(source: string, ...[level, event, fields]: Parameters<Log>): object {
+  return { time: new Date().toISOString(), level, source, event, ...fields };
 }
 
 /** Drops everything but warnings and errors, to keep the output of a user's program clean. */

@@ -34,6 +34,7 @@ export abstract class RunProgress {
         this.phase = 'ending';
         this.cause = event.cause;
         break;
+      case 'simulating':
       case 'listening':
         break;
     }
@@ -59,5 +60,7 @@ export function phaseLines(event: Exclude<RunEvent, { readonly kind: 'record' }>
       return ['All nodes connected, starting the run'];
     case 'ending':
       return [truncate(`Finished: ${event.cause}`, Infinity)];
+    case 'simulating':
+      return ['Simulating the same seed, to check that lag changed no verdict'];
   }
 }

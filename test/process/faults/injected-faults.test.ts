@@ -12,11 +12,7 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { fiveNodes } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { Result } from '../../../pkg/experiment/experiment.ts';
-import {
-  applyFaultRequest,
-  parseFaultRequest,
-  assertRoomFor,
-} from '../../../pkg/lab/injected-faults.ts';
+import { applyFaultRequest, parseFaultRequest } from '../../../pkg/lab/injected-faults.ts';
 import { run as runFile } from '../../../pkg/lab/index.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
@@ -121,22 +117,31 @@ describe('faults injected during a run', () => {
       });
     }
 
-  it('are refused if random crashes have used up f', () => {
-    const plan = planRun(
-      configOf(
-        { ...experiments['agreement']!(), faults: { crash: { probability: 1 } } },
-        { folder: '.' },
-      ),
-      1,
-    );
-    const { ids, crashes } = plan.setup.plan;
-    const spared = ids.find((id) => !crashes.some(({ node }) => node === id));
-    const click = (fault: string, id: unknown) => () =>
-      assertRoomFor(parseFaultRequest({ fault, nodes: [id] }, ids), plan);
-    expect(click('crash', spared)).to.throw('faults.crash.probability');
-    expect(click('crash', crashes[0]?.node)).to.not.throw();
-    expect(click('pause', spared)).to.not.throw();
-  });
+  const random = { crashes: 2, restarts: 0, partitions: 0, pauses: 0, fromMs: 200, forMs: 100 };
+  for (const faults of [{ crash: { probability: 0.02 } }, { random }])
+    it(`replace a crash from faults.${Object.keys(faults)[0]}, in the run and in its stored experiment`, async () => {
+      const experiment = {
+        ...experiments['agreement']!(),
+        agreement: { f: 2, rule: 'mean', stop: { after: 25 } },
+        faults,
+      };
+      const { setup, schedule } = planRun(configOf(experiment, { folder: '.' }), 1);
+      const drawn = [
+        ...setup.plan.crashes.map(({ node }) => node),
+        ...schedule.flatMap(({ nodes }) => nodes),
+      ];
+      const victim = setup.plan.ids.find((id) => !drawn.includes(id))!;
+      expect(drawn).to.have.lengthOf(2);
+
+      const { result, path } = await run(experiment, ({ node, seq }, control) => {
+        if (node === victim && seq === 0) control.inject({ kind: 'crash' }, [victim]);
+      });
+
+      for (const each of [result, await runFile(join(path, 'config.yaml'), { engine: 'sim' })]) {
+        expect(each).to.include({ verdict: 'pass' }).and.not.have.property('outsideModel');
+        expect(each.exercised!.faults.crash).to.deep.equal({ planned: 2, began: 2, effective: 2 });
+      }
+    });
 
   it('mark the result as outsideModel when they exceed the fault budget', async () => {
     const few = fiveNodes({

@@ -1,5 +1,5 @@
 /** TCP runs whose nodes fall behind. `busy.cjs` injects the lag, so these tests don't depend on the machine's load. */
-import { writeFileSync } from 'node:fs';
+import { writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { expect } from 'chai';
@@ -15,8 +15,8 @@ describe('a TCP run on a slow machine', () => {
   async function runWith(delays: Record<string, string>, file: string, ...settings: string[]) {
     const env = { NODE_OPTIONS: `--require ${JSON.stringify(fixture('busy.cjs'))}`, ...delays };
     const args = [file, '--json', ...settings.flatMap((each) => ['--set', each])];
-    const { verdict, checks, cause } = await bench.lab('run', args, { env }).result();
-    return { verdict, details: [...checks.map(({ detail }) => detail), cause].join('\n') };
+    const { verdict, summary, checks, cause } = await bench.lab('run', args, { env }).result();
+    return { verdict, summary, details: [...checks.map(({ detail }) => detail), cause].join('\n') };
   }
 
   function experimentWith(name: string, source: string) {
@@ -195,5 +195,70 @@ describe('a TCP run on a slow machine', () => {
     const { verdict, details } = await runWith({}, file);
     expect(verdict, details).to.equal('fail');
     expect(details).to.include('endless.mjs:3');
+  });
+
+  it('passes the starter protocol despite lag and a crash, says how late it was, and rechecks the same', async () => {
+    const { verdict, summary } = await runWith(
+      { LAG_MS: '20' },
+      join(REPO_ROOT, 'examples/protocol/start.yaml'),
+      'seed=3',
+    );
+    expect(verdict, summary).to.equal('pass');
+    expect(summary).to.match(/\d m?s late/);
+    expect(
+      await bench.lab('murmuration', ['report', 'runs/latest', '--check', '--json']).result(),
+    ).to.include({ verdict, summary });
+  });
+
+  it('fails a short timeout only if it is too short without lag', async () => {
+    const late = await runWith({ LAG_MS: '40' }, fixture('minimum.yaml'));
+    const short = await runWith({ LAG_MS: '15' }, fixture('minimum.yaml'), 'network.delayMs=300');
+    expect(late.verdict, late.details).not.to.equal('fail');
+    expect(short.verdict, short.details).to.equal('fail');
+  });
+
+  for (const LAG_MS of ['', '80'])
+    it(`runs a program again only if it says so (${LAG_MS || 0} ms of lag)`, async () => {
+      const JOURNAL = bench.path(`journal${LAG_MS}.log`);
+      const { verdict, details } = await runWith({ JOURNAL, LAG_MS }, fixture('journal.yaml'));
+      expect(verdict, details).to.equal('pass');
+      expect(readFileSync(JOURNAL, 'utf8')).to.equal(
+        'started\n'.repeat(/simulated too.*late/.test(details) ? 6 : 3),
+      );
+    });
+
+  for (const [problem, action] of [
+    ["couldn't run", 'sys.exit(1)'],
+    ['ran out of memory', 'os.kill(os.getppid(), signal.SIGABRT)'],
+  ] as const)
+    it(`keeps a late pass if the simulation ${problem}`, async () => {
+      const JOURNAL = bench.path(problem);
+      writeFileSync(JOURNAL, '');
+      // The journal has lines only once the TCP run is over.
+      const source = readFileSync(fixture('journal.py'), 'utf8').replace(
+        '    effects = []',
+        `$&
+    if '"init"' in line and os.path.getsize(os.environ["JOURNAL"]):
+        import signal; ${action}`,
+      );
+      const file = bench.experiment('once.yaml', {
+        experiment: 'protocol',
+        protocol: { program: ['python3', './once.py'] },
+        nodes: { count: 1 },
+      });
+      writeFileSync(
+        bench.path('once.py'),
+        source.replace('        effects = [{', '        import time; time.sleep(0.1)\n$&'),
+      );
+      const { verdict, details } = await runWith({ JOURNAL }, file);
+      expect(verdict, details).to.equal('pass');
+      expect(details).to.include(problem);
+    });
+
+  it("delivers messages to self without delay, and doesn't pass an endless chain of them", async () => {
+    expect((await runWith({}, fixture('drain.yaml'))).verdict).to.equal('pass');
+    const { verdict, details } = await runWith({}, fixture('forward.yaml'));
+    expect(verdict, details).to.equal('unknown');
+    expect(details).to.include('failed in the simulator');
   });
 });

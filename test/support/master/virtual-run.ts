@@ -11,6 +11,9 @@ import { planRun } from '../../../pkg/lab/planner.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { FakeClock } from '../fakes.ts';
 import { ScriptedNodes } from './scripted-nodes.ts';
+import { faultsOf } from '../../../pkg/experiment/schema/nodes.ts';
+import { randomCrashesOf } from '../../../pkg/experiment/crashes.ts';
+import type { FaultControl } from '../../../pkg/lab/fault-runner.ts';
 
 /** An action that a test performs `atMs` milliseconds after the master is created. */
 export type Intervention = readonly [
@@ -46,6 +49,8 @@ class VirtualRunClock implements RunClock {
 
 /** The simulated machine that hosts the whole run. */
 class VirtualMachine {
+  /** The live view's controls. */
+  faults: FaultControl | undefined;
   readonly listeners = new Set<() => void>();
   readonly #time: FakeClock;
   #cpuMs = 0;
@@ -96,7 +101,9 @@ export async function virtualRun(
       ...UNUSED_NETWORK,
       limits: plan.config.network,
       header: {},
-      allowOverBudget: false,
+      allowOverBudget: faultsOf(plan.config).allowOverBudget === true,
+      randomCrashes: randomCrashesOf(plan),
+      control: (faults) => (machine.faults = faults),
       start: { by: byHand ? 'hand' : 'master' },
       log: () => undefined,
       observe(event) {

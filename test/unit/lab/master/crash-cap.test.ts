@@ -1,0 +1,73 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { NodeId } from '../../../../pkg/core/ids.ts';
+import {
+  agreementPlan,
+  virtualRun,
+  type Intervention,
+} from '../../../support/master/virtual-run.ts';
+
+const STUCK: Intervention = [0, (nodes) => (nodes.isStuck = true)];
+const kill = (id: NodeId, atMs = 100): Intervention => [
+  atMs,
+  (nodes) => nodes.signal(id, 'SIGKILL'),
+];
+const crash = (id: NodeId, atMs: number): Intervention => [
+  atMs,
+  (nodes) => nodes.crashAsPlanned(id),
+];
+const planWith = (faults: object) => agreementPlan(2, { faults, master: { runMs: 1500 } });
+
+describe('random crashes, when someone else crashes a node,', () => {
+  const plan = planWith({ crash: { probability: 0.05 } });
+  const { ids, crashes } = plan.setup.plan;
+  const [first, last] = crashes
+    .toSorted((a, b) => a.afterSends - b.afterSends)
+    .map(({ node }) => node) as [NodeId, NodeId];
+  const other = ids.find((id) => id !== first && id !== last)!;
+
+  it('lose their last crash, and the trace says which', async () => {
+    const { records, nodes } = await virtualRun(plan, STUCK, kill(other));
+    expect(
+      records.filter(({ kind }) => kind === 'spared').map(({ id, lost }) => [id, lost]),
+    ).to.deep.equal([[last, other]]);
+    expect(ids.filter((id) => nodes.processOf(id)!.has('spare'))).to.deep.equal([last]);
+  });
+
+  it('lose it as soon as the link to a manually started node goes down', async () => {
+    const start: Intervention = [0, (nodes) => ids.map((id) => nodes.startByHand(id))];
+    const { records } = await virtualRun({ ...plan, byHand: true }, STUCK, start, kill(other));
+    expect(records.find(({ kind }) => kind === 'spared')!.at).to.be.below(110);
+  });
+
+  it('lose another crash if the spared node hears too late', async () => {
+    expect((await virtualRun(plan, STUCK, kill(other), crash(last, 102))).spared).to.deep.equal([
+      first,
+    ]);
+  });
+
+  it('stay if the node was going to crash anyway, or if the plan is explicit', async () => {
+    const runs = [
+      await virtualRun(plan, STUCK, kill(first)),
+      await virtualRun(planWith({ plan: crashes }), STUCK, kill(other)),
+    ];
+    expect(runs.map(({ spared, lost }) => [spared!.length, lost!.length])).to.deep.equal([
+      [0, 1],
+      [0, 1],
+    ]);
+  });
+
+  it('make the live view refuse a crash once they have used up f', async () => {
+    const click: Intervention = [
+      200,
+      (_nodes, _master, { faults }) => {
+        expect(() => faults!.inject({ kind: 'crash' }, [other])).to.throw(
+          'faults.crash.probability',
+        );
+        faults!.inject({ kind: 'pause' }, [other]);
+      },
+    ];
+    const { injected } = await virtualRun(plan, STUCK, crash(first, 50), crash(last, 60), click);
+    expect(injected!.map(({ action }) => action.kind)).to.deep.equal(['pause']);
+  });
+});
