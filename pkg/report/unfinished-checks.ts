@@ -1,9 +1,9 @@
 /** Merges the checks that are inconclusive only because the run was cut short, so that we give the reason once. */
-import type { Finding } from '../checkers/check.ts';
+import type { CheckLine } from './page.ts';
 import { RUN_UNFINISHED, saysOnlyUnfinished } from '../core/stored-phrases.ts';
 import { count, joinWords } from '../core/wording.ts';
 
-type Line = Pick<Finding, 'name' | 'verdict' | 'detail'>;
+type Line = Pick<CheckLine, 'name' | 'verdict' | 'detail'>;
 
 export function withUnfinishedMerged<C extends Line>(checks: readonly C[]): readonly (C | Line)[] {
   const merged = checks.filter(

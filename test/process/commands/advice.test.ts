@@ -33,7 +33,7 @@ describe("a newcomer's first commands", () => {
       'data:text/javascript,Object.assign(process.stdout, { isTTY: true, columns: 80, hasColors: () => false })';
     const args = ['--import', terminal, join(REPO_ROOT, 'cmd/run.js'), fixture('delays.yaml')];
     const stdout = execFileSync(process.execPath, args, { cwd: folder(), encoding: 'utf8' });
-    expect(stdout).to.include('9278').and.not.include('4 of 4');
+    expect(stdout).to.include('9278').and.not.include('Passed');
   });
 
   it('tell the ends of a narrow range apart', async () => {
