@@ -25,7 +25,10 @@ await here.node.start();
 const get = ({ ip, port }, service, key) =>
   here.local.comm.send([key], { node: { ip, port }, service, method: 'get' });
 
-const group = await get(master, 'groups', 'nodes');
+const group = await get(master, 'groups', 'nodes').catch((error) => {
+  console.error(`Can't reach the master. Is the run in progress? (${error.message})`);
+  process.exit(1);
+});
 const lines = Object.values(group).map(async (node) => {
   const name = `${node.id} at ${node.ip}:${node.port}`;
   try {

@@ -85,6 +85,6 @@ export class FaultBudget {
       return `${names(killed)} crashed unexpectedly, and the graph's fault tolerance was only checked for the nodes in faults.liars`;
     const faulty = killed.length === 0 ? 0 : this.faultyAmong(nodes).length;
     if (faulty <= this.f) return undefined;
-    return `the run had ${count(faulty, 'faulty node')} (limit: ${this.f}), including ${names(killed)}, which crashed unexpectedly`;
+    return `the total reached ${count(faulty, 'faulty node')} (limit: ${this.f}), including ${names(killed)}, which crashed unexpectedly`;
   }
 }

@@ -1,7 +1,7 @@
 /** A minimal progress view. In a terminal, it redraws two lines. When piped, it prints one line per event. */
 import type { RunEvent } from '../run-event.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { faultText } from './fault-text.ts';
+import { crashRecordText, faultText } from './fault-text.ts';
 import { phaseLines } from './run-progress.ts';
 import { truncate, runHeading } from './text.ts';
 import { Timeline } from '../../trace/timeline.ts';
@@ -50,7 +50,9 @@ export class LineProgressView {
     this.#timeline.observe(record);
     if (record.kind === 'crash') return [`${record.node} crashed`];
     const line =
-      record.kind === 'fault' ? faultText(record, this.#timeline) : this.#describe(record);
+      record.kind === 'fault'
+        ? faultText(record, this.#timeline)
+        : (crashRecordText(record) ?? this.#describe(record));
     return line === undefined ? [] : [line];
   }
 }

@@ -159,4 +159,16 @@ describe('faults injected during a run', () => {
     const { faults } = loadConfig({ file: join(path, 'config.yaml') });
     expect(faults).to.have.property('allowOverBudget', true);
   });
+
+  it("replace the victim's own planned crash in the stored experiment", async () => {
+    const faults = { plan: [{ node: 'n1', afterSends: 1000 }] };
+    const { result } = await run(
+      { ...experiments['agreement']!(), faults },
+      ({ node, seq }, control) => {
+        if (node === N1 && seq === 0) control.inject({ kind: 'crash' }, [N1]);
+      },
+    );
+    expect(result.verdict).to.equal('pass');
+    expect(result.config.faults.schedule).to.have.lengthOf(1);
+  });
 });

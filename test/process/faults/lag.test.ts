@@ -259,6 +259,6 @@ describe('a TCP run on a slow machine', () => {
     expect((await runWith({}, fixture('drain.yaml'))).verdict).to.equal('pass');
     const { verdict, details } = await runWith({}, fixture('forward.yaml'));
     expect(verdict, details).to.equal('unknown');
-    expect(details).to.include('failed in the simulator');
+    expect(details).to.include('failed in the simulator').and.include('sent itself');
   });
 });

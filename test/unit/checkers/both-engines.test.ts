@@ -13,8 +13,17 @@ function compare(
   simulated: Record<string, Verdict>,
   lag = {},
   faults = [CRASH],
+  wasStopped = false,
 ) {
-  const facts = [...faults, { kind: 'end', orderly: true, lag: { ...NO_LAG, maxMs: 400, ...lag } }];
+  const facts = [
+    ...faults,
+    {
+      kind: 'end',
+      orderly: true,
+      simulated: { verdicts: [], wasStopped },
+      lag: { ...NO_LAG, maxMs: 400, ...lag },
+    },
+  ];
   const timeline = Timeline.of(
     facts.map((fact, seq) => ({ ...fact, node: MASTER, seq, at: millis(0) })),
   );
@@ -46,6 +55,16 @@ describe('a TCP run that was simulated too', () => {
     ['only the simulator has a verdict', 'unknown', { verdict: 'unknown' }, { a: 'pass' }],
     ['an unconfirmed pass had a fault', 'unknown', {}, {}],
     ['an unconfirmed pass had no faults', 'pass', {}, {}, {}, []],
+    [
+      'the simulation timed out, and lag outlasted a timer',
+      'unknown',
+      {},
+      {},
+      { timerMs: 100 },
+      [],
+      true,
+    ],
+    ['the simulation timed out, and there were no timers', 'pass', {}, {}, {}, [], true],
     ['an unconfirmed pass skipped work', 'unknown', {}, {}, { missingMs: 9 }, []],
     ['an unconfirmed pass was saturated', 'pass', {}, {}, { missingMs: 9, isSaturated: true }],
     ['an unconfirmed failure was late', 'unknown', { verdict: 'fail' }, {}, {}, []],

@@ -51,7 +51,12 @@ describe('random crashes, when someone else crashes a node,', () => {
       await virtualRun(plan, STUCK, kill(first)),
       await virtualRun(planWith({ plan: crashes }), STUCK, kill(other)),
     ];
-    expect(runs.map(({ spared, lost }) => [spared!.length, lost!.length])).to.deep.equal([
+    expect(
+      runs.map(({ records, lost }) => [
+        records.filter(({ kind }) => kind === 'spared').length,
+        lost!.length,
+      ]),
+    ).to.deep.equal([
       [0, 1],
       [0, 1],
     ]);
