@@ -30,7 +30,7 @@ describe("a newcomer's first commands", () => {
 
   it('keep the only column that varies in a narrow table', () => {
     const terminal =
-      'data:text/javascript,Object.assign(process.stdout, { isTTY: true, columns: 80, hasColors: () => false })';
+      'data:text/javascript,import tty from "node:tty"; tty.isatty = () => true; process.stdout.columns = 80';
     const args = ['--import', terminal, join(REPO_ROOT, 'cmd/run.js'), fixture('delays.yaml')];
     const stdout = execFileSync(process.execPath, args, { cwd: folder(), encoding: 'utf8' });
     expect(stdout).to.include('9278').and.not.include('Passed');

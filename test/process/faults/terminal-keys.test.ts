@@ -55,7 +55,7 @@ describe('a run over TCP', () => {
     expectMentions(summary, 'suspended');
   });
 
-  it('is inconclusive when one node ignores a request while another node is slow', async () => {
+  it('fails, as the simulator does, when one node ignores a request while another node is slow', async () => {
     const base = folder();
     const [program, file] = [join(base, 'slow.mjs'), join(base, 'slow.yaml')];
     writeFileSync(
@@ -79,12 +79,7 @@ describe('a run over TCP', () => {
     };
     writeFileSync(file, JSON.stringify({ experiment: 'protocol', protocol, nodes: { count: 2 } }));
     const { verdict, checks } = await resultOf([file], () => undefined);
-    expect(verdict).to.equal('unknown');
-    expectMentions(
-      checks.find(({ name }) => name === 'termination')!.detail,
-      'n2',
-      'respond',
-      'late',
-    );
+    expect(verdict).to.equal('fail');
+    expectMentions(checks.find(({ name }) => name === 'termination')!.detail, 'n2', 'respond');
   });
 });

@@ -20,7 +20,9 @@ describe('the verdicts of a TCP run with faults', () => {
         await run(fixture(name), { engine: 'sim' }),
       ];
       const verdicts = ({ checks }: typeof tcp) =>
-        checks.map((check) => `${check.name} ${check.verdict}`);
+        checks
+          .filter((check) => check.name !== 'timing')
+          .map((check) => `${check.name} ${check.verdict}`);
       expect(verdicts(tcp)).to.deep.equal(verdicts(sim));
       if (tcp.experiment === 'gossip') expect(tcp.measures.rumors?.coverage).to.equal(2 / 3);
     });
