@@ -1,7 +1,7 @@
 /** Generates the network splits for `faults.liars.strategy: twins` from the seed. */
 import type { Random } from '../core/random.ts';
 import type { ScheduledFault } from '../faults/schedule.ts';
-import { delayBounds } from './delays.ts';
+import { delayBounds, usedDelays } from './delays.ts';
 import type { Experiment } from './experiment.ts';
 import { honestIds } from './schema/nodes.ts';
 
@@ -23,7 +23,7 @@ export function drawTwinSplits(experiment: Experiment, random: Random): readonly
   const usualMs = isListed ? 0 : (protocol.forMs ?? master.runMs / 2) / 2;
   const { splitForMs = usualMs, hold = true } = faults.liars;
   const endMs = Math.min(splitForMs, master.runMs);
-  const { delayMs } = network;
+  const delayMs = usedDelays({ network, nodes: experiment.nodes });
   const delay = Math.max(
     1,
     typeof delayMs === 'object' && 'mean' in delayMs ? delayMs.mean : delayBounds(delayMs).max / 2,

@@ -28,7 +28,11 @@ export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): s
 
 /** Lists all the metrics for comparing an experiment's runs. The order matches the output files. */
 export function metricsOf<K extends KindName>(experiment: Experiment<K>): readonly Metric[] {
-  const own = ownMetricsOf(experiment).map((name): Metric => ({ name, mayLack: true }));
+  const own = ownMetricsOf(experiment).map((name): Metric => ({
+    name,
+    mayLack: true,
+    optional: true,
+  }));
   return [...kindOf<K>(experiment).search.metrics, ...own, { name: 'runMs' }];
 }
 

@@ -2,6 +2,7 @@
 import { kindOf } from '../kinds/kind-lookup.ts';
 import type { RunPlan } from '../experiment/plan.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiment/experiment.ts';
+import { bundle } from '../experiment/user-code/bundle.ts';
 
 /** @returns the experiment with its paths pointing to the copies. */
 export function copyUserFiles<K extends KindName>(
@@ -10,9 +11,11 @@ export function copyUserFiles<K extends KindName>(
   write: (name: string, text: string) => void,
 ): ExperimentConfig<K> {
   const needed = kindOf<K>(config).userCodeFilesOf?.(setup.plan);
-  if (needed === undefined) return config;
-  for (const [name, text] of Object.entries(needed.files)) write(name, text);
-  return needed.withLocalPaths(config);
+  for (const [name, text] of Object.entries(needed?.files ?? {})) write(name, text);
+  const local = needed?.withLocalPaths(config) ?? config;
+  if (config.measures === undefined) return local;
+  write('measures.js', bundle(config.measures, 'measures'));
+  return Object.assign({}, local, { measures: './measures.js' });
 }
 
 /** Lists the files that `copyUserFiles` writes. They're the same for every seed. */

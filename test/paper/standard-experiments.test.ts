@@ -30,7 +30,9 @@ const EXPECTED: Readonly<
 describe("the commands in a standard experiment's header comment", () => {
   const folder = temporaryFolders();
   const files = ['examples/papers', 'test/fixtures/papers'].flatMap((base) =>
-    readdirSync(join(REPO_ROOT, base)).map((name) => join(REPO_ROOT, base, name)),
+    readdirSync(join(REPO_ROOT, base))
+      .filter((name) => name.endsWith('.yaml'))
+      .map((name) => join(REPO_ROOT, base, name)),
   );
 
   for (const file of files) {

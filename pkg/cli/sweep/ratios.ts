@@ -1,4 +1,4 @@
-/** Adds a ratio, such as `sent/nodes.count`, to the metrics of a stored sweep. */
+/** Adds a ratio, such as `sent/nodes.count`, or a setting, such as `f`, to the metrics of a stored sweep. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { combinationsOf } from '../../config/combinations.ts';
@@ -7,7 +7,7 @@ import { groupBy } from '../../core/maps.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
 import { summarize } from '../../lab/sweep/stats.ts';
 import { UsageError } from '../command.ts';
-import { namesOf, sweptFields } from './swept-fields.ts';
+import { fieldsNamed, namesOf, sweptFields } from './swept-fields.ts';
 import { parsePath } from '../../config/overrides.ts';
 import { valueAt } from '../../experiment/schema/problem.ts';
 
@@ -24,7 +24,7 @@ export function withRatio(report: SweepReport, folder: string, name = ''): Sweep
   if (above === undefined || below === undefined || metrics.has(name)) return report;
   const file = join(folder, 'runs.csv');
   if (!existsSync(file))
-    throw new UsageError(`--y ${name} needs ${file}. Run the sweep again to write it.`);
+    throw new UsageError(`${name} needs ${file}. Run the sweep again to write it.`);
   const [head = [], ...rows] = linesIn(readFileSync(file, 'utf8')).content.map(({ text }) =>
     cellsIn(text, 'comma'),
   );
@@ -34,7 +34,7 @@ export function withRatio(report: SweepReport, folder: string, name = ''): Sweep
     const setting = settingOperand(report, word);
     if (setting !== undefined) return setting;
     throw new UsageError(
-      `In --y ${name}, ${word} isn't a metric or a numeric setting in the experiment file. The metrics are ${[...metrics].join(', ')}.`,
+      `In ${name}, ${word} isn't a metric or a numeric setting in the experiment file. The metrics are ${[...metrics].join(', ')}.`,
     );
   };
   const [numerator, denominator] = [operandOf(above.trim()), operandOf(below.trim())];
@@ -50,11 +50,29 @@ export function withRatio(report: SweepReport, folder: string, name = ''): Sweep
   return { ...report, cells };
 }
 
+/** Adds a numeric setting that isn't swept. Returns the report unchanged if `name` is anything else. */
+export function withSetting(report: SweepReport, name = ''): SweepReport {
+  const isTaken =
+    name === '' ||
+    fieldsNamed(sweptFields(report.cells, new Map()), name).length > 0 ||
+    report.cells.some(({ measured }) => name in measured);
+  const setting = isTaken ? undefined : settingOperand(report, name);
+  if (setting === undefined) return report;
+  const cells = report.cells.map((cell) => ({
+    ...cell,
+    measured: { ...cell.measured, [name]: summarize([setting(cell, [])]) ?? null },
+  }));
+  return { ...report, cells };
+}
+
 /** Reads a setting from each combination, because even one that isn't swept can depend on one that is. */
 function settingOperand({ config, cells }: SweepReport, word: string): Operand | undefined {
   const swept = sweptFields(cells, new Map()).filter((field) => namesOf(field).includes(word));
   if (swept.length === 1 && swept[0]?.numberOf !== undefined) return swept[0].numberOf;
-  const values = combinationsOf(config).map(({ data }) => valueAt(data, parsePath(word) ?? []));
+  const path = parsePath(word) ?? [];
+  const values = combinationsOf(config).map(
+    ({ data }) => valueAt(data, path) ?? valueAt(data, [config.experiment, ...path]),
+  );
   return cells.every(({ cell }) => typeof values[cell] === 'number')
     ? ({ cell }) => Number(values[cell])
     : undefined;

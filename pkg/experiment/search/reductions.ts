@@ -3,7 +3,7 @@
  * smaller schedule entries, and different seeds.
  */
 import { nodeIds, byzantineIds, kindSetting } from '../schema/nodes.ts';
-import { delayBounds } from '../delays.ts';
+import { delayBounds, usedDelays } from '../delays.ts';
 import type { CommonExperiment, KindName } from '../experiment.ts';
 import { restrictToNodes, nodesOfEntry } from './subset.ts';
 import type { ScheduleEntry } from '../schema/schedule-entry.ts';
@@ -63,7 +63,7 @@ function* simplerLinks<C extends CommonExperiment>(config: C): Generator<C, void
   if (delayMs === 0) return;
   yield { ...config, network: { ...network, delayMs: 0 } };
   if (typeof delayMs === 'number') return;
-  const typical = 'mean' in delayMs ? delayMs.mean : delayBounds(delayMs).max;
+  const typical = 'mean' in delayMs ? delayMs.mean : delayBounds(usedDelays(config)).max;
   yield { ...config, network: { ...network, delayMs: typical } };
   if ('min' in delayMs && delayMs.max > 10) {
     yield { ...config, network: { ...network, delayMs: { min: 0, max: 10 } } };

@@ -1,6 +1,6 @@
 /**
  * Converts a trace to tables: `messages`, `rounds` (a row per node and round), `rumors` (a row per node and rumor), and
- * `events` (everything else). Tables with no rows are omitted.
+ * `events` (everything else). The result's `curves` are a table too. Tables with no rows are omitted.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -18,7 +18,7 @@ interface ExportRow {
 }
 
 /** The record kinds that hold a node's value at the start of a round or after an averaging cycle. */
-const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average']);
+const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average', 'estimate']);
 
 const COMMON_FIELDS: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
 
@@ -61,6 +61,8 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
   }
   messages.end();
   rumors.end();
+  for (const [curve, values] of Object.entries(result.curves ?? {}))
+    for (const [step, value] of values.entries()) add('curves', { curve, step, value });
   yield* rows;
 }
 

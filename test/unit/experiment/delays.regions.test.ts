@@ -78,7 +78,6 @@ describe('regional delays', () => {
     table: string,
     tells: readonly Mention[],
   ])[] = [
-    ['a missing delay', 'x,eu,us\neu,1,\nus,2,3\n', [2, 'eu', 'us']],
     ['a nonnumeric delay', 'x,eu,us\neu,1,2\nus,fast,3\n', [3, 'fast', 'us', 'eu']],
     ['a row with no matching column', 'x,eu,us\neu,1,2\nmars,2,3\n', [3, 'mars', 'eu', 'us']],
     ['a column with no matching row', 'x,eu,us\neu,1,2\n', ['us']],

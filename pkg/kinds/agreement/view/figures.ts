@@ -99,6 +99,7 @@ function valuesFigure(
   apart: number,
 ): LinesFigure {
   const { honest } = history;
+  const overshoots = history.plan.overshoots === true;
   const allowed = allowedRange(history);
   const [low, high] = [toNumber(allowed.low), toNumber(allowed.high)];
   const flat = rows.findIndex(({ spread }) => toNumber(spread) < (high - low) * VISIBLE);
@@ -118,9 +119,11 @@ function valuesFigure(
     title: valuesTitle(history, rows, allowed),
     caption:
       'Each line is a node. ' +
-      (proven.length === 0
-        ? 'Values must stay inside the band, which is the range of honest inputs.'
-        : 'Values must stay inside the outer band, which is the range of honest inputs. The width of the inner band is the proven bound on the spread.') +
+      (overshoots
+        ? 'The rule may leave the band that shows the range of honest inputs.'
+        : proven.length === 0
+          ? 'Values must stay inside the band, which is the range of honest inputs.'
+          : 'Values must stay inside the outer band, which is the range of honest inputs. The width of the inner band is the proven bound on the spread.') +
       (lies.length === 0 ? '' : ' Diamonds are values sent by Byzantine nodes.') +
       (rest === 0
         ? ''
@@ -130,7 +133,7 @@ function valuesFigure(
     y: { name: 'value' },
     areas: [
       {
-        name: 'allowed values',
+        name: overshoots ? 'range of inputs' : 'allowed values',
         role: 'bound',
         points: [0, last].map((round) => [round, low, high]),
       },

@@ -25,7 +25,7 @@ describe('delaysIn', () => {
 
   it('names the key that would make a file readable', () => {
     expect(() => delaysIn(`${LINKS}\n1,4,20\n2,4,30\n3,4,70`, {})).to.throw('format: edges');
-    expect(() => delaysIn(`source,target,weight\n${LINKS}`, {})).to.throw('column: weight');
+    expect(() => delaysIn(`source,target,weight\n${LINKS}`, {})).to.throw('column: NAME');
     expect(() => delaysIn(LINKS, { format: 'matrix', column: 3 })).to.throw('column');
   });
 });

@@ -43,14 +43,17 @@ describe('matrixIn', () => {
     });
   }
 
-  it('reads empty cells as zero in a sparse weight matrix, but rejects them as delays', () => {
+  it('reads empty cells as zero in a sparse weight matrix, but as gaps in delays', () => {
     const text = ',a,b,c\na,0.5,0.5,\nb,0.25,0.5,0.25\nc,,0.5,0.5\n';
     expect(numbersIn(text, 'weights')[0]).to.deep.equal([0.5, 0.5, 0]);
-    expectRejected(() => numbersIn(text, 'delays'), 2, 'a', 'c');
+    expect(matrixIn(text, 'delays', {}).entries[0]).to.deep.equal(['0.5', '0.5', '']);
   });
 
-  it('rejects a matrix in which just one entry is missing', () => {
-    expectRejected(() => numbersIn(',eu,us\neu,1,40\nus,45,\n', 'delays'), 3, 'us');
+  it('never reads a single missing entry as zero', () => {
+    expect(matrixIn(',eu,us\neu,1,40\nus,45,\n', 'delays', {}).entries[1]).to.deep.equal([
+      '45',
+      '',
+    ]);
     expectRejected(() => numbersIn('0.5,0.1,0.4\n0.2,,0.4\n0.3,0.1,0.6\n', 'weights'), 2);
   });
 

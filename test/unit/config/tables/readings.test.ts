@@ -26,7 +26,13 @@ function numbersTrial(seed: number, use: 'delays' | 'weights'): Trial {
   const file = generateMatrix(seed, use);
   return {
     ...file,
-    read: () => matrixIn(file.text, use, {}).entries.map((row) => row.map(Number)),
+    // A damaged delay may be read as a gap, which is rejected later if its link is in use.
+    read: () =>
+      matrixIn(file.text, use, {}).entries.map((row, i) =>
+        row.map((cell, j) =>
+          cell === '' && file.isDamaged ? file.numbers[i]?.[j] : Number.parseFloat(cell),
+        ),
+      ),
   };
 }
 
