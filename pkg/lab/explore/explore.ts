@@ -45,6 +45,7 @@ export function* exploreExperiment<K extends KindName>(
     const message = `The model checker doesn't support ${config.experiment} experiments. Use the sim command to test random seeds instead.`;
     throw new LabError('ERR_EXPLORE', message);
   }
+  assertBacklog(settings.backlog, config.experiment);
   const { states: statesMax = STATES.usual, replay: prefix } = settings;
   const watch = new ResourceWatch(settings);
   const limits = { statesMax, prefix, grouping, shouldStop: () => watch.reached !== undefined };
@@ -69,6 +70,19 @@ export function* exploreExperiment<K extends KindName>(
   if (!found.complete)
     return { verdict: 'unknown', ...found, leftOut, stoppedBy: watch.reached ?? 'states' };
   return { verdict: leftOut.length === 0 ? 'pass' : 'unknown', ...found, leftOut };
+}
+
+function assertBacklog(backlog: number | undefined, kind: KindName): void {
+  if (backlog === undefined) return;
+  if (!Number.isInteger(backlog) || backlog < 1)
+    throw new LabError(
+      'ERR_EXPLORE',
+      `backlog must be an integer of at least 1, but got ${backlog}.`,
+    );
+  if (kind !== 'protocol') {
+    const message = `A backlog applies only to custom protocols, not to ${kind} experiments. Remove --backlog.`;
+    throw new LabError('ERR_EXPLORE', message);
+  }
 }
 
 function replayText(prefix: readonly string[], { depth, complete }: Exploration): string {

@@ -35,6 +35,8 @@ describe('the model checker', () => {
     'ben-or',
     'srikanth-toueg',
     'bracha-toueg',
+    'own-commit',
+    'floodset',
   ]) {
     it(`passes the "${name}" protocol`, () => {
       expect(explored(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
@@ -57,6 +59,8 @@ describe('the model checker', () => {
 
   for (const [name, check, ...sets] of [
     ['amnesia', 'agreement', RESTART],
+    ['own-commit', 'applied once', bug('true')],
+    ['floodset', 'agreement', bug('true')],
     ['srikanth-toueg', 'unforgeable', bug('true')],
     ['approximate', 'agreement', bug('small quorum')],
     ['own-copy', 'linearizable'],

@@ -48,7 +48,8 @@ export function growthOf(nodes: LocalStateSpace): Growth | undefined {
       `, mostly because its timers (${joinWords([...names].slice(0, 5))}) can overlap in many ways. Give the timers more similar durations.`,
     );
   }
-  if (memories > 2 * snapshots.length)
+  const digests = new Set(locals.map(({ memory }) => memory.split(' ', 1)[0]));
+  if (digests.size > 2 * snapshots.length)
     return growth(
       undefined,
       ', mostly because of variables outside node.state. If any of those variables is a counter or a list, limit how far it can grow.',
