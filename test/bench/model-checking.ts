@@ -43,14 +43,18 @@ function spinIn(folder: string): (() => Figures) | undefined {
   const call = (file: string, ...args: string[]) =>
     spawnSync(file, args, { cwd: folder, encoding: 'utf8' });
   copyFileSync(join(REPO_ROOT, 'test/bench/two-phase.pml'), join(folder, 'two-phase.pml'));
-  if (call('spin', `-DN=${NODES}`, '-a', 'two-phase.pml').status !== 0) return undefined;
+  // Without -o2, Spin would leave `heard` out of the state, because the model never reads it.
+  if (call('spin', '-o2', `-DN=${NODES}`, '-a', 'two-phase.pml').status !== 0) return undefined;
   if (call('cc', '-O2', '-DSAFETY', '-o', 'pan', 'pan.c').status !== 0) return undefined;
   return () => {
+    const start = performance.now();
     const { stdout } = call('./pan', '-w22');
+    const seconds = (performance.now() - start) / 1000;
+    if (!stdout.includes('errors: 0')) throw new Error(stdout);
     const read = (pattern: RegExp): number => Number(pattern.exec(stdout)?.[1]);
     return {
       states: read(/(\S+) states, stored/),
-      seconds: read(/elapsed time (\S+)/),
+      seconds,
       bytes: read(/(\S+)\s+total actual memory usage/) * 2 ** 20,
     };
   };
