@@ -9,6 +9,7 @@ import {
   type NodeInfo,
 } from '../../pkg/index.ts';
 import type { Change, GroupAnswer, GroupErrors, ServiceError } from '../../pkg/services/api.ts';
+import type { Node } from '../../pkg/user-code/index.ts';
 
 /** Whether two types are identical. `any` is identical only to itself. */
 type Same<A, B> =
@@ -80,6 +81,13 @@ function typed(config: DistributionConfig): void {
   same<typeof any.node, Distribution['node']>(true);
   // @ts-expect-error The value may be undefined.
   void any['mygroup'].status;
+}
+
+export function protocolTypes(node: Node<null, null>, stored: { readonly value: unknown }): void {
+  node.save(stored);
+  node.decide(stored.value);
+  // @ts-expect-error A function isn't data.
+  node.save({ value: () => 1 });
 }
 
 function methods(services: object): Record<string, string[]> {

@@ -6,6 +6,7 @@
 import { isRecord } from '../../core/json.ts';
 import { isWithin, keyOf, type Edit, type Syntax, type SyntaxNode } from '../../syntax/syntax.ts';
 import { arrowsUsingThis, PROBE, reportRead } from './module-rewriter.ts';
+import { isInChai } from './chai.ts';
 
 export interface HiddenVariable {
   readonly name: string;
@@ -45,7 +46,8 @@ export function hasSeparateFields(value: unknown): value is object {
 export function hiddenVariableEdits(syntax: Syntax, trapped: readonly string[]): readonly Edit[] {
   const keys = new Set(trapped.map(hiddenKeyOf));
   const trusted = trustedCode(syntax);
-  const isWatched = (node: SyntaxNode): boolean => !trusted.some((it) => isWithin(node, it));
+  const isWatched = (node: SyntaxNode): boolean =>
+    !isInChai(syntax, node) && !trusted.some((it) => isWithin(node, it));
   const captured = syntax.variables
     .filter(({ isCaptured, isTopLevel, scope }) => isCaptured && !isTopLevel && isWatched(scope))
     .map((it) => ({ ...it, site: `${it.name} ${it.scope.start}` }));

@@ -1,4 +1,5 @@
 /** A Python check sees a value that equals the node's, or it's inconclusive. */
+import { spawnSync } from 'node:child_process';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -10,6 +11,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const script = (value: string, holds: string) => `
 import json, threading
 from collections import defaultdict, deque, namedtuple
+from dataclasses import dataclass
 from enum import Enum
 from murmuration import Node, run
 Role = Enum("Role", "FOLLOWER LEADER")
@@ -17,6 +19,15 @@ class Box:
     def __init__(self): self.size = 1
 NOOP, Entry = Box(), namedtuple("LogEntry", "term")
 NOOP.inner, FIRST = Box(), Entry(0)
+@dataclass
+class Lease:
+    until: int
+class Vertex:
+    __slots__ = ("edges",)
+    def __init__(self, depth): self.edges = [Vertex(depth - 1)] * 4 if depth else []
+    def __repr__(self): return "vertex"
+class Bottom:
+    def __repr__(self): return "none"
 def local():
     return Enum("Local", "A")
 class Mine(Node):
@@ -94,6 +105,8 @@ describe('a Python check', () => {
     ['{0: 1}', '"0" not in x', 'fail'],
     ['{0: 1}', 'all(key != "0" for key in x)', 'unknown'],
     ['{2, 1}', 'x != [1, 2]', 'fail'],
+    ['{(1, 2)}', '[1, 2] in x', 'pass'],
+    ['Lease(1)', 'x != "Lease(until=1)"', 'unknown'],
     ['{2, 1}', 'x[0] == 1 and json.dumps(x)', 'pass'],
     ['Box()', 'x["size"] == x.get("size") == x.size and x == {"size": 1}', 'pass'],
   ] as const) {
@@ -106,6 +119,7 @@ describe('a Python check', () => {
 
   for (const [holds, warns] of [
     ['str(0) not in x.keys()', true],
+    ['str(0) in x.keys()', true],
     ['0 in x.keys()', false],
   ] as const) {
     it(`${warns ? 'gets a' : 'gets no'} warning about JSON for ${holds}`, async () => {
@@ -119,5 +133,64 @@ describe('a Python check', () => {
       'import logging\nlog = logging.getLogger("mine")\nlog.addHandler(logging.NullHandler())';
     const experiment = experimentOf(setup + script('len(log.handlers)', 'x == 1'));
     expect((await search(experiment, { runs: 5, jobs: 1 })).verdict).to.equal('pass');
+  });
+
+  const withBody = (value: string, body: string) =>
+    script(value, 'True').replace(/return \[\] if.*/, body);
+
+  for (const [body, verdict, detail] of [
+    ['assert x == 1', 'pass', /no violations/],
+    ['assert x == 2, "too small"', 'fail', /too small \(mine\.py:\d+\)/i],
+    ['assert run["typo"]', 'unknown', /KeyError/],
+    ['yield from []', 'pass', /no violations/],
+    ['yield "too small"', 'fail', /too small/i],
+  ] as const) {
+    it(`gives ${verdict} for ${body}`, async () => {
+      const finding = (await run(experimentOf(withBody('1', body)))).checks.at(-1)!;
+      expect(finding).to.include({ verdict }).and.have.property('detail').that.matches(detail);
+    });
+  }
+
+  async function recorded(source: string) {
+    return (await run(experimentOf(source))).nodes[0]?.state;
+  }
+
+  it('comes with a state that JavaScript sees as data', async () => {
+    const state = await recorded(
+      script('[Lease(5), deque([Entry(1)]), Vertex(0), Bottom(), Role.LEADER]', 'True'),
+    );
+    expect(state).to.deep.equal({ x: [{ until: 5 }, [[1]], { edges: [] }, 'none', 'Role.LEADER'] });
+  });
+
+  it('handles a graph with a trillion paths', async () => {
+    expect(
+      (await run(experimentOf(script('Vertex(20)', 'len(x.edges[3].edges) == 4')))).verdict,
+    ).to.equal('pass');
+  });
+
+  it('reads NumPy arrays, if NumPy is installed', async function () {
+    if (spawnSync('python3', ['-c', 'import numpy']).status !== 0) this.skip();
+    const source = (limit: number) =>
+      `import numpy as np${withBody('np.array([[1, 2], [3, 4]]).T', `return x[0].sum() < ${limit}`)}`;
+    expect(await recorded(source(5))).to.deep.equal({
+      x: [
+        [1, 3],
+        [2, 4],
+      ],
+    });
+    for (const [limit, verdict] of [
+      [5, 'pass'],
+      [4, 'fail'],
+    ] as const)
+      expect((await run(experimentOf(source(limit)))).verdict).to.equal(verdict);
+  });
+
+  it("doesn't pass a protocol whose handler is async", async () => {
+    const { checks } = await run(
+      experimentOf(script('1', 'True').replace('def message', 'async def message')),
+    );
+    expect(checks.find(({ verdict }) => verdict === 'fail')?.detail).to.include(
+      "message() can't be async",
+    );
   });
 });

@@ -3,9 +3,14 @@ import { inspect } from 'node:util';
 import { type Outcome, toSentence } from '../../../checkers/check.ts';
 import { LabError } from '../../../core/errors.ts';
 import { duration } from '../../../core/rounding.ts';
-import { UnreadableError, needsInternals } from '../../../user-code/sandbox/check-module.ts';
+import {
+  UnreadableError,
+  isAssertionError,
+  needsInternals,
+} from '../../../user-code/sandbox/check-module.ts';
 import type { Realm } from '../../../user-code/sandbox/realm.ts';
 import { ellipsize } from '../../../core/wording.ts';
+import { isInPackage } from '../../../user-code/sandbox/source-positions.ts';
 
 /** Converts the return value of a user's check into violation messages. */
 export function violationsIn(found: unknown, name: string): readonly string[] {
@@ -17,6 +22,19 @@ export function violationsIn(found: unknown, name: string): readonly string[] {
     if (at === undefined) return text;
     return `At ${duration(at)}${node === undefined ? '' : ` on ${node}`}: ${text}`;
   });
+}
+
+/** Calls a check or invariant, and returns a failed assertion as a violation. Any other error is a bug in the check. */
+export function callWithAssertions(realm: Realm, check: () => unknown): unknown {
+  try {
+    return check();
+  } catch (error) {
+    if (!isAssertionError(error)) throw error;
+    const { text, stack } = realm.describe(error);
+    const line = stack.find((frame) => !isInPackage(frame))?.replace(/:\d+(?: in .*)?$/, '');
+    const message = text.replace(/^AssertionError: /, '') || 'An assertion failed';
+    return line === undefined ? message : `${message} (${line})`;
+  }
 }
 
 /** Returns the message for a check's first violation, without the time or node. */
