@@ -41,6 +41,12 @@ def check(run):
     return [] if ${holds} else ["violated"]
 run(Mine, checks={"mine": check})`;
 
+const withBody = (value: string, body: string) =>
+  script(value, 'True').replace(/return \[\] if.*/, body);
+
+const withArray = (limit: number) =>
+  `import numpy as np${withBody('np.array([[1, 2], [3, 4]]).T', `return x[0].sum() < ${limit}`)}`;
+
 describe('a Python check', () => {
   const folder = temporaryFolders();
 
@@ -135,9 +141,6 @@ describe('a Python check', () => {
     expect((await search(experiment, { runs: 5, jobs: 1 })).verdict).to.equal('pass');
   });
 
-  const withBody = (value: string, body: string) =>
-    script(value, 'True').replace(/return \[\] if.*/, body);
-
   for (const [body, verdict, detail] of [
     ['assert x == 1', 'pass', /no violations/],
     ['assert x == 2, "too small"', 'fail', /too small \(mine\.py:\d+\)/i],
@@ -170,9 +173,8 @@ describe('a Python check', () => {
 
   it('reads NumPy arrays, if NumPy is installed', async function () {
     if (spawnSync('python3', ['-c', 'import numpy']).status !== 0) this.skip();
-    const source = (limit: number) =>
-      `import numpy as np${withBody('np.array([[1, 2], [3, 4]]).T', `return x[0].sum() < ${limit}`)}`;
-    expect(await recorded(source(5))).to.deep.equal({
+
+    expect(await recorded(withArray(5))).to.deep.equal({
       x: [
         [1, 3],
         [2, 4],
@@ -182,7 +184,7 @@ describe('a Python check', () => {
       [5, 'pass'],
       [4, 'fail'],
     ] as const)
-      expect((await run(experimentOf(source(limit)))).verdict).to.equal(verdict);
+      expect((await run(experimentOf(withArray(limit)))).verdict).to.equal(verdict);
   });
 
   it("doesn't pass a protocol whose handler is async", async () => {
