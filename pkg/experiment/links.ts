@@ -3,6 +3,7 @@ import type { Experiment } from './experiment.ts';
 import { nodeCount } from './schema/nodes.ts';
 import { type TopologyConfig, topologiesIn } from './schema/sections/topology.ts';
 import { fixedGraphOf } from './schema/topology.ts';
+import { valueAt } from './schema/problem.ts';
 
 /** Returns the graphs that an experiment's nodes communicate over. Empty if any node can send to any other. */
 export function topologiesOf(experiment: Experiment): readonly TopologyConfig[] {
@@ -12,6 +13,21 @@ export function topologiesOf(experiment: Experiment): readonly TopologyConfig[] 
   return [experiment.gossip, experiment.averaging].flatMap((section) =>
     [section?.topology].filter((graph) => graph !== undefined),
   );
+}
+
+/** Like `possibleLinks`, but adds the links that only carry acknowledgments, feedback, or membership probes. */
+export function linksWithReplies(experiment: Experiment): (node: number) => readonly number[] {
+  const receiversOf = possibleLinks(experiment);
+  if (experiment.experiment !== 'gossip') return receiversOf;
+  const { gossip, membership } = experiment;
+  const all = Array.from({ length: nodeCount(experiment) }, (_, node) => node);
+  if (membership !== undefined) return (node) => all.toSpliced(node, 1);
+  const hasReplies = gossip?.mode === 'spec' || valueAt(gossip, ['stop', 'feedback']) === true;
+  const graph =
+    hasReplies && gossip?.topology ? fixedGraphOf(gossip.topology, experiment) : undefined;
+  const senders = all.map((): number[] => []);
+  for (const node of all) for (const to of graph?.[node] ?? []) senders[to]?.push(node);
+  return (node) => [...receiversOf(node), ...(senders[node] ?? [])];
 }
 
 /** Returns the indices of the nodes that each node can send to. A graph that differs by run could have any link. */

@@ -35,6 +35,31 @@ describe('a measures file', () => {
       { 'm.mjs': `export default { ${source} }` },
     );
 
+  it('says that a figure leaves out a combination without values', async () => {
+    const project = measured(
+      { ...AGREEMENT, sweep: { 'nodes.count': [5, 6, 7], repeat: 2 } },
+      `list: ({ values }) => (values[0].length > 6 ? null : [1, 2]),
+      size: ({ values }) => (values[0].length > 6 ? null : values[0].length)`,
+    );
+    await project.command('run', 'a.yaml', '--out', 'out', '--set', 'faults.crash.probability=0');
+    for (const axes of [
+      ['--y', 'list'],
+      ['--y', 'sent', '--x', 'size'],
+    ]) {
+      const file = `${axes[1]}.svg`;
+      const { stderr } = await project.command(
+        'report',
+        'out',
+        '--to',
+        'svg',
+        ...axes,
+        '--out',
+        file,
+      );
+      expect(project.read(file), stderr).to.include('without 1 combination');
+    }
+  });
+
   for (const engine of ['sim', 'tcp'])
     it(`sees the result's complete rounds (${engine})`, async () => {
       const { curves, rounds } = await measured(

@@ -39,6 +39,23 @@ describe('published data', () => {
       expect(await placed(world(cell), ['Lima', 'Paris']).error()).to.include('from Lima to Paris');
   });
 
+  it('is rejected for a gap on a link that only carries replies', async () => {
+    const errorFor = (gossip: object) =>
+      projectIn(
+        folder(),
+        {
+          experiment: 'gossip',
+          nodes: { ids: ['a', 'b', 'c'] },
+          gossip: { topology: ['a > b', 'b > c', 'c > a'], ...gossip },
+          network: { delayMs: { regions: 't.csv' } },
+        },
+        { 't.csv': ',a,b,c\na,0,9,-1\nb,-1,0,9\nc,9,-1,0\n' },
+      ).error();
+    expect(await errorFor({ mode: 'push' })).to.equal('');
+    for (const gossip of [{ mode: 'spec' }, { mode: 'push', stop: { counter: 2 } }])
+      expect(await errorFor(gossip)).to.include('from a to c');
+  });
+
   it('gets a warning that says where a node without a region went', async () => {
     expect((await placed(world('9'), ['Milan', 'Paris']).run()).warnings.join()).to.include(
       'Milan is in Lima',
@@ -62,6 +79,7 @@ describe('published data', () => {
     ['A: B(8), C(5)\nB: A(8), C(1)\nC: A(5), B(1)\n', true],
     ['A: B(8) C(5)\nB: A(8) C(1)\nC: A(5) B(1)\n', true],
     ['hub: a, b, c\n', false],
+    ['sw1: host-1, host-2\nsw2: host-2, 10.0.0.3\n', false],
     ['a:7001,b:7001\nb:7001,c:7001\nc:7001,a:7001\n', false],
   ] as const)
     it(`gets ${isDoubtful ? 'a' : 'no'} warning or error for ${JSON.stringify(text)}`, async () => {

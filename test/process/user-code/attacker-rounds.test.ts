@@ -25,6 +25,9 @@ const GRAPHS = {
 const [INPUTS, ROUNDS] = [[10, 80, 25, 40, 95, 55, 70], 5];
 const [N, LIAR] = [INPUTS.length, INPUTS.length - 1];
 
+/** Only some seeds let a neighbor's message overtake its message from the round before. */
+const ENGINES = ['tcp', ...Array.from({ length: 40 }, () => 'sim' as const)] as const;
+
 function expectedRounds(sequence: number[][], attack: Attack): number[][] {
   const rows = [INPUTS.slice(0, LIAR)];
   for (let round = 0; round < ROUNDS; round++) {
@@ -58,7 +61,7 @@ describe('a defenseless rule under a custom attack', () => {
           'export default (_, { heard }) => heard.reduce((a, b) => a + b) / heard.length',
         );
         const sequence = offsets.map((each) => ({ kind: 'chord' as const, offsets: each }));
-        for (const [seed, engine] of (['tcp', 'sim', 'sim', 'sim'] as const).entries()) {
+        for (const [seed, engine] of ENGINES.entries()) {
           const { rounds } = await run(
             {
               experiment: 'agreement',
