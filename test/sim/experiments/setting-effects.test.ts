@@ -82,6 +82,7 @@ const NOT_TRIED: Readonly<Record<string, readonly string[]>> = {
     'faults.allowOverBudget',
   ],
   "Their effect depends on the user's code.": [
+    'measures',
     'gossip.mode.file',
     'gossip.mode.settings',
     'protocol.file',
