@@ -100,8 +100,8 @@ describe('a killed node', () => {
   it('counts only once against the fault budget if it was already Byzantine', async () => {
     const run = await runningLab({
       nodes: { count: 4, inputs: [0, 0.4, 0.6, 1] },
-      agreement: { model: 'sync-byzantine', rule: 'select', f: 1, epsilon: 0.01 },
-      network: { delayMs: 100, roundMs: 500 },
+      agreement: { model: 'sync-byzantine', rule: 'select', f: 1, epsilon: 0.001 },
+      network: { delayMs: 250, roundMs: 1000 },
       faults: { liars: { nodes: ['n4'], strategy: 'split-brain' } },
     });
     process.kill(pidOf(run, 'n4'), 'SIGKILL');
