@@ -39,18 +39,19 @@ describe('published data', () => {
       expect(await placed(world(cell), ['Lima', 'Paris']).error()).to.include('from Lima to Paris');
   });
 
+  const errorFor = (gossip: object) =>
+    projectIn(
+      folder(),
+      {
+        experiment: 'gossip',
+        nodes: { ids: ['a', 'b', 'c'] },
+        gossip: { topology: ['a > b', 'b > c', 'c > a'], ...gossip },
+        network: { delayMs: { regions: 't.csv' } },
+      },
+      { 't.csv': ',a,b,c\na,0,9,-1\nb,-1,0,9\nc,9,-1,0\n' },
+    ).error();
+
   it('is rejected for a gap on a link that only carries replies', async () => {
-    const errorFor = (gossip: object) =>
-      projectIn(
-        folder(),
-        {
-          experiment: 'gossip',
-          nodes: { ids: ['a', 'b', 'c'] },
-          gossip: { topology: ['a > b', 'b > c', 'c > a'], ...gossip },
-          network: { delayMs: { regions: 't.csv' } },
-        },
-        { 't.csv': ',a,b,c\na,0,9,-1\nb,-1,0,9\nc,9,-1,0\n' },
-      ).error();
     expect(await errorFor({ mode: 'push' })).to.equal('');
     for (const gossip of [{ mode: 'spec' }, { mode: 'push', stop: { counter: 2 } }])
       expect(await errorFor(gossip)).to.include('from a to c');

@@ -27,7 +27,7 @@ describe('gossip experiments', () => {
     expect(measures.rumors).to.include({ coverage: 0.5, all: 0 });
   });
 
-  it("measure crash detection time despite an unrelated fault, but not at a paused observer", async () => {
+  it('measure crash detection time despite an unrelated fault, but not at a paused observer', async () => {
     const crash = { fault: 'crash', nodes: ['n2'], atMs: 0 };
     const later = { fault: 'delay', atMs: 2900, forMs: 10, ms: 1 };
     const stopped = { fault: 'pause', nodes: ['n5'], atMs: 500, forMs: 7500 };
