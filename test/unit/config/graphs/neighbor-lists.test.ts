@@ -43,6 +43,20 @@ describe('lists of neighbors', () => {
     expect(edgesIn(text, { header: true })).to.equal('a-b,a-c,b-c');
   });
 
+  it('get a warning if the first line may be a title', () => {
+    const text = 'Adjacency list:\na: b, c\nb: c';
+    expect(graphIn(text, 'g.txt', {}).warnings.join()).to.include('header: true');
+    expect(edgesIn(text, { header: true })).to.equal('a-b,a-c,b-c');
+    expect(graphIn('c:\na: b, c\nb: c', 'g.txt', {}).warnings).to.deep.equal([]);
+  });
+
+  it('get a warning if a prefix hides the colon', () => {
+    const { warnings } = graphIn('Node 0: 1, 2\nNode 1: 0, 2', 'g.txt', {});
+    expect(warnings.join()).to.include('"Node 0: 1"');
+    const cities = 'New York: York, Leeds\nYork: New York, Leeds';
+    expect(graphIn(cities, 'g.txt', {}).warnings).to.deep.equal([]);
+  });
+
   it('belong to the node with their line number if rowLabels is false', () => {
     const options = { format: 'adjacency', rowLabels: false };
     expect(edgesIn('1 2\n\n3\n0', options)).to.equal('0-1,0-2,2-3,3-0');
