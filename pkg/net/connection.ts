@@ -70,6 +70,11 @@ export class Connection implements LinkSocket {
     else this.#upgradeToTls(socket, secure);
   }
 
+  /** The peer's address. A listener on all addresses sees IPv4 ones in their IPv6 form, which we undo. */
+  get remoteIp(): string | undefined {
+    return this.#socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '');
+  }
+
   get localIp(): string | undefined {
     return this.#socket.localAddress;
   }

@@ -13,6 +13,9 @@
  * a random token that identifies a process on a link (see `LinkPosition`). In `off` mode, the secret is empty and the
  * handshake proves nothing.
  *
+ * `hello` can also have the `port` that the dialer listens on. It isn't signed, because it's only a hint about where
+ * to start another handshake (see `reboot-watch.ts`).
+ *
  * Payloads are JSON and at most 1 KiB. Data from unauthenticated peers never reaches any other parser.
  */
 import { Buffer } from 'node:buffer';
@@ -28,6 +31,8 @@ import {
   asNodeId,
   asRecord,
   asString,
+  integer,
+  optional,
 } from '../wire/schema.ts';
 import type { SecurityMode } from './security-mode.ts';
 import type { UnknownRecord } from '../core/json.ts';
@@ -41,6 +46,7 @@ const ERROR_CODE = /^ERR_[A-Z_]{1,40}$/;
 const PRINTABLE_TEXT = /^[ -~]{1,300}$/;
 
 const text = string(TEXT_MAX);
+const optionalPort = optional(integer({ min: 1, max: 65_535 }));
 const proofFields = { received: asInteger, mac: text };
 const welcomeFrame = object({ from: asNodeId, session: text, nonce: text, ...proofFields });
 const proofFrame = object(proofFields);
@@ -54,6 +60,7 @@ export interface ProcessIdentity {
   readonly mode: SecurityMode;
   /** A secret that only the run's processes know. Empty if the security mode is `off`. */
   readonly secret: string;
+  readonly port?: number;
 }
 
 /** The state of the link to a peer, which this process reports during the handshake. */
@@ -74,6 +81,8 @@ export interface AuthenticatedPeer {
   readonly id: NodeId;
   readonly session: string;
   readonly received: number;
+  /** The port that a dialer says it listens on. */
+  readonly port?: number;
 }
 
 /** Rejects an authenticated peer. This is the only kind of error whose message is sent to the peer. */
@@ -108,7 +117,7 @@ export class DialerHandshake {
   }
 
   hello(): Uint8Array {
-    const { id, mode, run } = this.#self;
+    const { id, mode, run, port } = this.#self;
     return toJson({
       magic: MAGIC,
       version: VERSION,
@@ -118,6 +127,7 @@ export class DialerHandshake {
       to: this.#to,
       session: this.#session,
       nonce: this.#nonce,
+      port,
     });
   }
 
@@ -182,8 +192,8 @@ export class AcceptorHandshake {
     payload: Uint8Array,
     positionOf: (id: NodeId, session: string) => LinkPosition,
   ): Uint8Array {
-    const { id, session, nonce } = fromJson(payload, (hello) => this.#parseHello(hello));
-    this.#dialer = { id, session, nonce };
+    this.#dialer = fromJson(payload, (hello) => this.#parseHello(hello));
+    const { id, session } = this.#dialer;
     this.#announced = positionOf(id, session);
     const { received } = this.#announced;
     return toJson({
@@ -203,9 +213,9 @@ export class AcceptorHandshake {
     if (this.#dialer === undefined)
       throw new LabError('ERR_BAD_HELLO', 'Received a proof frame before the hello frame');
     const { received, mac } = fromJson(payload, proofFrame);
-    const { id, session } = this.#dialer;
+    const { id, session, port } = this.#dialer;
     verify(mac, sign(this.#self, 'dialer', this.#parties(this.#dialer), received), id);
-    return { id, session, received };
+    return { id, session, received, ...(port !== undefined && { port }) };
   }
 
   #parties(dialer: Party): Parties {
@@ -232,7 +242,8 @@ export class AcceptorHandshake {
     const session = asString(fields['session'], 'session', TEXT_MAX);
     const isIdAllowed = from !== id || this.#isOwnSession(session);
     demand(isIdAllowed, 'ERR_DUPLICATE_ID', `Another process is also using the ID ${id}`);
-    return { id: from, session, nonce: asString(fields['nonce'], 'nonce', TEXT_MAX) };
+    const nonce = asString(fields['nonce'], 'nonce', TEXT_MAX);
+    return { id: from, session, nonce, port: optionalPort(fields['port'], 'port') };
   }
 }
 
@@ -257,6 +268,7 @@ interface Party {
   readonly id: NodeId;
   readonly session: string;
   readonly nonce: string;
+  readonly port?: number | undefined;
 }
 
 interface Parties {

@@ -41,6 +41,8 @@ export interface MeshLimits {
   /** The initial and maximum backoff between connection attempts. The backoff doubles after each attempt. */
   readonly redialMs: number;
   readonly redialMsMax: number;
+  /** How long a peer can ignore a request for an acknowledgment before we check whether its machine has rebooted. */
+  readonly silenceMs: number;
   /** How long `close` waits for connections to shut down gracefully. */
   readonly closeMs: number;
 }
@@ -60,5 +62,6 @@ export const DEFAULT_LIMITS: MeshLimits = {
   unauthenticatedMax: 1024,
   redialMs: 10,
   redialMsMax: 500,
+  silenceMs: 1000,
   closeMs: 1000,
 };

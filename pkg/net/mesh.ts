@@ -10,7 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Transport } from '../host/transport.ts';
-import { Sessions } from './sessions.ts';
+import { Sessions, RepeatedRefusal } from './sessions.ts';
 import { type MessageFormat, Channel, type ChannelCounts } from './channel.ts';
 import type { Connection } from './connection.ts';
 import { PeerDialer, isPreferredDialer } from './dialer.ts';
@@ -20,6 +20,7 @@ import {
   type AuthenticatedPeer,
   type ProcessIdentity,
   type LinkPosition,
+  DialerHandshake,
 } from './handshake.ts';
 import type { Link } from './link.ts';
 import { Listener, openServer } from './listener.ts';
@@ -27,6 +28,7 @@ import type { MeshLog, MeshEvents, MeshOptions, PeerOptions } from './mesh-optio
 import { assertSecurityMode, createSockets, type Address, type Sockets } from './sockets.ts';
 import { LinkTable } from './link-table.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
+import { RebootWatch } from './reboot-watch.ts';
 
 /** The parts of a mesh that exist only after it starts listening. */
 interface MeshParts {
@@ -47,6 +49,7 @@ const HARMLESS_ERRORS: readonly string[] = [
   'ERR_STALE',
   'ERR_NO_HANDSHAKE',
   'ECONNRESET',
+  'EPIPE',
 ];
 
 /** Rejections that a replacement process retries, because the peer may still be connected to the old process. */
@@ -64,6 +67,7 @@ export class Mesh {
   readonly #sessions: Sessions;
   readonly #dialers = new Map<NodeId, PeerDialer>();
   readonly #connections = new OpenConnections();
+  readonly #reboots: RebootWatch | undefined;
   #closing = false;
 
   private constructor(options: MeshOptions, { self, sockets, server, address }: MeshParts) {
@@ -88,6 +92,12 @@ export class Mesh {
       this.#events.peerReplacing?.(peer);
       this.#table.defer(() => this.#events.peerReplaced?.(peer, isSameProcess));
     });
+    if (options.successors === 'accept')
+      this.#reboots = new RebootWatch(
+        this.#table,
+        sockets,
+        (peer) => new DialerHandshake(self, peer, this.#sessions.sessionWith(peer)),
+      );
     this.#listener = new Listener(server, {
       self,
       sockets,
@@ -99,8 +109,9 @@ export class Mesh {
       isOwnSession: (session) => this.#sessions.isOwnSession(session),
       admit: (connection, peer, announced) => this.#admit(connection, peer, announced),
       rejected: (remote, error) => {
-        const level = HARMLESS_ERRORS.includes(errorCode(error)) ? 'debug' : 'warn';
-        this.#log(level, 'turned-away', { remote, ...errorFields(error) });
+        const isHarmless =
+          error instanceof RepeatedRefusal || HARMLESS_ERRORS.includes(errorCode(error));
+        this.#log(isHarmless ? 'debug' : 'warn', 'turned-away', { remote, ...errorFields(error) });
       },
     });
   }
@@ -117,7 +128,13 @@ export class Mesh {
     const sockets = await createSockets(mode, secret);
     const { server, address } = await openServer(options);
     try {
-      const self = { id: typeof id === 'string' ? id : id(address), mode, run, secret };
+      const self = {
+        id: typeof id === 'string' ? id : id(address),
+        mode,
+        run,
+        secret,
+        port: address.port,
+      };
       return new Mesh(options, { self, sockets, server, address });
     } catch (error) {
       server.close();
@@ -138,12 +155,19 @@ export class Mesh {
     return this.#table.links.get(id)?.connected ?? false;
   }
 
+  /** Records where a peer listens, which may not be the address that it connected from. */
+  locate(id: NodeId, address: Address): void {
+    const link = this.#table.links.get(id);
+    if (link !== undefined) link.address = address;
+  }
+
   /** Adds a peer, and dials it if `dial` is set. Messages to the peer are queued until they can be sent. */
   addPeer(peer: PeerOptions): void {
     this.#sessions.readmit(peer.id);
     const link = this.#sessions.ensureLink(peer.id);
     if (!peer.dial || this.#dialers.has(peer.id) || link.error !== undefined) return;
     const { id: to, ip, port } = peer;
+    this.locate(to, peer);
     const dialer = new PeerDialer({
       self: this.#self,
       session: this.#sessions.sessionWith(to),
@@ -155,6 +179,7 @@ export class Mesh {
       receivedFrom: (id, session) => this.#sessions.positionOf(id, session).received,
       connected: (connection, remotePeer) => {
         this.#attach(connection, this.#sessions.linkToResume(remotePeer), remotePeer);
+        this.locate(to, peer);
       },
       attemptFailed: (error) => this.#table.defer(() => this.#events.dialFailed?.(to, error)),
       retrying: (error, afterMs) => {
@@ -232,6 +257,7 @@ export class Mesh {
    */
   async close(): Promise<void> {
     this.#closing = true;
+    this.#reboots?.stop();
     for (const dialer of this.#dialers.values()) dialer.stop();
     this.#table.flush();
     const { closeMs } = this.#table.limits;
@@ -247,7 +273,7 @@ export class Mesh {
 
   /** Handles an incoming connection from an authenticated peer. */
   #admit(connection: Connection, peer: AuthenticatedPeer, announced: LinkPosition): void {
-    const { id, session } = peer;
+    const { id, session, port } = peer;
     this.#demandAdmissible(id);
     const link = this.#sessions.linkToResume(peer);
     const dialer = this.#dialers.get(id);
@@ -263,6 +289,8 @@ export class Mesh {
       throw new LabError('ERR_STALE', `The counts sent to ${id} are out of date (${counts})`);
     }
     dialer?.yieldToPeer();
+    const ip = connection.remoteIp;
+    if (ip !== undefined && port !== undefined) link.address ??= { ip, port };
     this.#attach(connection, link, peer);
   }
 

@@ -4,7 +4,7 @@
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
-import { getOrInsert } from '../core/maps.ts';
+import { getOrInsert, setBounded } from '../core/maps.ts';
 import {
   ExplainedRefusal,
   randomToken,
@@ -20,6 +20,11 @@ function processPartOf(session: string): string {
   return session.slice(0, session.length / 2);
 }
 
+/** Rejects a process that has already been rejected for the same reason, so it doesn't deserve another warning. */
+export class RepeatedRefusal extends ExplainedRefusal {}
+
+const DUPLICATES_MAX = 1000;
+
 export class Sessions {
   successors: MeshOptions['successors'];
   readonly #table: LinkTable;
@@ -30,6 +35,8 @@ export class Sessions {
   readonly #renewedSessions = new Map<NodeId, string>();
   /** Removed peers that another process will replace. */
   readonly #awaitingSuccessor = new Set<NodeId>();
+  /** The ID that each rejected duplicate process asked for. */
+  readonly #duplicates = new Map<string, NodeId>();
 
   /** @param onReplaced Called when a new process replaces a peer. */
   constructor(
@@ -120,11 +127,15 @@ export class Sessions {
     // Another process is using this ID, but its machine may have lost power. Probe the connection so that, if it's
     // dead, it closes and frees the ID before the new process redials.
     link.probe();
+    link.isContested = true;
+    const duplicate = processPartOf(session);
+    const Refusal = this.#duplicates.has(duplicate) ? RepeatedRefusal : ExplainedRefusal;
+    setBounded(this.#duplicates, duplicate, id, DUPLICATES_MAX);
     const state = link.connected ? 'is connected' : 'was last connected';
-    throw new ExplainedRefusal(
+    throw new Refusal(
       'ERR_DUPLICATE_ID',
       `Two processes are using the ID ${id}. The first one ${state} from ${link.remote}. ` +
-        'Stop one of them or give it a different ID.',
+        'Unless its machine has just rebooted, stop one of them or give it a different ID.',
     );
   }
 }

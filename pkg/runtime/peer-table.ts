@@ -68,7 +68,9 @@ export class PeerTable {
   connect(node: NodeInfo): NodeId {
     if (this.#options.isClosing()) throw new LabError('ERR_STOPPED', 'This node has stopped');
     const id = this.#options.ids.of(node);
-    if (this.#dialled.has(id) || this.mesh.isConnected(id)) return id;
+    if (this.#dialled.has(id)) return id;
+    this.mesh.locate(id, node);
+    if (this.mesh.isConnected(id)) return id;
     this.#dialled.set(id, node);
     this.mesh.addPeer({ id, dial: true, ip: node.ip, port: node.port });
     return id;

@@ -12,6 +12,7 @@ import type { Timeline } from '../../trace/timeline.ts';
 import { USER_CODE_FACTS } from '../../user-code/facts.ts';
 import type { PlannedRequest, ProtocolPlan } from '../../user-code/plan.ts';
 import { getOrInsert } from '../../core/maps.ts';
+import { MASTER_FACTS } from '../../trace/facts.ts';
 
 /** A decision or a response. */
 export interface LedgerEntry {
@@ -52,7 +53,7 @@ interface Backlog {
 
 const KINDS: ReadonlySet<string> = new Set(['decide', 'request', 'answer', 'resume']);
 
-/** The maximum clock skew between processes, which can make a response appear to precede its request. */
+/** How far a response can appear to precede its request because of clock skew, unless we measured a larger error. */
 const CLOCK_ERROR_MS_MAX = 100;
 
 export class Ledger {
@@ -80,6 +81,10 @@ export class Ledger {
     const { node, at, kind } = record;
     this.#requests = undefined;
     if (kind === 'run' && record['clock'] === 'virtual') this.#clockErrorMs = 0;
+    const clocks = kind === 'clocks' ? MASTER_FACTS.read(record) : undefined;
+    if (clocks?.kind === 'clocks')
+      for (const { errorMs } of Object.values(clocks.offsets))
+        this.#clockErrorMs = Math.max(this.#clockErrorMs, 2 * errorMs);
     const fact =
       KINDS.has(kind) && !this.#liars.includes(node) ? USER_CODE_FACTS.read(record) : undefined;
     if (fact?.kind === 'decide') {
@@ -195,8 +200,8 @@ export class Ledger {
 
   #answer(id: number, answer: LedgerEntry): PlannedRequest | undefined {
     const account = this.#accounts.get(id);
-    if (account === undefined || answer.at < (account.askedAt ?? 0) - CLOCK_ERROR_MS_MAX)
-      return undefined;
+    const errorMs = Math.max(CLOCK_ERROR_MS_MAX, this.#clockErrorMs);
+    if (account === undefined || answer.at < (account.askedAt ?? 0) - errorMs) return undefined;
     account.answers.push(answer);
     return this.#backlogOf(account.request.node).open.delete(id) ? account.request : undefined;
   }

@@ -58,11 +58,21 @@ function unnamedFiles([name = '', ...args]: readonly string[]): readonly string[
         .slice(0, 1);
 }
 
+/** Returns undefined for data, compiled programs, and files that we aren't allowed to read. */
+export function sourceText(file: string): string | undefined {
+  try {
+    if (isData(file) || statSync(file).size > SOURCE_BYTES_MAX) return undefined;
+    const text = readFileSync(file, 'utf8');
+    return text.includes('\0') ? undefined : text;
+  } catch {
+    return undefined;
+  }
+}
+
 /** @param roots Additional folders that the language may search for imports. */
 function importsOf(file: string, roots: readonly string[]): readonly string[] {
-  if (isData(file) || statSync(file).size > SOURCE_BYTES_MAX) return [];
-  const text = readFileSync(file, 'utf8');
-  if (text.includes('\0')) return [];
+  const text = sourceText(file);
+  if (text === undefined) return [];
   const [folder, extension] = [dirname(file), extensionOf(file, text)];
   // Ignore lines that write a file, because they name an output rather than an input.
   const code = text
@@ -117,7 +127,7 @@ function mentionedIn(
   });
 }
 
-function codeIn(folder: string): readonly string[] {
+export function codeIn(folder: string): readonly string[] {
   return namesIn(folder)
     .filter((name) => !OUTPUT.test(name) && !DATA.test(name))
     .map((name) => join(folder, name))
@@ -141,5 +151,5 @@ function statOf(path: string): ReturnType<typeof statSync> {
   }
 }
 
-const isFile = (path: string): boolean => statOf(path)?.isFile() === true;
+export const isFile = (path: string): boolean => statOf(path)?.isFile() === true;
 const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true;

@@ -7,6 +7,8 @@
  * sample with the shortest round trip (D. Mills 1985, RFC 958, and 1991, "Internet time synchronization").
  */
 import type { NodeId } from '../../core/ids.ts';
+import { idList } from '../id-list.ts';
+import type { MasterFact } from '../../trace/facts.ts';
 
 /** How far a node's clock is ahead of the master's. */
 interface ClockOffset {
@@ -73,4 +75,15 @@ async function measureOffset(
   const errorMs = (receivedAt - sentAt) / 2;
   if (nodeTime === undefined || errorMs >= (best.get(id)?.errorMs ?? Infinity)) return;
   best.set(id, { offsetMs: nodeTime - (sentAt + receivedAt) / 2, errorMs });
+}
+
+/** Explains why a run can't go on, if a survey missed a node. The checks would take that node's times as exact. */
+export function unmeasuredClocks(
+  ids: readonly NodeId[],
+  { offsets }: MasterFact<'clocks'>,
+): string | undefined {
+  const missed = ids.filter((id) => !Object.hasOwn(offsets, id));
+  return missed.length === 0
+    ? undefined
+    : `${idList(missed)} didn't respond when the master measured the clocks`;
 }

@@ -4,14 +4,23 @@
  */
 import { existsSync } from 'node:fs';
 import { errorText } from '../../core/errors.ts';
-import { isIp, isLoopback, addressText } from '../../core/ip.ts';
+import { isLoopback, addressText } from '../../core/ip.ts';
 import type { NodePlace } from '../../experiment/schema/nodes.ts';
-import { ANY_ADDRESS } from '../../net/listen-host.ts';
+import {
+  ANY_IPV4,
+  IPV6_FIX,
+  type Interfaces,
+  isWildcard,
+  listenAddress,
+  localInterfaces,
+  reachableAddress,
+} from '../../net/interfaces.ts';
 import { Hosts } from '../../runtime/hosts/hosts.ts';
 import type { LaunchPrefix } from '../../runtime/hosts/launch.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';
 import type { NodeInfo } from '../../services/node-info.ts';
 import type { ExperimentPlan } from '../../experiment/experiment.ts';
+import { commandOf } from '../code/program-scripts.ts';
 
 /** Suggested fixes for error messages. */
 const INSTALL_FIX = 'Install protocol.program on every host the same way as on this machine';
@@ -24,8 +33,9 @@ const LAUNCHES_MAX = 8;
 export class RunHosts {
   readonly agents: Hosts;
   readonly #names: readonly string[];
-  /** Each host's address, by name. The empty name stands for the master's own machine. */
-  readonly #ips = new Map<string, string>();
+  readonly #nodes: readonly NodePlace[];
+  /** Each host's address on the master's network, by name. The empty name stands for the master's own machine. */
+  readonly #machines = new Map<string, { readonly ip: string; readonly interfaces: Interfaces }>();
   /** The hosts that haven't responded yet. */
   readonly #pending: Set<string>;
   #isClosed = false;
@@ -33,6 +43,7 @@ export class RunHosts {
   constructor(prefix: LaunchPrefix, nodes: readonly NodePlace[]) {
     this.agents = new Hosts(prefix, NODE_PROGRAM);
     this.#names = [...new Set(nodes.flatMap(({ host }) => host ?? []))];
+    this.#nodes = nodes;
     this.#pending = new Set(this.#names);
   }
 
@@ -59,18 +70,19 @@ export class RunHosts {
     plan: ExperimentPlan,
     onProgress?: () => void,
   ): Promise<string> {
-    const command = 'program' in plan ? (plan.program ?? []) : [];
+    const command = commandOf(plan);
     const files = command.slice(1).filter((word) => word.startsWith('/') && existsSync(word));
-    this.#ips.set('', ip);
+    this.#machines.set('', { ip, interfaces: localInterfaces() });
     const remedies = new Set<string>();
     const check = async (host: string): Promise<string> => {
       const problems: string[] = [];
       try {
         const agent = this.agents.on(host);
         const found = await agent.check({ command, files, master: { ip, port } });
-        const { missing, unreached, ip: local } = found;
+        const { missing, unreached, ip: local, interfaces } = found;
         // If the host is really the master's own machine, use the master's address.
-        this.#ips.set(host, local === undefined || isLoopback(local) ? ip : local);
+        const own = local === undefined || isLoopback(local) ? ip : local;
+        this.#machines.set(host, { ip: own, interfaces });
         if (missing.length > 0) {
           problems.push(`${host} is missing ${missing.join(' and ')}`);
           remedies.add(INSTALL_FIX);
@@ -79,6 +91,11 @@ export class RunHosts {
           const address = addressText({ ip, port });
           problems.push(`${host} can't reach the master at ${address} (${unreached})`);
           remedies.add(ADDRESS_FIX);
+        } else if (
+          this.#nodes.some((node) => node.host === host && this.#addressOf(node) === undefined)
+        ) {
+          problems.push(`${host} has no IPv4 address on the master's network`);
+          remedies.add(IPV6_FIX);
         }
       } catch (error) {
         problems.push(errorText(error));
@@ -105,10 +122,21 @@ export class RunHosts {
   /** Returns the configuration for starting one of the experiment's nodes. */
   nodeInfoFor(place: NodePlace): NodeInfo {
     const { host = '', ip, listen } = place;
-    const isAddress = !isLoopback(ip) && ip !== wildcardAddress(ip);
-    const reached = isAddress ? ip : (this.#ips.get(host) ?? ip);
+    const reached = this.#addressOf(place) ?? ip;
     if (isLoopback(reached)) return { ...place };
-    return { ...place, ip: reached, listen: listen ?? wildcardAddress(reached) };
+    const { interfaces = [] } = this.#machines.get(host) ?? {};
+    return {
+      ...place,
+      ip: reached,
+      listen: listen ?? (ip === ANY_IPV4 ? ip : listenAddress(reached, interfaces)),
+    };
+  }
+
+  /** Returns the address that a node's peers should dial, or undefined if the node wouldn't listen on any. */
+  #addressOf({ host = '', ip, listen = ip }: NodePlace): string | undefined {
+    const machine = this.#machines.get(host);
+    if (machine === undefined || !(isLoopback(ip) || isWildcard(ip))) return ip;
+    return reachableAddress(listen, machine.ip, machine.interfaces);
   }
 }
 
@@ -127,9 +155,4 @@ function mergeProblems(hosts: readonly string[], problems: readonly string[]): s
       others.length === 0 ? text : `${text} (same problem on ${others.join(', ')})`,
     )
     .join('; ');
-}
-
-/** Returns the wildcard address to listen on. For a hostname, it has to cover both IPv4 and IPv6. */
-export function wildcardAddress(ip: string): string {
-  return isIp(ip) && !ip.includes(':') ? '0.0.0.0' : ANY_ADDRESS;
 }

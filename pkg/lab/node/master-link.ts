@@ -10,6 +10,7 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { RECORDS_CHANNEL, MASTER_LOST_MS, type ToMaster } from '../control/messages.ts';
 import { sendControl } from '../control/services.ts';
 import { isIp, isLoopback } from '../../core/ip.ts';
+import { IPV6_FIX, isWildcard, localInterfaces, reachableAddress } from '../../net/interfaces.ts';
 
 export interface MasterLinkOptions {
   readonly id: NodeId;
@@ -31,9 +32,6 @@ interface MasterLinkPort {
 }
 
 const NO_DELAY = millis(0);
-
-/** The addresses that listen on all interfaces of a host. */
-const WILDCARDS: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
 
 export class MasterLink {
   readonly #node: TcpNode;
@@ -98,14 +96,20 @@ export class MasterLink {
     clearTimeout(this.#lostTimer);
   }
 
-  /** Tells the master where this node listens. */
-  join(): void {
-    const { ip: own, port } = this.#node.self;
-    const ip = WILDCARDS.has(own)
-      ? announcedIp(this.#node.mesh.localIpTo(MASTER) ?? own, this.#options.master.ip)
-      : own;
+  /**
+   * Tells the master where this node listens.
+   * @returns the problem, if the node has no address that its peers could reach.
+   */
+  join(): string | undefined {
+    const { self, mesh } = this.#node;
+    const { ip: listen, port } = mesh.address;
+    const own = isWildcard(self.ip) ? listen : self.ip;
+    const local = announcedIp(mesh.localIpTo(MASTER) ?? own, this.#options.master.ip);
+    const ip = isWildcard(own) ? reachableAddress(own, local, localInterfaces()) : own;
+    if (ip === undefined) return `it has no IPv4 address on the master's network. ${IPV6_FIX}`;
     const { id, version, settings, file } = this.#options;
     this.send({ kind: 'join', from: id, ip, port, version, settings, file });
+    return undefined;
   }
 }
 

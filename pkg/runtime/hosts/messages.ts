@@ -5,6 +5,7 @@
  */
 import type { Invitation } from '../invitation.ts';
 import type { Signal } from '../launcher.ts';
+import type { Interfaces } from '../../net/interfaces.ts';
 
 /** The files that a node needs, starting with its program. The contents are gzipped and base64-encoded. */
 export type ProgramFiles = readonly (readonly [name: string, packed: string])[];
@@ -41,6 +42,7 @@ export type FromAgent =
       readonly missing: readonly string[];
       /** The host's own IP address on its test connection to the master. */
       readonly ip?: string | undefined;
+      readonly interfaces: Interfaces;
       /** Why the host could not reach the master. */
       readonly unreached?: string | undefined;
     }

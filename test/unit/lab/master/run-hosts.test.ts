@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { NodePlace } from '../../../../pkg/experiment/schema/nodes.ts';
-import { RunHosts, wildcardAddress } from '../../../../pkg/lab/master/run-hosts.ts';
+import { RunHosts } from '../../../../pkg/lab/master/run-hosts.ts';
 import { SMALL, agreementConfig } from '../../../support/experiments/config.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
@@ -53,12 +53,5 @@ describe('RunHosts with many hosts', () => {
     hosts.close();
     await opened;
     expect(hosts.agents.all).to.have.length.within(2, 9);
-  });
-});
-
-describe('wildcardAddress', () => {
-  it('returns "0.0.0.0" for an IPv4 address, and "::" for an IPv6 address or a hostname', () => {
-    const wanted = { '10.0.0.1': '0.0.0.0', '0.0.0.0': '0.0.0.0', 'fd00::1': '::', alpha: '::' };
-    for (const [ip, all] of Object.entries(wanted)) expect(wildcardAddress(ip), ip).to.equal(all);
   });
 });
