@@ -60,6 +60,7 @@ describe('the model checker', () => {
   for (const [name, check, ...sets] of [
     ['amnesia', 'agreement', RESTART],
     ['own-commit', 'applied once', bug('true')],
+    ['own-commit', 'applied once', bug('behind a timer')],
     ['floodset', 'agreement', bug('true')],
     ['srikanth-toueg', 'unforgeable', bug('true')],
     ['approximate', 'agreement', bug('small quorum')],
