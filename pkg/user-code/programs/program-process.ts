@@ -36,6 +36,9 @@ export class ProgramProcess implements Process<UserMessage> {
   /** See `RecordedState.exact`. It takes time to compute, so we only ask for it if a check may need it. */
   #exact: Json | undefined;
   #canAskForExact = false;
+  /** Whether `#state` is out of date, because it's large and no invariant needs it after every step. */
+  #isDeferred = false;
+  #canDefer = false;
   #recordedState: Json | undefined;
   #recordedExact: Json | undefined;
   readonly #loopback = new Loopback();
@@ -102,11 +105,13 @@ export class ProgramProcess implements Process<UserMessage> {
   /** Returns the state, if the program reports one in `{"effects": [...], "state": ...}`. */
   view(): JsonObject {
     if (!this.#started) return { state: null, unstarted: true };
-    if (this.#state === undefined) return {};
-    if (this.#canAskForExact && !this.#failed) {
-      this.#canAskForExact = false;
-      this.#exact = exactIn(this.#program.request({ event: { kind: 'exact' }, now: 0 })['exact']);
+    if ((this.#canAskForExact || this.#isDeferred) && !this.#failed) {
+      const { exact, state } = this.#program.request({ event: { kind: 'exact' }, now: 0 });
+      this.#exact = exactIn(exact);
+      if (this.#isDeferred) this.#state = toPlainData(state, 'state');
+      this.#canAskForExact = this.#isDeferred = false;
     }
+    if (this.#state === undefined || this.#isDeferred) return {};
     return storeNodeState(
       this.#crashState ?? { recorded: { state: this.#state, exact: this.#exact } },
       this.#variables,
@@ -171,17 +176,21 @@ export class ProgramProcess implements Process<UserMessage> {
     const mayCrash = this.#options.mayCrash?.(this.#sends + 1, Infinity) === true;
     const { isReal, plan, self } = this.#options;
     const mayBeKilled = isReal && plan.killed?.includes(self) === true;
+    const defer = this.#canDefer && !plan.watched && !mayCrash && !mayBeKilled;
     const answer = this.#program.request({
       event,
       now,
       date,
       ...(mayCrash && { mayCrash }),
       ...(mayBeKilled && { mayBeKilled }),
+      ...(defer && { defer }),
     });
-    const { effects, state, variables, exact, hasExact } = answer;
+    const { effects, state, variables, exact, hasExact, canDefer } = answer;
     this.#exact = exactIn(exact);
     this.#canAskForExact = hasExact === true;
-    const before = this.#state;
+    const before = this.#isDeferred ? undefined : this.#state;
+    this.#isDeferred = defer;
+    this.#canDefer = canDefer === true;
     if (state !== undefined) this.#state = toPlainData(state, 'state');
     if (isArray(variables)) this.#variables = variables.map(String);
     const asked = asArray(effects, 'effects', EFFECTS_MAX).map((given, i) => {

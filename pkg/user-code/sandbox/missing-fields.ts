@@ -117,6 +117,9 @@ export function readOrReport(
   return Reflect.get(target, key, owner);
 }
 
+/** Without this method, Chai's messages would read a record's hidden `now`, which counts as reading the time. */
+const CHAI_INSPECT = Symbol.for('chai/inspect');
+
 const prototypes = new Map<string, object>();
 
 /** Makes an object report reads of missing fields. Only those reads reach its prototype, so others cost nothing. */
@@ -126,7 +129,9 @@ export function reportingMissingFields<T extends object>(label: string, object: 
     label,
     () =>
       new Proxy(Object.prototype, {
-        get: (target, key, owner: object) => readOrReport(label, target, key, owner),
+        has: (target, key) => key === CHAI_INSPECT || key in target,
+        get: (target, key, owner: object) =>
+          key === CHAI_INSPECT ? () => ({ ...owner }) : readOrReport(label, target, key, owner),
       }),
   );
   return Object.setPrototypeOf(object, prototype);

@@ -16,12 +16,12 @@ describe('assertions in a protocol', function () {
     const file = join(place, 'mine.mjs');
     writeFileSync(
       file,
-      `import { assert, expect } from '${library}';
+      `import { assert, expect, should } from '${library}';
       let starts = 0;
       export default {
         state: () => ({ log: [{ value: 2 }, { value: 1 }] }),
         start(node) { starts++; node.decide(1); },
-        ${section}: { mine({ nodes: [{ state: { log } }], settings }) { ${body}; } },
+        ${section}: { mine({ nodes, nodes: [{ state: { log } }], settings }) { ${body}; } },
       };`,
     );
     return (last = 1) =>
@@ -57,6 +57,9 @@ describe('assertions in a protocol', function () {
   }
 
   for (const [what, body, verdict] of [
+    ['a returned assertion', 'return expect(log).to.have.length(2)', 'pass'],
+    ['a list of assertions', 'return log.map((it) => expect(it.value).to.be.above(0))', 'pass'],
+    ["a message that prints a node's record", 'expect(nodes).to.have.lengthOf.at.most(1)', 'fail'],
     ['another error', 'assert(log[5].value)', 'unknown'],
     ["a variable that checks can't read", 'expect(() => starts).not.to.throw()', 'unknown'],
     ['a write to a read-only state', 'expect(() => { log[0].value = 3; }).not.to.throw()', 'pass'],
@@ -69,6 +72,15 @@ describe('assertions in a protocol', function () {
       ]).to.deep.equal([verdict, verdict]);
     });
   }
+
+  for (const [what, body, advice] of [
+    ['expect instead of should', 'should(); log.should.have.length(2)', 'Use expect'],
+    ["the user's line after a typo", 'expect(log).to.eqaul([])', 'mine.mjs:6'],
+  ] as const)
+    it(`point to ${what}`, async () => {
+      const { checks } = await run(experimentOf('checks', body)(), { engine: 'sim' });
+      expect(checks.find(({ name }) => name === 'mine')?.detail).to.include(advice);
+    });
 
   it('suggest Chai instead of node:assert', () => {
     expect(() => explore(experimentOf('checks', EQUAL, 'node:assert/strict')())).to.throw(

@@ -165,6 +165,52 @@ describe('a Python check', () => {
     expect(state).to.deep.equal({ x: [{ until: 5 }, [[1]], { edges: [] }, 'none', 'Role.LEADER'] });
   });
 
+  it('shows JavaScript the same data whether or not objects are shared', async () => {
+    const shared = await recorded(script('Lease([Lease(Lease(1))] * 2)', 'True'));
+    expect(shared).to.deep.equal(
+      await recorded(script('Lease([Lease(Lease(1)), Lease(Lease(1))])', 'True')),
+    );
+  });
+
+  it('warns JavaScript checks about a state that had to be truncated', async () => {
+    const checks = join(folder(), 'checks.mjs');
+    writeFileSync(checks, 'export default { checks: { any: ({ nodes }) => nodes.length > 0 } };');
+    for (const depth of [3, 20]) {
+      const experiment = experimentOf(script(`Vertex(${depth})`, 'True'));
+      const { warnings = [] } = await run({
+        ...experiment,
+        protocol: { ...experiment.protocol, checks },
+      });
+      expect(warnings.join().includes('[Truncated]')).to.equal(depth === 20);
+    }
+  });
+
+  it('records no memory addresses', async () => {
+    expect(JSON.stringify(await recorded(script('Lease(lambda: 0)', 'True'))))
+      .to.include('lambda')
+      .and.not.to.include('0x');
+  });
+
+  for (const engine of ['sim', 'tcp'] as const)
+    it(`sees the latest version of a large state, on live and crashed nodes (${engine})`, async () => {
+      const source = `from murmuration import Node, run
+class Counter(Node):
+    def start(self, saved):
+        self.data, self.count = list(range(10_000)), 0
+        self.after(1, "tick")
+    def timer(self, name):
+        self.count += 1
+        self.send(self.peers[0], 0)
+        if self.count < 5: self.after(1, "tick")
+run(Counter, {"counts": lambda run: [it["state"]["count"] for it in run["nodes"]] == [3, 5, 5]})`;
+      const faults = {
+        plan: [{ node: 'n1', afterSends: 3 }],
+        schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1200 }],
+      } as const;
+      const { checks } = await run({ ...experimentOf(source, [1, 2, 3]), engine, faults });
+      expect(checks.find(({ name }) => name === 'counts')).to.include({ verdict: 'pass' });
+    });
+
   it('handles a graph with a trillion paths', async () => {
     expect(
       (await run(experimentOf(script('Vertex(20)', 'len(x.edges[3].edges) == 4')))).verdict,

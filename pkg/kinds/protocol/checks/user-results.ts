@@ -11,6 +11,7 @@ import {
 import type { Realm } from '../../../user-code/sandbox/realm.ts';
 import { ellipsize } from '../../../core/wording.ts';
 import { isInPackage } from '../../../user-code/sandbox/source-positions.ts';
+import { propertiesOf } from '../../../core/json.ts';
 
 /** Converts the return value of a user's check into violation messages. */
 export function violationsIn(found: unknown, name: string): readonly string[] {
@@ -27,7 +28,9 @@ export function violationsIn(found: unknown, name: string): readonly string[] {
 /** Calls a check or invariant, and returns a failed assertion as a violation. Any other error is a bug in the check. */
 export function callWithAssertions(realm: Realm, check: () => unknown): unknown {
   try {
-    return check();
+    const found = check();
+    if (Array.isArray(found)) return found.filter((each) => !isPassedAssertion(each));
+    return isPassedAssertion(found) ? undefined : found;
   } catch (error) {
     if (!isAssertionError(error)) throw error;
     const { text, stack } = realm.describe(error);
@@ -35,6 +38,11 @@ export function callWithAssertions(realm: Realm, check: () => unknown): unknown 
     const message = text.replace(/^AssertionError: /, '') || 'An assertion failed';
     return line === undefined ? message : `${message} (${line})`;
   }
+}
+
+/** An arrow function such as `(run) => expect(run.f).to.equal(1)` returns Chai's assertion object. */
+function isPassedAssertion(found: unknown): boolean {
+  return typeof found === 'object' && found !== null && Object.hasOwn(found, '__flags');
 }
 
 /** Returns the message for a check's first violation, without the time or node. */
@@ -86,13 +94,14 @@ export function momentOf(found: unknown): Pick<Outcome, 'moment'> {
 }
 
 export function checkErrorOutcome(error: unknown, realm: Realm): Outcome {
-  const { text, where } = realm.describe(error);
-  const place = where === undefined ? '' : ` at ${where}`;
+  const { text, where, stack } = realm.describe(error);
+  const own = isInPackage(where ?? '') ? stack.find((frame) => !isInPackage(frame)) : where;
+  const place = own === undefined ? '' : ` at ${own}`;
   if (error instanceof UnreadableError)
     return { verdict: 'unknown', detail: `Your check couldn't finish${place}: ${error.message}` };
   return {
     verdict: 'unknown',
-    detail: `Your check threw an error${place} before it reached a verdict: ${text}${copyAdvice(text)}`,
+    detail: `Your check threw an error${place} before it reached a verdict: ${text}${copyAdvice(text)}${shouldAdvice(text, realm)}`,
   };
 }
 
@@ -106,5 +115,12 @@ export function conditionError(name: string, error: unknown, realm: Realm): LabE
 function copyAdvice(errorText: string): string {
   return needsInternals(errorText)
     ? ". Checks get a copy of the state, in which #private members and super calls to Set or Map don't work. Use ordinary fields instead."
+    : '';
+}
+
+/** Chai adds `should` to the sandbox's `Object.prototype`, which the objects that we pass in don't inherit from. */
+function shouldAdvice(errorText: string, realm: Realm): string {
+  return errorText.includes('of undefined') && 'should' in propertiesOf(realm.builtIn('Object'))
+    ? ". Chai's should doesn't work on recorded objects. Use expect or assert instead."
     : '';
 }
