@@ -326,3 +326,18 @@ describe('the master in virtual time', () => {
     }
   });
 });
+
+describe("a master that can't measure a node's clock", () => {
+  for (const isRestart of [false, true])
+    it(`ends the run instead of trusting the clock${isRestart ? ' of a restarted process' : ''}`, async () => {
+      const plan = scheduled(1, { fault: 'restart', atMs: 5, forMs: 5 });
+      const { orderly, times } = await virtualRun(plan);
+      expect(orderly).to.equal(true);
+      const run = await virtualRun(plan, [
+        isRestart ? times.running! + 1 : 0,
+        (nodes) => nodes.unmeasurable.add(N2),
+      ]);
+      expect(run.orderly).to.equal(false);
+      expectMentions(run.cause, 'n2', 'clocks');
+    });
+});
