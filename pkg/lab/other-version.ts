@@ -5,6 +5,7 @@
 import { basename } from 'node:path';
 import { backUpFile } from '../trace/folder.ts';
 import { OWN_VERSION } from './own-version.ts';
+import { joinWords } from '../core/wording.ts';
 
 /** Names the version that made the runs, or returns undefined if this version made them. */
 export function otherVersionOf({
@@ -16,8 +17,12 @@ export function otherVersionOf({
   return build === undefined ? 'an earlier version of Murmuration' : `Murmuration ${build}`;
 }
 
-/** Backs up a file of runs that are about to be repeated, and returns a message that says so. */
-export function retireRuns(file: string, otherVersion: string): string {
-  const backup = basename(backUpFile(file));
-  return `The runs in ${basename(file)} are from ${otherVersion}, so they'll be repeated. The old file is now ${backup}.`;
+/** Backs up a file of runs that are about to be repeated, along with their results. Returns a message that says so. */
+export function retireRuns(
+  file: string,
+  otherVersion: string,
+  results: readonly string[] = [],
+): string {
+  const backups = [file, ...results].map((path) => basename(backUpFile(path)));
+  return `The runs in ${basename(file)} are from ${otherVersion}, so they'll be repeated. The old results are now in ${joinWords(backups)}.`;
 }
