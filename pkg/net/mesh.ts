@@ -25,10 +25,11 @@ import {
 import type { Link } from './link.ts';
 import { Listener, openServer } from './listener.ts';
 import type { MeshLog, MeshEvents, MeshOptions, PeerOptions } from './mesh-options.ts';
-import { assertSecurityMode, createSockets, type Address, type Sockets } from './sockets.ts';
+import { assertSecurityMode, type Address, type Sockets } from './sockets.ts';
 import { LinkTable } from './link-table.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { RebootWatch } from './reboot-watch.ts';
+import { createSockets } from './create-sockets.ts';
 
 /** The parts of a mesh that exist only after it starts listening. */
 interface MeshParts {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { openServer } from '../../../pkg/net/listener.ts';
-import { createSockets } from '../../../pkg/net/sockets.ts';
+import { createSockets } from '../../../pkg/net/create-sockets.ts';
 
 function onlyIpv6(_name: string, _options: object, done: (...found: unknown[]) => void): void {
   setImmediate(done, null, [{ address: '::1', family: 6 }]);
