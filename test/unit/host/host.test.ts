@@ -238,4 +238,12 @@ describe('Host', () => {
       expect(rig.facts).to.deep.equal([]);
     });
   });
+
+  it('counts a message as in flight if its receiver never starts', () => {
+    const rig = new Rig({}, { startsFirst: true });
+    rig.transport.deliver(N2, note('early'));
+    rig.host.stop();
+    expect(rig.host.counts()).to.include({ received: 1, inFlight: 1 });
+    expect(rig.happened).to.deep.equal([]);
+  });
 });
