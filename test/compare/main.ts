@@ -1,7 +1,8 @@
 /**
  * `npm run compare -- [COMMIT | OLD..NEW] [FILTER...] [--ignore-wording]` runs `commands.ts` and `programs.ts` with a
  * commit and with the working tree, or with two commits. It lists every difference in their exit codes, terminal output,
- * files, and report data, and anything that takes over 1.5 times the time or memory. Run it on an idle machine.
+ * files, and report data, and anything that takes over 1.5 times the time or memory. It also compares the verdicts of
+ * the protocol examples over TCP (`verdicts.ts`). Run it on an idle machine.
  *
  * A refactoring should show no differences. A rewrite of messages should show none with `--ignore-wording`.
  */
@@ -28,6 +29,7 @@ import { differences, parseOutput, TERMINAL } from './outputs.ts';
 import { EXIT } from '../../pkg/cli/exit-codes.ts';
 import { costIncreases, runMeasured, type Cost } from './costs.ts';
 import { PROGRAMS, PROJECT_FILES } from './programs.ts';
+import { TCP_CASES, compareOverTcp } from './verdicts.ts';
 
 const DIFFERENCES_SHOWN = 8;
 
@@ -45,20 +47,24 @@ interface Observed {
   readonly cost: Cost;
 }
 
-type Case = readonly [name: string, run: (checkout: string) => Promise<Observed>];
+type Case = readonly [name: string, findDifferences: () => Promise<readonly string[]>];
 
 try {
   const [base = '', next = REPO_ROOT] = commit.split('..').map(build);
-  let [total, differing] = [0, 0];
+  let [total, differing, lost] = [0, 0, 0];
+  const onBoth = async (run: (checkout: string) => Promise<Observed>) => {
+    const [before, after] = [await run(base), await run(next)];
+    return [
+      ...costIncreases(before.cost, after.cost),
+      ...differences(before.outputs, after.outputs, '').map((line) => line.slice(1)),
+    ];
+  };
   const compare = async (waiting: Case[]): Promise<void> => {
     for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) {
-      const [name, run] = item;
+      const [name, findDifferences] = item;
       if (!filters.every((filter) => name.includes(filter))) continue;
-      const [before, after] = [await run(base), await run(next)];
-      const found = [
-        ...costIncreases(before.cost, after.cost),
-        ...differences(before.outputs, after.outputs, '').map((line) => line.slice(1)),
-      ];
+      const found = await findDifferences();
+      if (found.some((line) => line.startsWith('LOST'))) lost += 1;
       total += 1;
       if (found.length > 0) differing += 1;
       console.log(`${found.length === 0 ? 'same     ' : 'DIFFERENT'} ${name}`);
@@ -69,17 +75,25 @@ try {
   };
   const commands = COMMANDS.map((command): Case => [
     command.join(' '),
-    (checkout) => outputsOf(checkout, command),
+    () => onBoth((checkout) => outputsOf(checkout, command)),
   ]);
   await Promise.all(Array.from({ length: availableParallelism() }, () => compare(commands)));
   // Programs run one at a time, because load can change the verdict of a TCP run.
   await compare(
     Object.entries(PROGRAMS).map(([name, steps]) => [
       `program: ${name}`,
-      (checkout) => resultsOf(checkout, steps),
+      () => onBoth((checkout) => resultsOf(checkout, steps)),
     ]),
   );
-  console.log(`${differing} of ${total} commands and programs differ (${commit})`);
+  await compare(
+    TCP_CASES.map((each) => [
+      `verdicts: ${each.example} over TCP, ${each.lagMs === 0 ? 'on time' : 'with lag'}`,
+      async () => compareOverTcp(each, [base, next], mkdtempSync(join(work, 'tcp-'))),
+    ]),
+  );
+  console.log(
+    `${differing} of ${total} cases differ, and ${lost} lost a verdict over TCP (${commit})`,
+  );
   process.exitCode = differing === 0 && total > 0 ? 0 : 1;
 } finally {
   for (const checkout of checkouts) git('worktree', 'remove', '--force', checkout);
