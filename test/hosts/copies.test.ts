@@ -47,7 +47,9 @@ for (const [how, start] of [
         .exits();
       const output = await start(bed).exits(2);
       expect(output).to.match(/\/home\/lab\/maximum\.py on delta\W+(and )?gamma/);
-      expect(output).not.to.include('starting the run');
+      expect(output)
+        .to.include("The run didn't start")
+        .and.not.to.match(/starting the run|forMs/);
     });
 
     onHosts('gets a warning if a file next to it differs', async (bed) => {

@@ -6,7 +6,7 @@
  * Installed libraries and the source of a compiled program aren't covered. If a program's output is mistaken for an
  * input, the user can give it a name that ends in `.log` or `.out` (see `OUTPUT`).
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, extname, isAbsolute, join, parse, resolve } from 'node:path';
 
 /** Files larger than this aren't scanned for imports. */
@@ -90,6 +90,9 @@ function importsOf(file: string, roots: readonly string[]): readonly string[] {
   const folders = [
     folder,
     ...roots,
+    ...(lstatSync(file).isSymbolicLink() ? [dirname(resolve(folder, readlinkSync(file)))] : []),
+    // Python scripts often compute the path to their parent folder, or to a folder in it.
+    ...(code.includes('sys.path') ? [dirname(folder)] : []),
     ...quoted.map((path) => (isFolder(path) ? path : dirname(path))),
   ];
   return [

@@ -5,10 +5,10 @@ import { readFileSync } from 'node:fs';
 /** The master's copy of a source file of an external program. */
 export interface Script {
   readonly path: string;
-  /** Undefined if the master can't read the file. */
+  /** Undefined if the master can't find or read the file. */
   readonly digest?: string | undefined;
-  /** Whether the program's command names the file. Other files may not be part of the program at all. */
-  readonly isNamed: boolean;
+  /** A `main` file is one that the command names. A `neighbor` may not be part of the program at all. */
+  readonly role: 'main' | 'import' | 'neighbor';
 }
 
 /** Reads a file with normalized line endings, because Git converts them to suit the platform. */
@@ -24,9 +24,16 @@ export function scriptDigest(path: string): string | undefined {
   }
 }
 
-/** Lists the files that differ on this machine. A missing file doesn't count, because nothing can run it by mistake. */
-export function outdatedFiles(scripts: readonly Script[]): readonly string[] {
-  return scripts
-    .filter(({ path, digest }) => digest !== undefined && (scriptDigest(path) ?? digest) !== digest)
-    .map(({ path }) => path);
+/** Compares this machine's copies with the master's. */
+export function compareCopies(
+  scripts: readonly Script[],
+): Readonly<Record<'changed' | 'missing', readonly string[]>> {
+  const [changed, missing]: [string[], string[]] = [[], []];
+  for (const { path, digest, role } of scripts) {
+    const own = digest && scriptDigest(path);
+    if (own === digest) continue;
+    if (own !== undefined) changed.push(path);
+    else if (role !== 'neighbor') missing.push(path);
+  }
+  return { changed, missing };
 }

@@ -1,54 +1,64 @@
 /** Collects the nodes' reports about copies of `protocol.program` that differ from the master's. */
-import { getOrInsert } from '../../core/maps.ts';
+import { groupBy } from '../../core/maps.ts';
 import { shortList } from '../../core/wording.ts';
 import type { ToMaster } from '../control/messages.ts';
 import { hostOf, type MasterOptions } from './options.ts';
 
-const LISTED_MAX = 8;
+type Report = Extract<ToMaster, { kind: 'differs' }>;
+
+const LISTED_MAX = 6;
 
 export class ProgramCopies {
   readonly #options: MasterOptions;
-  /** The hosts on which each file differs. */
-  readonly #hosts = new Map<string, Set<string>>();
+  readonly #reports: Report[] = [];
 
   constructor(options: MasterOptions) {
     this.#options = options;
   }
 
-  add(report: Extract<ToMaster, { kind: 'differs' }>): void {
-    for (const path of report.files)
-      getOrInsert(this.#hosts, path, () => new Set()).add(hostOf(this.#options, report));
+  add(report: Report): void {
+    this.#reports.push(report);
   }
 
   /** Why the run can't go on, if a script that the command names differs. */
   get problem(): string | undefined {
-    const differences = this.#differences(true);
-    return differences.length === 0
+    const places = this.#places(({ changed }) => changed.filter((path) => this.#isMain(path)));
+    return places.length === 0
       ? undefined
-      : `${differences.join('; ')}. Copy the master's version to every host`;
+      : `${places.join(' and ')} differs from the master's copy. Copy the master's version to every host`;
   }
 
   get warnings(): readonly string[] {
     const { scripts = [] } = this.#options;
+    const others = this.#places(({ changed }) => changed.filter((path) => !this.#isMain(path)));
+    const unread = scripts.filter(({ role, digest }) => role === 'main' && digest === undefined);
+    const advice = "If the program uses that code, copy the master's version and run again.";
     return [
-      ...this.#differences(false).map(
-        (text) => `${text}. If the program imports that file, copy it and run again.`,
+      ...others.map((place) => `There's a different version of ${place}. ${advice}`),
+      ...this.#places(({ missing }) => missing).map(
+        (place) => `There's no copy of ${place}. ${advice}`,
       ),
-      ...scripts
-        .filter(({ isNamed, digest }) => isNamed && digest === undefined)
-        .map(
-          ({ path }) =>
-            `The master can't read ${path}, so it couldn't check that every host has the same version. Give the script the same absolute path on every machine.`,
-        ),
+      ...unread.map(
+        ({ path }) =>
+          `The master can't check that every host has the same version of "${path}". In protocol.program, name the script by a path that exists on every machine.`,
+      ),
     ];
   }
 
-  #differences(isNamed: boolean): readonly string[] {
-    return (this.#options.scripts ?? []).flatMap((script) => {
-      const hosts = [...(this.#hosts.get(script.path) ?? [])].toSorted();
-      return script.isNamed === isNamed && hosts.length > 0
-        ? `${script.path} on ${shortList(hosts, LISTED_MAX, LISTED_MAX)} differs from the master's copy`
-        : [];
-    });
+  #isMain(file: string): boolean {
+    return this.#options.scripts?.find(({ path }) => path === file)?.role === 'main';
   }
+
+  /** Returns phrases such as `a.py, b.py on beta, gamma`. */
+  #places(filesOf: (report: Report) => readonly string[]): readonly string[] {
+    const reports = this.#reports.filter((report) => filesOf(report).length > 0);
+    return [...groupBy(reports, (report) => listOf(filesOf(report)))].map(
+      ([files, alike]) =>
+        `${files} on ${listOf(alike.map((report) => hostOf(this.#options, report)).toSorted())}`,
+    );
+  }
+}
+
+function listOf(names: readonly string[]): string {
+  return shortList([...new Set(names)], LISTED_MAX, LISTED_MAX);
 }

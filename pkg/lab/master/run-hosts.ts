@@ -135,7 +135,8 @@ export class RunHosts {
   /** Returns the address that a node's peers should dial, or undefined if the node wouldn't listen on any. */
   #addressOf({ host = '', ip, listen = ip }: NodePlace): string | undefined {
     const machine = this.#machines.get(host);
-    if (machine === undefined || !(isLoopback(ip) || isWildcard(ip))) return ip;
+    const written = [ip, listen].find((each) => !isLoopback(each) && !isWildcard(each));
+    if (machine === undefined || written !== undefined) return written ?? ip;
     return reachableAddress(listen, machine.ip, machine.interfaces);
   }
 }

@@ -80,7 +80,7 @@ const counted = z.strictObject({
   }),
   ip: ip.meta({
     description:
-      'The address that every node listens on. With :: (or 0.0.0.0 for IPv4 only), each node listens on all interfaces, and its peers ' +
+      'The address that every node listens on. With `::` (or `0.0.0.0` for IPv4 only), each node listens on all interfaces, and its peers ' +
       'reach it on the interface that leads to the master.',
   }),
   hosts: z

@@ -25,6 +25,14 @@ describe("a node's address in a multi-host run", () => {
     }
   });
 
+  it('is the one that it listens on when the experiment sets only that', () => {
+    const given = place({ host: 'alpha', listen: '10.0.0.3' });
+    expect(new RunHosts(['env'], []).nodeInfoFor(given)).to.deep.equal({
+      ...given,
+      ip: '10.0.0.3',
+    });
+  });
+
   it('is the configured address when the experiment sets one', () => {
     const hosts = new RunHosts(['env'], []);
     const given = place({ ip: '10.0.0.2', host: 'alpha' });
