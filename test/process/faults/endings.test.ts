@@ -132,7 +132,13 @@ describe("a TCP run that's interrupted or hits an error", () => {
   it("lowers the nodes' priority when they would overload the CPU, and still responds to Ctrl-C", async () => {
     const processors = availableParallelism();
     const count = Math.min(8 * processors + 1, LARGE_SCALE_MAX);
-    const run = start({ ...ENDLESS, nodes: { count, inputs: { uniform: { min: 0, max: 1 } } } });
+    // This many nodes could otherwise agree in two rounds, before the signal arrives.
+    const agreement = { ...ENDLESS.agreement, stop: { after: 100 } };
+    const run = start({
+      ...ENDLESS,
+      agreement,
+      nodes: { count, inputs: { uniform: { min: 0, max: 1 } } },
+    });
     await run.said(PROGRESS.round(1));
     const nice = niceness(getPriority(run.pid), count, processors);
     expect(getPriority(pidOf(run, 'n3'))).to.equal(nice);
