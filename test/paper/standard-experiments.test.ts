@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { parseSweepJson } from '../../pkg/lab/sweep/report.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { temporaryFolders } from '../support/temporary.ts';
+import { everyNth } from '../support/effort.ts';
 
 /** Maps each experiment and metric to the expected means (one per sweep combination) and a relative tolerance. */
 const EXPECTED: Readonly<
@@ -35,9 +36,9 @@ describe("the commands in a standard experiment's header comment", () => {
       .map((name) => join(REPO_ROOT, base, name)),
   );
 
-  for (const file of files) {
+  for (const [row, file] of files.entries()) {
     const name = basename(file, '.yaml');
-    it(`run ${name}.yaml and plot its results`, () => {
+    everyNth(3, row)(`run ${name}.yaml and plot its results`, () => {
       const cwd = folder();
       for (const part of ['cmd', 'examples', 'test'])
         symlinkSync(join(REPO_ROOT, part), join(cwd, part));

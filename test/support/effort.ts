@@ -35,3 +35,8 @@ export function forSeeds(count: number, run: (seed: number, random: Random) => v
  * test.
  */
 export const long: TestFunction | PendingTestFunction = isLong ? it : it.skip;
+
+/** Declares the test for a table's row. Only every nth row runs by default, and the rest run under `test:long`. */
+export function everyNth(n: number, row: number): TestFunction | PendingTestFunction {
+  return row % n === 0 ? it : long;
+}

@@ -22,6 +22,7 @@ import {
   type Command,
 } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT, read } from '../../support/repository.ts';
+import { long } from '../../support/effort.ts';
 
 const SOURCES = ['cmd', 'pkg', 'package.json', 'package-lock.json', 'tsconfig.json'];
 const BUILDING = 'npm run build';
@@ -91,7 +92,7 @@ describe("a clone that's already built", () => {
     expect(existsSync(join(top, 'installs'))).to.equal(false);
   });
 
-  it('rebuilds after a file is added', async () => {
+  long('rebuilds after a file is added', async () => {
     writeFileSync(join(top, 'pkg/core/new.ts'), '');
     expectMentions((await succeeded(start())).stderr, BUILDING);
   });
@@ -109,7 +110,7 @@ describe("a clone that's already built", () => {
     expect(readdirSync(join(top, 'dist'))).to.deep.equal(['lib']);
   });
 
-  it('rebuilds again if a file changed during the build', async () => {
+  long('rebuilds again if a file changed during the build', async () => {
     edit('two');
     const first = start();
     await until('the build has started', isBundling);
@@ -127,7 +128,7 @@ describe("a clone that's already built", () => {
     expect((await succeeded(start())).stdout).to.match(/^two\n/);
   });
 
-  it("takes over a stale lock whose owner's process ID has been reused", async () => {
+  long("takes over a stale lock whose owner's process ID has been reused", async () => {
     edit('two');
     mkdirSync(join(top, 'dist/lock'));
     writeFileSync(join(top, `dist/lock/${process.pid}@elsewhere`), '');

@@ -12,7 +12,7 @@ import {
 } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt, type ScenarioResult } from '../../../pkg/challenge/judge.ts';
 import { teachingMarkdown } from '../../docs/challenges.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { quickOrLong, everyNth } from '../../support/effort.ts';
 import { read } from '../../support/repository.ts';
 
 async function lastWorld(folder: string, program: string, runs: number): Promise<ScenarioResult> {
@@ -26,7 +26,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
   describe(`the "${name}" challenge`, () => {
     for (const [ending, runs] of [
       ['.mjs', quickOrLong(8, 200)],
-      ['.py', quickOrLong(8, 120)],
+      ['.py', quickOrLong(2, 120)],
     ] as const) {
       it(`is solved by solution${ending}`, async () => {
         const { verdict, reason } = await lastWorld(
@@ -49,13 +49,16 @@ for (const [name, folder] of builtInChallengeFolders()) {
       });
     }
 
-    for (const file of readdirSync(join(folder, 'wrong'))) {
-      it(`rejects the solution wrong/${file} with the expected failed check`, async () => {
-        const program = join(folder, 'wrong', file);
-        const [, check] = /Breaks: (.*)/.exec(readFileSync(program, 'utf8'))!;
-        const result = await lastWorld(folder, program, 60);
-        expect(result, result.reason).to.include({ verdict: 'fail', check });
-      });
+    for (const [row, file] of readdirSync(join(folder, 'wrong')).entries()) {
+      everyNth(2, row)(
+        `rejects the solution wrong/${file} with the expected failed check`,
+        async () => {
+          const program = join(folder, 'wrong', file);
+          const [, check] = /Breaks: (.*)/.exec(readFileSync(program, 'utf8'))!;
+          const result = await lastWorld(folder, program, 60);
+          expect(result, result.reason).to.include({ verdict: 'fail', check });
+        },
+      );
     }
   });
 }

@@ -2,10 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { builtInChallengeFolders, loadChallenge } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt, type ScenarioResult } from '../../../pkg/challenge/judge.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 
 type Mutation = readonly [what: string, from: string | RegExp, to: string];
 
@@ -68,15 +69,19 @@ for (const [name, source] of builtInChallengeFolders()) {
   describe(`the "${name}" challenge`, () => {
     const folder = temporaryFolders();
 
-    async function judge([, from, to]: Mutation): Promise<ScenarioResult | undefined> {
+    async function judge(
+      [, from, to]: Mutation,
+      runsMax: number,
+    ): Promise<ScenarioResult | undefined> {
       const solution = readFileSync(join(source, 'solution.mjs'), 'utf8');
       const mutant = solution.replace(from, to);
       expect(mutant).not.to.equal(solution);
       const program = join(folder(), 'mine.mjs');
       writeFileSync(program, mutant);
+      const challenge = await loadChallenge(source);
       let last;
       for await (const result of judgeAttempt({
-        challenge: await loadChallenge(source),
+        challenge: { ...challenge, runs: Math.min(challenge.runs, runsMax) },
         program,
         seed: 1,
       }))
@@ -84,15 +89,18 @@ for (const [name, source] of builtInChallengeFolders()) {
       return last;
     }
 
-    for (const [verdict, mutations] of [
-      ['fail', WRONG[name]!],
-      ['pass', RIGHT[name]!],
+    for (const [verdict, mutations, runsMax] of [
+      ['fail', WRONG[name]!, Infinity],
+      ['pass', RIGHT[name]!, quickOrLong(8, Infinity)],
     ] as const) {
-      for (const mutation of mutations) {
-        it(`gives a "${verdict}" verdict to a solution that ${mutation[0]}`, async () => {
-          const result = await judge(mutation);
-          expect(result?.verdict, result?.reason).to.equal(verdict);
-        });
+      for (const [row, mutation] of mutations.entries()) {
+        everyNth(2, row)(
+          `gives a "${verdict}" verdict to a solution that ${mutation[0]}`,
+          async () => {
+            const result = await judge(mutation, runsMax);
+            expect(result?.verdict, result?.reason).to.equal(verdict);
+          },
+        );
       }
     }
   });
