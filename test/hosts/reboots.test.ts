@@ -29,10 +29,11 @@ async function startGroup(bed: TestBed) {
 }
 
 /** Keeps gamma off until alpha's next retransmission is 25 s away, and then starts a new member on it. */
-async function powerCycle(bed: TestBed) {
+async function powerCycle(bed: TestBed, whileOff?: () => Promise<void>) {
   // Without a fixed entry, ARP failures would shorten the backoff, which they can't do for a host behind a router.
   await bed.asRoot('alpha', 'ip neighbor replace 10.77.0.3 dev eth0 lladdr 02:77:00:00:00:03');
   await bed.apply('power_off', 'gamma');
+  await whileOff?.();
   await bed.waitFor('alpha', "ss --tcp --info state established | grep -q 'backoff:[7-9]'");
   await bed.apply('boot', 'gamma');
   return startMember(bed, 'gamma');
@@ -72,9 +73,11 @@ describe('a member that lost power', () => {
   });
 
   onHosts('reaches a server that has never called it', async (bed) => {
-    await startMember(bed, 'alpha');
-    await tell(await startMember(bed, 'gamma'), 'reach alpha');
-    expect(await durationOf(tell(await powerCycle(bed), 'reach alpha'))).to.be.below(REJOIN_MS);
+    const [server, client] = [await startMember(bed, 'alpha'), await startMember(bed, 'gamma')];
+    client.child.stdin!.write('send alpha hold\n');
+    await server.prints(/got hold/);
+    const rebooted = await powerCycle(bed, () => tell(server, 'release'));
+    expect(await durationOf(tell(rebooted, 'reach alpha'))).to.be.below(REJOIN_MS);
   });
 });
 
