@@ -24,5 +24,5 @@ export function retireRuns(
   results: readonly string[] = [],
 ): string {
   const backups = [file, ...results].map((path) => basename(backUpFile(path)));
-  return `The runs in ${basename(file)} are from ${otherVersion}, so they'll be repeated. The old results are now in ${joinWords(backups)}.`;
+  return `The runs in ${basename(file)} are from ${otherVersion}, so they'll be repeated. The old results are backed up as ${joinWords(backups)}.`;
 }

@@ -48,7 +48,7 @@ describe('the default for network.resendMs', () => {
     expect(timing.runMs).to.be.above(120_000);
   });
 
-  it("matches an older release's default", () => {
+  it("matches an older release's default, but not another explicit value", () => {
     const stored = {
       config: load({ network: { ...SLOW, loss: 0.1, resendMs: 200 } }),
       build: '0.5.0',
@@ -59,6 +59,7 @@ describe('the default for network.resendMs', () => {
         code: [],
       });
     expect(differenceWith({})).to.equal(undefined);
+    expect(differenceWith({ resendMs: 300 })).to.include('network.resendMs');
   });
 });
 
