@@ -13,7 +13,9 @@ export class ResponsiveSvg {
   /** @param draw Returns SVG for a width in pixels. */
   constructor(draw: (width: number) => string) {
     this.#draw = draw;
-    // This also triggers the first render, because the observer fires when the element is added to the page.
+    // The observer doesn't fire until the next frame, which can be after the page's `load` event.
+    if (document.readyState === 'loading')
+      addEventListener('DOMContentLoaded', () => this.#onResize());
     new ResizeObserver(() => this.#onResize()).observe(this.element);
     addEventListener('beforeprint', () => this.#render(PRINT_WIDTH_PX));
     addEventListener('afterprint', () => this.#render(this.#width));
