@@ -5,12 +5,19 @@
 //   for script in runs/slow/*.sh; do "$script" > /dev/null & done
 //   sleep 3
 //   node examples/cluster-status.mjs runs/slow
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createDistribution } from 'murmuration';
 import { parse } from 'yaml';
 
 const [folder = 'runs/slow'] = process.argv.slice(2);
+if (!existsSync(join(folder, 'secret'))) {
+  console.error(
+    `${folder} has no secret, which you need to call a run's services. Only launch scripts save one, so start the run from them:
+  node cmd/run.js --config config.yaml --set network.delayMs=5000 --print-scripts runs/slow`,
+  );
+  process.exit(1);
+}
 const read = (name) => readFileSync(join(folder, name), 'utf8');
 const { master, security } = parse(read('config.yaml'));
 
@@ -22,21 +29,31 @@ const here = createDistribution({
   membership: false,
 });
 await here.node.start();
-const get = ({ ip, port }, service, key) =>
-  here.local.comm.send([key], { node: { ip, port }, service, method: 'get' });
+const node = { ip: master.ip, port: master.port };
+const get = (gid, service, key) =>
+  here.local.comm.send([key], { node, gid, service, method: 'get' });
 
-const group = await get(master, 'groups', 'nodes').catch((error) => {
-  console.error(`Can't reach the master. Is the run in progress? (${error.message})`);
-  process.exit(1);
-});
-const lines = Object.values(group).map(async (node) => {
-  const name = `${node.id} at ${node.ip}:${node.port}`;
-  try {
-    return `${name} is in round ${String(await get(node, 'status', 'round'))}`;
-  } catch (error) {
+try {
+  const members = Object.values(await get('local', 'groups', 'nodes'));
+  // The master passes each of these calls on to every member of its `nodes` group, and collects the responses.
+  const [round, buffered] = await Promise.all(
+    ['round', 'buffered'].map((key) => get('nodes', 'status', key)),
+  );
+  const lines = members.map(({ id, ip, port }) => {
     // A node has no round until the run starts, and it can crash at any time.
-    return `${name} has no round (${error.code})`;
+    const progress = Number.isInteger(round.values[id])
+      ? `is in round ${round.values[id]} (messages buffered for later rounds: ${buffered.values[id] ?? 'unknown'})`
+      : 'has no round';
+    return `${id} at ${ip}:${port} ${progress}`;
+  });
+  console.log(lines.toSorted().join('\n'));
+} catch (error) {
+  if (error.code === 'ERR_EMPTY_GROUP') console.log('No nodes have joined yet.');
+  else {
+    console.error(
+      `Can't get the status. Is the run in progress, with no node paused? (${error.message})`,
+    );
+    process.exitCode = 1;
   }
-});
-console.log((await Promise.all(lines)).toSorted().join('\n') || 'No nodes have joined yet.');
+}
 await here.local.status.stop();

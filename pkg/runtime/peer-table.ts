@@ -43,6 +43,8 @@ export class PeerTable {
       this.#options.notify(PEER_STALLED, { peer, roomBytes: this.#options.queueBytesMax }),
     resumed: (peer) => this.#options.notify(PEER_RESUMED, { peer }),
   });
+  /** See `TcpNode.manageLinksTo`. */
+  managed: ReadonlySet<NodeId> = new Set();
   readonly #options: PeerTableOptions;
   /** The address that the mesh dials for each known node. */
   readonly #dialled = new Map<NodeId, NodeInfo>();
@@ -68,7 +70,7 @@ export class PeerTable {
   connect(node: NodeInfo): NodeId {
     if (this.#options.isClosing()) throw new LabError('ERR_STOPPED', 'This node has stopped');
     const id = this.#options.ids.of(node);
-    if (this.#dialled.has(id)) return id;
+    if (this.#dialled.has(id) || this.managed.has(id)) return id;
     this.mesh.locate(id, node);
     if (this.mesh.isConnected(id)) return id;
     this.#dialled.set(id, node);

@@ -56,6 +56,10 @@ export class ClockNode implements Process<ClockMessage> {
     return this.#effects;
   }
 
+  get buffered(): number {
+    return this.#arrivals.buffered;
+  }
+
   view(): JsonObject {
     return {
       round: this.#round,

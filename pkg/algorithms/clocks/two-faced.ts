@@ -47,6 +47,10 @@ export class TwoFacedClock implements Process<ClockMessage> {
     });
   }
 
+  get buffered(): number | undefined {
+    return this.#honest.buffered;
+  }
+
   view(): JsonObject {
     return { ...this.#honest.view(), lies: this.#lies };
   }

@@ -39,6 +39,8 @@ interface GroupsOptions {
 }
 
 export class Groups {
+  /** The groups whose members users can't change. */
+  readonly managed = new Set<string>();
   readonly #groups = new Map<string, Record<string, NodeInfo>>();
   readonly #self: NodeInfo;
   readonly #computeSid: (node: NodeInfo) => string;
@@ -73,11 +75,12 @@ export class Groups {
 
   /** Returns a node's short ID, from the cache if possible. */
   sidOf(node: NodeInfo): string {
-    const address = addressText(node);
-    const known = this.#sids.get(address);
+    // Include any assigned ID in the key, because a restarted node can get another node's old port.
+    const key = `${addressText(node)} ${typeof node['id'] === 'string' ? node['id'] : ''}`;
+    const known = this.#sids.get(key);
     if (known !== undefined) return known;
     const sid = this.#computeSid(node);
-    setBounded(this.#sids, address, sid, SIDS_MAX);
+    setBounded(this.#sids, key, sid, SIDS_MAX);
     return sid;
   }
 
@@ -87,6 +90,12 @@ export class Groups {
    */
   get(gid: string): Group {
     return { ...this.#require(gid) };
+  }
+
+  /** Looks up one member in constant time. */
+  member(gid: string, sid: string): NodeInfo | undefined {
+    const group = this.#groups.get(gid) ?? {};
+    return Object.hasOwn(group, sid) ? group[sid] : undefined;
   }
 
   /** Like `get`, but without this node. */

@@ -47,7 +47,7 @@ class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
     } else if (value === undefined || !this.ids.has(from)) {
       this.irregular.malformed += 1;
     } else {
-      if (round > this.round) this.irregular.early += 1;
+      if (round > this.round) this.countEarly(round);
       if (round < this.round) this.irregular.late += 1;
       const votes = this.#roundState(round).receive(from, { kind, value });
       if (votes === undefined) this.irregular.duplicate += 1;

@@ -80,7 +80,7 @@ class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
     } else if (exact.length < values.length || !this.ids.has(from)) {
       this.irregular.malformed += 1;
     } else {
-      if (round > this.round) this.irregular.early += 1;
+      if (round > this.round) this.countEarly(round);
       if (round < this.round) this.irregular.late += 1;
       const bundle = { kind, values: exact, ...(restBut === undefined ? {} : { restBut }) };
       const votes = this.#roundState(round).receive(from, bundle);

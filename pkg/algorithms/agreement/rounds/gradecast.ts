@@ -97,7 +97,7 @@ class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
         this.irregular.duplicate += 1;
         return;
       }
-      if (step > this.#step) this.irregular.early += 1;
+      if (step > this.#step) this.countEarly(message.round);
       bySender.set(from, message);
     }
   }

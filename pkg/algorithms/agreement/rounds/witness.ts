@@ -88,7 +88,7 @@ class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
     if (round < this.round) {
       this.irregular.late += 1;
     } else {
-      if (round > this.round) this.irregular.early += 1;
+      if (round > this.round) this.countEarly(round);
       entriesOfRound(this.#delivered, round).set(origin, value);
     }
   }
