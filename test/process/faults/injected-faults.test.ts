@@ -53,10 +53,10 @@ describe('faults injected during a run', () => {
       // The partitioned nodes can't make progress until the partition heals.
       if (kind === 'round' && round === 1 && !isCut) {
         isCut = true;
-        faults.inject({ kind: 'partition', direction: 'both' }, [N1, N2]);
-        faults.inject({ kind: 'pause' }, [N3]);
+        void faults.inject({ kind: 'partition', direction: 'both' }, [N1, N2]);
+        void faults.inject({ kind: 'pause' }, [N3]);
       } else if (kind === 'fault' && node === 'master') {
-        queueMicrotask(() => faults.heal());
+        queueMicrotask(() => void faults.heal());
       }
     });
 
@@ -102,7 +102,7 @@ describe('faults injected during a run', () => {
           { ...experiment(), engine: 'tcp' },
           ({ node }, faults) => {
             const click = (body: object) =>
-              queueMicrotask(() => applyFaultRequest(parseFaultRequest(body, [N2]), faults));
+              queueMicrotask(() => void applyFaultRequest(parseFaultRequest(body, [N2]), faults));
             if (node === N2 && ++counts.n2 === 2) click({ fault, nodes: [N2] });
             if (node !== N2 && counts.n2 >= 2 && ++counts.others === 10) click({ fault: 'heal' });
           },
@@ -134,7 +134,7 @@ describe('faults injected during a run', () => {
       expect(drawn).to.have.lengthOf(2);
 
       const { result, path } = await run(experiment, ({ node, seq }, control) => {
-        if (node === victim && seq === 0) control.inject({ kind: 'crash' }, [victim]);
+        if (node === victim && seq === 0) void control.inject({ kind: 'crash' }, [victim]);
       });
 
       for (const each of [result, await runFile(join(path, 'config.yaml'), { engine: 'sim' })]) {
@@ -152,7 +152,7 @@ describe('faults injected during a run', () => {
     const { result, path } = await run(few, ({ kind }, faults) => {
       if (kind !== 'round' || isDead) return;
       isDead = true;
-      faults.inject({ kind: 'crash' }, [N1]);
+      void faults.inject({ kind: 'crash' }, [N1]);
     });
 
     expect(result).to.have.property('outsideModel').that.is.a('string');
@@ -165,7 +165,7 @@ describe('faults injected during a run', () => {
     const { result } = await run(
       { ...experiments['agreement']!(), faults },
       ({ node, seq }, control) => {
-        if (node === N1 && seq === 0) control.inject({ kind: 'crash' }, [N1]);
+        if (node === N1 && seq === 0) void control.inject({ kind: 'crash' }, [N1]);
       },
     );
     expect(result.verdict).to.equal('pass');

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { configOf } from '../../../pkg/config/load.ts';
 import { MASTER, millis, type Millis } from '../../../pkg/core/ids.ts';
 import type { RunPlan } from '../../../pkg/experiment/plan.ts';
-import type { RunOutcome } from '../../../pkg/lab/engine.ts';
+import { traceHeader, type RunOutcome } from '../../../pkg/lab/engine.ts';
 import type { RunClock } from '../../../pkg/lab/master/environment.ts';
 import { Master } from '../../../pkg/lab/master/master.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
@@ -14,11 +14,16 @@ import { ScriptedNodes } from './scripted-nodes.ts';
 import { faultsOf } from '../../../pkg/experiment/schema/nodes.ts';
 import { randomCrashesOf } from '../../../pkg/experiment/crashes.ts';
 import type { FaultControl } from '../../../pkg/lab/fault-runner.ts';
+import type { NodeProgram } from '../../../pkg/experiment/node-program.ts';
+import { loadProgram } from '../../../pkg/kinds/node-programs.ts';
+import { runExperiment } from '../../../pkg/lab/run.ts';
+import { HostedNodes } from './hosted-nodes.ts';
+import { assertInjectable } from '../../../pkg/lab/injected-faults.ts';
 
 /** An action that a test performs `atMs` milliseconds after the master is created. */
 export type Intervention = readonly [
   atMs: number,
-  act: (nodes: ScriptedNodes, master: Master, machine: VirtualMachine) => void,
+  act: (nodes: ScriptedNodes, master: Master, machine: VirtualMachine) => unknown,
 ];
 
 export interface VirtualRun extends RunOutcome {
@@ -87,8 +92,35 @@ export function agreementPlan(f: number, fields: object = {}): RunPlan {
   return planRun(configOf(experiment, { folder: '.' }), 1);
 }
 
+/** Runs and checks an experiment as the live view does, with nodes that run its algorithm. */
+export async function hostedRun(
+  experiment: object,
+  seed: number,
+  ...interventions: readonly Intervention[]
+) {
+  let run!: VirtualRun;
+  const { result } = await runExperiment({
+    config: configOf(experiment, { folder: '.' }),
+    seed,
+    signal: new AbortController().signal,
+    log: () => undefined,
+    observe: () => undefined,
+    control: () => undefined,
+    async engine(plan, { observe }) {
+      run = await virtualRun({ ...plan, program: await loadProgram(plan.setup) }, ...interventions);
+      for (const record of run.records) observe({ kind: 'record', record });
+      return run;
+    },
+  });
+  return { ...run, result };
+}
+
 export async function virtualRun(
-  { byHand = false, ...plan }: RunPlan & { readonly byHand?: boolean },
+  {
+    byHand = false,
+    program,
+    ...plan
+  }: RunPlan & { readonly byHand?: boolean; readonly program?: NodeProgram },
   ...interventions: readonly Intervention[]
 ): Promise<VirtualRun> {
   const clock = new VirtualRunClock();
@@ -100,10 +132,11 @@ export async function virtualRun(
       ...plan,
       ...UNUSED_NETWORK,
       limits: plan.config.network,
-      header: {},
+      header: traceHeader(plan, 'wall'),
       allowOverBudget: faultsOf(plan.config).allowOverBudget === true,
       randomCrashes: randomCrashesOf(plan),
       control: (faults) => (machine.faults = faults),
+      checkInjected: (injected) => assertInjectable(plan, injected),
       start: { by: byHand ? 'hand' : 'master' },
       log: () => undefined,
       observe(event) {
@@ -115,7 +148,10 @@ export async function virtualRun(
     {
       clock,
       process: machine,
-      createPort: (events) => (nodes = new ScriptedNodes(clock, events, !byHand)),
+      createPort: (events) =>
+        (nodes = program
+          ? new HostedNodes(clock, events, plan.setup, program)
+          : new ScriptedNodes(clock, events, !byHand)),
     },
   );
   const cancels = interventions.map(([atMs, act]) =>

@@ -63,16 +63,18 @@ describe('random crashes, when someone else crashes a node,', () => {
   });
 
   it('make the live view refuse a crash once they have used up f', async () => {
+    let refusal = '';
     const click: Intervention = [
       200,
-      (_nodes, _master, { faults }) => {
-        expect(() => faults!.inject({ kind: 'crash' }, [other])).to.throw(
-          'faults.crash.probability',
-        );
-        faults!.inject({ kind: 'pause' }, [other]);
+      async (_nodes, _master, { faults }) => {
+        await faults!
+          .inject({ kind: 'crash' }, [other])
+          .catch((error) => (refusal = error.message));
+        await faults!.inject({ kind: 'pause' }, [other]);
       },
     ];
     const { injected } = await virtualRun(plan, STUCK, crash(first, 50), crash(last, 60), click);
+    expect(refusal).to.include('faults.crash.probability');
     expect(injected!.map(({ action }) => action.kind)).to.deep.equal(['pause']);
   });
 });

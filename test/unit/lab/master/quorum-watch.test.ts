@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
   agreementPlan,
+  hostedRun,
   virtualRun,
   type Intervention,
 } from '../../../support/master/virtual-run.ts';
@@ -49,5 +50,60 @@ describe('a run whose nodes are stuck', () => {
         5000,
         8000,
       );
+    });
+});
+
+const later = (fault: object) => ({ ...fault, atMs: 9000 });
+
+const runWith = (schedule: object[], agreement = {}, faults = {}) =>
+  hostedRun(
+    {
+      experiment: 'agreement',
+      nodes: { inputs: [0, 1, 2, 3, 4] },
+      agreement: { f: 2, epsilon: 0.1, outsideModel: 'label', ...agreement },
+      network: { delayMs: 200, roundMs: 1000 },
+      faults: { schedule, ...faults },
+    },
+    1,
+  );
+
+describe('a run with permanently cut-off nodes @slow', () => {
+  const partition = { fault: 'partition', nodes: ['n1'], atMs: 0 };
+  const pause = { ...partition, fault: 'pause' };
+
+  const hopeless: Record<string, Parameters<typeof runWith>> = {
+    'a partition': [[partition]],
+    'a partition that lists the majority': [[{ ...partition, nodes: ['n2', 'n3', 'n4', 'n5'] }]],
+    'a one-way partition': [[{ ...partition, direction: 'in' }]],
+    'a pause': [[pause]],
+    'a pause and synchronous rounds': [[pause], { model: 'sync-crash' }],
+    'a fixed number of rounds': [[partition], { stop: 'rounds' }],
+    'a later crash of another node': [[partition, later(crash('n2'))]],
+  };
+  for (const [name, settings] of Object.entries(hopeless))
+    it(`ends within seconds, with ${name}`, async () => {
+      const { runMs, cause, result } = await runWith(...settings);
+      expect(runMs).to.be.below(8000);
+      expect(cause).to.include('cut off n1');
+      expect(result.verdict).to.equal('unknown');
+    });
+
+  const hopeful: typeof hopeless = {
+    'the node still hears the others': [[{ ...partition, direction: 'out' }]],
+    'the node crashes later': [[pause, later(crash('n1'))]],
+    'the node crashes in a later round': [[pause, { fault: 'crash', nodes: ['n1'], atRound: 50 }]],
+    'the node reaches its crash point': [
+      [partition],
+      {},
+      { plan: [{ node: 'n1', afterSends: 80 }] },
+    ],
+    'a restart ends the pause': [[pause, later({ fault: 'restart', nodes: ['n1'], forMs: 100 })]],
+    'the minority crashes later': [
+      [{ ...partition, nodes: ['n1', 'n2', 'n3'] }, later(crash('n4', 'n5'))],
+    ],
+  };
+  for (const [name, settings] of Object.entries(hopeful))
+    it(`passes if ${name}`, async () => {
+      expect((await runWith(...settings)).result.verdict).to.equal('pass');
     });
 });
