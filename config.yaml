@@ -21,6 +21,9 @@ agreement:
   rule: mean # how a node averages the values it receives; --list rules shows all rules
   f: 3 # maximum number of faulty nodes; this model requires n > 2f
   epsilon: 0.001 # maximum difference between decisions
+  # The master sees all values, and names the first round in which they agree. The nodes keep going until they hear that.
+  # To let the nodes decide on their own, use `rounds` (computed in advance) or `local` (estimated, and requires n > 3f).
+  stop: master
 
 network:
   delayMs: { min: 0, max: 20 } # each message gets a uniformly random delay

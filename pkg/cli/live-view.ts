@@ -222,7 +222,7 @@ export class LiveView {
     try {
       const fault = parseFaultRequest(await readJsonBody(request), this.#plan.setup.plan.ids);
       if (this.#faults === undefined) throw new RangeError("The run isn't in progress.");
-      applyFaultRequest(fault, this.#faults);
+      await applyFaultRequest(fault, this.#faults);
       response.writeHead(204).end();
     } catch (error) {
       sendError(response, 400, errorText(error));

@@ -119,6 +119,9 @@ function withValue(data: unknown, path: Path, depth: number, value: unknown): Se
     const below = withValue(data[step], path, depth + 1, value);
     return below.problem === undefined ? { value: data.with(step, below.value) } : below;
   }
+  // `{after: T}` is a stop mode too, so setting it replaces a mode that the file names.
+  if (here === 'agreement.stop' && typeof data === 'string')
+    return withValue({}, path, depth, value);
   if (typeof data !== 'object' && data !== undefined) {
     return { problem: `${here} is ${valueText(data)}, so it can't have nested settings.` };
   }

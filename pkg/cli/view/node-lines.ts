@@ -19,7 +19,7 @@ export function nodeLine(id: NodeId, fact: Fact): string | undefined {
         : `${id} has value ${value} in round ${round}`;
     case 'decide':
     case 'decided':
-      return `${id} decided ${value}`;
+      return `${id} decided ${value}${'round' in fact ? `, its value from round ${round}` : ''}`;
     case 'averaged':
       return `${id} finished with estimate ${value}`;
     case 'exhausted':

@@ -4,7 +4,6 @@ import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts
 import { MODELS, type Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { compare, toNumber, toText } from '../../../pkg/core/rational.ts';
 import { capitalize } from '../../../pkg/core/wording.ts';
-import { POINT_STRATEGY_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
 import { table } from '../theory/table.ts';
 import type { Cell, Column, Row } from './matrix.ts';
@@ -14,19 +13,9 @@ import type { Cell, Column, Row } from './matrix.ts';
  * @returns the sections of `docs/reference/algorithms.md` on adversaries, by name.
  */
 export function adversarySections(rows: readonly Row[]): Readonly<Record<string, string>> {
-  return { adversaries: adversariesTable(), attacks: attacksTable(rows) };
+  return { attacks: attacksTable(rows) };
 }
 
-function adversariesTable(): string {
-  const forVectors = new Set<string>(POINT_STRATEGY_NAMES);
-  return table(
-    ['Adversary', 'What it does'],
-    ADVERSARIES.map(([name, { kind, doc }]) => [
-      `${code(name)}${forVectors.has(name) ? '†' : ''}${kind === 'scheduler' ? ' (scheduler)' : ''}`,
-      `${capitalize(doc)}.`,
-    ]),
-  );
-}
 
 /** For each model, lists the adversaries that attain the proven contraction factor under every averaging rule. */
 function attacksTable(rows: readonly Row[]): string {

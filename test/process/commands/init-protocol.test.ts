@@ -66,6 +66,12 @@ describe('init --protocol', () => {
     });
   }
 
+  it("doesn't write an experiment to a program's name", async () => {
+    const here = folder();
+    expectMentions((await call('init', [join(here, 'mine.py')])).stderr, '--protocol');
+    expect(readdirSync(here)).to.deep.equal([]);
+  });
+
   it('rejects an unsupported file extension and lists the supported ones', async () => {
     const here = folder();
     const { code, stderr } = await init(join(here, 'averaging.rb'));

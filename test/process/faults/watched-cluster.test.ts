@@ -22,7 +22,7 @@ describe('a cluster at work', () => {
       '--set',
       'network.delayMs=2500',
       '--set',
-      'agreement.stop={after: 5}',
+      'agreement.stop.after=5',
     ];
     await bench
       .lab('run', [join(REPO_ROOT, 'config.yaml'), ...settings, '--print-scripts', 'scripts'])
@@ -37,9 +37,22 @@ describe('a cluster at work', () => {
     ]);
 
     expect((await status.end()).code, status.transcript()).to.equal(0);
-    expect(status.stdout).to.match(/n2 .* round \d/);
+    expect(status.stdout).to.match(/n2 .* round \d.*buffered.* \d/);
+    await nodes[1]!.said(/in round 1/);
+    const again = bench.start(bench.path('scripts/n1.sh'), []);
+    await again.end();
+    expect(again.stderr).to.include("can't rejoin").and.not.include('{');
     expect((await master.end()).code, master.transcript()).to.equal(0);
     expect(readResult(bench.path('killed')).summary).to.include('3 crashed');
+  });
+
+  it('tells the user of the example how to get a secret', async () => {
+    const status = bench.start(process.execPath, [
+      join(REPO_ROOT, 'examples/cluster-status.mjs'),
+      '.',
+    ]);
+    expect((await status.end()).code).to.equal(1);
+    expect(status.stderr).to.include('--print-scripts').and.not.include('ENOENT');
   });
 
   it('logs its phases, process IDs, rounds, decisions, and crashes', async () => {
@@ -48,7 +61,13 @@ describe('a cluster at work', () => {
       schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 0 }],
     };
     await bench
-      .lab('run', [bench.experiment('a.yaml', fiveNodes({ faults })), '--out', 'logged'])
+      .lab('run', [
+        bench.experiment('a.yaml', fiveNodes({ faults })),
+        '--out',
+        'logged',
+        '--set',
+        'agreement.stop=master',
+      ])
       .end();
     const events = (name: string) => logOf('logged', name).map(({ event }) => event);
     expect(events('master')).to.include.members([
@@ -56,6 +75,8 @@ describe('a cluster at work', () => {
       'joined',
       'running',
       'node crashed',
+      'fault',
+      'nodes told to decide',
       'ending',
     ]);
     expect(events('n1')).to.include('crash');
