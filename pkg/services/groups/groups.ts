@@ -175,6 +175,14 @@ export class Groups {
     return this.#insert(gid, node);
   }
 
+  /** Adds or replaces the member with an assigned ID. Unlike `add`, it takes constant time. */
+  assign(gid: string, id: string, node: NodeInfo): void {
+    for (const name of [gid, ALL]) {
+      this.#require(name)[id] = node;
+      this.#notifyChange(name);
+    }
+  }
+
   /** Removes a node and returns it. Returns undefined if the group or the node doesn't exist. */
   rem(gid: string, sid: string): NodeInfo | undefined {
     const group = gid === LOCAL ? undefined : this.#groups.get(gid);

@@ -6,6 +6,7 @@ import {
   virtualRun,
   type Intervention,
 } from '../../../support/master/virtual-run.ts';
+import { Timeline } from '../../../../pkg/trace/timeline.ts';
 
 const STUCK: Intervention = [0, (nodes) => (nodes.isStuck = true)];
 const kill = (id: NodeId, atMs = 100): Intervention => [
@@ -38,6 +39,15 @@ describe('random crashes, when someone else crashes a node,', () => {
     const start: Intervention = [0, (nodes) => ids.map((id) => nodes.startByHand(id))];
     const { records } = await virtualRun({ ...plan, byHand: true }, STUCK, start, kill(other));
     expect(records.find(({ kind }) => kind === 'spared')!.at).to.be.below(110);
+  });
+
+  it("date a manually started node's crash from when its link went down", async () => {
+    const start: Intervention = [0, (nodes) => ids.map((id) => nodes.startByHand(id))];
+    const longer = { ...agreementPlan(2, { master: { runMs: 3000 } }), byHand: true };
+    const timeline = new Timeline();
+    for (const record of (await virtualRun(longer, STUCK, start, kill(other))).records)
+      timeline.observe(record);
+    expect(timeline.deaths.map(({ from }) => from < 110)).to.deep.equal([true]);
   });
 
   it('lose another crash if the spared node hears too late', async () => {
