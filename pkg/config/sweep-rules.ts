@@ -27,6 +27,7 @@ const WITHOUT_EFFECT_IN_SIMULATOR: readonly Path[] = [
   ['master', 'joinMs'],
   ['network', 'frameBytesMax'],
   ['network', 'queueBytesMax'],
+  ['protocol', 'resimulate'],
 ];
 
 interface Axis {

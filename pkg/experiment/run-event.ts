@@ -18,6 +18,6 @@ export type RunEvent =
   | { readonly kind: 'record'; readonly record: TraceRecord }
   | { readonly kind: 'ending'; readonly cause: string }
   /** A TCP run has ended, and is being simulated too. */
-  | { readonly kind: 'simulating' };
+  | { readonly kind: 'simulating'; readonly seeds?: 'others' };
 
 export type RunObserver = (event: RunEvent) => void;

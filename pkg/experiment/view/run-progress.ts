@@ -61,6 +61,10 @@ export function phaseLines(event: Exclude<RunEvent, { readonly kind: 'record' }>
     case 'ending':
       return [truncate(`Finished: ${event.cause}`, Infinity)];
     case 'simulating':
-      return ['Simulating the same seed, to check that lag changed no verdict'];
+      return [
+        event.seeds === 'others'
+          ? 'Simulating other seeds, to see if the failure can happen without lag'
+          : 'Simulating the same seed, to check that lag changed no verdict',
+      ];
   }
 }

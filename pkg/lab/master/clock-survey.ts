@@ -87,3 +87,23 @@ export function unmeasuredClocks(
     ? undefined
     : `${idList(missed)} didn't respond when the master measured the clocks`;
 }
+
+/** The error from reading two clocks one after the other, and from rounding. */
+const LOCAL_ERROR_MS = 0.05;
+
+/**
+ * Finds the offsets of processes on this machine. They share its monotonic clock, so slow responses add no error.
+ * @param anchorMs The master's `clockAnchorMs`.
+ */
+export async function compareLocalClocks(
+  ids: readonly NodeId[],
+  anchorMs: number,
+  requestAnchor: (id: NodeId) => Promise<number | undefined>,
+): ReturnType<typeof surveyClocks> {
+  const anchors = await Promise.all(ids.map(async (id) => [id, await requestAnchor(id)] as const));
+  return new Map(
+    anchors.flatMap(([id, ms]) =>
+      ms === undefined ? [] : [[id, { offsetMs: ms - anchorMs, errorMs: LOCAL_ERROR_MS }]],
+    ),
+  );
+}

@@ -65,7 +65,8 @@ describe('a TCP run compared with the simulator', () => {
         const { lag } = JSON.parse(
           readFileSync(join(out, 'trace.jsonl'), 'utf8').trimEnd().split('\n').at(-1)!,
         );
-        if (verdict === 'unknown' && lag.maxMs > 100) expect(details).to.include('--engine sim');
+        if (verdict === 'unknown' && lag.maxMs > 100)
+          expect(details).to.match(/sim command|--engine sim/);
         else expect(verdict, details).to.equal(expected);
       }
     });

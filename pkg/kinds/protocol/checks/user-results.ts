@@ -36,8 +36,15 @@ export function callWithAssertions(realm: Realm, check: () => unknown): unknown 
     const { text, stack } = realm.describe(error);
     const line = stack.find((frame) => !isInPackage(frame))?.replace(/:\d+(?: in .*)?$/, '');
     const message = text.replace(/^AssertionError: /, '') || 'An assertion failed';
-    return line === undefined ? message : `${message} (${line})`;
+    return line === undefined ? message : { text: `${message} (${line})`, assertedAt: line };
   }
+}
+
+/** Returns the location of the first violation, if it's a failed assertion. */
+export function assertionOf(found: unknown): Pick<Outcome, 'assertedAt'> {
+  const first = propertiesOf(Array.isArray(found) ? found[0] : found);
+  const assertedAt = Object.hasOwn(first, 'assertedAt') && first['assertedAt'];
+  return typeof assertedAt === 'string' ? { assertedAt } : {};
 }
 
 /** An arrow function such as `(run) => expect(run.f).to.equal(1)` returns Chai's assertion object. */
@@ -57,6 +64,10 @@ export function parseViolation(found: unknown): {
   readonly at?: number;
   readonly node?: string;
 } {
+  if (typeof found === 'boolean')
+    return {
+      text: `The check returned a list that contains ${found}, and every item in a list is a violation. Return one boolean, or list only the violations`,
+    };
   if (typeof found !== 'object' || found === null) return { text: String(found) };
   const part = (name: string): unknown => Reflect.get(found, name);
   if (typeof part('then') === 'function')
@@ -99,9 +110,14 @@ export function checkErrorOutcome(error: unknown, realm: Realm): Outcome {
   const place = own === undefined ? '' : ` at ${own}`;
   if (error instanceof UnreadableError)
     return { verdict: 'unknown', detail: `Your check couldn't finish${place}: ${error.message}` };
+  // A check throws a plain `Error` on purpose. Our own errors come from outside the sandbox.
+  const isDeliberate = propertiesOf(error)['name'] === 'Error' && !(error instanceof Error);
+  const thrown = isDeliberate
+    ? `${toSentence(text)} To report a violation, return the message instead of throwing it.`
+    : text;
   return {
     verdict: 'unknown',
-    detail: `Your check threw an error${place} before it reached a verdict: ${text}${copyAdvice(text)}${shouldAdvice(text, realm)}`,
+    detail: `Your check threw an error${place} before it reached a verdict: ${thrown}${copyAdvice(text)}${shouldAdvice(text, realm)}`,
   };
 }
 

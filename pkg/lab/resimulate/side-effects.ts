@@ -1,0 +1,63 @@
+/**
+ * Keeps the simulations that accompany a TCP run from repeating a program's side effects, such as writing its
+ * measurements to a file. JavaScript handlers can't have any, and Python runs under `guard.py`. Anything else needs the
+ * user's permission.
+ */
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import type { RunPlan } from '../../experiment/plan.ts';
+import { packageFile } from '../../runtime/files.ts';
+import { exists } from '../../trace/folder.ts';
+import { ExternalProgram } from '../../user-code/programs/program.ts';
+import { withTemporaryFolder } from '../temporary-folder.ts';
+import { pythonInterpreterOf } from './python-command.ts';
+
+/** `skipped` is a clause that says why, and names the setting. */
+type Guarded<T> = { readonly value: T } | { readonly skipped: string };
+
+const PROBE_MS = 10_000;
+
+/** Calls `simulate` with a plan that's safe to run, if there is one. */
+export async function withoutSideEffects<T>(
+  run: RunPlan,
+  simulate: (safe: RunPlan) => Promise<T>,
+): Promise<Guarded<T>> {
+  const { config, setup } = run;
+  const { plan } = setup;
+  if (config.experiment !== 'protocol' || plan.experiment !== 'protocol')
+    return { value: await simulate(run) };
+  const { resimulate } = config.protocol;
+  const { program } = plan;
+  if (program === undefined || resimulate === true) return { value: await simulate(run) };
+  if (resimulate === false) return { skipped: TURNED_OFF };
+  const interpreter = pythonInterpreterOf(program);
+  if (interpreter === undefined) return unsafe('could have side effects');
+  return withTemporaryFolder(async (folder) => {
+    const [guard, marker] = [join(folder, 'sitecustomize.py'), join(folder, 'blocked')];
+    copyFileSync(packageFile('#lib/guard.py'), guard);
+    const path = `PYTHONPATH=${[folder, process.env['PYTHONPATH']].filter(Boolean).join(delimiter)}`;
+    // Options such as -I keep Python from loading the guard, and we have to know that before the program starts.
+    const probe = spawnSync('env', [path, ...interpreter, guard], {
+      stdio: 'ignore',
+      timeout: PROBE_MS,
+    });
+    if (probe.status !== 0)
+      return unsafe("runs in a Python that can't be watched for side effects");
+    const guarded = ['env', path, ...program];
+    const value = await simulate({
+      ...run,
+      config: { ...config, protocol: { ...config.protocol, program: guarded } },
+      setup: { ...setup, plan: { ...plan, program: guarded } },
+    }).finally(() => ExternalProgram.stopAll(guarded));
+    return exists(marker) ? unsafe(readFileSync(marker, 'utf8').split('\n', 1).join()) : { value };
+  });
+}
+
+export const TURNED_OFF = 'protocol.resimulate is false';
+
+function unsafe(reason: string): { readonly skipped: string } {
+  return {
+    skipped: `your program ${reason} (if it's safe to run again, set protocol.resimulate: true)`,
+  };
+}
