@@ -44,7 +44,7 @@ export class PeerTable {
     resumed: (peer) => this.#options.notify(PEER_RESUMED, { peer }),
   });
   /** See `TcpNode.manageLinksTo`. */
-  managed: ReadonlySet<NodeId> = new Set();
+  readonly managed = new Set<NodeId>();
   readonly #options: PeerTableOptions;
   /** The address that the mesh dials for each known node. */
   readonly #dialled = new Map<NodeId, NodeInfo>();

@@ -30,7 +30,7 @@ describe("a run's nodes group", () => {
   async function startCluster(count: number) {
     const [secret, events, stop] = [generateSecret(), new EventEmitter(), new AbortController()];
     const [listening, controlled] = [once(events, 'listening'), once(events, 'control')];
-    const agreement = { f: (count - 1) / 2, stop: 'rounds', epsilon: 0.1 };
+    const agreement = { f: (count - 1) / 2, stop: { after: 5 } };
     const experiment = {
       experiment: 'agreement',
       nodes: { count },
@@ -105,6 +105,8 @@ describe("a run's nodes group", () => {
     await expectServices('n1', 'n2', 'n3');
     await faults.heal();
     expect((await report).result.verdict).to.equal('pass');
+    // The new process also hears the rumors that the old one started, and must survive them.
+    expect((await report).result.summary).to.include('across 3 nodes');
   });
 
   it("drops a crashed node, but doesn't let a caller change its members @slow", async () => {
