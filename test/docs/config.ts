@@ -44,7 +44,6 @@ export function experimentFileMarkdown(page: string): string {
     'fault-matrix': [markdownTable(...faultMatrix())],
     'more-settings': [RANDOM, ...sections.slice(afterFaults)].map(section),
     topologies: [topologies()],
-    'file-keys': [fileKeyTable()],
   };
   const texts = Object.entries(parts).map(
     ([name, blocks]) => [name, withLinksFromPage(blocks.join('\n\n'))] as const,
@@ -156,17 +155,6 @@ function topologies(): string {
     `- **By name:** ${joinWords(names.map(code))}.`,
     `- **With parameters,** as in \`{kind: tree, k: 3}\`: ${joinWords(rows)}.`,
   ].join('\n');
-}
-
-function fileKeyTable(): string {
-  const names = [...allSettings().keys()].filter(isFileKey);
-  const firsts = names.filter(
-    (name) => names.find((other) => keyOf(other) === keyOf(name)) === name,
-  );
-  return markdownTable(
-    ['Key', 'Description'],
-    firsts.map((name) => [code(keyOf(name)), summaryOf(name)]),
-  );
 }
 
 /**

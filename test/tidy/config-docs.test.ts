@@ -31,10 +31,7 @@ function isDocumented(page: string, name: string): boolean {
   if (steps.length === 1)
     return name.includes('*') || rowOf(sectionOf(page, 'Top level'), name) !== undefined;
   const parent = name.slice(0, -key.length - 1);
-  if (
-    allSettings().has(`${parent}.delimiter`) &&
-    rowOf(sectionOf(page, 'Data files'), key) !== undefined
-  )
+  if (allSettings().has(`${parent}.delimiter`) && mentions(sectionOf(page, 'Data files'), key))
     return true;
   if (parent.includes('.topology')) return mentions(sectionOf(page, 'Topologies'), key);
   const depth = sectionOf(page, `\`${steps.slice(0, 2).join('.')}\``) === '' ? 1 : 2;
@@ -67,7 +64,7 @@ describe('the experiment file reference', () => {
     ['`awayMs`', 'faults.random.churn.awayMs'],
     ['`whenDecided`', 'faults.schedule[].whenDecided'],
     ['`rewire`', 'gossip.topology.rewire'],
-    ['| `firstCell`', 'nodes.inputs.firstCell'],
+    ['`firstCell`', 'nodes.inputs.firstCell'],
   ] as const) {
     it(`fails the completeness check when ${name} is removed from it`, () => {
       expect(missingFrom(PAGE.replaceAll(text, ''))).to.include(name);

@@ -74,6 +74,7 @@ describe('a run over TCP', () => {
     const protocol = {
       program: [process.execPath, program],
       answerMs: 3000,
+      resimulate: true,
       twice: false,
       requests,
     };

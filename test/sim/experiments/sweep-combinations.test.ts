@@ -38,7 +38,7 @@ function compareCombinations(base: object, sweep: object): number {
 }
 
 const UNSWEEPABLE =
-  /^(?:seed|name|sweep|trace|security|fromFiles|master\.(?:ip|port|joinMs)|network\.\w+BytesMax)/;
+  /^(?:seed|name|sweep|trace|security|protocol\.resimulate|fromFiles|master\.(?:ip|port|joinMs)|network\.\w+BytesMax)/;
 
 describe("a sweep's combinations", () => {
   for (const [name, base] of Object.entries(BASE_EXPERIMENTS)) {
