@@ -243,7 +243,7 @@ describe('a TCP run on a slow machine', () => {
       );
       const file = bench.experiment('once.yaml', {
         experiment: 'protocol',
-        protocol: { program: ['python3', './once.py'] },
+        protocol: { program: ['python3', './once.py'], resimulate: true },
         nodes: { count: 1 },
       });
       writeFileSync(
