@@ -38,9 +38,9 @@ const INTERRUPTED_MS = 2000;
  */
 const LARGE_SCALE_MAX = 40;
 
-/** A run that's slow enough to interrupt, because every message takes 300 ms and epsilon is tiny. */
+/** A run that lasts until it's interrupted. It counts rounds, because the nodes can agree exactly after just two. */
 const ENDLESS = {
-  agreement: { model: 'async-crash', rule: 'mean', f: 1, epsilon: 1e-9, stop: 'master' },
+  agreement: { model: 'async-crash', rule: 'mean', f: 1, epsilon: 1e-9, stop: { after: 100 } },
   network: { delayMs: 300 },
 };
 
@@ -132,11 +132,8 @@ describe("a TCP run that's interrupted or hits an error", () => {
   it("lowers the nodes' priority when they would overload the CPU, and still responds to Ctrl-C", async () => {
     const processors = availableParallelism();
     const count = Math.min(8 * processors + 1, LARGE_SCALE_MAX);
-    // This many nodes could otherwise agree in two rounds, before the signal arrives.
-    const agreement = { ...ENDLESS.agreement, stop: { after: 100 } };
     const run = start({
       ...ENDLESS,
-      agreement,
       nodes: { count, inputs: { uniform: { min: 0, max: 1 } } },
     });
     await run.said(PROGRESS.round(1));
