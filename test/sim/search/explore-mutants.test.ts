@@ -47,6 +47,16 @@ describe('the model checker, compared with the simulator,', () => {
     (name) => `examples/model-checking/${name}.yaml`,
   );
 
+  for (const [flushMs, verdict] of [
+    [10, 'pass'],
+    [900, 'unknown'],
+  ] as const)
+    it(`knows whether a message every 500 ms holds off a timer of ${flushMs} ms`, async () => {
+      const set = { 'protocol.settings.flushMs': flushMs };
+      expect(await explore(fixture('batch'), { set, backlog: 2 })).to.include({ verdict });
+      expect(await failsInSimulator(fixture('batch'), set)).to.equal(verdict !== 'pass');
+    });
+
   for (const experiment of [...['evict', 'heartbeat', 'detector'].map(fixture), ...examples])
     it(`passes no failing mutant of ${experiment}`, async () => {
       const mutants = mutantsOf(readFileSync(experiment.replace('.yaml', '.mjs'), 'utf8'));
