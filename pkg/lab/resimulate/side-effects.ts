@@ -49,7 +49,7 @@ export async function withoutSideEffects<T>(
       ...run,
       config: { ...config, protocol: { ...config.protocol, program: guarded } },
       setup: { ...setup, plan: { ...plan, program: guarded } },
-    }).finally(() => ExternalProgram.stopAll(guarded));
+    }).finally(() => ExternalProgram.stop(guarded));
     return exists(marker) ? unsafe(readFileSync(marker, 'utf8').split('\n', 1).join()) : { value };
   });
 }

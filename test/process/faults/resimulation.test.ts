@@ -51,6 +51,22 @@ describe("a program's side effects over TCP", () => {
     expect((await appendedWith(() => ({ 'protocol.resimulate': true })))[0]).to.equal('xx');
   });
 
+  it('survive the checks, even if the script empties its file at startup', async () => {
+    const here = folder();
+    const experiment = pythonProject(here, {
+      top: 'OUT = open(f"{HERE}/out", "w")',
+      start: 'self.broadcast(1)',
+      message: 'print("x", file=OUT, flush=True)',
+      check: 'pass',
+      shared: 'invariants: { fine: () => true }',
+    });
+    for (const attempt of ['first', 'second']) {
+      const { checks } = await run(experiment);
+      expect(checks.map(({ name }) => name)).to.include('own');
+      expect(readFileSync(join(here, 'out'), 'utf8'), attempt).to.equal('x\n');
+    }
+  });
+
   it("don't include reading a file", async () => {
     const here = folder();
     const experiment = pythonProject(here, {

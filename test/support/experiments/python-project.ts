@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { REPO_ROOT } from '../repository.ts';
 
 interface Parts {
+  /** A statement at the script's top level. */
+  readonly top?: string;
   /** The statements of `start` and `message`. `HERE` is the project's folder. */
   readonly start?: string;
   readonly message?: string;
@@ -15,7 +17,7 @@ interface Parts {
 
 export function pythonProject(
   folder: string,
-  { start = 'pass', message = 'pass', check, shared }: Parts,
+  { top = '', start = 'pass', message = 'pass', check, shared }: Parts,
 ) {
   const [script, checks] = [join(folder, 'mine.py'), join(folder, 'checks.mjs')];
   copyFileSync(join(REPO_ROOT, 'examples/protocol/murmuration.py'), join(folder, 'murmuration.py'));
@@ -25,7 +27,7 @@ export function pythonProject(
     `#!/usr/bin/env python3
 import array, collections, math, os
 from murmuration import Node, run
-HERE = os.path.dirname(__file__)
+HERE = os.path.dirname(__file__)${top && `\n${top}`}
 class Mine(Node):
     def start(self, saved=None): ${start}
     def message(self, message, sender): ${message}
