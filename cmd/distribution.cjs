@@ -14,7 +14,7 @@
 //
 // The course's short names come from destructuring, as in `const { local, util } = distribution`. Only the node that a
 // program loads supports `util.wire.toAsync(fn)` and `local.routes.get({service, gid})`. Nodes that are spawned or
-// started from a shell don't have `toAsync`, and accept only `local.routes.get({service})`.
+// started from a shell don't have `toAsync`, and accept only `local` as the `gid`.
 //
 // To start a node from a shell, run either of these commands:
 //   node distribution.js --ip 127.0.0.1 --port 8081

@@ -209,6 +209,28 @@ export function groupSuite(current: CurrentClusterGetter): void {
     });
   });
 
+  it('keys an array of nodes by short ID', async () => {
+    const cluster = current();
+    const first = await cluster.start();
+    const group = groupOf([first]);
+    const listed = Object.values(group);
+    expect(
+      await valueOf(cluster, (take) =>
+        first.local.groups.put('crew', [...listed, ...listed], take),
+      ),
+    ).to.deep.equal(group);
+  });
+
+  it("finds a service with the gid 'local', but not with an unknown gid", async () => {
+    const cluster = current();
+    const { routes } = (await cluster.start()).local;
+    const [local, unknown] = ['local', 'crew'].map((gid) => ({ service: 'status', gid }));
+    expect(await valueOf(cluster, (take) => routes.get(local as never, take))).to.have.property(
+      'get',
+    );
+    await errorOf(cluster, (take) => routes.get(unknown as never, take));
+  });
+
   it('creates no services for a group with an invalid name or invalid members', async () => {
     const cluster = current();
     const first = await cluster.start();
@@ -217,7 +239,7 @@ export function groupSuite(current: CurrentClusterGetter): void {
     for (const gid of refused) {
       await errorOf(cluster, (take) => local.groups.put(gid as string, groupOf([first]), take));
     }
-    for (const nodes of [null, [], 'all', { '00000': null }, { '00000': { ip: 1, port: 1 } }]) {
+    for (const nodes of [null, [{}], 'all', { '00000': null }, { '00000': { ip: 1, port: 1 } }]) {
       await errorOf(cluster, (take) => local.groups.put('crew', nodes as never, take));
     }
     expect(first.group('crew')).to.equal(undefined);
