@@ -63,7 +63,13 @@ const python = (): string | undefined =>
     (program) => spawnSync(program, ['-c', 'import simpy, networkx']).status === 0,
   );
 
-function besideSimPy(what: string, atMost: number, file: string, work: string): Benchmark {
+function besideSimPy(
+  what: string,
+  atMost: number,
+  file: string,
+  work: string,
+  ...sets: string[]
+): Benchmark {
   const name = `SimPy: ${what}`;
   const simpy = (): number => {
     const args = ['-c', TIMED, `${FOLDER}/with_simpy.py`, ...work.split(' ')];
@@ -74,7 +80,7 @@ function besideSimPy(what: string, atMost: number, file: string, work: string): 
     if (status !== 0) throw new Error(stderr);
     return Number(stdout.trim().split('\n').at(-1));
   };
-  const { run } = pair(name, atMost, [`${FOLDER}/${file}`], simpy);
+  const { run } = pair(name, atMost, [`${FOLDER}/${file}`, ...sets], simpy);
   return {
     name,
     run: async () =>
@@ -115,6 +121,23 @@ export const simulations: readonly Benchmark[] = [
   besideSimPy('agreement, 300 nodes', 1.2, 'agreement.yaml', 'agree 300'),
   besideSimPy('a sweep of rumors', 1.4, 'sweep-rumor.yaml', 'rumor 50 1000'),
   besideSimPy('a sweep of averaging', 1.3, 'sweep-average.yaml', 'average 50 300'),
+  ...(
+    [
+      ['rumor', 1000],
+      ['rumor', 10_000],
+      ['average', 300],
+      ['average', 3000],
+    ] as const
+  ).map(([work, runs]) =>
+    besideSimPy(
+      `sums, ${runs} ${work} runs`,
+      1,
+      `sweep-${work}.yaml`,
+      `${work} 50 ${runs}`,
+      'trace.level=sums',
+      `sweep.repeat=${runs}`,
+    ),
+  ),
   waitFor('a sweep of agreement', 'sweep-agreement.yaml'),
   waitFor('a sweep of rumors', 'sweep-rumor.yaml'),
   waitFor('a sweep of averaging', 'sweep-average.yaml'),

@@ -34,7 +34,9 @@ describe('the detection check', () => {
         .to.have.nested.property('measures.membership.detectionMs.n3.max')
         .within(1000, 3000);
       for (const suspicionMs of [2950, 20_000])
-        expect((await detectionWith(fault, { suspicionMs })).check).to.include({ verdict: 'fail' });
+        expect((await detectionWith(fault, { suspicionMs, detectMs: 3000 })).check).to.include({
+          verdict: 'fail',
+        });
     });
   }
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { nodeId } from '../../../../../pkg/core/ids.ts';
+import { millis, nodeId } from '../../../../../pkg/core/ids.ts';
 import { Random } from '../../../../../pkg/core/random.ts';
 import { GossipAveraging } from '../../../../../pkg/algorithms/gossip/averaging/averaging.ts';
 import {
@@ -63,7 +63,10 @@ describe('GossipAveraging', () => {
   it('gossips for the configured number of cycles, then waits one more before finishing', () => {
     const { node } = averaging('push-pull');
     node.start();
-    const turns = Array.from({ length: 5 }, () => node.fire('cycle'));
+    const turns = Array.from({ length: 5 }, (_, i) => {
+      node.now = 100 * i + 50;
+      return node.fire('cycle');
+    });
     expect(turns.map((effects) => sendsIn(effects).length)).to.deep.equal([1, 1, 1, 0, 0]);
     expect(turns.map((effects) => emittedEventsIn(effects).map(({ kind }) => kind))).to.deep.equal([
       [],
@@ -117,7 +120,10 @@ describe('GossipAveraging', () => {
       value: () => ++input,
       ...options,
     });
-    all.step({ kind: 'message', from: nodeId('n1'), body: { kind: 'mass', mass: 0.5, weight: 0 } });
+    all.step(
+      { kind: 'message', from: nodeId('n1'), body: { kind: 'mass', mass: 0.5, weight: 0 } },
+      millis(0),
+    );
     expect([0, 1, 2].map((number) => Object.assign(cursor, { number }) && all.value)).to.deep.equal(
       [1, 2.5, 3],
     );
