@@ -1,7 +1,7 @@
 /** Runs one test for the `test` and `challenge` commands, showing its progress and storing its results in a folder. */
 import type { BigJsonObject } from '../../maelstrom/json.ts';
 import { blame, explanationLines } from '../../maelstrom/workbench/report/blame.ts';
-import { runTest, type TestRunOptions } from '../../maelstrom/workbench/run.ts';
+import { assertRunnable, runTest, type TestRunOptions } from '../../maelstrom/workbench/run.ts';
 import { lowRateWarning } from '../../maelstrom/workbench/report/rate-warning.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { createStoreFolder } from '../../maelstrom/workbench/store.ts';
@@ -37,6 +37,7 @@ export interface StoredTest {
 
 export async function runAndStoreTest(options: StoredTestOptions): Promise<StoredTest> {
   const { settings, workload, bin, args, screen, run = runTest } = options;
+  if (run === runTest) assertRunnable(options);
   const startedAt = new Date();
   const folder = createStoreFolder(workload.name, options.out, startedAt);
   const progress = new SessionProgress({ ...options, out: screen });
