@@ -47,7 +47,7 @@ describe('a clone in a folder with a space and an accent', () => {
   }
 
   const paste = (output: string, codes = [0]) =>
-    type(/^ +[\w ]+: +(node .*\.yaml.?)$/m.exec(output)![1]!, codes);
+    type(/(?:Run again|Reproduce): +(.*)/.exec(output)![1]!, codes);
 
   before(async () => {
     cwd = join(folder(), 'CS 1380 é');
