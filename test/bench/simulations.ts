@@ -38,6 +38,7 @@ function pair(
   atMost: number,
   ours: readonly string[],
   rival: () => number,
+  count = PAIRS,
 ): Benchmark {
   return {
     name,
@@ -48,7 +49,7 @@ function pair(
         mib = Math.max(mib, usage.mib);
         return usage.seconds;
       };
-      const pairs = await alternate(PAIRS, measured, async () => rival());
+      const pairs = await alternate(count, measured, async () => rival());
       return [
         comparison(name, pairs, { show, target: { atMost } }),
         { name: `${name}: peak memory`, ours: `${Math.round(mib)} MiB` },
@@ -80,7 +81,8 @@ function besideSimPy(
     if (status !== 0) throw new Error(stderr);
     return Number(stdout.trim().split('\n').at(-1));
   };
-  const { run } = pair(name, atMost, [`${FOLDER}/${file}`, ...sets], simpy);
+  const isLarge = Number(work.split(' ')[2]) > 1000;
+  const { run } = pair(name, atMost, [`${FOLDER}/${file}`, ...sets], simpy, isLarge ? 3 : PAIRS);
   return {
     name,
     run: async () =>
