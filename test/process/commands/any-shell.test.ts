@@ -78,7 +78,7 @@ describe('a clone in a folder with a space and an accent', () => {
     await type('node cmd/run.js examples/average/average-fixed.yaml --print-scripts by-hand');
     const scripts = ['master', 'n1', 'n2', 'n3'].map((id) => id + (IS_WINDOWS ? '.cmd' : '.sh'));
     // On a busy machine, a custom protocol's verdict can be unknown.
-    const [master] = await Promise.all(scripts.map((it) => type(join('by-hand', it), [0, 2])));
+    const [master] = await Promise.all(scripts.map((name) => type(join('by-hand', name), [0, 2])));
     expect(master).to.include('conservation').and.include('All 3 nodes joined');
   });
 

@@ -24,6 +24,20 @@ describe('a lone survivor', () => {
       expect((await hostedRun(experiment(inputs, atMs), 1)).cause).to.include('lost its quorum');
     });
 
+  it('gets to restart before the run gives up on its quorum', async () => {
+    const given = experiment([1, 2, 3], 10);
+    const schedule = [
+      ...given.faults.schedule,
+      { fault: 'restart', nodes: ['n3'], atMs: 5, forMs: 8000 },
+    ];
+    const { cause, runMs } = await hostedRun(
+      { ...given, faults: { ...given.faults, schedule } },
+      1,
+    );
+    expect(cause).to.include('lost its quorum');
+    expect(runMs).to.be.above(8000);
+  });
+
   it('passes if it needs no quorum', async () => {
     const alone = { experiment: 'agreement', nodes: { inputs: [1] }, agreement: { f: 0 } };
     for (const given of [alone, experiment([1, 2, 3], 0, 'sync-crash')])

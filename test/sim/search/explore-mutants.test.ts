@@ -53,7 +53,7 @@ describe('the model checker, compared with the simulator,', () => {
   ] as const)
     it(`knows whether a message every 500 ms holds off a timer of ${flushMs} ms`, async () => {
       const set = { 'protocol.settings.flushMs': flushMs };
-      expect(await explore(fixture('batch'), { set, backlog: 2 })).to.include({ verdict });
+      expect(explore(fixture('batch'), { set, backlog: 2 })).to.include({ verdict });
       expect(await failsInSimulator(fixture('batch'), set)).to.equal(verdict !== 'pass');
     });
 
