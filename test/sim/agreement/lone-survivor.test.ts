@@ -28,11 +28,12 @@ describe('a lone survivor', () => {
     const given = experiment([1, 2, 3], 10);
     const schedule = [
       ...given.faults.schedule,
-      { fault: 'restart', nodes: ['n3'], atMs: 5, forMs: 8000 },
+      { fault: 'restart', nodes: ['n3'], atMs: 5, forMs: 2000 },
     ];
     const { cause, runMs } = await hostedRun(
       { ...given, faults: { ...given.faults, schedule } },
       1,
+      [1000, (nodes) => (nodes.bootMs = 6000)],
     );
     expect(cause).to.include('lost its quorum');
     expect(runMs).to.be.above(8000);
