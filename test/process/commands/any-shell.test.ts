@@ -121,6 +121,8 @@ describe('a clone in a folder with a space and an accent', () => {
   for (const command of [
     'run examples/protocol/maximum.yaml --engine tcp',
     'sim examples/protocol/maximum.yaml',
+    'challenge hello examples/challenges/1-hello/solution.py',
+    `${ECHO} config.yaml`,
     'grade hello examples/challenges/1-hello/solution.mjs',
     `${ECHO} examples/glomers/echo-ten-lines.mjs --nemesis pause`,
   ])
