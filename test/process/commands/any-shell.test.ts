@@ -15,7 +15,8 @@ const AS_WINDOWS = IS_WINDOWS ? CLI : 'node -r ./as-windows.cjs cmd/murmuration.
 const ECHO = 'maelstrom test -w echo --node-count 1 --time-limit 1 --bin';
 const SOURCES = 'cmd pkg examples config.yaml package.json package-lock.json tsconfig.json';
 
-const IMITATION = `Object.defineProperty(process, 'platform', { value: 'win32' });
+const IMITATION = `process.env.TEMP = require('node:os').tmpdir();
+Object.defineProperty(process, 'platform', { value: 'win32' });
 const fs = require('node:fs'), { renameSync } = fs;
 fs.renameSync = (from, to) => {
   if (fs.existsSync(to + '/.')) throw new Error("On Windows, a rename can't replace a folder.");
