@@ -14,7 +14,7 @@ describe('detection of generated files', () => {
   );
 
   for (const [format, name] of [
-    ['bundle', /\/(?:protocol|liar|attacker)\.js$/],
+    ['bundle', /\/(?:protocol|liar|attacker|measures)\.js$/],
     ['counterexample', /counterexample\.txt$/],
     ['report', /report\.html$/],
     ['script', /\.sh$/],
@@ -23,7 +23,7 @@ describe('detection of generated files', () => {
     ['shrunk', /shrunk\.yaml$/],
     ['storage', /memory\.jsonl$/],
     ['sweep', /sweep\.json$/],
-    ['sweepTable', /\/(?:sweep|runs)\.csv$/],
+    ['sweepTable', /\/(?:sweep|runs|curves)\.csv$/],
     ['trace', /trace\.jsonl$/],
   ] as const) {
     it(`recognizes every "${format}" file that earlier releases wrote, and doesn't match any other file`, () => {
