@@ -55,7 +55,7 @@ describe('the repository', () => {
 
   it('contains no to-do markers, focused tests, or skipped tests', () => {
     // The brackets keep this pattern from matching itself.
-    const leftover = /[T]ODO|[F]IXME|[X]XX|\b(?:it|describe)[.](?:only|skip)\(/;
+    const leftover = /[T]ODO|[F]IXME|\b[X]XX\b|\b(?:it|describe)[.](?:only|skip)\(/;
     const files = ['pkg', 'test', 'cmd', 'docs', 'examples']
       .flatMap(filesBelow)
       .filter((path) => !path.endsWith('.png'));

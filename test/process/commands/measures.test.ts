@@ -148,7 +148,7 @@ describe('a measures file', () => {
   });
 
   for (const [body, reason] of [
-    ['run.nothing.length', 'm.mjs:1'],
+    ['run.config.nothing.length', 'm.mjs:1'],
     ['(1).toFixed(2)', 'string'],
     ['[1, NaN]', 'NaN at index 1'],
     ['{}', 'undefined'],

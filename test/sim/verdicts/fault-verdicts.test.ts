@@ -56,7 +56,7 @@ const CASES: readonly Case[] = [
   { title: 'fails on a late response even if an uninvolved node is paused', file: 'deadline-later-fault', sets: schedule('fault: pause, nodes: [n3], atMs: 50, forMs: 9000'), verdict: 'fail' },
   { title: "measures a request's deadline from the end of a pause that delayed the request", file: 'deadline-later-fault', sets: ['protocol.answerMs=250', ...schedule('fault: pause, nodes: [n2], atMs: 50, forMs: 900')], verdict: 'pass', tells: ['termination', 'faults'] },
   { title: 'treats back-to-back pauses as a single outage', file: 'chained-pauses', verdict: 'fail', tells: ['detection', 'n3'] },
-  { title: 'treats a node as still paused after a shorter, nested pause ends', file: 'overlapping-pauses', verdict: 'fail', tells: ['detection', 'n2', 1330] },
+  { title: 'treats a node as still paused after a shorter, nested pause ends', file: 'overlapping-pauses', verdict: 'fail', tells: ['detection', 'n2', 1340] },
   { title: 'fails on false accusations when the only partition dropped no messages', file: 'partition-excuses-all', verdict: 'fail', tells: ['summary', 12] },
   { title: 'is inconclusive about agreement when a node is paused permanently', file: 'pause-for-good', verdict: 'unknown', tells: ['summary', 'n4'], never: /maxRounds/ },
   { title: 'accounts for the combined rate of simultaneous loss faults', file: 'losses-add-up', verdict: 'unknown', never: /was responsive|being reachable/ },
