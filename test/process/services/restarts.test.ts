@@ -103,7 +103,7 @@ describe('a process that restarts on the same port', () => {
     });
     for (const { restarted, how, callers } of fc.sample(step, {
       seed: 1,
-      numRuns: quickOrLong(15, 300),
+      numRuns: quickOrLong(5, 300),
     })) {
       await Promise.all(restarted.map(async (i) => (peers[i] = await restart(peers[i]!, how))));
       await Promise.all(callers.map((i) => expectResponses(peers[i]!, peers)));

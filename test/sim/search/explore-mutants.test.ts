@@ -69,7 +69,7 @@ describe('the model checker, compared with the simulator,', () => {
           explore(experiment, { set, states: 20_000, backlog: 2 }).verdict,
           source,
         ).not.to.equal('pass');
-        if (++failing === quickOrLong(2, Infinity)) break;
+        if (++failing === quickOrLong(1, Infinity)) break;
       }
       expect(failing).to.be.above(0);
     });

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorCode } from '../../../pkg/core/errors.ts';
 import { pick } from '../../../pkg/core/random.ts';
-import { forSeeds } from '../../support/effort.ts';
+import { forSeeds, quickOrLong } from '../../support/effort.ts';
 import { groupOf, type Member } from '../../support/services/cluster.ts';
 import { SimCluster } from '../../support/services/sim-cluster.ts';
 import { memberOf } from '../../support/services/simulated.ts';
@@ -96,7 +96,7 @@ describe('a process that replaces another at the same address', () => {
     ['after its tombstone has expired', 1_500_000],
   ] as const) {
     it(`rejoins its groups and recovers their services ${when}, even if its clock went backward`, () => {
-      forSeeds(30, (seed, random) => {
+      forSeeds(downMs > 60_000 ? quickOrLong(1, 30) : 30, (seed, random) => {
         let clockMs = DAY_MS;
         // Each process boots with a clock reading that's no later than its predecessor's.
         const sim: SimCluster = new SimCluster({

@@ -14,7 +14,7 @@ import { Interpreter } from '../../support/interpreter/interpreter.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const PROTOCOLS = 100;
-const RUNS_EACH = 20;
+const RUNS_EACH = quickOrLong(4, 20);
 
 const sorted = (texts: readonly string[]) => [...new Set(texts)].toSorted();
 
@@ -41,7 +41,7 @@ describe('the arguments of invariants and checks', () => {
         interrupted += Number(schedule.some(({ crashAfter }) => crashAfter !== undefined));
       }
     }
-    expect(interrupted).to.be.above(500);
+    expect(interrupted).to.be.above(25 * RUNS_EACH);
   });
 
   it('match those from a reference interpreter in every state that the model checker reaches', async () => {

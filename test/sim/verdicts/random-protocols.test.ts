@@ -14,7 +14,7 @@ describe('random protocol experiments', () => {
 
   it('report verdicts and explanations that match an independent checker, in passing and failing runs', async () => {
     const verdicts = new Set<string>();
-    for (let seed = 7; seed <= quickOrLong(60, 600); seed++) {
+    for (let seed = 7; seed <= quickOrLong(20, 600); seed++) {
       const { verdict, found } = await tryRun(drawProtocolExperiment(seed), folder());
       expect(found, `seed ${seed}`).to.deep.equal([]);
       verdicts.add(verdict);
@@ -22,7 +22,7 @@ describe('random protocol experiments', () => {
     expect([...verdicts]).to.include.members(['pass', 'fail']);
   });
 
-  for (let seed = 1; seed <= quickOrLong(3, 30); seed++) {
+  for (let seed = 1; seed <= quickOrLong(1, 30); seed++) {
     it(`give the same results when run individually, in simulation testing, in shards, or in a sweep (seed ${seed})`, async () => {
       expect((await tryMany(drawProtocolExperiment(seed), folder())).found).to.deep.equal([]);
     });
