@@ -2,6 +2,7 @@
 import { describe } from 'mocha';
 import type { MemberChange } from '../../../pkg/services/api.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
+import { freePorts } from '../../support/network/ports.ts';
 import { HANG_TIMEOUT_MS } from '../../support/processes/lab-process.ts';
 import { valueOf } from '../../support/services/cluster.ts';
 import {
@@ -20,9 +21,9 @@ async function crowd(count: number): Promise<MembershipFixture> {
   });
   const first = await cluster.start();
   observed = first.sid;
-  const config = { ip: first.node.ip, port: 0, bootMs: HANG_TIMEOUT_MS };
+  const config = { ip: first.node.ip, bootMs: HANG_TIMEOUT_MS };
   const others = await Promise.all(
-    Array.from({ length: count - 1 }, () => first.local.status.spawn(config)),
+    (await freePorts(count - 1)).map((port) => first.local.status.spawn({ ...config, port })),
   );
   const pids = new Map<NodeInfo, number>();
   for (const node of others) {

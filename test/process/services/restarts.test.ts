@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { afterEach, describe, it } from 'mocha';
 import { quickOrLong } from '../../support/effort.ts';
+import { freePort } from '../../support/network/ports.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { SECRET } from '../../support/services/real.ts';
 
@@ -58,7 +59,9 @@ describe('a process that restarts on the same port', () => {
     for (const child of children.splice(0)) child.kill('SIGKILL');
   });
 
-  async function start(port = 0): Promise<Peer> {
+  async function start(port?: number): Promise<Peer> {
+    // The OS could give an ephemeral port to another test during a restart.
+    port ??= await freePort();
     const child = spawn(process.execPath, ['--input-type=module', '-e', PROGRAM, String(port)], {
       cwd: REPO_ROOT,
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

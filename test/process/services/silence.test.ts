@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
+import { freePort } from '../../support/network/ports.ts';
 import { errorCode } from '../../../pkg/core/errors.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { createDistribution, type DistributionConfig } from '../../../pkg/index.ts';
@@ -111,7 +112,8 @@ describe('nodes in real processes', () => {
   }
 
   it('agree when the group lists them by an alias address, even after one restarts and another stops', async () => {
-    const members = [await start(), await start(), await start(), await start()];
+    const reused = await freePort();
+    const members = [await start(), await start(), await start({ port: reused }), await start()];
     // `127.1` stands in for a host name, because it's a different string that resolves to 127.0.0.1.
     const group = Object.fromEntries(members.map(({ port }) => ({ ip: '127.1', port })).entries());
     const agree = async (name: string) => {
@@ -124,7 +126,7 @@ describe('nodes in real processes', () => {
     await agree('at once');
     const gone = members.splice(2);
     for (const { close } of gone) await close();
-    members.push(await start({ port: gone[0]!.port }));
+    members.push(await start({ port: reused }));
     await agree('later');
   });
 

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
+import { freePort } from '../../support/network/ports.ts';
 import { errorCode } from '../../../pkg/core/errors.ts';
 import { createDistribution, type DistributionConfig } from '../../../pkg/index.ts';
 import { hasAbandonedAttempt } from '../../../pkg/net/sockets.ts';
@@ -86,7 +87,7 @@ describe('a node behind an unreliable connection', () => {
   });
 
   it('is accepted again after a power loss that left its old connection open', async () => {
-    const [server, sensor] = [await start(), await start()];
+    const [server, sensor] = [await start(), await start({ port: await freePort() })];
     const relay = await relayTo(server.port);
     const remote = { ...STATUS, node: relay.node };
     await sensor.local.comm.send(['port'], remote);
