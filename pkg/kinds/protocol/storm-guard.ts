@@ -15,8 +15,11 @@ const PENDING_MAX = 500_000;
 const PENDING_PER_LINK = 200;
 
 /** Large messages and states can fill memory before that, so we also look at the heap as the queue grows. */
-const HEAP_GROWTH_BYTES_MAX = 500 * 2 ** 20;
+const HEAP_BYTES_PER_NODE = 100 * 2 ** 20;
+const NODES_MIN = 5;
+const PENDING_AT_FIRST_READING = 250;
 const PENDING_PER_READING = 1000;
+const RECORDS_PER_READING_MAX = 100_000;
 
 /** We look for an early violation only in this many records, so that long runs don't have to keep all of them. */
 const RECORDS_MAX = 100_000;
@@ -34,17 +37,20 @@ export class ProtocolStormGuard implements StormGuard {
   readonly #limit: number;
   readonly #records: TraceRecord[] = [];
   readonly #bursts = new EventBursts();
-  #nextJudgement = 0;
-  #heapBytes: number | undefined;
+  readonly #heap = new HeapGrowth();
+  #nextJudgement: number;
 
   constructor(plan: ProtocolPlan) {
     const expected = PENDING_PER_LINK * plan.ids.length ** 2 + plan.requests.length;
     this.#plan = plan;
-    this.threshold = SUSPICIOUS + expected;
+    this.threshold =
+      Math.max(PENDING_AT_FIRST_READING, 10 * plan.ids.length ** 2) + plan.requests.length;
+    this.#nextJudgement = SUSPICIOUS + expected;
     this.#limit = PENDING_MAX + expected;
   }
 
   observe(record: TraceRecord): void {
+    this.#heap.records += 1;
     if (record.kind === 'fact') this.#bursts.add(record);
     if (this.#bursts.areRunaway) this.threshold = 0;
     if (this.#plan.watched && this.#records.length < RECORDS_MAX) this.#records.push(record);
@@ -54,11 +60,9 @@ export class ProtocolStormGuard implements StormGuard {
     if (this.#bursts.areRunaway)
       return 'the steps kept emitting more and more events (look for messages that keep growing, or to allow this, set protocol.sendsMax)';
     const traffic = `${formatInteger(pending)} messages and timers were pending`;
-    const { heapUsed } = process.memoryUsage();
-    this.#heapBytes ??= heapUsed;
-    if (pending > this.#limit || heapUsed - this.#heapBytes > HEAP_GROWTH_BYTES_MAX)
-      return `${traffic} (${ADVICE})`;
-    this.threshold = pending + PENDING_PER_READING;
+    const bytesMax = HEAP_BYTES_PER_NODE * Math.max(NODES_MIN, this.#plan.ids.length);
+    if (pending > this.#limit || this.#heap.read() > bytesMax) return `${traffic} (${ADVICE})`;
+    this.threshold = pending + Math.min(pending / 4, PENDING_PER_READING);
     if (!this.#plan.watched || pending < this.#nextJudgement) return undefined;
     this.#nextJudgement = 4 * pending;
     const history = new ProtocolHistory(this.#plan);
@@ -66,6 +70,22 @@ export class ProtocolStormGuard implements StormGuard {
     return violatesInvariant(history)
       ? `an invariant was already violated, and ${traffic}`
       : undefined;
+  }
+}
+
+/** Adds up the heap's growth between readings. After a long stretch of a run, the trace may be what has grown. */
+class HeapGrowth {
+  /** The number of trace records since the last reading. */
+  records = 0;
+  #lastBytes: number | undefined;
+  #grownBytes = 0;
+
+  read(): number {
+    const { heapUsed } = process.memoryUsage();
+    if (this.records < RECORDS_PER_READING_MAX)
+      this.#grownBytes += heapUsed - (this.#lastBytes ?? heapUsed);
+    [this.#lastBytes, this.records] = [heapUsed, 0];
+    return this.#grownBytes;
   }
 }
 

@@ -47,6 +47,15 @@ describe('a message storm', () => {
     expect(String(gaps)).to.include('protocol.sendsMax');
   });
 
+  it('ends sooner if its messages are large', async () => {
+    const { verdict, traffic } = await run(
+      experimentWith(`start: (node) => node.broadcast('x'.repeat(100_000)),
+        message: (node, text) => node.peers.forEach((peer) => node.send(peer, peer + text.slice(2)))`),
+    );
+    expect(verdict).to.equal('unknown');
+    expect(traffic.sent).to.be.below(20_000);
+  });
+
   it('can consist of steps that keep growing, unless the user allows that', async () => {
     const members = `start: (node) => node.id === 'n1' && node.send('n2', 1),
       message(node, n, from) { times(n, () => node.emit('e')); if (n < 30_000) node.send(from, 3 * n); }`;
