@@ -11,7 +11,7 @@ import { packageFile } from '../../runtime/files.ts';
 import { exists } from '../../trace/folder.ts';
 import { ExternalProgram } from '../../user-code/programs/program.ts';
 import { withTemporaryFolder } from '../temporary-folder.ts';
-import { pythonInterpreterOf } from './python-command.ts';
+import { pythonInterpreterOf } from '../../user-code/programs/python-command.ts';
 
 /** `skipped` is a clause that says why, and names the setting. */
 type Guarded<T> = { readonly value: T } | { readonly skipped: string };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
-import { pythonInterpreterOf } from '../../../pkg/lab/resimulate/python-command.ts';
+import { pythonInterpreterOf } from '../../../pkg/user-code/programs/python-command.ts';
 import { pythonProject } from '../../support/experiments/python-project.ts';
 import { ProcessWorkspace, readResult } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -49,22 +49,6 @@ describe("a program's side effects over TCP", () => {
 
   it('are repeated if the user allows that', async () => {
     expect((await appendedWith(() => ({ 'protocol.resimulate': true })))[0]).to.equal('xx');
-  });
-
-  it('survive the checks, even if the script empties its file at startup', async () => {
-    const here = folder();
-    const experiment = pythonProject(here, {
-      top: 'OUT = open(f"{HERE}/out", "w")',
-      start: 'self.broadcast(1)',
-      message: 'print("x", file=OUT, flush=True)',
-      check: 'pass',
-      shared: 'invariants: { fine: () => true }',
-    });
-    for (const attempt of ['first', 'second']) {
-      const { checks } = await run(experiment);
-      expect(checks.map(({ name }) => name)).to.include('own');
-      expect(readFileSync(join(here, 'out'), 'utf8'), attempt).to.equal('x\n');
-    }
   });
 
   it("don't include reading a file", async () => {

@@ -1,7 +1,6 @@
 /** Recognizes a command that starts nothing but Python. A wrapper script could have side effects of its own. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { exists } from '../../trace/folder.ts';
 
 const PYTHON = /^(?:python|pypy)[\d.]*$/;
 
@@ -25,6 +24,6 @@ function interpreterIn(words: readonly string[]): readonly string[] | undefined 
 
 function shebangOf(file: string): readonly string[] {
   const head =
-    file.includes('/') && exists(file) ? readFileSync(file).toString('utf8', 0, 256) : '';
+    file.includes('/') && existsSync(file) ? readFileSync(file).toString('utf8', 0, 256) : '';
   return /^#!(.*)/.exec(head)?.[1]?.trim().split(/\s+/) ?? [];
 }
