@@ -1,14 +1,13 @@
 /**
  * Keeps the simulations that accompany a TCP run from repeating a program's side effects, such as writing its
- * measurements to a file. JavaScript handlers can't have any, and Python runs under `guard.py`. Anything else needs the
+ * measurements to a file. JavaScript handlers can't have any, and Python runs under `sitecustomize.py`. Anything else needs the
  * user's permission.
  */
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
 import type { RunPlan } from '../../experiment/plan.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { exists } from '../../trace/folder.ts';
 import { ExternalProgram } from '../../user-code/programs/program.ts';
 import { withTemporaryFolder } from '../temporary-folder.ts';
 import { pythonInterpreterOf } from '../../user-code/programs/python-command.ts';
@@ -34,23 +33,30 @@ export async function withoutSideEffects<T>(
   const interpreter = pythonInterpreterOf(program);
   if (interpreter === undefined) return unsafe('could have side effects');
   return withTemporaryFolder(async (folder) => {
-    const [guard, marker] = [join(folder, 'sitecustomize.py'), join(folder, 'blocked')];
-    copyFileSync(packageFile('#lib/guard.py'), guard);
-    const path = `PYTHONPATH=${[folder, process.env['PYTHONPATH']].filter(Boolean).join(delimiter)}`;
+    // The guard can't be in the temporary folder, because a program that starts slowly may outlast the simulation.
+    const [guard, marker] = [packageFile('#lib/sitecustomize.py'), join(folder, 'blocked')];
+    writeFileSync(marker, '');
+    const path = [dirname(guard), process.env['PYTHONPATH']].filter(Boolean).join(delimiter);
+    const env = [
+      `PYTHONPATH=${path}`,
+      'PYTHONDONTWRITEBYTECODE=1',
+      `MURMURATION_BLOCKED=${marker}`,
+    ];
     // Options such as -I keep Python from loading the guard, and we have to know that before the program starts.
-    const probe = spawnSync('env', [path, ...interpreter, guard], {
+    const probe = spawnSync('env', [...env, ...interpreter, guard], {
       stdio: 'ignore',
       timeout: PROBE_MS,
     });
     if (probe.status !== 0)
       return unsafe("runs in a Python that can't be watched for side effects");
-    const guarded = ['env', path, ...program];
+    const guarded = ['env', ...env, ...program];
     const value = await simulate({
       ...run,
       config: { ...config, protocol: { ...config.protocol, program: guarded } },
       setup: { ...setup, plan: { ...plan, program: guarded } },
     }).finally(() => ExternalProgram.stop(guarded));
-    return exists(marker) ? unsafe(readFileSync(marker, 'utf8').split('\n', 1).join()) : { value };
+    const [effect = ''] = readFileSync(marker, 'utf8').split('\n', 1);
+    return effect === '' ? { value } : unsafe(effect);
   });
 }
 

@@ -1,9 +1,13 @@
 /** The simulations that accompany a TCP run. A scheduled crash triggers one without any lag. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
+import { configOf } from '../../../pkg/config/load.ts';
 import { run } from '../../../pkg/lab/index.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+import { withoutSideEffects } from '../../../pkg/lab/resimulate/side-effects.ts';
 import { pythonInterpreterOf } from '../../../pkg/user-code/programs/python-command.ts';
 import { pythonProject } from '../../support/experiments/python-project.ts';
 import { ProcessWorkspace, readResult } from '../../support/processes/lab-process.ts';
@@ -49,6 +53,16 @@ describe("a program's side effects over TCP", () => {
 
   it('are repeated if the user allows that', async () => {
     expect((await appendedWith(() => ({ 'protocol.resimulate': true })))[0]).to.equal('xx');
+  });
+
+  it('are blocked in a program that outlasts its simulation', async () => {
+    const here = folder();
+    const experiment = pythonProject(here, { top: 'open(f"{HERE}/out", "w")' });
+    const plan = planRun(configOf(experiment, { folder: here }), 1);
+    const guarded = await withoutSideEffects(plan, async ({ config }) => config);
+    const [command, ...args] = Object(guarded).value.protocol.program;
+    expect(spawnSync(command, args).status).to.equal(1);
+    expect(existsSync(join(here, 'out'))).to.equal(false);
   });
 
   it("don't include reading a file", async () => {
