@@ -8,5 +8,7 @@ module.exports = {
     'dist/test/process/faults/@(full-heap|injected-faults|lag|lag.parity).test.js',
     'dist/test/process/user-code/*.test.js',
   ],
+  fgrep: '@sim',
+  invert: true,
   reporter: 'dot',
 };

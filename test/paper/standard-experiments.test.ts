@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { parseSweepJson } from '../../pkg/lab/sweep/report.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { temporaryFolders } from '../support/temporary.ts';
-import { everyNth } from '../support/effort.ts';
+import { longIf } from '../support/effort.ts';
 
 /** Maps each experiment and metric to the expected means (one per sweep combination) and a relative tolerance. */
 const EXPECTED: Readonly<
@@ -36,24 +36,27 @@ describe("the commands in a standard experiment's header comment", () => {
       .map((name) => join(REPO_ROOT, base, name)),
   );
 
-  for (const [row, file] of files.entries()) {
+  for (const file of files) {
     const name = basename(file, '.yaml');
-    everyNth(3, row)(`run ${name}.yaml and plot its results`, () => {
-      const cwd = folder();
-      for (const part of ['cmd', 'examples', 'test'])
-        symlinkSync(join(REPO_ROOT, part), join(cwd, part));
-      const commands = readFileSync(file, 'utf8').match(/(?<=^# {3})node .*/gm)!;
-      const codes = commands.map((command) => spawnSync(command, { cwd, shell: true }).status);
-      // Expect exit code 1 for attacker.yaml, which demonstrates that plain averaging fails under attack.
-      expect(codes).to.deep.equal([name === 'attacker' ? 1 : 0, 0]);
-      expect(readFileSync(join(cwd, `${name}.svg`), 'utf8')).to.match(/^<svg/);
-      for (const [metric, [means, share]] of Object.entries(EXPECTED[name] ?? {})) {
-        const { cells } = parseSweepJson(
-          readFileSync(join(cwd, 'runs', name, 'sweep.json'), 'utf8'),
-        );
-        for (const [i, mean] of means.entries())
-          expect(cells[i]!.measured[metric]!.mean, metric).to.be.closeTo(mean, share * mean);
-      }
-    }).timeout(180_000);
+    longIf(!['push-pull', 'crashes', 'variance-reduction'].includes(name))(
+      `run ${name}.yaml and plot its results`,
+      () => {
+        const cwd = folder();
+        for (const part of ['cmd', 'examples', 'test'])
+          symlinkSync(join(REPO_ROOT, part), join(cwd, part));
+        const commands = readFileSync(file, 'utf8').match(/(?<=^# {3})node .*/gm)!;
+        const codes = commands.map((command) => spawnSync(command, { cwd, shell: true }).status);
+        // Expect exit code 1 for attacker.yaml, which demonstrates that plain averaging fails under attack.
+        expect(codes).to.deep.equal([name === 'attacker' ? 1 : 0, 0]);
+        expect(readFileSync(join(cwd, `${name}.svg`), 'utf8')).to.match(/^<svg/);
+        for (const [metric, [means, share]] of Object.entries(EXPECTED[name] ?? {})) {
+          const { cells } = parseSweepJson(
+            readFileSync(join(cwd, 'runs', name, 'sweep.json'), 'utf8'),
+          );
+          for (const [i, mean] of means.entries())
+            expect(cells[i]!.measured[metric]!.mean, metric).to.be.closeTo(mean, share * mean);
+        }
+      },
+    ).timeout(180_000);
   }
 });

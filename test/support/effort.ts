@@ -40,3 +40,8 @@ export const long: TestFunction | PendingTestFunction = isLong ? it : it.skip;
 export function everyNth(n: number, row: number): TestFunction | PendingTestFunction {
   return row % n === 0 ? it : long;
 }
+
+/** Declares the test for a table's row. A costly row runs only under `test:long`, so a cheaper row must cover it. */
+export function longIf(isCostly: boolean): TestFunction | PendingTestFunction {
+  return isCostly ? long : it;
+}

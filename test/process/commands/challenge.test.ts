@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { zipSync } from 'fflate';
 import { describe, it } from 'mocha';
 import type { Grade } from '../../../pkg/challenge/grader.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { command, type CommandExit } from '../../support/processes/command.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -13,6 +14,9 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const lab = (cwd: string, ...args: string[]): Promise<CommandExit> =>
   command('murmuration', args, undefined, cwd);
 const submission = (name: string): string => join(REPO_ROOT, 'test/fixtures/submissions', name);
+
+/** By default, we grade with a copy that has one seed per scenario. */
+const HELLO = quickOrLong('./hello', 'hello');
 
 function edit(file: string, from: string, to: string): void {
   writeFileSync(file, readFileSync(file, 'utf8').replace(from, to));
@@ -31,6 +35,13 @@ describe('the challenge and grade commands', () => {
     mkdirSync(cwd, { recursive: true });
     cpSync(join(REPO_ROOT, 'examples/challenges/3-rounds'), join(cwd, 'own'), { recursive: true });
     edit(join(cwd, 'own/challenge.mjs'), 'runs: 40,', change);
+    return cwd;
+  }
+
+  function withHello(): string {
+    const cwd = folder();
+    cpSync(join(REPO_ROOT, 'examples/challenges/1-hello'), join(cwd, 'hello'), { recursive: true });
+    edit(join(cwd, 'hello/challenge.mjs'), 'runs: 20,', 'runs: 1,');
     return cwd;
   }
 
@@ -69,7 +80,7 @@ describe('the challenge and grade commands', () => {
   });
 
   it("accept folders, zip files, and unusual file names, and mark submissions that can't run as inconclusive", async () => {
-    const cwd = folder();
+    const cwd = withHello();
     const [js, py] = ['mjs', 'py'].map((ending) =>
       readFileSync(join(REPO_ROOT, `examples/challenges/1-hello/solution.${ending}`)),
     );
@@ -93,7 +104,7 @@ describe('the challenge and grade commands', () => {
       writeFileSync(join(cwd, name), content);
     }
     const names = Object.keys(files).map((name) => name.split('/')[0]!);
-    await lab(cwd, 'grade', 'hello', ...names, '--seed', '1', '--out', 'out');
+    await lab(cwd, 'grade', HELLO, ...names, '--seed', '1', '--out', 'out');
     expect(gradesIn(cwd).map(({ verdict }) => verdict)).to.deep.equal([
       ...Array(7).fill('pass'),
       ...Array(3).fill('unknown'),
@@ -102,7 +113,7 @@ describe('the challenge and grade commands', () => {
   });
 
   it("grade a course platform's export with one row per student, and name the file that was graded", async () => {
-    const cwd = folder();
+    const cwd = withHello();
     const files = {
       'moodle_1/hw1.zip': zipSync({ 'work/hello.mjs': fileOfHello('solution.mjs') }),
       'moodle_2/hello (1).mjs': fileOfHello('solution.mjs'),
@@ -136,7 +147,7 @@ describe('the challenge and grade commands', () => {
       writeFileSync(join(cwd, `plain/${name}.mjs`), fileOfHello(`${file}.mjs`));
       names.add(`plain/${name}.mjs`);
     }
-    await lab(cwd, 'grade', 'hello', ...names, '--seed', '1', '--out', 'out');
+    await lab(cwd, 'grade', HELLO, ...names, '--seed', '1', '--out', 'out');
     expect(gradesIn(cwd).map(({ file, verdict }) => `${verdict} ${file}`)).to.deep.equal([
       'pass hw1.zip/work/hello.mjs',
       'pass hello (1).mjs',

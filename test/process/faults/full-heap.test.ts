@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { EXIT } from '../../../pkg/cli/exit-codes.ts';
+import { everyNth } from '../../support/effort.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 
 const EVENTS = {
@@ -41,8 +42,8 @@ describe('a run with a small heap', () => {
     return { code, cause: (await command.result()).cause };
   }
 
-  for (const [name, event] of Object.entries(EVENTS)) {
-    it(`ends in time to check and report the ${name} that it emitted`, async () => {
+  for (const [row, [name, event]] of Object.entries(EVENTS).entries()) {
+    everyNth(4, row)(`ends in time to check and report the ${name} that it emitted`, async () => {
       const { code, cause } = await emit(event, 100_000);
       expect(code).to.equal(EXIT.unknown);
       expect(cause).to.include('--max-old-space-size=256');

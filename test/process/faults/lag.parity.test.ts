@@ -39,7 +39,7 @@ describe('a TCP run compared with the simulator', () => {
     FAULTS.flatMap((fault) => [false, true].map((bug) => ({ ending, fields, fault, bug }))),
   );
   for (const [i, { ending, fields, fault, bug }] of cases.entries()) {
-    if (i % quickOrLong(25, 1) !== quickOrLong(2, 0)) continue;
+    if (i % quickOrLong(75, 1) !== quickOrLong(2, 0)) continue;
     it(`never contradicts it for a ${bug ? 'broken' : 'correct'} protocol that ends by ${ending}, with ${fault?.fault ?? 'no'} faults`, async () => {
       const file = bench.experiment(`${i}.yaml`, {
         experiment: 'protocol',

@@ -2,8 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 type Attack = (context: { round: number; to: string; heard: number[] }) => number | null;
@@ -26,7 +27,10 @@ const [INPUTS, ROUNDS] = [[10, 80, 25, 40, 95, 55, 70], 5];
 const [N, LIAR] = [INPUTS.length, INPUTS.length - 1];
 
 /** Only some seeds let a neighbor's message overtake its message from the round before. */
-const ENGINES = ['tcp', ...Array.from({ length: 40 }, () => 'sim' as const)] as const;
+const ENGINES = [
+  'tcp',
+  ...Array.from({ length: quickOrLong(10, 40) }, () => 'sim' as const),
+] as const;
 
 function expectedRounds(sequence: number[][], attack: Attack): number[][] {
   const rows = [INPUTS.slice(0, LIAR)];
@@ -51,40 +55,43 @@ function expectedRounds(sequence: number[][], attack: Attack): number[][] {
 
 describe('a defenseless rule under a custom attack', () => {
   const folder = temporaryFolders();
-  for (const [graph, offsets] of Object.entries(GRAPHS))
-    for (const [name, attack] of Object.entries(ATTACKS))
-      it(`has the right values in both engines (${name} attacker, ${graph} graph)`, async () => {
-        const baseFolder = folder();
-        writeFileSync(join(baseFolder, 'attack.mjs'), `export default ${String(attack)}`);
-        writeFileSync(
-          join(baseFolder, 'mean.mjs'),
-          'export default (_, { heard }) => heard.reduce((a, b) => a + b) / heard.length',
-        );
-        const sequence = offsets.map((each) => ({ kind: 'chord' as const, offsets: each }));
-        for (const [seed, engine] of ENGINES.entries()) {
-          const { rounds } = await run(
-            {
-              experiment: 'agreement',
-              nodes: { inputs: INPUTS },
-              agreement: {
-                model: 'sync-graph',
-                f: 1,
-                outsideModel: 'label',
-                rule: { file: './mean.mjs' },
-                topology: sequence.length > 1 ? { sequence } : sequence[0]!,
-                stop: { after: ROUNDS },
-              },
-              network: { delayMs: { min: 0, max: 20 }, roundMs: 500 },
-              faults: { liars: { nodes: ['n7'], strategy: { file: './attack.mjs' } } },
-            },
-            { baseFolder, seed, engine },
+  for (const [row, [graph, offsets]] of Object.entries(GRAPHS).entries())
+    for (const [column, [name, attack]] of Object.entries(ATTACKS).entries())
+      everyNth(3, row + column)(
+        `has the right values in both engines (${name} attacker, ${graph} graph)`,
+        async () => {
+          const baseFolder = folder();
+          writeFileSync(join(baseFolder, 'attack.mjs'), `export default ${String(attack)}`);
+          writeFileSync(
+            join(baseFolder, 'mean.mjs'),
+            'export default (_, { heard }) => heard.reduce((a, b) => a + b) / heard.length',
           );
-          for (const [round, row] of expectedRounds(offsets, attack).entries())
-            for (const [i, value] of row.entries())
-              expect(rounds[round]!.values[`n${i + 1}`], `${engine}, round ${round}`).to.be.closeTo(
-                value,
-                1e-9,
-              );
-        }
-      });
+          const sequence = offsets.map((each) => ({ kind: 'chord' as const, offsets: each }));
+          for (const [seed, engine] of ENGINES.entries()) {
+            const { rounds } = await run(
+              {
+                experiment: 'agreement',
+                nodes: { inputs: INPUTS },
+                agreement: {
+                  model: 'sync-graph',
+                  f: 1,
+                  outsideModel: 'label',
+                  rule: { file: './mean.mjs' },
+                  topology: sequence.length > 1 ? { sequence } : sequence[0]!,
+                  stop: { after: ROUNDS },
+                },
+                network: { delayMs: { min: 0, max: 20 }, roundMs: 500 },
+                faults: { liars: { nodes: ['n7'], strategy: { file: './attack.mjs' } } },
+              },
+              { baseFolder, seed, engine },
+            );
+            for (const [round, row] of expectedRounds(offsets, attack).entries())
+              for (const [i, value] of row.entries())
+                expect(
+                  rounds[round]!.values[`n${i + 1}`],
+                  `${engine}, round ${round}`,
+                ).to.be.closeTo(value, 1e-9);
+          }
+        },
+      );
 });

@@ -12,7 +12,7 @@ import {
 } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt, type ScenarioResult } from '../../../pkg/challenge/judge.ts';
 import { teachingMarkdown } from '../../docs/challenges.ts';
-import { quickOrLong, everyNth } from '../../support/effort.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 import { read } from '../../support/repository.ts';
 
 async function lastWorld(folder: string, program: string, runs: number): Promise<ScenarioResult> {
@@ -25,8 +25,8 @@ async function lastWorld(folder: string, program: string, runs: number): Promise
 for (const [name, folder] of builtInChallengeFolders()) {
   describe(`the "${name}" challenge`, () => {
     for (const [ending, runs] of [
-      ['.mjs', quickOrLong(8, 200)],
-      ['.py', quickOrLong(2, 120)],
+      ['.mjs', quickOrLong(4, 200)],
+      ['.py', quickOrLong(1, 120)],
     ] as const) {
       it(`is solved by solution${ending}`, async () => {
         const { verdict, reason } = await lastWorld(

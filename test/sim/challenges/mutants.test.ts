@@ -91,7 +91,7 @@ for (const [name, source] of builtInChallengeFolders()) {
 
     for (const [verdict, mutations, runsMax] of [
       ['fail', WRONG[name]!, Infinity],
-      ['pass', RIGHT[name]!, quickOrLong(8, Infinity)],
+      ['pass', RIGHT[name]!, quickOrLong(3, Infinity)],
     ] as const) {
       for (const [row, mutation] of mutations.entries()) {
         everyNth(2, row)(

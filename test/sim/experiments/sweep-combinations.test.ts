@@ -8,6 +8,7 @@ import { combinationText } from '../../../pkg/config/validate.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { type SweepCell, expandSweep } from '../../../pkg/lab/sweep/expand.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
 import { otherValues, settingsOf } from '../../support/experiments/schema-walk.ts';
 
@@ -48,7 +49,7 @@ describe("a sweep's combinations", () => {
         const values = [
           setting.value ?? null,
           null,
-          ...random.shuffle([...otherValues(setting)]).slice(0, 2),
+          ...random.shuffle([...otherValues(setting)]).slice(0, quickOrLong(1, 2)),
         ];
         expect(compareCombinations(base, { [setting.path]: values })).to.be.above(0);
       }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
+import { everyNth } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const N = 30;
@@ -96,28 +97,31 @@ describe('the total cost of a rumor', () => {
 describe('equivalent rumor experiments', () => {
   const METRICS = ['coverage', 'rounds', 'payloadsPerDelivery', 'payloadsUntilAllKnew'] as const;
 
-  for (const mode of ['push', 'pull', 'push-pull']) {
-    for (const stop of ['never', { counter: 2 }, { coin: 3 }, { heard: 4 }]) {
-      it(`have the same mean metrics: ${mode}, ${JSON.stringify(stop)}`, async () => {
-        const samples = [];
-        for (const [name, [gossip, more]] of Object.entries(DESCRIPTIONS)) {
-          const runs = [];
-          for (const seed of SEEDS)
-            runs.push(await rumorsOf({ mode, stop, roundsMax: 30, ...gossip }, more, seed));
-          samples.push({ name, runs });
-        }
-        for (const metric of stop === 'never' ? METRICS : METRICS.slice(0, 3)) {
-          const [first, ...others] = samples.map(({ name, runs }) => {
-            const values = runs.map((rumors) => rumors[metric]);
-            expect(values, `${metric} with ${name}`).to.satisfy((all: unknown[]) =>
-              all.every(Number.isFinite),
-            );
-            return { name, values: values.map(Number) };
-          });
-          for (const { name, values } of others)
-            expectSameMean(values, first!.values, `${metric} with ${name}`);
-        }
-      });
+  for (const [row, mode] of ['push', 'pull', 'push-pull'].entries()) {
+    for (const [column, stop] of ['never', { counter: 2 }, { coin: 3 }, { heard: 4 }].entries()) {
+      everyNth(3, row + column)(
+        `have the same mean metrics: ${mode}, ${JSON.stringify(stop)}`,
+        async () => {
+          const samples = [];
+          for (const [name, [gossip, more]] of Object.entries(DESCRIPTIONS)) {
+            const runs = [];
+            for (const seed of SEEDS)
+              runs.push(await rumorsOf({ mode, stop, roundsMax: 30, ...gossip }, more, seed));
+            samples.push({ name, runs });
+          }
+          for (const metric of stop === 'never' ? METRICS : METRICS.slice(0, 3)) {
+            const [first, ...others] = samples.map(({ name, runs }) => {
+              const values = runs.map((rumors) => rumors[metric]);
+              expect(values, `${metric} with ${name}`).to.satisfy((all: unknown[]) =>
+                all.every(Number.isFinite),
+              );
+              return { name, values: values.map(Number) };
+            });
+            for (const { name, values } of others)
+              expectSameMean(values, first!.values, `${metric} with ${name}`);
+          }
+        },
+      );
     }
 
     it(`have exactly the same metrics when they differ only in duration: ${mode}`, async () => {

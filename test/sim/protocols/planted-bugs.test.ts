@@ -15,10 +15,12 @@ import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 const SEEDS = 150;
 
 /** The number of seeds that the correct protocol must pass. */
-const PASSING = quickOrLong(15, 300);
+const PASSING = quickOrLong(5, 300);
 
 interface Planted {
   readonly bug: string;
+  /** Where the search starts, except under `test:long`. It's the first seed that's known to fail. */
+  readonly seed?: number;
   /** Settings that expose the bug sooner, such as fewer nodes or slower messages. */
   readonly sets?: readonly string[];
 }
@@ -27,26 +29,28 @@ const PLANTED: Readonly<Record<string, readonly Planted[]>> = {
   raft: [
     { bug: 'quorum' },
     { bug: 'any log' },
-    { bug: 'stale read' },
+    { bug: 'stale read', seed: 62 },
     { bug: 'log not saved' },
     {
       bug: 'vote not saved',
+      seed: 120,
       sets: [
         'protocol.load.rate=3',
         'faults.random={restarts: 12, forMs: 1000, lastMs: 300}',
         'network.delayMs={min: 1, max: 60}',
       ],
     },
-    { bug: 'old terms' },
+    { bug: 'old terms', seed: 37 },
   ],
   pbft: [{ bug: 'quorum' }, { bug: 'no certificates' }],
-  tendermint: [{ bug: 'no locks' }],
+  tendermint: [{ bug: 'no locks', seed: 92 }],
   paxos: [
     { bug: 'quorum' },
     { bug: 'own command' },
     { bug: 'nothing saved' },
     {
       bug: 'promise not saved',
+      seed: 27,
       sets: ['nodes.count=3', 'protocol.f=1', 'faults.random.lastMs=3', 'protocol.load.rate=100'],
     },
   ],
@@ -57,9 +61,13 @@ function load(name: string, sets: readonly string[]): ExperimentConfig {
   return loadConfig({ file, overrides: { engine: 'sim', sets } });
 }
 
-/** Returns the first failing seed from 1 through `seeds`, if there is one. */
-async function failingSeed(config: ExperimentConfig, seeds: number): Promise<number | undefined> {
-  for (let seed = 1; seed <= seeds; seed++) {
+/** Returns the first failing seed from `first` through `seeds`, if there is one. */
+async function failingSeed(
+  config: ExperimentConfig,
+  seeds: number,
+  first = 1,
+): Promise<number | undefined> {
+  for (let seed = first; seed <= seeds; seed++) {
     const { judgement } = await simRunner(true)(experimentOf({ config, swarm: false }, seed), seed);
     if (judgement.verdict === 'fail') return seed;
   }
@@ -72,11 +80,12 @@ for (const [name, planted] of Object.entries(PLANTED)) {
       expect(await failingSeed(load(name, []), PASSING)).to.equal(undefined);
     });
 
-    for (const { bug, sets = [] } of planted) {
+    for (const { bug, seed = 1, sets = [] } of planted) {
       it(`fails when the "${bug}" bug is injected`, async () => {
         const found = await failingSeed(
           load(name, [...sets, `protocol.settings.bug=${bug}`]),
           SEEDS,
+          quickOrLong(seed, 1),
         );
         expect(found).to.be.a('number');
         // Rerun the seed without the bug to confirm that the faults alone don't cause the failure.

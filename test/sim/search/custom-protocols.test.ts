@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, search } from '../../../pkg/lab/index.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const fixture = (name: string) => join(REPO_ROOT, `test/fixtures/searches/${name}.yaml`);
-const OPTIONS = { seed: 1, runs: 100, jobs: 1, shrink: false };
+const OPTIONS = { seed: 1, runs: quickOrLong(40, 100), jobs: 1, shrink: false };
 const BUG = { 'protocol.settings.bug': true };
 
 const verdictWith = async (set: Record<string, unknown>) =>

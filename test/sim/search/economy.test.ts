@@ -10,6 +10,7 @@ import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { leanOf, simRunner, type Trial } from '../../../pkg/lab/search/trial.ts';
 import { readTrace } from '../../../pkg/trace/read.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { protocolRunner } from '../../support/experiments/own-protocol.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -30,7 +31,7 @@ describe('simulation testing', () => {
     ['pbft', 'protocol.settings.bug=quorum'],
   ]) {
     it(`gets the same results with and without the determinism check for ${[name, ...sets].join(', ')}`, async () => {
-      for (let seed = 1; seed <= 10; seed++) {
+      for (let seed = 1; seed <= quickOrLong(3, 10); seed++) {
         const config = experimentOf({ config: example(name!, ...sets), swarm: false }, seed);
         const lean = await simulate(leanOf(config, [])!, seed);
         expect(findings(lean)).to.deep.equal(findings(await simulate(config, seed)));

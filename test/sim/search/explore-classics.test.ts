@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, type Explored, type ExploreOptions } from '../../../pkg/lab/index.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
@@ -42,7 +43,7 @@ function expectViolation({ verdict, violation }: Explored, check: string): void 
 describe('model checking classic protocols', () => {
   for (const [name, bugs] of Object.entries(BUGS)) {
     if (name !== 'rpc') {
-      it(`passes the correct "${name}" protocol`, () => {
+      longIf(['lamport', 'dolev'].includes(name))(`passes the correct "${name}" protocol`, () => {
         expect(exploreClassic(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
       });
     }

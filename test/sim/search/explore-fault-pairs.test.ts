@@ -71,7 +71,7 @@ describe('the model checker with two kinds of faults', function () {
   this.timeout(quickOrLong(300_000, 1_800_000));
 
   for (const faults of PAIRS) {
-    const protocols = quickOrLong(faults.join() === 'twins,restart' ? 30 : 3, 40);
+    const protocols = quickOrLong(faults.join() === 'twins,restart' ? 30 : 1, 40);
 
     it(`covers every state that the simulator reaches, with ${faults.join(' and ')}`, async () => {
       for (let seed = 1; seed <= protocols; seed++) {

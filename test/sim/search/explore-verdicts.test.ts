@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { explore, type Explored, type ExploreOptions } from '../../../pkg/lab/index.ts';
-import { long } from '../../support/effort.ts';
+import { long, longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
@@ -38,7 +38,7 @@ describe('the model checker', () => {
     'own-commit',
     'floodset',
   ]) {
-    it(`passes the "${name}" protocol`, () => {
+    longIf(['ben-or', 'bracha-toueg'].includes(name))(`passes the "${name}" protocol`, () => {
       expect(explored(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
     });
   }
@@ -90,13 +90,16 @@ describe('the model checker', () => {
     ['bracha', 'one value', bug('few echoes')],
     ['ben-or', 'agreement', bug('always toss')],
   ] as const) {
-    it(`finds and replays a violation in ${[name, ...sets].join(', ')}`, () => {
-      const { violation, states } = explored(name, sets);
-      expect(violation?.text).to.match(new RegExp(`^${check}: `));
-      const again = explored(name, sets, { replay: violation?.path });
-      expect(violation).to.deep.include(again.violation);
-      expect(again.states).to.be.at.most(states);
-    });
+    longIf(['ben-or', 'approximate'].includes(name))(
+      `finds and replays a violation in ${[name, ...sets].join(', ')}`,
+      () => {
+        const { violation, states } = explored(name, sets);
+        expect(violation?.text).to.match(new RegExp(`^${check}: `));
+        const again = explored(name, sets, { replay: violation?.path });
+        expect(violation).to.deep.include(again.violation);
+        expect(again.states).to.be.at.most(states);
+      },
+    );
   }
 
   for (const [name, ...facts] of [

@@ -1,13 +1,13 @@
 /** A shrunk test case is useful as a regression test only if fixing the bug makes it stop failing. */
 import { basename, join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { experimentOf } from '../../../pkg/lab/search/job.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { failureOf, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { asRecord } from '../../../pkg/wire/schema.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const run = simRunner(true);
@@ -45,16 +45,19 @@ describe('shrunk test cases for the example protocols', function () {
 
   for (const [path, bugs] of Object.entries(BUGS)) {
     for (const bug of quickOrLong(bugs.slice(0, 1), bugs)) {
-      it(`no longer fail once the "${bug}" bug in ${basename(path)} is fixed`, async () => {
-        const config = await shrunkCase(path, bug);
-        const protocol = {
-          ...config.protocol,
-          settings: { ...asRecord(config.protocol.settings, 'settings'), bug: 'none' },
-        };
-        expect(failureOf(await run({ ...config, protocol }, config.seed!)).checks).to.deep.equal(
-          [],
-        );
-      });
+      longIf(path.endsWith('raft'))(
+        `no longer fail once the "${bug}" bug in ${basename(path)} is fixed`,
+        async () => {
+          const config = await shrunkCase(path, bug);
+          const protocol = {
+            ...config.protocol,
+            settings: { ...asRecord(config.protocol.settings, 'settings'), bug: 'none' },
+          };
+          expect(failureOf(await run({ ...config, protocol }, config.seed!)).checks).to.deep.equal(
+            [],
+          );
+        },
+      );
     }
   }
 });

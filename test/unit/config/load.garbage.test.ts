@@ -5,6 +5,7 @@ import { stringify } from 'yaml';
 import { ConfigError } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import type { Overrides } from '../../../pkg/config/overrides.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { SMALL } from '../../support/experiments/config.ts';
 
 /** Loads an experiment, and asserts that any failure is a `ConfigError` with readable, single-line messages. */
@@ -85,7 +86,7 @@ describe('loadConfig with random input @slow', () => {
       fc.property(fc.array(set, { minLength: 1, maxLength: 4 }), (changes) => {
         attempt(text, { sets: changes.map(([path, value]) => `${path}=${JSON.stringify(value)}`) });
       }),
-      { numRuns: 300 },
+      { numRuns: quickOrLong(100, 300) },
     );
   });
 

@@ -72,7 +72,7 @@ function forValid(runs: number, hold: (config: AgreementConfig, seed: number) =>
 }
 
 describe('every valid experiment with a schedule', () => {
-  it('has at most f permanently faulty nodes, each with only one kind of fault', () => {
+  it('has at most f permanently faulty nodes, each with only one kind of fault @slow', () => {
     forValid(200, (config, seed) => {
       const { setup, schedule } = planRun(config, seed);
       // The schedule may crash the same node more than once, so deduplicate the crashed nodes before counting them.

@@ -93,7 +93,7 @@ describe('resolveSchedule', () => {
     expect(chosen({ nodes: 11, schedule: [pause('all')] })[0]?.at(-1)).to.equal('n11');
   });
 
-  it('picks the same nodes for the same seed, and varies them across seeds', () => {
+  it('picks the same nodes for the same seed, and varies them across seeds @slow', () => {
     const given = { schedule: [pause('one'), pause('minority')] };
     const all = SEEDS.map((seed) => JSON.stringify(chosen(given, seed)));
     expect(SEEDS.map((seed) => JSON.stringify(chosen(given, seed)))).to.deep.equal(all);

@@ -103,7 +103,7 @@ describe('claimRunFolder', () => {
     expectMentions(await refusalOf(out, config), 'result.json');
   });
 
-  it('reuses a folder when the experiment is loaded from a copy of its config.yaml, but not from the original', async () => {
+  it('reuses a folder when the experiment is loaded from a copy of its config.yaml, but not from the original @slow', async () => {
     const { out } = await interruptedRun();
     const [source, file] = [join(out, 'config.yaml'), join(out, 'again.yaml')];
     expectMentions(await refusalOf(out, loadConfig({ file: source }), { source }), 'config.yaml');

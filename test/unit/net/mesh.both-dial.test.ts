@@ -46,7 +46,7 @@ const pair = async (): Promise<[TestNode, TestNode]> => [
 describe('Mesh, when both sides dial', () => {
   afterEach(closeNodes);
 
-  it('settles on one connection without losing messages, whichever side dials first', async () => {
+  it('settles on one connection without losing messages, whichever side dials first @slow', async () => {
     for (let seed = 1; seed <= 60; seed++) {
       const random = Random.fromSeed(seed);
       const [a, b] = await pair();

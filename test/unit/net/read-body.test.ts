@@ -40,7 +40,7 @@ describe('readBody', () => {
     );
   });
 
-  it('gives the same result or error as decode() for a string header followed by random bytes', () => {
+  it('gives the same result or error as decode() for a string header followed by random bytes @slow', () => {
     const text = fc.uint8Array({ minLength: 1, maxLength: 60 }).map((rest) => {
       const bytes = Uint8Array.of(0xd9 + ((rest[0] ?? 0) % 3), ...rest);
       // In about half of the cases, set the length byte to the string's actual length. Otherwise, leave it random.

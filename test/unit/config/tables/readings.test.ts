@@ -13,7 +13,7 @@ import { quickOrLong } from '../../../support/effort.ts';
 import { exportGraph, exportTable, type Export } from '../../../support/tables/exports.ts';
 import { generateMatrix, generateTable } from '../../../support/tables/generate.ts';
 
-const FILES = quickOrLong(5000, 50_000);
+const FILES = quickOrLong(500, 50_000);
 
 interface Trial {
   readonly text: string;
@@ -115,7 +115,7 @@ const pairs = (edges: readonly (readonly (string | undefined)[])[]) =>
   ].toSorted();
 
 describe('a file from R, pandas, or NumPy @slow', () => {
-  const EXPORTS = quickOrLong(2000, 30_000);
+  const EXPORTS = quickOrLong(400, 30_000);
 
   it("yields the selected column's values, either directly or after applying the settings that errors suggest", () => {
     let asked = 0;

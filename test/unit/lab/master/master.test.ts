@@ -226,7 +226,7 @@ describe('the master in virtual time', () => {
       });
     }
 
-    it('reports what it was waiting for when an external SIGSTOP freezes a node permanently', async () => {
+    it('reports what it was waiting for when an external SIGSTOP freezes a node permanently @slow', async () => {
       const patient = agreementPlan(1, { master: { joinMs: 1500 } });
       const outcomes = await outcomesAt(always, async (atMs) => {
         const run = await virtualRun(patient, signal(atMs, 'SIGSTOP'));

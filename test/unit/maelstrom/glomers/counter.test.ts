@@ -40,7 +40,7 @@ describe('gossip-based counters @slow', () => {
 });
 
 describe('the counter backed by seq-kv', () => {
-  it('returns up-to-date final reads even though the store may return stale values', () => {
+  it('returns up-to-date final reads even though the store may return stale values @slow', () => {
     for (const seed of [1, 2, 3]) {
       const run = runGlomer(glomer('g-counter', 'seq-kv'), {
         workload: 'g-counter',

@@ -43,7 +43,7 @@ describe('HistoryWriter', () => {
     );
   });
 
-  it('stores 3,000 reads of a growing list in under 5 MB', () => {
+  it('stores 3,000 reads of a growing list in under 5 MB @slow', () => {
     const writer = new HistoryWriter();
     const list: number[] = [];
     const before = heapUsed();

@@ -86,7 +86,7 @@ describe('object graph serialization', () => {
     }
   });
 
-  it('preserves the structure of arbitrary graphs', () => {
+  it('preserves the structure of arbitrary graphs @slow', () => {
     const edges = fc.array(fc.tuple(fc.nat(9), fc.nat(9)), { maxLength: 30 });
     const kinds = fc.array(fc.nat(4), { minLength: 10, maxLength: 10 });
     fc.assert(

@@ -78,7 +78,7 @@ describe('DelphiGrid', () => {
     expect(grid.weightsOf(ZERO).size).to.equal(18);
   });
 
-  it('keeps outputs within max(spread, rho_0) of the input range for any agreed weights', () => {
+  it('keeps outputs within max(spread, rho_0) of the input range for any agreed weights @slow', () => {
     fc.assert(
       fc.property(fc.array(quarters, { minLength: 1, maxLength: 6 }), fc.nat(), (inputs, seed) => {
         const sorted = inputs.toSorted(compare);
@@ -98,7 +98,7 @@ describe('DelphiGrid', () => {
     );
   });
 
-  it('keeps outputs within epsilon of each other when weights agree to within 2^-R after R rounds', () => {
+  it('keeps outputs within epsilon of each other when weights agree to within 2^-R after R rounds @slow', () => {
     const epsilon = fraction(1n, 16n);
     const rounds = grid.rounds(6, epsilon);
     const slack = fraction(1n, 1n << BigInt(rounds));
@@ -166,7 +166,7 @@ const named = (count: number): Bundle => ({
 });
 
 describe('BundleRound', () => {
-  it('runs a separate binary agreement for each checkpoint, even one that no honest node voted for', () => {
+  it('runs a separate binary agreement for each checkpoint, even one that no honest node voted for @slow', () => {
     const inputs = [weights('0:0', '0:1'), weights('0:1', '0:2'), weights('0:1', '0:2')];
     const seen = new Set<string>();
     for (let seed = 0; seed < 400; seed++) {

@@ -54,7 +54,7 @@ describe('a trace', () => {
     expect(judgeAgreement(plan, read)).to.deep.equal(judgeAgreement(plan, records));
   });
 
-  it('passes its checks even when a node crashes in a later round than the last one that it recorded', () => {
+  it('passes its checks even when a node crashes in a later round than the last one that it recorded @slow', () => {
     let ahead = 0;
     for (let seed = 0; seed < 60; seed++) {
       const inputs = [0, 1, 2, 3, 4, 5];

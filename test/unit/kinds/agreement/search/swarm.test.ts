@@ -8,7 +8,7 @@ import { agreementConfig } from '../../../../support/experiments/config.ts';
 const RELEASED_DIGEST = '09ada612131385d126ced3b709bc6bc372ea06ab1d977311447659cd3e31ec0d';
 
 describe('the experiments that --swarm generates', () => {
-  it('match those that version 0.2.0 generated from the same seeds', () => {
+  it('match those that version 0.2.0 generated from the same seeds @slow', () => {
     const base = agreementConfig({ file: 'examples/byzantine.yaml' });
     const drawn = Array.from({ length: 200 }, (_, i) => {
       const { nodes, agreement, network, faults } = swarm(base, i + 1);

@@ -162,7 +162,7 @@ describe('checkKafka', () => {
     });
   });
 
-  it('accepts random valid histories and rejects them when polled entries are dropped or swapped', () => {
+  it('accepts random valid histories and rejects them when polled entries are dropped or swapped @slow', () => {
     assert(
       property(integer(), (seed) => {
         const random = Random.fromSeed(seed);

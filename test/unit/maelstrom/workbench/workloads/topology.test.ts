@@ -59,7 +59,7 @@ describe('the Maelstrom workbench', () => {
     });
   }
 
-  it('keeps the kafka workload running through client crashes, node restarts, and pauses', () => {
+  it('keeps the kafka workload running through client crashes, node restarts, and pauses @slow', () => {
     const { session } = simulate(logs(), {
       workload: 'kafka',
       nodes: nodeNames(2),
