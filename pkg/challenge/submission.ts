@@ -1,12 +1,7 @@
 /** Finds the program in a student's submission, which can be a file, a folder, a zip file, or a Canvas export. */
 import {
-  accessSync,
-  closeSync,
-  constants,
   mkdirSync,
   mkdtempSync,
-  openSync,
-  readSync,
   readFileSync,
   readdirSync,
   statSync,
@@ -17,6 +12,8 @@ import { unzipSync } from 'fflate';
 import { ConfigError, LabError, errorText } from '../core/errors.ts';
 import { canvasFilesOf, copyCanvasFiles } from './canvas.ts';
 import { starterFileOf, type Challenge } from './definition.ts';
+import { isExecutable } from '../experiment/user-code/startable.ts';
+import { readHead } from '../trace/folder.ts';
 
 export type Language = 'javascript' | 'python' | 'executable';
 
@@ -238,22 +235,7 @@ function unpack(archive: string, folder: string): string {
 /** Reads a file. For a large file, reads only the first few bytes, which are enough to identify the file type. */
 export function submittedText(file: string): string {
   if (statSync(file).size <= BYTES_MAX) return readFileSync(file, 'latin1');
-  const [descriptor, head] = [openSync(file, 'r'), Buffer.alloc(4)];
-  try {
-    readSync(descriptor, head);
-  } finally {
-    closeSync(descriptor);
-  }
-  return head.toString('latin1');
-}
-
-function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return readHead(file, 4, 'latin1');
 }
 
 function refusal(text: string): LabError {

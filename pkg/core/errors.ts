@@ -125,3 +125,12 @@ const SUGGESTED_FIXES: ReadonlyMap<string, string> = new Map([
 export function suggestedFixFor(error: unknown): string | undefined {
   return SUGGESTED_FIXES.get(errorCode(error));
 }
+
+/** Returns undefined if `read` throws. */
+export function tryRead<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

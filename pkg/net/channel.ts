@@ -1,7 +1,6 @@
 /** A numbered channel that serves as one host's transport. All channels in a process share one link per peer. */
 import { LabError, errorText, invariant } from '../core/errors.ts';
-import { millis } from '../core/ids.ts';
-import type { Millis, NodeId } from '../core/ids.ts';
+import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Transport, TransportHandlers } from '../host/transport.ts';
 import type { FrameBody } from './inbound.ts';
 import type { Link } from './link.ts';

@@ -4,13 +4,11 @@
  */
 import type { Socket } from 'node:net';
 import { LabError } from '../core/errors.ts';
-import { FrameDecoder, HEADER_BYTES, writeHeader } from '../wire/frame.ts';
-import type { FrameHandler } from '../wire/frame.ts';
+import { FrameDecoder, HEADER_BYTES, writeHeader, type FrameHandler } from '../wire/frame.ts';
 import { FRAME, HANDSHAKE_BYTES_MAX } from './frames.ts';
 import { encodeRefusal } from './handshake.ts';
 import type { LinkSocket } from './link.ts';
-import { isTlsRecordStart, wrongModeError } from './sockets.ts';
-import type { Sockets } from './sockets.ts';
+import { isTlsRecordStart, wrongModeError, type Sockets } from './sockets.ts';
 
 const noop = (): void => {};
 

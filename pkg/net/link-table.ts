@@ -1,6 +1,5 @@
 /** Routes messages between links and channels, schedules writes, and tracks whether any link is congested. */
-import { invariant } from '../core/errors.ts';
-import type { LabError } from '../core/errors.ts';
+import { invariant, type LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { ChannelCounts, ChannelOwner } from './channel.ts';
 import { CHANNELS_MAX } from './frames.ts';

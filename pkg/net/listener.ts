@@ -1,13 +1,18 @@
 /** Accepts connections, and closes those that do not authenticate as members of the run. */
-import { createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { isIp, resolveLocalhost, addressText } from '../core/ip.ts';
 import { Connection } from './connection.ts';
 import { FRAME } from './frames.ts';
-import { AcceptorHandshake, parseRefusal, encodeRefusal } from './handshake.ts';
-import type { AuthenticatedPeer, ProcessIdentity, LinkPosition } from './handshake.ts';
+import {
+  AcceptorHandshake,
+  parseRefusal,
+  encodeRefusal,
+  type AuthenticatedPeer,
+  type ProcessIdentity,
+  type LinkPosition,
+} from './handshake.ts';
 import { ANY_ADDRESS, listenHost } from './listen-host.ts';
 import type { Address, Sockets } from './sockets.ts';
 import type { MeshLimits } from './limits.ts';

@@ -7,8 +7,7 @@
 import { constants, hkdfSync } from 'node:crypto';
 import { TLSSocket, connect, createSecureContext } from 'node:tls';
 import { LabError, errorCode } from '../core/errors.ts';
-import { connectOptions } from './sockets.ts';
-import type { Sockets } from './sockets.ts';
+import { connectOptions, type Sockets } from './sockets.ts';
 
 const CIPHER = 'ECDHE-PSK-CHACHA20-POLY1305';
 /** We prefer X25519 because the Node.js default is four times slower, and large runs open thousands of connections. */

@@ -22,6 +22,7 @@ import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import { type AgreementMessage, isSynchronous } from '../../algorithms/agreement/protocol.ts';
 import { AGREEMENT_IGNORED } from './ignored-settings.ts';
 import { withDrawnGraph } from './drawn-graph.ts';
+import { withStrategyFile } from '../../experiment/schema/nodes.ts';
 
 /** The names under which the user's code is saved in the run folder. */
 const [RULE_FILE, ATTACKER_FILE] = ['rule.js', 'attacker.js'];
@@ -32,13 +33,6 @@ function withRuleIn(config: AgreementConfig, place: (file: string) => string): A
   if (typeof rule === 'string') return config;
   const placed = { ...rule, file: place(rule.file) };
   return { ...config, agreement: { ...config.agreement, rule: placed } };
-}
-
-function withAttackerIn(config: AgreementConfig, place: (file: string) => string): AgreementConfig {
-  const { liars } = config.faults;
-  if (typeof liars?.strategy !== 'object') return config;
-  const strategy = { ...liars.strategy, file: place(liars.strategy.file) };
-  return { ...config, faults: { ...config.faults, liars: { ...liars, strategy } } };
 }
 
 declare module '../../experiment/experiment.ts' {
@@ -68,7 +62,7 @@ export const agreement: Kind<'agreement'> = {
   ignored: AGREEMENT_IGNORED,
   checks: AGREEMENT_CHECKS,
   mapPaths: (config, change) =>
-    withAttackerIn(
+    withStrategyFile(
       withRuleIn(config, (file) => change(file, { field: 'agreement.rule.file' })),
       (file) => change(file, { field: 'faults.liars.strategy.file' }),
     ),
@@ -81,7 +75,7 @@ export const agreement: Kind<'agreement'> = {
             ...(attacker && { [ATTACKER_FILE]: attacker.code }),
           },
           withLocalPaths: (config) =>
-            withAttackerIn(
+            withStrategyFile(
               withRuleIn(config, () => `./${RULE_FILE}`),
               () => `./${ATTACKER_FILE}`,
             ),

@@ -66,12 +66,7 @@ export interface LargeScaleResult {
   readonly emitted?: Omit<LargeScaleFact<'emitted'>, 'kind'>;
 }
 
-export interface LargeScaleRumorResult {
-  readonly id: string;
-  /** When the rumor started, in ms since the run started. */
-  readonly atMs: number;
-  /** The number of nodes that received the rumor, excluding its origin. */
-  readonly delivered: number;
+export interface LargeScaleRumorResult extends Pick<RumorResult, 'id' | 'atMs' | 'delivered'> {
   /** The number of live nodes that never received the rumor. */
   readonly missed: number;
   /**

@@ -8,6 +8,7 @@
  */
 import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, extname, isAbsolute, join, parse, resolve } from 'node:path';
+import { tryRead } from '../../core/errors.ts';
 
 /** Files larger than this aren't scanned for imports. */
 const SOURCE_BYTES_MAX = 1_000_000;
@@ -60,13 +61,11 @@ function unnamedFiles([name = '', ...args]: readonly string[]): readonly string[
 
 /** Returns undefined for data, compiled programs, and files that we aren't allowed to read. */
 export function sourceText(file: string): string | undefined {
-  try {
+  return tryRead(() => {
     if (isData(file) || statSync(file).size > SOURCE_BYTES_MAX) return undefined;
     const text = readFileSync(file, 'utf8');
     return text.includes('\0') ? undefined : text;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** @param roots Additional folders that the language may search for imports. */
@@ -146,13 +145,5 @@ function namesIn(folder: string): readonly string[] {
   }
 }
 
-function statOf(path: string): ReturnType<typeof statSync> {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
-}
-
-export const isFile = (path: string): boolean => statOf(path)?.isFile() === true;
-const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true;
+export const isFile = (path: string): boolean => tryRead(() => statSync(path).isFile()) === true;
+const isFolder = (path: string): boolean => tryRead(() => statSync(path).isDirectory()) === true;

@@ -1,6 +1,7 @@
 /** Compares source files by their contents. Nodes load this file, so it must stay small. */
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { tryRead } from '../../core/errors.ts';
 
 /** The master's copy of a source file of an external program. */
 export interface Script {
@@ -17,11 +18,7 @@ export function normalizedText(path: string): string {
 }
 
 export function scriptDigest(path: string): string | undefined {
-  try {
-    return hash('sha256', normalizedText(path));
-  } catch {
-    return undefined;
-  }
+  return tryRead(() => hash('sha256', normalizedText(path)));
 }
 
 /** Compares this machine's copies with the master's. */

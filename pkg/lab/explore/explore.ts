@@ -1,14 +1,14 @@
 /** Model checks an experiment of any kind. The verdict depends on what the search found and what it left out. */
 import { type Verdict, warningsField } from '../../checkers/check.ts';
 import { LabError } from '../../core/errors.ts';
-import { faultsLeftOut, type Coverage, type GivenBounds } from '../../experiment/coverage.ts';
+import { faultsLeftOut, type GivenBounds } from '../../experiment/coverage.ts';
 import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { Exploration } from '../../sim/explore/explorer.ts';
 import type { PausingSearch, SearchLimits } from '../../sim/explore/search.ts';
 import { planRun } from '../planner.ts';
 import { ResourceWatch, STATES, type ExploreLimit, type ResourceLimits } from './limits.ts';
-import type { Growth } from '../../experiment/explore.ts';
+import type { CoveredExploration } from '../../experiment/explore.ts';
 
 export interface ExploreSettings extends GivenBounds, ResourceLimits {
   readonly states?: number | undefined;
@@ -16,18 +16,12 @@ export interface ExploreSettings extends GivenBounds, ResourceLimits {
   readonly replay?: readonly string[] | undefined;
 }
 
-export interface ExploreReport extends Exploration {
+export interface ExploreReport extends Omit<CoveredExploration, 'doubts'> {
   readonly verdict: Verdict;
-  readonly covered: Coverage;
   /** One sentence for each feature that the experiment uses but the model checker didn't cover. */
   readonly leftOut: readonly string[];
-  /** One sentence for each suspicious behavior that doesn't affect the verdict. */
-  readonly notes?: readonly string[];
-  /** Likely mistakes in the user's code. */
-  readonly warnings?: readonly string[];
   /** The limit that stopped an incomplete search. */
   readonly stoppedBy?: ExploreLimit;
-  readonly growth?: Growth | undefined;
 }
 
 /**

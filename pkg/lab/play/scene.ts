@@ -10,9 +10,8 @@ import {
 } from '../../algorithms/agreement/bounds/resilience.ts';
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { count as counted, names } from '../../core/wording.ts';
-import { settingOf, stopKindOf } from '../../kinds/agreement/schema.ts';
+import { settingOf, stopKindOf, type AgreementConfig } from '../../kinds/agreement/schema.ts';
 import { nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
-import type { AgreementConfig } from '../../kinds/agreement/schema.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 
 /** Everything that the page shows about a run. */

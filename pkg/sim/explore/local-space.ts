@@ -15,6 +15,7 @@ import type { Interner } from './interner.ts';
 import { START, type ExploredMessage } from './messages.ts';
 import { PendingTimers, type TimerTable } from './timers.ts';
 import { itemAt } from '../../core/item-at.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 export interface LocalState {
   readonly number: number;
@@ -104,12 +105,7 @@ export class LocalSpace<M> {
   /** Returns the result of applying an event to a process that hasn't crashed. */
   step(state: LocalState, event: number): LocalStep {
     const entry = this.#entry(state.number);
-    let step = entry.steps.get(event);
-    if (step === undefined) {
-      step = this.#compute(entry, event);
-      entry.steps.set(event, step);
-    }
-    return step;
+    return getOrInsert(entry.steps, event, () => this.#compute(entry, event));
   }
 
   /**

@@ -1,6 +1,7 @@
 /** Receives the calls that `hidden-variables.ts` and `module-rewriter.ts` add to one copy of a module. */
 import { type HiddenVariable, hasSeparateFields } from './hidden-variables.ts';
 import type { ModuleProbe } from './module-rewriter.ts';
+import { tryRead } from '../../core/errors.ts';
 
 /** Reports each read of the given top-level or hidden variables. */
 export interface ReadTrap extends Pick<ModuleProbe, 'onCatch'> {
@@ -54,20 +55,12 @@ export class VariableProbe implements ModuleProbe {
     const key = `<${site.replace(/ .*/, '')}>`;
     const count = this.#counts.get(key) ?? 0;
     this.#counts.set(key, count + 1);
+    // Reading a variable throws if its scope ended before the declaration ran.
     const variable = { name: `${key}[${count}]`, site, offset, read: () => tryRead(read), owner };
     this.hidden.push(variable);
     // In a trace from version 0.4 or earlier, a name ends with its key.
     if (this.#trap.names.some((it) => it === variable.name || it.endsWith(key)))
       this.#trapped.push(variable);
     return variable;
-  }
-}
-
-/** Reading a variable throws if its scope ended before the declaration ran. */
-function tryRead(read: () => unknown): unknown {
-  try {
-    return read();
-  } catch {
-    return undefined;
   }
 }

@@ -55,9 +55,9 @@ function expectedRounds(sequence: number[][], attack: Attack): number[][] {
 
 describe('a defenseless rule under a custom attack', () => {
   const folder = temporaryFolders();
-  for (const [row, [graph, offsets]] of Object.entries(GRAPHS).entries())
-    for (const [column, [name, attack]] of Object.entries(ATTACKS).entries())
-      everyNth(3, row + column)(
+  for (const [g, [graph, offsets]] of Object.entries(GRAPHS).entries())
+    for (const [a, [name, attack]] of Object.entries(ATTACKS).entries())
+      everyNth(3, g + a)(
         `has the right values in both engines (${name} attacker, ${graph} graph)`,
         async () => {
           const baseFolder = folder();

@@ -11,6 +11,7 @@ import {
   unexpectedSteps,
   type AnomalyCase,
   readCase,
+  abortedAndGarbageReads,
 } from './transactions/non-cycle-anomalies.ts';
 import { transactionResult, type TransactionCheckOptions } from './transactions/report.ts';
 import {
@@ -33,7 +34,7 @@ export function checkListAppend(
 ): CheckResult {
   const transactions = transactionsOf(history);
   const versions = listVersionsIn(transactions);
-  const { aborted, garbage } = abortedAndGarbageReads(transactions);
+  const { aborted, garbage } = abortedAndGarbageReads(transactions, 'list');
   const cases = new Map<Anomaly, readonly AnomalyCase[]>([
     ['unexpected-steps', unexpectedSteps(transactions)],
     ['G1a', aborted],
@@ -52,34 +53,6 @@ export function checkListAppend(
 }
 
 // The functions below find anomalies that don't require a dependency graph. Source: `elle.list-append`.
-
-/** Finds reads of elements that a failed transaction appended (G1a) or that were never appended (garbage reads). */
-function abortedAndGarbageReads(transactions: readonly Transaction[]): {
-  readonly aborted: readonly AnomalyCase[];
-  readonly garbage: readonly AnomalyCase[];
-} {
-  const writers = writersIn(transactions);
-  const aborted: AnomalyCase[] = [];
-  const garbage: AnomalyCase[] = [];
-  for (const [transaction, microOp] of successfulReadsIn(transactions)) {
-    const { key, value } = microOp;
-    for (const element of jsonListOf(value)) {
-      const writer = writers.get(key, element);
-      const saw = `${transaction.name}'s read of key ${nilOrJson(key)} included the element ${nilOrJson(element)}`;
-      if (writer === undefined) {
-        garbage.push(
-          readCase(transaction, microOp, `${saw}, which no transaction appended`, { element }),
-        );
-      } else if (writer.type === 'fail') {
-        const explanation = `${saw}, which was appended by failed transaction ${writer.name}`;
-        aborted.push(
-          readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) }),
-        );
-      }
-    }
-  }
-  return { aborted, garbage };
-}
 
 /** Finds reads that observed another transaction's intermediate state (G1b). */
 function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {

@@ -1,7 +1,13 @@
 /** Finds list and register anomalies that can be detected without a dependency graph. Source: `elle.txn`. */
 import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from '../values.ts';
-import { KeyValueIndex, type MicroOp, type Transaction } from './transaction.ts';
+import {
+  KeyValueIndex,
+  type MicroOp,
+  type Transaction,
+  successfulReadsIn,
+  writersIn,
+} from './transaction.ts';
 
 /** One instance of an anomaly, with structured details and a human-readable explanation. */
 export interface AnomalyCase {
@@ -96,4 +102,35 @@ export function readCase(
     details: { op: opToJson(transaction.op), mop: ['r', key, value], ...more },
     explanation,
   };
+}
+
+/** Finds reads of values that a failed transaction wrote (G1a) or that were never written (garbage reads). */
+export function abortedAndGarbageReads(
+  transactions: readonly Transaction[],
+  type: 'list' | 'register',
+): Readonly<Record<'aborted' | 'garbage', readonly AnomalyCase[]>> {
+  const isList = type === 'list';
+  const writers = writersIn(transactions);
+  const aborted: AnomalyCase[] = [];
+  const garbage: AnomalyCase[] = [];
+  for (const [transaction, microOp] of successfulReadsIn(transactions)) {
+    const { key, value } = microOp;
+    if (value === null) continue;
+    for (const element of isList ? jsonListOf(value) : [value]) {
+      const writer = writers.get(key, element);
+      const details = isList ? { element } : {};
+      const saw = isList
+        ? `${transaction.name}'s read of key ${nilOrJson(key)} included the element ${nilOrJson(element)}`
+        : `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}`;
+      if (writer === undefined) {
+        const text = `${saw}, which no transaction ${isList ? 'appended' : 'wrote'}`;
+        garbage.push(readCase(transaction, microOp, text, details));
+      } else if (writer.type === 'fail') {
+        const text = `${saw}, which was ${isList ? 'appended' : 'written'} by failed transaction ${writer.name}`;
+        const evidence = { ...details, writer: opToJson(writer.op) };
+        aborted.push(readCase(transaction, microOp, text, evidence));
+      }
+    }
+  }
+  return { aborted, garbage };
 }
