@@ -1,7 +1,7 @@
 /**
  * Keeps the simulations that accompany a TCP run from repeating a program's side effects, such as writing its
- * measurements to a file. JavaScript handlers can't have any, and Python runs under `sitecustomize.py`. Anything else needs the
- * user's permission.
+ * measurements to a file. JavaScript handlers can't have any, and Python runs under `sitecustomize.py`.
+ * Anything else needs the user's permission.
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
