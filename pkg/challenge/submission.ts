@@ -12,7 +12,7 @@ import { unzipSync } from 'fflate';
 import { ConfigError, LabError, errorText } from '../core/errors.ts';
 import { canvasFilesOf, copyCanvasFiles } from './canvas.ts';
 import { starterFileOf, type Challenge } from './definition.ts';
-import { isExecutable } from '../experiment/user-code/startable.ts';
+import { isExecutable } from '../runtime/executables.ts';
 import { readHead } from '../trace/folder.ts';
 
 export type Language = 'javascript' | 'python' | 'executable';

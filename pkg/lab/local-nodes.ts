@@ -2,7 +2,7 @@
 import { LabError } from '../core/errors.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { nodeAddresses } from '../experiment/schema/nodes.ts';
-import { assertStartable } from '../experiment/user-code/startable.ts';
+import { assertStartable } from '../user-code/programs/startable.ts';
 
 /**
  * A lower bound on the private memory of a node's process. In a 4-node run on Node.js 20, each process has 14.8 MB of
