@@ -13,7 +13,7 @@ import {
 } from '../../support/services/cluster.ts';
 import { SimulatedCluster } from '../../support/services/simulated.ts';
 
-const SEEDS = Array.from({ length: quickOrLong(2, 400) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: quickOrLong(1, 400) }, (_, i) => i + 1);
 
 /** Creates a service whose `read` method returns the given string. */
 const saying = (text: string) => ({

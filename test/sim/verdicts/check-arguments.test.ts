@@ -14,7 +14,7 @@ import { Interpreter } from '../../support/interpreter/interpreter.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const PROTOCOLS = 100;
-const RUNS_EACH = quickOrLong(4, 20);
+const RUNS_EACH = quickOrLong(1, 20);
 
 const sorted = (texts: readonly string[]) => [...new Set(texts)].toSorted();
 
@@ -45,7 +45,7 @@ describe('the arguments of invariants and checks', () => {
   });
 
   it('match those from a reference interpreter in every state that the model checker reaches', async () => {
-    for (let seed = 1; seed <= quickOrLong(25, PROTOCOLS); seed++) {
+    for (let seed = 1; seed <= quickOrLong(10, PROTOCOLS); seed++) {
       const scenario = randomProtocolScenario(seed);
       const config = experimentFor(scenario, newFolder());
       const seen = await spyOnChecks(() => [

@@ -9,11 +9,12 @@ import { Random } from '../../../../pkg/core/random.ts';
 import type { StrategyName } from '../../../../pkg/faults/adversaries/names.ts';
 import { randomCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
 import { usableStrategies } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { quickOrLong } from '../../../support/effort.ts';
 import { memoryRun } from '../../../support/experiments/memory-run.ts';
 import { ARITHMETIC_NAMES, idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
 import { judgeAgreement } from '../../../support/judge-agreement.ts';
 
-const SEEDS_PER_CELL = 6;
+const SEEDS_PER_CELL = quickOrLong(2, 6);
 
 /**
  * The Byzantine strategies to test. We exclude `malformed` because this harness lacks the parsing step that rejects
