@@ -119,7 +119,7 @@ describe('resolveSchedule', () => {
     expect(twins.length, 'like entries draw independently').to.be.within(1, 25);
   });
 
-  it('picks the same nodes after a node is added, except that the new node may replace one of them', () => {
+  it('picks the same nodes after a node is added, except that the new node may replace one of them @slow', () => {
     for (const seed of SEEDS) {
       const [before = []] = chosen({ nodes: 7, schedule: [pause(3)] }, seed);
       const [after = []] = chosen({ nodes: 8, schedule: [pause(3)] }, seed);
@@ -128,7 +128,7 @@ describe('resolveSchedule', () => {
     }
   });
 
-  it('still picks the remaining nodes when one of the chosen nodes becomes Byzantine', () => {
+  it('still picks the remaining nodes when one of the chosen nodes becomes Byzantine @slow', () => {
     const agreement = { model: 'sync-byzantine', outsideModel: 'label' };
     const faults = { liars: { nodes: ['n1'] } };
     for (const seed of SEEDS) {

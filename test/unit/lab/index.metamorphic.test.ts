@@ -5,7 +5,7 @@ import { expectSameVerdicts } from '../../support/metamorphic/compare.ts';
 import { nameOf } from '../../support/metamorphic/subject.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('metamorphic tests on a sample of experiments', () => {
+describe('metamorphic tests on a sample of experiments @slow', () => {
   const newFolder = temporaryFolders();
 
   for (const known of SAMPLE) {

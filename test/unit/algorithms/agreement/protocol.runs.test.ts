@@ -56,7 +56,7 @@ describe('runs in which messages for future rounds arrive early @slow', () => {
   });
 });
 
-describe('runs on an unreliable network', () => {
+describe('runs on an unreliable network @slow', () => {
   const delay = { kind: 'uniform', min: 0, max: 20 } as const;
 
   for (const model of ['async-crash', 'async-byzantine'] as const) {
@@ -116,7 +116,7 @@ describe('runs on an unreliable network', () => {
   });
 });
 
-describe('runs that are disrupted externally', () => {
+describe('runs that are disrupted externally @slow', () => {
   it('pass when f nodes are killed, even though those nodes report no results', () => {
     for (let seed = 0; seed < 40; seed++) {
       const random = Random.fromSeed(seed).fork('kills');

@@ -66,7 +66,7 @@ describe('robustness', () => {
     expect(robustness(buildTopology({ kind: 'edges', edges: [] }, 3)), 'no edges').to.equal(0);
   });
 
-  it('matches a brute-force check of the definition on every pair of sets', () => {
+  it('matches a brute-force check of the definition on every pair of sets @slow', () => {
     fc.assert(
       fc.property(anyGraph(6), fc.integer({ min: 1, max: 4 }), (graph, r) => {
         for (let s = 1; s <= graph.length; s++) {

@@ -160,7 +160,7 @@ describe('the graph file loader', () => {
     ],
     ['an edge with a missing endpoint', '1,2\n3\n', ['5: gossip.topology = "edges.csv"', 2, '3']],
     [
-      'a file with 25,000 invalid lines, and reports only one error',
+      'a file with 25,000 invalid lines, and reports only one error @slow',
       `1,2\n${'3\n'.repeat(25_000)}`.replace('1,2\n', '1,2\n'.repeat(200)),
       ['5: gossip.topology = "edges.csv"', 24_997],
     ],

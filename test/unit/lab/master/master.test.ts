@@ -134,7 +134,7 @@ describe('the master in virtual time', () => {
     });
   });
 
-  describe('with a restart at any moment', () => {
+  describe('with a restart at any moment @slow', () => {
     for (const forMs of [1, 10, 1990, 2001]) {
       it(`lets the node rejoin after ${forMs} ms`, async () => {
         const outcomes = await outcomesAt(running, async (atMs) => {
@@ -214,7 +214,7 @@ describe('the master in virtual time', () => {
     });
   });
 
-  describe('with a pause at any moment', () => {
+  describe('with a pause at any moment @slow', () => {
     for (const forMs of [1, 10, 20_000]) {
       it(`resumes the node after ${forMs} ms without declaring it dead`, async () => {
         const outcomes = await outcomesAt(running, async (atMs) => {

@@ -39,7 +39,7 @@ describe('gossip-based counters @slow', () => {
   });
 });
 
-describe('the counter backed by seq-kv', () => {
+describe('the counter backed by seq-kv @slow', () => {
   it('returns up-to-date final reads even though the store may return stale values @slow', () => {
     for (const seed of [1, 2, 3]) {
       const run = runGlomer(glomer('g-counter', 'seq-kv'), {
@@ -68,7 +68,7 @@ describe('the counter backed by seq-kv', () => {
   });
 });
 
-describe('g-set', () => {
+describe('g-set @slow', () => {
   for (const fault of FAULTS) {
     it(`loses no elements under "${fault}" faults`, () => {
       for (const seed of [1, 2]) {

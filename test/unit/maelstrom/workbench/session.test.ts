@@ -54,7 +54,7 @@ function numbers(results: unknown): Numbers {
   return results as Numbers;
 }
 
-describe('a Maelstrom session', () => {
+describe('a Maelstrom session @slow', () => {
   it('produces the same run for the same seed and a different run for another seed', () => {
     expect(stormy(3)).to.deep.equal(stormy(3));
     expect(stormy(3)).not.to.deep.equal(stormy(4));

@@ -57,7 +57,7 @@ describe('a nemesis partition', () => {
     );
   });
 
-  it('gives every node two-way links to a majority when its kind is "majorities-ring"', () => {
+  it('gives every node two-way links to a majority when its kind is "majorities-ring" @slow', () => {
     fc.assert(
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 6, max: 30 }) }),
