@@ -86,24 +86,11 @@ export function drawInputs<Value extends Json>(
  * @param faulty Nodes that fail in other ways, such as Byzantine nodes. They don't crash, but they count against f.
  */
 export function listedOrDrawnCrashes(
-  {
-    plan,
-    crash,
-  }: {
-    readonly plan?: readonly CrashPoint[] | undefined;
-    readonly crash: { readonly probability: number };
-  },
-  {
-    ids,
-    faulty,
-    f,
-    random,
-  }: {
-    readonly ids: readonly NodeId[];
-    readonly faulty: ReadonlySet<NodeId>;
-    readonly f: number;
-    readonly random: PlanContext['random'];
-  },
+  { plan, crash }: Pick<ExperimentConfig<'protocol'>['faults'], 'plan' | 'crash'>,
+  ids: readonly NodeId[],
+  faulty: ReadonlySet<NodeId>,
+  f: number,
+  random: Random,
 ): readonly CrashPoint[] {
   if (plan !== undefined) return plan;
   return randomCrashPlan({
