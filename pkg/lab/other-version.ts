@@ -25,7 +25,7 @@ export function retireRuns(
   results: readonly string[] = [],
 ): string {
   const backups = [file, ...results].map((path) => basename(backUpFile(path)));
-  // The new runs may not produce all of these files, and an old one would be exported with them.
+  // The new runs may not produce all of these files, and an old one would look like theirs.
   for (const path of results) rmSync(path);
   return `The runs in ${basename(file)} are from ${otherVersion}, so they'll be repeated. The old results are backed up as ${joinWords(backups)}.`;
 }
