@@ -1,5 +1,5 @@
 /** Looks for programs the way that a shell does. */
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 export function canRun(program: string): boolean {
@@ -11,7 +11,7 @@ export function canRun(program: string): boolean {
 export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
-    return true;
+    return statSync(path).isFile();
   } catch {
     return false;
   }

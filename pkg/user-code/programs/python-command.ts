@@ -1,6 +1,7 @@
 /** Recognizes a command that starts nothing but Python. A wrapper script could have side effects of its own. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { tryRead } from '../../core/errors.ts';
 
 const PYTHON = /^(?:python|pypy)[\d.]*$/;
 
@@ -23,7 +24,11 @@ function interpreterIn(words: readonly string[]): readonly string[] | undefined 
 }
 
 function shebangOf(file: string): readonly string[] {
-  const head =
-    file.includes('/') && existsSync(file) ? readFileSync(file).toString('utf8', 0, 256) : '';
-  return /^#!(.*)/.exec(head)?.[1]?.trim().split(/\s+/) ?? [];
+  const head = file.includes('/') ? tryRead(() => readFileSync(file).toString('utf8', 0, 256)) : '';
+  return (
+    /^#!(.*)/
+      .exec(head ?? '')?.[1]
+      ?.trim()
+      .split(/\s+/) ?? []
+  );
 }

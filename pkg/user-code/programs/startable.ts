@@ -1,5 +1,5 @@
 /** Checks that a protocol's program can start on this machine. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { LabError } from '../../core/errors.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { refuseProgramsOnWindows } from '../../core/windows.ts';
@@ -11,9 +11,10 @@ export function assertStartable([name = '', ...args]: readonly string[]): void {
   if (name === process.execPath && args.length === 0) return;
   refuseProgramsOnWindows();
   if (canRun(name)) return;
-  const reason =
-    name.includes('/') && existsSync(name)
-      ? `isn't executable. To fix it, run: chmod +x ${shellWord(name)}`
-      : "doesn't exist.";
+  let reason = "doesn't exist.";
+  if (name.includes('/') && existsSync(name))
+    reason = statSync(name).isDirectory()
+      ? 'is a folder. Name the executable instead.'
+      : `isn't executable. To fix it, run: chmod +x ${shellWord(name)}`;
   throw new LabError('ERR_PROTOCOL', `protocol.program: ${name} ${reason}`);
 }

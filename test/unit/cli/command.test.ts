@@ -183,6 +183,7 @@ describe('CLI commands', () => {
     ['./none.py'],
     ['./plain.py', 'chmod +x'],
     ['no-such-program'],
+    [join(REPO_ROOT, 'pkg'), 'folder'],
   ] as const) {
     it(`create no files when the simulator can't start the node program ${name}`, async () => {
       const protocol = { program: [name] };
