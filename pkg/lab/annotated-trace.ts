@@ -16,6 +16,7 @@ const REPEAT_MS_MAX = 10_000;
 /**
  * @param records The original run's records, which the replay must match.
  * @param hurried The messages that the original run delivered early, if any.
+ * @param endMs If set, the replay continues until this time, even after it has stopped collecting details.
  * @returns undefined if the run is too long or the replay diverges.
  */
 export async function replayWithDetails(
@@ -23,6 +24,7 @@ export async function replayWithDetails(
   records: readonly TraceRecord[],
   untilMs: number,
   hurried?: ReadonlyMap<number, number>,
+  endMs?: number,
 ): Promise<AnnotatedTrace | undefined> {
   const items: AnnotatedTrace[number][] = [];
   const repeated: TraceRecord[] = [];
@@ -30,6 +32,7 @@ export async function replayWithDetails(
   const endsAt = performance.now() + REPEAT_MS_MAX;
   const watch: StepInterceptor = ({ node, atMs, event, take, view }) => {
     const effects = take();
+    if (atMs > untilMs + 1) return effects;
     if (items.length > ITEMS_MAX || performance.now() > endsAt) limit.abort();
     if (limit.signal.aborted) return effects;
     const timers = effects.flatMap((effect): StepNote['timers'] =>
@@ -40,15 +43,17 @@ export async function replayWithDetails(
     items.push({ node, at: recordedMs(atMs), event, timers, state });
     return effects;
   };
-  await simEngine({ fast: false, watch, untilMs: untilMs + 1, ...(hurried && { hurried }) })(
+  const stopMs = Math.max(untilMs, endMs ?? 0) + 1;
+  await simEngine({ fast: false, watch, untilMs: stopMs, ...(hurried && { hurried }) })(
     { ...plan, setup: { ...plan.setup, trace: 'full' } },
     {
       observe: (event) => {
-        if (event.kind !== 'record') return;
+        if (event.kind !== 'record' || limit.signal.aborted || event.record.at > untilMs + 1)
+          return;
         items.push(event.record);
         repeated.push(event.record);
       },
-      signal: limit.signal,
+      signal: (endMs === undefined ? limit : new AbortController()).signal,
       log: () => undefined,
     },
   );
