@@ -26,7 +26,7 @@ const EXPERIMENTS = {
     {},
     {
       schedule: [
-        { fault: 'restart', nodes: ['n1'], atMs: 100, forMs: 100 },
+        { fault: 'restart', nodes: ['n1'], atMs: 48, forMs: 150 },
         { fault: 'crash', nodes: ['n2'], atMs: 150 },
       ],
     },
