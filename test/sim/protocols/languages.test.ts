@@ -47,12 +47,14 @@ describe('a Python protocol', () => {
   });
 
   it("reports the line of an infinite loop, and doesn't wait for the timeout again on a rerun", async () => {
+    const experiment = python(
+      'class P(Node):\n  def start(self, saved):\n    while self.input > 0: pass\nrun(P)',
+    );
+    // Start the processes with inputs that don't loop, because startup can take longer than the short timeout.
+    await run({ ...experiment, nodes: { inputs: [0, 0, 0] } });
     const usual = { ...userCodeTimeouts };
     Object.assign(userCodeTimeouts, { answerMs: 1000 * cpuSlowdownFactor(), load: Infinity });
     try {
-      const experiment = python(
-        'class P(Node):\n  def start(self, saved):\n    while True: pass\nrun(P)',
-      );
       expectMentions((await run(experiment)).summary ?? '', 'p.py:4');
       userCodeTimeouts.answerMs = Infinity;
       expectMentions((await run(experiment)).summary ?? '', 'p.py:4');
