@@ -50,9 +50,7 @@ export class Serializer {
     try {
       return packCopy(value, this.#values);
     } catch (error) {
-      if (errorCode(error) !== 'ERR_CODE_REFUSED') throw error;
-      const text = `${errorText(error).replace(/\.$/, '')} (for services, the option is security.shippedCode).`;
-      throw new LabError('ERR_CODE_REFUSED', text, { cause: error });
+      throw withCodeAdvice(error);
     }
   }
 
@@ -71,9 +69,13 @@ export class Serializer {
 
   /** @throws {LabError} if `packed` isn't a serialized argument list. */
   unpackArguments(packed: unknown): readonly unknown[] {
-    const args = unpack(packed, this.#values);
-    invariant(Array.isArray(args), "A call's arguments must be an array.");
-    return args;
+    try {
+      const args = unpack(packed, this.#values);
+      invariant(Array.isArray(args), "A call's arguments must be an array.");
+      return args;
+    } catch (error) {
+      throw withCodeAdvice(error);
+    }
   }
 
   /** Deserializes a response. A malformed response becomes an error response. */
@@ -87,6 +89,12 @@ export class Serializer {
       return [asError(error)];
     }
   }
+}
+
+function withCodeAdvice(error: unknown): unknown {
+  if (errorCode(error) !== 'ERR_CODE_REFUSED') return error;
+  const text = `${errorText(error).replace(/\.$/, '')} (for services, the option is security.shippedCode). A run's master and nodes never accept code.`;
+  return new LabError('ERR_CODE_REFUSED', text, { cause: error });
 }
 
 /** Runs `compute` immediately, and returns a function that returns its result or rethrows its error. */

@@ -130,6 +130,19 @@ describe('nodes in real processes', () => {
     await agree('later');
   });
 
+  it('get rumors if their group lists them by host name', async () => {
+    const members = [await start(), await start(), await start(), await start()];
+    const ports = await Promise.all(members.map(({ api }) => api.local.status.get('port')));
+    const group = Object.fromEntries(ports.map((port, k) => [`m${k}`, { ip: 'localhost', port }]));
+    const heard: number[] = [];
+    for (const [k, { api }] of members.entries()) {
+      await api.local.groups.put({ gid: 'room', subset: () => 1 }, group as never);
+      await api.local.routes.put({ hear: () => heard.push(k) }, 'ear');
+    }
+    await members[0]!.api.room.gossip.send([], { service: 'ear', method: 'hear' }).delivered;
+    expect(heard).to.have.members([1, 2, 3]);
+  });
+
   for (const ip of [hostname(), 'localhost']) {
     it(`can be spawned with ${ip === 'localhost' ? ip : "the machine's host name"} as their address`, async () => {
       const here = await start();
