@@ -17,7 +17,7 @@ nodes:
   inputs: [0.30, 0.40, 0.50, 0.90, 0.10, 0.75, 0.20]
 
 agreement:
-  model: async-crash # nodes can crash, and delays are unbounded; --list algorithms shows all models
+  model: async-crash # nodes can crash, and delays are unbounded; --list models shows them all
   rule: mean # how a node averages the values it receives; --list rules shows all rules
   f: 3 # maximum number of faulty nodes; this model requires n > 2f
   epsilon: 0.001 # maximum difference between decisions
