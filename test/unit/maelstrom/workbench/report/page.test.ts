@@ -54,4 +54,15 @@ describe('the HTML report for a Maelstrom run', () => {
       .that.deep.equals(['c10', 'n0', 'n1', 'seq-kv'].map((id) => ({ id, role: 'correct' })));
     expect(figure).to.have.nested.property('bands[0].nodes').that.deep.equals([1, 2]);
   });
+
+  it('gives the stable latency and the messages per operation', () => {
+    const results = {
+      workload: { 'valid?': true, 'stable-latencies': { '0.5': 383, '1': 512 } },
+      net: { 'valid?': true, servers: { 'msgs-per-op': 23.61 } },
+      'valid?': true,
+    };
+    const { checks } = pageOfRun({ run: { ...run, results }, problems: [], nodes: 2, seed: 5 });
+    const text = checks.map(({ detail }) => detail).join(' ');
+    expect(text).to.include('383 ms').and.include('512 ms').and.include('23.6 messages');
+  });
 });
