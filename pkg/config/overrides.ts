@@ -1,4 +1,5 @@
 /** Applies command-line overrides to an experiment: `--set`, `--seed`, and `--engine`. */
+import { stringify } from 'yaml';
 import type { ConfigIssue } from '../core/errors.ts';
 import { type Path, pathText, valueText, withPeriod } from '../experiment/schema/problem.ts';
 import { parseYaml, type YamlSource } from './yaml-source.ts';
@@ -58,6 +59,24 @@ export function applyOverrides(value: unknown, overrides: Overrides): Overridden
     }
   }
   return { value: result, applied, issues };
+}
+
+/** Formats an argument for `--set`. It avoids double quotes, because each Windows shell escapes them differently. */
+export function assignmentText({
+  name,
+  value,
+}: {
+  readonly name: string;
+  readonly value: unknown;
+}): string {
+  const yaml = stringify(value, {
+    collectionStyle: 'flow',
+    flowCollectionPadding: false,
+    aliasDuplicateObjects: false,
+    singleQuote: true,
+    lineWidth: 0,
+  }).trimEnd();
+  return `${name}=${yaml.includes('\n') ? JSON.stringify(value) : yaml}`;
 }
 
 function parseSet(text: string, prefix: string): Override | ConfigIssue {
