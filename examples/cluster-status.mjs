@@ -1,30 +1,30 @@
 // Asks a running cluster for its members and their progress, through the services that the master and the nodes share.
-// Start a slow run from its launch scripts, and give this program their folder:
+// Repeat the second command to watch n2 leave and come back. For launch scripts, pass only their folder.
 //
-//   node cmd/run.js --config config.yaml --set network.delayMs=5000 --print-scripts runs/slow
-//   for script in runs/slow/*.sh; do "$script" > /dev/null & done
-//   sleep 3
-//   node examples/cluster-status.mjs runs/slow
+//   node cmd/run.js examples/slow-restart.yaml --quiet --secret-file runs/secret &
+//   node examples/cluster-status.mjs runs/latest runs/secret
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createDistribution } from 'murmuration';
 import { parse } from 'yaml';
 
-const [folder = 'runs/slow'] = process.argv.slice(2);
-if (!existsSync(join(folder, 'secret'))) {
+const [folder = 'runs/slow', secretFile = join(folder, 'secret')] = process.argv.slice(2);
+const read = (file) => (existsSync(file) ? readFileSync(file, 'utf8') : '');
+const secret = read(secretFile).trim();
+const { master, security } = parse(read(join(folder, 'config.yaml'))) ?? {};
+if (!secret || !master?.port) {
   console.error(
-    `${folder} has no secret, which you need to call a run's services. Only launch scripts save one, so start the run from them:
-  node cmd/run.js --config config.yaml --set network.delayMs=5000 --print-scripts runs/slow`,
+    `Can't find ${secret ? `a fixed master.port in ${folder}` : `a secret in ${secretFile}`}. Pass a folder from --print-scripts, or start the run like this:
+  node cmd/run.js config.yaml --set master.port=7200 --secret-file runs/secret &
+  node examples/cluster-status.mjs runs/latest runs/secret`,
   );
   process.exit(1);
 }
-const read = (name) => readFileSync(join(folder, name), 'utf8');
-const { master, security } = parse(read('config.yaml'));
 
 const here = createDistribution({
   ip: '127.0.0.1',
   port: 0,
-  secret: read('secret').trim(),
+  secret,
   security,
   membership: false,
 });

@@ -3,6 +3,7 @@
 //   npx mocha examples/cluster.test.mjs
 //
 // In your own project, copy this file and run `npm install --save-dev mocha chai` first. It's valid TypeScript too.
+// In a clone, run a TypeScript test with `npm run test:one -- FILE`.
 import { expect } from 'chai';
 import { run } from 'murmuration/lab';
 
@@ -40,5 +41,24 @@ describe('five nodes that tolerate two crashes', function () {
 
     expect(verdict, summary).to.equal('pass');
     expect(nodes.filter(({ fate }) => fate === 'crashed')).to.have.lengthOf(2);
+  });
+
+  it('share groups, status, and gossip while the test crashes a node', async () => {
+    const { verdict, summary } = await run(
+      { experiment: 'agreement', nodes: { inputs }, agreement: { f: 2 } },
+      {
+        async during({ local, nodes, crash }) {
+          expect(await local.groups.get('nodes')).to.have.keys('n1', 'n2', 'n3', 'n4', 'n5');
+          // Gossip a call that creates an empty group on every node.
+          await nodes.gossip.send(['blue', {}], { service: 'groups', method: 'put' }).delivered;
+          expect((await nodes.groups.get('blue')).errors).to.deep.equal({});
+
+          await crash('n2');
+          expect((await nodes.status.get('round')).values).to.have.keys('n1', 'n3', 'n4', 'n5');
+        },
+      },
+    );
+
+    expect(verdict, summary).to.equal('pass');
   });
 });

@@ -10,7 +10,7 @@ export default {
   checks: {
     conservation({ nodes }) {
       const drift = nodes.reduce((sum, { state, input }) => sum + state.value - input, 0);
-      return drift === 0 || `The sum is off by ${drift}.`;
+      return Math.abs(drift) < 1e-9 || `The sum is off by ${drift}.`;
     },
   },
 };

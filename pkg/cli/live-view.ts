@@ -9,7 +9,7 @@ import { pageOf } from '../lab/page.ts';
 import type { RunPlan } from '../experiment/plan.ts';
 import { buildResult } from '../lab/result.ts';
 import type { RunEvent } from '../experiment/run-event.ts';
-import type { FaultControl } from '../lab/fault-runner.ts';
+import type { RunControl } from '../lab/run-control.ts';
 import { packPage } from '../report/pack.ts';
 import type { Page, LiveStatus } from '../report/page.ts';
 import { packageFile } from '../runtime/files.ts';
@@ -60,7 +60,7 @@ export class LiveView {
   readonly #timeline = new Timeline();
   readonly #clients = new Set<ServerResponse>();
   #onConnect: () => void = () => {};
-  #faults: FaultControl | undefined;
+  #faults: RunControl | undefined;
   #startedAt = performance.now();
   #timer: NodeJS.Timeout | undefined;
   /** Whether records have arrived since the last snapshot. */
@@ -106,7 +106,7 @@ export class LiveView {
   }
 
   /** Called by the engine to provide the interface for injecting faults. */
-  readonly control = (faults: FaultControl): void => {
+  readonly control = (faults: RunControl): void => {
     this.#faults = faults;
     for (const client of this.#clients) client.write(BEGIN_EVENT);
   };

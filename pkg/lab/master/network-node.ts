@@ -33,6 +33,7 @@ export function createNetworkNode(
     filesOf: (child) => filesOf(options, idOf(child)),
     childEnded: (child, end) => events.processEnded(idOf(child), end),
   });
+  node.onStopRequest(events.stopRequested);
   node.observe({
     peerUp: events.linkUp,
     peerDown: events.linkDown,

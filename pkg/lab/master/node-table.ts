@@ -39,6 +39,8 @@ export interface Incarnation {
   address?: NodeAddress;
   /** The schedule's most recent request to kill this process. */
   kill?: { readonly willRestart: boolean };
+  /** Whether the process has confirmed its current pause. */
+  isStopped?: boolean;
   /** Set when the launcher sees the process exit, which can be before or after the node is declared dead. */
   hasExited?: true;
   /** The peers that never sent this process their final `fin` message. Set once the process has drained. */

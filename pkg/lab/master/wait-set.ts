@@ -69,6 +69,10 @@ export class WaitSet {
     this.recheck();
   }
 
+  get abortCause(): string | undefined {
+    return this.#abortCause;
+  }
+
   get isAborted(): boolean {
     return this.#abortCause !== undefined;
   }

@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { configOf, loadConfig } from '../../../pkg/config/load.ts';
 import { engineFor } from '../../../pkg/lab/engine-for.ts';
-import type { FaultControl } from '../../../pkg/lab/fault-runner.ts';
+import type { RunControl } from '../../../pkg/lab/run-control.ts';
 import { RunFolder } from '../../../pkg/lab/run-folder.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
@@ -25,11 +25,11 @@ describe('faults injected during a run', () => {
   /** @param react Receives each trace record, and may inject faults. */
   async function run(
     experiment: object,
-    react: (record: TraceRecord, faults: FaultControl) => void,
+    react: (record: TraceRecord, faults: RunControl) => void,
   ): Promise<{ readonly result: Result; readonly path: string }> {
     const config = configOf(experiment, { folder: '.' });
     const out = RunFolder.create(join(folder(), 'run'), config.name);
-    let control: FaultControl | undefined;
+    let control: RunControl | undefined;
     const { result } = await runExperiment({
       config,
       seed: 1,

@@ -3,7 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
-import { ProcessWorkspace, fiveNodes, readResult } from '../../support/processes/lab-process.ts';
+import {
+  ProcessWorkspace,
+  fiveNodes,
+  readResult,
+  until,
+} from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 describe('a cluster at work', () => {
@@ -46,13 +51,33 @@ describe('a cluster at work', () => {
     expect(readResult(bench.path('killed')).summary).to.include('3 crashed');
   });
 
+  it('shows the example that a node leaves and comes back, given --secret-file', async () => {
+    const run = bench.lab('run', [
+      join(REPO_ROOT, 'examples/slow-restart.yaml'),
+      ...'--secret-file new/secret --set master.port=0 --set agreement.stop.after=50'.split(' '),
+    ]);
+    const [, port] = await run.said(/listening on [\d.]+:(\d+)/);
+    bench.experiment('new/config.yaml', { master: { ip: '127.0.0.1', port: Number(port) } });
+    for (const pattern of [/n1 .* in round.*\nn3 /, /n2 .* in round/])
+      await until(`the status to match ${pattern}`, async () => {
+        const status = bench.start(process.execPath, [
+          join(REPO_ROOT, 'examples/cluster-status.mjs'),
+          'new',
+        ]);
+        await status.end();
+        return pattern.test(status.stdout);
+      });
+    run.kill('SIGINT');
+    await run.end();
+  });
+
   it('tells the user of the example how to get a secret', async () => {
     const status = bench.start(process.execPath, [
       join(REPO_ROOT, 'examples/cluster-status.mjs'),
       '.',
     ]);
     expect((await status.end()).code).to.equal(1);
-    expect(status.stderr).to.include('--print-scripts').and.not.include('ENOENT');
+    expect(status.stderr).to.include('--secret-file').and.not.include('ENOENT');
   });
 
   it('logs its phases, process IDs, rounds, decisions, and crashes', async () => {

@@ -13,7 +13,7 @@ import { FakeClock } from '../fakes.ts';
 import { ScriptedNodes } from './scripted-nodes.ts';
 import { faultsOf } from '../../../pkg/experiment/schema/nodes.ts';
 import { randomCrashesOf } from '../../../pkg/experiment/crashes.ts';
-import type { FaultControl } from '../../../pkg/lab/fault-runner.ts';
+import type { RunControl } from '../../../pkg/lab/run-control.ts';
 import type { NodeProgram } from '../../../pkg/experiment/node-program.ts';
 import { loadProgram } from '../../../pkg/kinds/node-programs.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
@@ -25,6 +25,13 @@ export type Intervention = readonly [
   atMs: number,
   act: (nodes: ScriptedNodes, master: Master, machine: VirtualMachine) => unknown,
 ];
+
+/** A callback that the run waits for. */
+type VirtualDuring = (
+  control: RunControl,
+  nodes: ScriptedNodes,
+  wait: (ms: number) => Promise<void>,
+) => Promise<void>;
 
 export interface VirtualRun extends RunOutcome {
   readonly nodes: ScriptedNodes;
@@ -55,7 +62,7 @@ class VirtualRunClock implements RunClock {
 /** The simulated machine that hosts the whole run. */
 class VirtualMachine {
   /** The live view's controls. */
-  faults: FaultControl | undefined;
+  faults: RunControl | undefined;
   readonly listeners = new Set<() => void>();
   readonly #time: FakeClock;
   #cpuMs = 0;
@@ -119,8 +126,13 @@ export async function virtualRun(
   {
     byHand = false,
     program,
+    during,
     ...plan
-  }: RunPlan & { readonly byHand?: boolean; readonly program?: NodeProgram },
+  }: RunPlan & {
+    readonly byHand?: boolean;
+    readonly program?: NodeProgram;
+    readonly during?: VirtualDuring;
+  },
   ...interventions: readonly Intervention[]
 ): Promise<VirtualRun> {
   const clock = new VirtualRunClock();
@@ -135,7 +147,14 @@ export async function virtualRun(
       header: traceHeader(plan, 'wall'),
       allowOverBudget: faultsOf(plan.config).allowOverBudget === true,
       randomCrashes: randomCrashesOf(plan),
-      control: (faults) => (machine.faults = faults),
+      control(faults) {
+        machine.faults = faults;
+        return during?.(
+          faults,
+          nodes,
+          (ms) => new Promise((wake) => clock.after(millis(ms), wake)),
+        );
+      },
       checkInjected: (injected) => assertInjectable(plan, injected),
       start: { by: byHand ? 'hand' : 'master' },
       log: () => undefined,
