@@ -43,16 +43,16 @@ try {
     // A node has no round until the run starts, and it can crash at any time.
     const progress = Number.isInteger(round.values[id])
       ? `is in round ${round.values[id]} (messages buffered for later rounds: ${buffered.values[id] ?? 'unknown'})`
-      : 'has no round';
+      : round.errors[id]?.code === 'ERR_PAUSED'
+        ? 'is paused'
+        : 'has no round';
     return `${id} at ${ip}:${port} ${progress}`;
   });
   console.log(lines.toSorted().join('\n'));
 } catch (error) {
   if (error.code === 'ERR_EMPTY_GROUP') console.log('No nodes have joined yet.');
   else {
-    console.error(
-      `Can't get the status. Is the run in progress, with no node paused? (${error.message})`,
-    );
+    console.error(`Can't get the status. Is the run in progress? (${error.message})`);
     process.exitCode = 1;
   }
 }

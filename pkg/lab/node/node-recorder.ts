@@ -48,8 +48,12 @@ export class NodeRecorder {
    * Reads what the previous process saved. Any saved events that never reached the master are sent just before the next
    * record. We can't send them now, because the run's clock hasn't been set in this process yet.
    */
-  recover({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): SavedNodeState {
+  recover(
+    { records, memorable }: Pick<Resume, 'records' | 'memorable'>,
+    onSaved?: (fact: Fact) => void,
+  ): SavedNodeState {
     const facts = this.#storage?.read() ?? [];
+    for (const fact of facts) onSaved?.(fact);
     this.#recorder.resume(records);
     this.#unsent = facts.slice(memorable);
     return memoryOf(facts);

@@ -4,6 +4,7 @@ import type { Group } from '../groups/groups.ts';
 import type { Reply } from './method.ts';
 import type { ServiceProcess } from '../service-process.ts';
 import type { CallRequest } from './call-request.ts';
+import { LabError } from '../../core/errors.ts';
 
 /**
  * Once every node has responded or failed, calls `reply` with the errors and the values, each keyed by short ID.
@@ -20,12 +21,15 @@ export function callEach(
   let pending = nodes.length;
   if (pending === 0) reply(errors, values);
   for (const [sid, node] of nodes) {
-    process.call({ node, ...call }, (error, value) => {
+    const collect: Reply = (error, value) => {
       if (isFailure(error)) errors[sid] = error;
       else values[sid] = value;
       pending -= 1;
       if (pending === 0) reply(errors, values);
-    });
+    };
+    if (process.pausedNodes.has(node['id']))
+      collect(new LabError('ERR_PAUSED', `${sid} is paused, so it can't respond.`));
+    else process.call({ node, ...call }, collect);
   }
 }
 
