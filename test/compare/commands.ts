@@ -60,6 +60,8 @@ const explorations = [
   explore('model-checking/abd', ...bug('no write-back')),
   explore('controls/async-crash-half', '--states', '20000'),
   explore('infect-and-die', '--set', 'nodes.count=3', '--states', '20000'),
+  // Periodic gossip has thousands of loops to classify.
+  'murmuration.js explore --config test/fixtures/explore/counter.yaml --backlog 5'.split(' '),
 ];
 
 const FIXTURES = 'test/fixtures/virtual-time';

@@ -57,7 +57,10 @@ describe('the model checker, compared with the simulator,', () => {
       expect(await failsInSimulator(fixture('batch'), set)).to.equal(verdict !== 'pass');
     });
 
-  for (const experiment of [...['evict', 'heartbeat', 'detector'].map(fixture), ...examples])
+  for (const experiment of [
+    ...['evict', 'heartbeat', 'detector', 'quorum-lease', 'rounds'].map(fixture),
+    ...examples,
+  ])
     it(`passes no failing mutant of ${experiment}`, async () => {
       const mutants = mutantsOf(readFileSync(experiment.replace('.yaml', '.mjs'), 'utf8'));
       let failing = 0;
@@ -77,6 +80,8 @@ describe('the model checker, compared with the simulator,', () => {
   for (const [name, verdict] of Object.entries({
     evict: 'unknown',
     heartbeat: 'unknown',
+    'quorum-lease': 'unknown',
+    rounds: 'unknown',
     hedge: 'fail',
   }))
     it(`gives ${verdict} for the bug in ${name}, and passes its fix`, () => {
