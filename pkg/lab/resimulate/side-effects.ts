@@ -54,10 +54,15 @@ export async function withoutSideEffects<T>(
       ...run,
       config: { ...config, protocol: { ...config.protocol, program: guarded } },
       setup: { ...setup, plan: { ...plan, program: guarded } },
-    }).finally(() => ExternalProgram.stop(guarded));
+    }).finally(() => killCopies(guarded));
     const [effect = ''] = readFileSync(marker, 'utf8').split('\n', 1);
     return effect === '' ? { value } : unsafe(effect);
   });
+}
+
+/** A guarded program doesn't get to exit, because what it writes then would count against a finished simulation. */
+export function killCopies(guarded: readonly string[]): void {
+  for (const program of ExternalProgram.copiesOf(guarded)) program.kill();
 }
 
 export const TURNED_OFF = 'protocol.resimulate is false';

@@ -65,6 +65,16 @@ describe("a program's side effects over TCP", () => {
     expect(existsSync(join(here, 'out'))).to.equal(false);
   });
 
+  for (const [top, isSkipped] of [
+    ['import platform; tuple(platform.uname())', false],
+    ['import atexit; atexit.register(lambda: open(f"{HERE}/out", "a"))', false],
+    ['import subprocess; subprocess.run(["uname", "-a"], capture_output=True)', true],
+  ] as const)
+    it(`${isSkipped ? 'stop' : "don't stop"} the simulation after: ${top}`, async () => {
+      const { checks } = await run(pythonProject(folder(), { top }), { set: CRASH });
+      expect(JSON.stringify(checks).includes('protocol.resimulate')).to.equal(isSkipped);
+    });
+
   it("don't include reading a file", async () => {
     const here = folder();
     const experiment = pythonProject(here, {

@@ -1,0 +1,44 @@
+/** Looks after the files that an external program writes in the simulator. */
+import type { Verdict } from '../checkers/check.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
+import type { RunPlan } from '../experiment/plan.ts';
+import { ExternalProgram } from '../user-code/programs/program.ts';
+
+/** It names no file, so that a sweep or search shows it only once. */
+const RERUN_WARNING =
+  'Your program writes a file, but the simulator runs it more than once, so rows can be repeated or overwritten. Record measurements with emit instead, or set protocol.twice: false (and faults.random.forMs, with random faults). A failed run is always repeated.';
+
+export function externalProgramOf(config: ExperimentConfig): readonly string[] | undefined {
+  return config.experiment === 'protocol' ? config.protocol.program : undefined;
+}
+
+/** Warns if the run that has just ended was repeated, or is about to be replayed, and its program writes a file. */
+export function rerunWarnings(
+  { config, hadPilot }: RunPlan,
+  verdict: Verdict,
+  copies = copiesOf(config),
+): readonly string[] {
+  if (config.experiment !== 'protocol') return [];
+  const isRerun = config.protocol.twice || hadPilot === true || verdict === 'fail';
+  return isRerun && copies.some((copy) => copy.hasWrittenFile()) ? [RERUN_WARNING] : [];
+}
+
+/**
+ * Lets a single run's program finish its files, and returns the warnings about them.
+ * @param isLastRun If more runs may follow, a program keeps running for them, unless we know that it writes a file.
+ */
+export function finishProgramFiles(
+  plan: RunPlan,
+  verdict: Verdict,
+  isLastRun: boolean,
+): readonly string[] {
+  const copies = copiesOf(plan.config);
+  const mustEnd = copies.some((copy) => isLastRun || copy.hasWrittenFile());
+  const killed = mustEnd ? ExternalProgram.endNodes(externalProgramOf(plan.config) ?? []) : [];
+  return [...killed, ...rerunWarnings(plan, verdict, copies)];
+}
+
+function copiesOf(config: ExperimentConfig): readonly ExternalProgram[] {
+  const command = externalProgramOf(config);
+  return command === undefined || config.engine === 'tcp' ? [] : ExternalProgram.nodesOf(command);
+}
