@@ -117,6 +117,7 @@ function acceptsOf(node: SchemaNode): string {
 
 function defaultOf({ node, required }: SettingDefinition): string {
   if (required) return REQUIRED_SETTING;
+  if (typeof node['defaultText'] === 'string') return node['defaultText'];
   return node.default === undefined || node.properties !== undefined
     ? ''
     : `\`${valueText(node.default)}\``;

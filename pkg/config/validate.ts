@@ -35,6 +35,7 @@ import { KIND_LIST, KIND_NAMES, KINDS, kindOf } from '../kinds/kind-lookup.ts';
 import { experimentSchema } from './schema.ts';
 import type { Experiment, KindName } from '../experiment/experiment.ts';
 import { isRecord, type UnknownRecord } from '../core/json.ts';
+import { TIME_MS_MAX } from '../experiment/schema/sections/values.ts';
 
 /** `experiment` is present if and only if there are no problems. */
 export interface Validated {
@@ -71,7 +72,10 @@ export function validate(data: unknown): Validated {
   const broken = problems.map(({ path }) => path.slice(0, path[0] === 'nodes' ? 1 : 2).join('.'));
   const repaired = experimentSchema.safeParse(withPlaceholders(data, broken));
   if (!repaired.success) return { problems };
-  return { problems: [...problems, ...checkConfig(repaired.data, broken)] };
+  // The default time limit only grows to fit a valid experiment, so don't complain about it yet.
+  const hasLimit = valueAt(data, ['master', 'runMs']) !== undefined;
+  const master = { ...repaired.data.master, ...(!hasLimit && { runMs: TIME_MS_MAX }) };
+  return { problems: [...problems, ...checkConfig({ ...repaired.data, master }, broken)] };
 }
 
 /** Guesses the experiment kind from the sections that are present, for when `experiment` is missing or invalid. */

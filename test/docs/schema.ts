@@ -21,7 +21,7 @@ export function editorSchema(): z.core.JSONSchema.BaseSchema {
  * validators reject keywords that aren't part of JSON Schema.
  */
 function isSummary(key: string, value: unknown): boolean {
-  return ['summary', 'keywords', 'example'].includes(key) && typeof value === 'string';
+  return ['summary', 'keywords', 'example', 'defaultText'].includes(key) && typeof value === 'string';
 }
 
 /**

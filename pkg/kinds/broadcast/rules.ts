@@ -38,7 +38,7 @@ export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
     doc: '`master.runMs` must exceed the sum of `loadMs` and `recoveryMs` by more than 2 s.',
     reads: ['broadcast', 'master.runMs'],
     check({ broadcast, master }, refuse) {
-      const durationMs = broadcast.loadMs + broadcast.recoveryMs + FINAL_READS_MS;
+      const durationMs = broadcastNeededMs({ broadcast });
       if (durationMs < master.runMs) return;
       refuse(
         'master.runMs',
@@ -47,3 +47,7 @@ export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
     },
   },
 ];
+
+export function broadcastNeededMs({ broadcast }: Pick<BroadcastExperiment, 'broadcast'>): number {
+  return broadcast.loadMs + broadcast.recoveryMs + FINAL_READS_MS;
+}

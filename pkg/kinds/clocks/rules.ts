@@ -132,16 +132,8 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
     doc: '`master.runMs` must be long enough for all rounds.',
     reads: ['nodes', 'clocks', 'network.delayMs', 'network.clockDrift', 'master.runMs'],
     check(experiment, refuse) {
-      if (hasUnboundedDelays(experiment)) return;
       const { rounds, periodMs } = experiment.clocks;
-      const setting = worstSetting(experiment);
-      // Skip this check if the period is too short, because the bounds used to estimate the run time wouldn't hold.
-      if (!(requiredPeriodMs(setting) <= periodMs)) return;
-      const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
-      const longest = roundBounds(setting, rounds).reduce(
-        (sum, { rateMs }) => sum + periodMs + rateMs,
-        startMs,
-      );
+      const longest = clocksNeededMs(experiment);
       if (longest <= experiment.master.runMs) return;
       refuse(
         'master.runMs',
@@ -190,4 +182,14 @@ function shortestPeriod(setting: ClockSetting): number | undefined {
     needed = requiredPeriodMs({ ...setting, periodMs });
   }
   return needed <= periodMs ? periodMs : undefined;
+}
+
+/** The longest that all rounds can take, or 0 if the bounds that we use to compute it don't hold. */
+export function clocksNeededMs(experiment: ClocksExperiment): number {
+  if (hasUnboundedDelays(experiment)) return 0;
+  const { rounds, periodMs } = experiment.clocks;
+  const setting = worstSetting(experiment);
+  if (!(requiredPeriodMs(setting) <= periodMs)) return 0;
+  const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
+  return roundBounds(setting, rounds).reduce((sum, { rateMs }) => sum + periodMs + rateMs, startMs);
 }

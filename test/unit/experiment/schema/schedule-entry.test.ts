@@ -145,9 +145,9 @@ const ENTRIES: readonly { name: string; entry: string; want: readonly Issue[] }[
     want: [['[0]', 'atMs', 'atRound', 'whenDecided', 2]],
   },
   {
-    name: "rejects a start time that isn't before master.runMs",
-    entry: '{fault: crash, nodes: one, atMs: 120000}',
-    want: [['[0].atMs = 120000', 'master.runMs']],
+    name: "rejects a start time that isn't before the largest master.runMs",
+    entry: '{fault: crash, nodes: one, atMs: 86400000}',
+    want: [['[0].atMs = 86400000', 'master.runMs']],
   },
   {
     name: 'rejects an atRound beyond agreement.maxRounds',
