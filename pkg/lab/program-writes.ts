@@ -1,4 +1,4 @@
-/** Looks after the files that an external program writes in the simulator. */
+/** Looks after the files that an external program writes. */
 import type { Verdict } from '../checkers/check.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import type { RunPlan } from '../experiment/plan.ts';
@@ -25,16 +25,18 @@ export function rerunWarnings(
 
 /**
  * Lets a single run's program finish its files, and returns the warnings about them.
- * @param isLastRun If more runs may follow, a program keeps running for them, unless we know that it writes a file.
+ * @param isLastRun If more runs may follow, a program keeps running for them, and only flushes its files.
  */
 export function finishProgramFiles(
   plan: RunPlan,
   verdict: Verdict,
   isLastRun: boolean,
 ): readonly string[] {
+  const command = externalProgramOf(plan.config);
+  if (command === undefined) return [];
   const copies = copiesOf(plan.config);
-  const mustEnd = copies.some((copy) => isLastRun || copy.hasWrittenFile());
-  const killed = mustEnd ? ExternalProgram.endNodes(externalProgramOf(plan.config) ?? []) : [];
+  const killed = isLastRun ? ExternalProgram.endNodes(command) : [];
+  if (!isLastRun) for (const copy of ExternalProgram.copiesOf(command)) copy.flushFiles();
   return [...killed, ...rerunWarnings(plan, verdict, copies)];
 }
 
