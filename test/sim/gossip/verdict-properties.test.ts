@@ -70,7 +70,7 @@ const KINDS = {
     ...surroundings,
     experiment: fc.constant('gossip'),
     nodes: fc.record(count),
-    membership: fc.constant({}),
+    membership: fc.constant({ detectMs: 3000 }),
     gossip: fc.record({ messages }),
   }),
   averaging: fc.record({

@@ -42,7 +42,12 @@ describe('the detection check', () => {
 
   for (const [what, fault] of Object.entries({
     'a short partition': { fault: 'partition', nodes, forMs: 2900 },
-    'a partition just before the end': { fault: 'partition', nodes, atMs: 14_000 },
+    'a partition that heals just before the end': {
+      fault: 'partition',
+      nodes,
+      atMs: 14_000,
+      forMs: 900,
+    },
     'a partition of two nodes': { fault: 'partition', nodes: ['n3', 'n4'] },
     'one cut link': { fault: 'cut', edges: edges.slice(0, 1) },
   })) {

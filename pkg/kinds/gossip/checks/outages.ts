@@ -15,7 +15,7 @@ export interface NodeOutage extends NodeSpan {
 export function nodeOutagesOf(history: GossipHistory, shortestMs: number): readonly NodeOutage[] {
   const { timeline, endsAt } = history;
   const isolations = isolationsOf(history).filter(
-    ({ from, to }) => Math.min(to, endsAt) - from >= shortestMs,
+    ({ from, to }) => (to === Infinity ? to : Math.min(to, endsAt)) - from >= shortestMs,
   );
   const all: readonly NodeOutage[] = [
     ...timeline.absences,
