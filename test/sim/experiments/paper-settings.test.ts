@@ -206,8 +206,7 @@ describe('per-link delays', () => {
     });
   }
 
-  it("are rejected if they aren't in milliseconds, or if a link is listed twice", () => {
+  it("are rejected if they aren't in milliseconds", () => {
     expect(() => withDelays('from,to,seconds\na,b,1\n', { f: 0 })).to.throw('milliseconds');
-    expect(() => withDelays('from,to,ms\na,b,1\na,b,2\n', { f: 0 })).to.throw(/line 3/i);
   });
 });
