@@ -38,7 +38,8 @@ export function remember(memory: SavedNodeState, fact: Fact): SavedNodeState {
   if (fact.kind === 'estimate' && typeof rounds === 'number') {
     return { ...memory, lastRound: 1 + rounds };
   }
-  if (fact.kind === 'save') return { ...memory, saved: value ?? null };
+  // Only custom code saves values, and it has no rounds.
+  if (fact.kind === 'save') return { values: memory.values, saved: value ?? null };
   if (fact.kind === 'decide' && typeof round === 'number')
     return { ...memory, decidedRound: round };
   return memory;
