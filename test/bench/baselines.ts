@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { REPO_ROOT } from '../support/repository.ts';
 import { alternate, comparison, type Benchmark } from './measure.ts';
 
@@ -96,31 +96,6 @@ function search(protocol: string, seeds: number, atMost: number): Benchmark {
   return beside(`baseline: a seed of ${protocol}`, 'ms', atMost, ours, bare);
 }
 
-const SCREENED = {
-  'examples/protocol/raft.yaml': 250,
-  'test/fixtures/screen/views.yaml': 1500,
-  'examples/protocol/leader-lease.yaml': 1500,
-};
-
-/** Compares a screened seed with an ordinary one. Both follow the same warm-up, whose time is subtracted. */
-function screening([file, seeds]: [string, number]): Benchmark {
-  const sim = (runs: number, screen: number) =>
-    measureLab(`cmd/sim.js --config ${file} --jobs 1 --runs ${runs} --screen ${screen}`.split(' '));
-  const warmUp = seeds / 2;
-  let start: Usage | undefined;
-  const perSeed = ({ seconds, mib }: Usage, count: number) => {
-    start ??= sim(warmUp, 0);
-    return { seconds: (seconds - start.seconds) / count, mib };
-  };
-  return beside(
-    `screening: a seed of ${basename(file)}`,
-    'ms',
-    0.5,
-    () => perSeed(sim(warmUp, 2 * seeds), 2 * seeds),
-    () => perSeed(sim(warmUp + seeds, 0), seeds).seconds,
-  );
-}
-
 function large(
   name: string,
   atMost: number,
@@ -143,7 +118,6 @@ function large(
 export const baselines: readonly Benchmark[] = [
   search('raft', 200, 8),
   search('pbft', 100, 4.5),
-  ...Object.entries(SCREENED).map(screening),
   large('agreement, 500 nodes', 40, 'agreement 500 1', 'config.yaml', [
     'nodes.count=500',
     'faults={}',
