@@ -20,7 +20,6 @@ const show = (ms: number) => `${ms.toPrecision(3)} ms`;
 function speed(file: string, scale: number): Benchmark {
   const name = `screening: a seed of ${basename(file)}`;
   const run = async () => {
-    await import('../support/bundler.ts');
     allowV8Flags();
     const config = loadConfig({ file, overrides: { engine: 'sim' } });
     const [screener, runner] = [new WorkerPool(1), new WorkerPool(1)];
