@@ -64,7 +64,7 @@ describe('assertions in a protocol', function () {
     ["a variable that checks can't read", 'expect(() => starts).not.to.throw()', 'unknown'],
     ['a write to a read-only state', 'expect(() => { log[0].value = 3; }).not.to.throw()', 'pass'],
   ] as const) {
-    it(`give ${verdict} for ${what} @sim`, async () => {
+    it(`give ${verdict} for ${what}`, async () => {
       const experiment = experimentOf('invariants', body)();
       expect([
         (await run(experiment, { engine: 'sim' })).verdict,
@@ -77,7 +77,7 @@ describe('assertions in a protocol', function () {
     ['expect instead of should', 'should(); log.should.have.length(2)', 'Use expect'],
     ["the user's line after a typo", 'expect(log).to.eqaul([])', 'mine.mjs:6'],
   ] as const)
-    it(`point to ${what} @sim`, async () => {
+    it(`point to ${what}`, async () => {
       const { checks } = await run(experimentOf('checks', body)(), { engine: 'sim' });
       expect(checks.find(({ name }) => name === 'mine')?.detail).to.include(advice);
     });

@@ -116,7 +116,7 @@ describe('a Python check', () => {
     ['{2, 1}', 'x[0] == 1 and json.dumps(x)', 'pass'],
     ['Box()', 'x["size"] == x.get("size") == x.size and x == {"size": 1}', 'pass'],
   ] as const) {
-    it(`gives ${verdict} for ${holds} if x is ${value} @sim`, async () => {
+    it(`gives ${verdict} for ${holds} if x is ${value}`, async () => {
       const finding = (await run(experimentOf(script(value, holds)))).checks.at(-1)!;
       expect(finding, finding.detail).to.include({ name: 'mine', verdict });
       if (verdict === 'unknown') expect(finding.detail).to.include("state['x']");
@@ -128,7 +128,7 @@ describe('a Python check', () => {
     ['str(0) in x.keys()', true],
     ['0 in x.keys()', false],
   ] as const) {
-    it(`${warns ? 'gets a' : 'gets no'} warning about JSON for ${holds} @sim`, async () => {
+    it(`${warns ? 'gets a' : 'gets no'} warning about JSON for ${holds}`, async () => {
       const result = await run(experimentOf(script('{0: 1}', holds)));
       expect(JSON.stringify(result).includes('JSON forms')).to.equal(warns);
     });
@@ -148,7 +148,7 @@ describe('a Python check', () => {
     ['yield from []', 'pass', /no violations/],
     ['yield "too small"', 'fail', /too small/i],
   ] as const) {
-    it(`gives ${verdict} for ${body} @sim`, async () => {
+    it(`gives ${verdict} for ${body}`, async () => {
       const finding = (await run(experimentOf(withBody('1', body)))).checks.at(-1)!;
       expect(finding).to.include({ verdict }).and.have.property('detail').that.matches(detail);
     });
