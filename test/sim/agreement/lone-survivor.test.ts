@@ -24,6 +24,18 @@ describe('a lone survivor', () => {
       expect((await hostedRun(experiment(inputs, atMs), 1)).cause).to.include('lost its quorum');
     });
 
+  for (const lagging of ['n1', 'n2'])
+    it(`doesn't pass by agreeing with a node that crashes along with ${lagging}, which lags behind`, async () => {
+      const given = experiment([1, 2, 3], 200);
+      const schedule = [
+        { fault: 'partition', nodes: [lagging], atMs: 0, forMs: 300 },
+        ...given.faults.schedule,
+      ];
+      const lagged = { ...given, faults: { ...given.faults, schedule } };
+      expect((await simulate(lagged)).verdict).to.equal('unknown');
+      expect((await hostedRun(lagged, 1)).cause).to.include('lost its quorum');
+    });
+
   it('gets to restart before the run gives up on its quorum', async () => {
     const given = experiment([1, 2, 3], 10);
     const schedule = [

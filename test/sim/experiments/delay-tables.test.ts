@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { delayBounds, usedDelays } from '../../../pkg/experiment/delays.ts';
 
 describe('a table of delays', () => {
   const folder = temporaryFolders();
@@ -40,5 +41,15 @@ describe('a table of delays', () => {
   it('ignores its diagonal, unless a region has two nodes', async () => {
     expect(await roundsWith(0, 2)).to.deep.equal(await roundsWith(42, 2));
     expect(await roundsWith(0, 3)).not.to.deep.equal(await roundsWith(42, 3));
+  });
+
+  it('counts the delay within a region toward its bounds only if two nodes share that region', async () => {
+    for (const [count, min] of [
+      [2, 40],
+      [3, 5],
+    ]) {
+      const { config } = await clocksWith(',a,b\na,5,40\nb,44,2\n', {}, count);
+      expect(delayBounds(usedDelays(config))).to.include({ min });
+    }
   });
 });

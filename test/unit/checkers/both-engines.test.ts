@@ -5,6 +5,7 @@ import { worstOf, type Finding, type Verdict } from '../../../pkg/checkers/check
 import { MASTER, millis } from '../../../pkg/core/ids.ts';
 import { NO_LAG } from '../../../pkg/trace/run-lag.ts';
 import { Timeline } from '../../../pkg/trace/timeline.ts';
+import type { SimulatedRun } from '../../../pkg/trace/facts.ts';
 
 const CRASH = { kind: 'fault', turn: 'begin', action: { kind: 'crash' }, nodes: ['n1'] };
 
@@ -13,14 +14,14 @@ function compare(
   simulated: Record<string, Verdict>,
   lag = {},
   faults = [CRASH],
-  wasStopped = false,
+  more: Partial<SimulatedRun> = {},
 ) {
   const facts = [
     ...faults,
     {
       kind: 'end',
       orderly: true,
-      simulated: { verdicts: [], wasStopped },
+      simulated: { verdicts: [], ...more },
       lag: { ...NO_LAG, maxMs: 400, ...lag },
     },
   ];
@@ -29,6 +30,7 @@ function compare(
   );
   return withSharedVerdicts([{ name: 'a', verdict: 'pass', detail: 'Text.', ...check }], timeline, {
     verdicts: Object.entries(simulated),
+    ...more,
   });
 }
 
@@ -62,9 +64,34 @@ describe('a TCP run that was simulated too', () => {
       {},
       { timerMs: 100 },
       [],
-      true,
+      { wasStopped: true },
     ],
-    ['the simulation timed out, and there were no timers', 'pass', {}, {}, {}, [], true],
+    [
+      'the simulation was skipped, and lag outlasted a timer',
+      'unknown',
+      {},
+      {},
+      { timerMs: 100 },
+      [],
+      { wasSkipped: true },
+    ],
+    [
+      'the simulation was inconclusive, and lag outlasted a timer',
+      'pass',
+      {},
+      {},
+      { timerMs: 100 },
+      [],
+    ],
+    [
+      'the simulation timed out, and there were no timers',
+      'pass',
+      {},
+      {},
+      {},
+      [],
+      { wasStopped: true },
+    ],
     ['an unconfirmed pass skipped work', 'unknown', {}, {}, { missingMs: 9 }, []],
     ['an unconfirmed pass was saturated', 'pass', {}, {}, { missingMs: 9, isSaturated: true }],
     ['an unconfirmed failure was late', 'unknown', { verdict: 'fail' }, {}, {}, []],
@@ -80,6 +107,29 @@ describe('a TCP run that was simulated too', () => {
   for (const [what, verdict, ...args] of cases)
     it(`has the verdict ${verdict} if ${what}`, () => {
       expect(worstOf(compare(...args))).to.equal(verdict);
+    });
+
+  const suspected = {
+    verdict: 'unknown',
+    suspicion: { verdict: 'fail', detail: 'Late.' },
+  } as const;
+  const withOtherSeeds: [string, Partial<Finding>, sameSeed: Verdict, failing: string, Verdict][] =
+    [
+      ['a failure', { verdict: 'fail' }, 'pass', 'a', 'fail'],
+      ['a failure', { verdict: 'fail' }, 'pass', 'b', 'unknown'],
+      ['an excused violation', suspected, 'pass', 'a', 'fail'],
+      ['an excused violation', suspected, 'pass', 'b', 'unknown'],
+      ['an inconclusive check', { verdict: 'unknown' }, 'pass', 'a', 'unknown'],
+      ['a shared pass', {}, 'pass', 'a', 'pass'],
+      ['a pass over TCP only', {}, 'fail', 'a', 'unknown'],
+    ];
+  for (const [what, check, a, failing, verdict] of withOtherSeeds)
+    it(`gives ${verdict} for ${what} if a seed fails ${failing === 'a' ? 'that' : 'another'} check`, () => {
+      const [found] = compare(check, { a }, {}, [CRASH], { failingSeeds: [[failing, 7]] });
+      expect([found!.verdict, found!.simSeed]).to.deep.equal([
+        verdict,
+        verdict === 'fail' ? 7 : undefined,
+      ]);
     });
 
   it('gives both verdicts if they differ', () => {

@@ -88,6 +88,14 @@ describe('a run with permanently cut-off nodes @slow', () => {
       expect(result.verdict).to.equal('unknown');
     });
 
+  it('ends within seconds if a node has a quorum only by counting a node that has none', async () => {
+    // n1 hears only from n2, and n2 hears only from n1 and n3.
+    const edges = ['n3 > n1', 'n4 > n1', 'n5 > n1', 'n4 > n2', 'n5 > n2'];
+    const { runMs, cause } = await runWith([{ fault: 'cut', edges, atMs: 0 }], { stop: 'rounds' });
+    expect(runMs).to.be.below(8000);
+    expect(cause).to.match(/cut off n1.* n2/);
+  });
+
   const hopeful: typeof hopeless = {
     'the node still hears the others': [[{ ...partition, direction: 'out' }]],
     'the node crashes later': [[pause, later(crash('n1'))]],
