@@ -39,6 +39,10 @@ export interface Incarnation {
   address?: NodeAddress;
   /** The schedule's most recent request to kill this process. */
   kill?: { readonly willRestart: boolean };
+  /** Set once the process has stopped mid-step for a scheduled kill. It then exits by itself. */
+  isDying?: true;
+  /** The entries in the latest `kills` message to this process, joined with commas. */
+  dueKills?: string;
   /** Whether the process has confirmed its current pause. */
   isStopped?: boolean;
   /** Set when the launcher sees the process exit, which can be before or after the node is declared dead. */
