@@ -8,8 +8,8 @@ import type { TraceRecord } from '../trace/record.ts';
 import { postponedDeadline, type Span } from '../trace/spans.ts';
 import type { MonitorContext } from './run-monitor.ts';
 
-/** This is enough for the usual election and retry timeouts to fire. */
-const GRACE_MS = 1000;
+/** This is enough for the usual election and retry timeouts to fire, including one of a second that's a little late. */
+const GRACE_MS = 1100;
 
 export class RestartGrace {
   /** When the latest grace period ends. It counts from the end of any fault that gets in its way. */
@@ -25,7 +25,7 @@ export class RestartGrace {
     this.#runMs = runMs;
   }
 
-  /** Starts a grace period of a second, or of `ms` if that's longer. */
+  /** Starts a grace period of about a second, or of `ms` if that's longer. */
   begin(at: number, ms = 0): void {
     this.#latest = { at, ms: Math.max(GRACE_MS, ms) };
     this.#update();

@@ -25,7 +25,7 @@ export const PROTOCOL_IGNORED: readonly IgnoredSettings<ProtocolExperiment>[] = 
       faults.liars?.strategy !== 'alter' && 'unless the Byzantine strategy is alter',
   },
   {
-    paths: ['faults.liars.repeat'],
+    paths: ['faults.liars.repeat', 'faults.liars.contradict'],
     when: ({ faults }) =>
       faults.liars?.strategy === 'silent' && 'if the Byzantine strategy is silent',
   },

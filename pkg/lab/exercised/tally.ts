@@ -87,6 +87,7 @@ export function addTotals(a: Totals, b: Totals): Totals {
       missed: addCounts(a.exercised.missed, b.exercised.missed),
       idle: addCounts(a.exercised.idle, b.exercised.idle),
       checks: addCounts(a.exercised.checks, b.exercised.checks),
+      ...addRecoveries(a.exercised, b.exercised),
     },
     unreported: a.unreported + b.unreported,
     seen: addCounts(a.seen, b.seen),
@@ -102,6 +103,15 @@ export function runCount({ tally }: Pick<Totals, 'tally'>): number {
 export function verdictOfRuns({ tally, vacuous }: Pick<Totals, 'tally' | 'vacuous'>): Verdict {
   if (tally.fail > 0) return 'fail';
   return tally.pass > 0 && tally.unknown === vacuous ? 'pass' : 'unknown';
+}
+
+function addRecoveries(
+  { recoveries: a }: Exercised,
+  { recoveries: b }: Exercised,
+): Pick<Exercised, 'recoveries'> {
+  if (a === undefined || b === undefined) return (a ?? b) ? { recoveries: a ?? b } : {};
+  const shortestMs = Math.min(a.shortestMs, b.shortestMs);
+  return { recoveries: { unfinished: a.unfinished + b.unfinished, shortestMs } };
 }
 
 function addCounts(a: Counts, b: Counts): Counts {
@@ -131,4 +141,5 @@ export const exercisedSchema: z.ZodType<Exercised> = z.object({
   missed: z.record(z.string(), count),
   idle: z.record(z.string(), count),
   checks: z.record(z.string(), count),
+  recoveries: z.object({ unfinished: count, shortestMs: z.number() }).optional(),
 });

@@ -96,6 +96,13 @@ export class TwinProcess implements Process<UserMessage> {
   }
 }
 
+/** The sides for `impersonate`. Only the second copy is heard, and the first shows what an honest node would send. */
+export const SECOND_COPY_ONLY: Sides = {
+  isRecorded: false,
+  eventsFor: (_twin, event) => (event === undefined ? [] : [event]),
+  route: (twin, send) => (twin === 1 ? send : undefined),
+};
+
 /** The probability that `FixedHalves` delays a message to the second copy. */
 const LATE_SHARE = 0.2;
 
