@@ -56,6 +56,20 @@ describe('a screened search in shards', () => {
       expect(reportIn('merged')).to.deep.equal(reportIn('whole'));
     });
 
+  it("doesn't let an inconclusive seed hide a later failure", async () => {
+    const { sim, reportIn } = searchOf(`export default {
+      start(node) { node.state.x = node.random(); },
+      checks: { safe: ({ nodes: [{ state }] }) => state.x > 0.002 && (state.x > 0.012 || state.missing.field) },
+    };`);
+    await sim('whole');
+    const { verdict, failed } = reportIn('whole');
+    expect(verdict).to.equal('fail');
+    for (const part of [1, 2, 3]) await sim(`part-${part}`, '--shard', `${part}/3`);
+    expect(reportIn('part-1').verdict).to.equal('unknown');
+    await sim('merged', '--merge', 'part-1', 'part-2', 'part-3');
+    expect(reportIn('merged')).to.include({ verdict: 'fail', failed });
+  });
+
   it("doesn't merge until every seed is screened, and resumes without losing an inconclusive run", async () => {
     const { sim, path, read, reportIn } = searchOf(protocolWith(0.01, THROWS));
     for (const part of [1, 2]) await sim(`part-${part}`, '--shard', `${part}/2`);

@@ -96,6 +96,19 @@ describe('a Byzantine node that repeats its messages', () => {
     });
   }
 
+  it('has a separate limit for each kind of message, so that a late phase gets repeats too', async () => {
+    const phases = `export default {
+      start(node) {
+        for (let k = 0; k < 30; k++) node.broadcast({ kind: 'early', k });
+        node.broadcast({ kind: 'late' });
+      },
+      message(node, { kind }) { node.state[kind] = (node.state[kind] ?? 0) + 1; },
+    };`;
+    const experiment = withLiar(phases, { strategy: 'twins', splitForMs: 0, repeat: true });
+    const { nodes } = await run<'protocol'>(experiment as never);
+    expect(nodes[0]?.state).to.deep.equal({ early: 40, late: 2 });
+  });
+
   it("isn't covered by the model checker, which says so", () => {
     const code = 'export default { start: (node) => node.broadcast(node.input), message() {} };';
     const { leftOut } = explore(withLiar(code, { strategy: 'twins', repeat: true }));

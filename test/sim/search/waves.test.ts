@@ -41,6 +41,13 @@ describe('waves of faults', () => {
       expect([...new Set(faults.map(({ action }) => action.kind))]).to.have.members(kinds);
     });
 
+  it('last no longer than lastMs', async () => {
+    const faults = (
+      await schedulesOf({ pauses: 1, partitions: 1, lastMs: 20, waves: true })
+    ).flat();
+    expect(Math.max(...faults.map(({ forMs = Infinity }) => forMs))).to.equal(20);
+  });
+
   it('never crash more than f nodes', async () => {
     const crashes = (await schedulesOf({ all: 5, crashes: 1, waves: true })).map(
       (faults) =>
@@ -97,6 +104,19 @@ describe('an aimed fault', () => {
     expect(blamed).to.deep.equal(await verdictsWith('n1', named));
     expect([excused.includes('fail'), blamed.includes('fail')]).to.deep.equal([false, true]);
   });
+
+  for (const fault of ['partition', 'split'])
+    it(`cuts off the node that it hit, and not the one in the schedule (${fault})`, async () => {
+      const code = `export default {
+        state: () => ({ got: 0 }),
+        start(node) { if (node.self === 'n3') node.emit('leader'); node.after(150, 'go'); },
+        timer: (node) => node.broadcast(1),
+        message(node) { node.state.got += 1; },
+      };`;
+      const experiment = javascript(code, pause({ fault, atMs: 100, forMs: 100 }));
+      const { nodes } = await run<'protocol'>(experiment as never);
+      expect(nodes.map(({ state }) => state)).to.deep.equal([{ got: 1 }, { got: 1 }, { got: 0 }]);
+    });
 
   it('names its node in a shrunk test case, which still fails', async () => {
     const code = `export default {
