@@ -1,6 +1,6 @@
 /**
  * The actions after which a node can crash in the middle of a step. Both engines and the model checker use this list,
- * and `test/fixtures/protocol/probes.mjs` needs a probe for each entry.
+ * and `test/fixtures/fault-model/probes.mjs` needs a probe for each entry.
  */
 import type { Effect } from '../core/process.ts';
 

@@ -127,7 +127,7 @@ describe('a simulated test', () => {
     });
 
   it('finds a forgotten vote in a loop over seeds, and passes without the bug', async () => {
-    const seeds = Array.from({ length: 10 }, (_, i) => i + 1);
+    const seeds = Array.from({ length: 10 }, (_, i) => i + 151);
     const failures = (bug?: string) =>
       Promise.all(seeds.map((seed) => failureAfterRestart(bug, seed)));
     expect(await failures('vote not saved')).to.include('one leader per term');

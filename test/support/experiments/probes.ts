@@ -1,4 +1,4 @@
-/** Turns the probes in `test/fixtures/protocol/probes.mjs` into experiments with a check named `probe`. */
+/** Turns the probes in `test/fixtures/fault-model/probes.mjs` into experiments with a check named `probe`. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { REPO_ROOT } from '../repository.ts';
@@ -17,7 +17,7 @@ export interface Probe {
 }
 
 export const { PROBES }: { PROBES: Readonly<Record<string, Probe>> } = await import(
-  pathToFileURL(join(REPO_ROOT, 'test/fixtures/protocol/probes.mjs')).href
+  pathToFileURL(join(REPO_ROOT, 'test/fixtures/fault-model/probes.mjs')).href
 );
 
 /** The model checker has no traffic counts, but without loss, the receivers' counts are the same. */
