@@ -264,7 +264,7 @@ describe('a failure report', () => {
       'generation',
       'wall clock',
       27,
-      /jumps back.*restarts.*n1 gets [^|]*"edition":2[^|]*\|no visible state change/,
+      /jumps back.*restarts.*n2 gets [^|]*"edition":2[^|]*\|no visible state change/,
     ],
     ['tombstones', 'grace', 4, /partitioned.*→ removed.*"removedAt":null/],
   ] as const) {
