@@ -1,7 +1,7 @@
 /** The messages in flight during a simulated run. In the debugger, the user can choose which one arrives next. */
 import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { formatInline } from './inline-format.ts';
+import { formatFields, formatInline } from './inline-format.ts';
 import type { Steps } from './steps.ts';
 
 export interface Flight {
@@ -28,7 +28,7 @@ export function flightsOf(records: readonly TraceRecord[], { kept }: Steps): rea
     const isSeen = sentMs <= untilMs && (receivedMs ?? Infinity) >= fromMs;
     if (id === undefined || !isSeen) return;
     const { kind, ...fields } = body;
-    const text = `${formatInline(kind)} ${formatInline(fields)}`;
+    const text = `${formatInline(kind)} ${formatFields(fields)}`;
     flights.push({ id, from, to, sentMs, receivedMs, text });
   });
   for (const record of records) reader.observe(record);

@@ -7,13 +7,18 @@ const DIGITS = 6;
 const TEXT_MAX = 100;
 const PREFIX_CHARS = 20;
 
+/** Formats the fields of a message or an event, which get no parentheses if there are none. */
+export function formatFields(fields: object): string {
+  return Object.keys(fields).length === 0 ? '' : formatInline(fields);
+}
+
 export function formatInline(value: unknown): string {
   if (typeof value === 'number') return `${Number(value.toPrecision(DIGITS))}`;
   if (typeof value === 'string') return abbreviate(value);
   if (Array.isArray(value)) return `[${value.map(formatInline).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
   const fields = Object.entries(value).map(([name, inner]) => `${name}: ${formatInline(inner)}`);
-  return fields.length === 0 ? '' : `(${fields.join(', ')})`;
+  return fields.length === 0 ? '{}' : `(${fields.join(', ')})`;
 }
 
 /** Abbreviates a long string, such as a rumor's payload. */
