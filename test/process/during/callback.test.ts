@@ -59,7 +59,11 @@ describe('the "during" callback', () => {
       async during(cluster) {
         kept = cluster;
         await cluster.crash('n1');
-        expectMentions((await errorOf(cluster.pause('n2', 'n9'))).message, `"n9" isn't`);
+        expectMentions(
+          (await errorOf(cluster.pause('n2', 'n9'))).message,
+          'nodes[1]',
+          'Unknown node',
+        );
         expectMentions((await errorOf(cluster.pause('n1'))).message, 'n1 already crashed');
         expectMentions(
           (await errorOf(cluster.crash('n2'))).message,

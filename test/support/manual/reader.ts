@@ -32,9 +32,10 @@ export class Reader {
   /** The output of the most recent shell block, or undefined if that block didn't run. */
   #output: string | undefined;
 
-  /** Turns an empty folder into a built copy of the repository. */
-  constructor(folder: string) {
+  /** Turns an empty folder into a built copy of the repository, unless it's a project that has installed the package. */
+  constructor(folder: string, { isProject = false } = {}) {
     this.#folder = folder;
+    if (isProject) return;
     for (const path of COPIED)
       cpSync(join(REPO_ROOT, path), join(folder, path), { recursive: true });
     symlinkSync(join(REPO_ROOT, 'node_modules'), join(folder, 'node_modules'));
