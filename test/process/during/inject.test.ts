@@ -40,6 +40,14 @@ const AGREEMENT = {
   network: { delayMs: { min: 5, max: 20 } },
 };
 
+const deafenOneNode: During = async ({ inject, until }) => {
+  const reconnect = await inject({ fault: 'partition', nodes: ['n5'], direction: 'in' });
+  await until('decision', ({ n1 }) => n1 !== null, 60_000);
+  await reconnect();
+  // One round per network.resendMs would take over ten seconds.
+  await until('decision', ({ n5 }) => n5 !== null, 5000);
+};
+
 for (const engine of ENGINES)
   describe(`cluster.inject (${engine})`, () => {
     const [run, inline] = [runIn(engine), inlineProtocols()];
@@ -114,16 +122,23 @@ for (const engine of ENGINES)
       }));
 
     it("lets a node that couldn't receive anything catch up at once", async () => {
-      const during: During = async ({ inject, until }) => {
-        const reconnect = await inject({ fault: 'partition', nodes: ['n5'], direction: 'in' });
-        await until('decision', ({ n1 }) => n1 !== null, 60_000);
-        await reconnect();
-        // One round per network.resendMs would take over ten seconds.
-        await until('decision', ({ n5 }) => n5 !== null, 5000);
-      };
-      expectPass(await run(AGREEMENT, { during }));
+      expectPass(await run(AGREEMENT, { during: deafenOneNode }));
     });
   });
+
+function drawEntry(random: Random, canHold: boolean): InjectedEntry {
+  const nodes = [pick(['n1', 'n2', 'n3', 'n4'], random)];
+  return pick<InjectedEntry>(
+    [
+      { fault: pick(['pause', 'burn', 'restart'] as const, random), nodes },
+      { fault: 'partition', nodes, direction: pick(['in', 'out'] as const, random) },
+      { fault: 'cut', edges: [`${nodes[0]} ${pick(['>', '<>'], random)} n5`] },
+      { fault: pick(['loss', 'duplicate', 'reorder'] as const, random), share: 0.3 },
+      canHold ? { fault: 'hold', share: 0.5, nodes } : { fault: 'delay', ms: 30, nodes },
+    ],
+    random,
+  );
+}
 
 const failWhileHolding: During = ({ inject }) =>
   inject({ fault: 'hold' }).then(() => expect.fail('mine'));
@@ -145,20 +160,6 @@ describe("a simulated test's stored run", () => {
     const out = join(folder(), 'run');
     await run(experiment, { ...options, out });
     return { out, lines: readFileSync(join(out, 'trace.jsonl'), 'utf8').split('\n').slice(1) };
-  }
-
-  function drawEntry(random: Random, canHold: boolean): InjectedEntry {
-    const nodes = [pick(['n1', 'n2', 'n3', 'n4'], random)];
-    return pick<InjectedEntry>(
-      [
-        { fault: pick(['pause', 'burn', 'restart'] as const, random), nodes },
-        { fault: 'partition', nodes, direction: pick(['in', 'out'] as const, random) },
-        { fault: 'cut', edges: [`${nodes[0]} ${pick(['>', '<>'], random)} n5`] },
-        { fault: pick(['loss', 'duplicate', 'reorder'] as const, random), share: 0.3 },
-        canHold ? { fault: 'hold', share: 0.5, nodes } : { fault: 'delay', ms: 30, nodes },
-      ],
-      random,
-    );
   }
 
   for (const [name, experiment] of Object.entries({ store, agreement: AGREEMENT, membership }))
