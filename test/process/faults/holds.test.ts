@@ -46,6 +46,12 @@ describe('a hold fault', () => {
       expect(n1!.firstAt).to.be.at.least(600);
     });
 
+    it(`catches what an overlapping hold releases (${engine})`, async () => {
+      const [, n2] = await listen(engine, [hold({ forMs: 300 }), hold({ atMs: 200, forMs: 400 })]);
+      expect(n2!.heard).to.deep.equal(NUMBERS);
+      expect(n2!.firstAt).to.be.at.least(600);
+    });
+
     it(`reorders messages only if the links aren't ordered (${engine})`, async () => {
       const [, loose] = await listen(engine, [hold({ share: 0.5 })]);
       const [, ordered] = await listen(engine, [hold({ share: 0.5 })], { ordered: true });
