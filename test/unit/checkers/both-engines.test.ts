@@ -55,6 +55,13 @@ describe('a TCP run that was simulated too', () => {
       { 'no-errors': 'pass' },
     ],
     ['only the simulator has a verdict', 'unknown', { verdict: 'unknown' }, { a: 'pass' }],
+    ['the simulator had no decision to check', 'pass', { name: 'integrity' }, { b: 'pass' }],
+    [
+      'the simulator was unsure about a decision',
+      'unknown',
+      { name: 'integrity' },
+      { integrity: 'unknown' },
+    ],
     ['an unconfirmed pass had a fault', 'unknown', {}, {}],
     ['an unconfirmed pass had no faults', 'pass', {}, {}, {}, []],
     [
