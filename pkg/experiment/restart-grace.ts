@@ -9,7 +9,7 @@ import { postponedDeadline, type Span } from '../trace/spans.ts';
 import type { MonitorContext } from './run-monitor.ts';
 
 /** This is enough for the usual election and retry timeouts to fire, including one of a second that's a little late. */
-const GRACE_MS = 1100;
+export const GRACE_MS = 1100;
 
 export class RestartGrace {
   /** When the latest grace period ends. It counts from the end of any fault that gets in its way. */

@@ -4,7 +4,7 @@
  */
 import type { Millis, NodeId } from '../../core/ids.ts';
 import { isArray, isRecord, type JsonObject } from '../../core/json.ts';
-import type { Effect, Event, Process, Fact } from '../../core/process.ts';
+import type { CrashMoment, Effect, Event, Process, Fact } from '../../core/process.ts';
 import { names } from '../../core/wording.ts';
 import type { UserMessage } from '../../user-code/plan.ts';
 
@@ -39,7 +39,7 @@ export class EchoWatcher implements Process<UserMessage> {
     return effects;
   }
 
-  interrupt(last: Effect<UserMessage>): Fact | undefined {
+  interrupt(last: CrashMoment<UserMessage>): Fact | undefined {
     return this.#process.interrupt?.(last);
   }
 

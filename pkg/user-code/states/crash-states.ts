@@ -2,6 +2,8 @@
  * Keeps a node's state at each point in a step where the node may crash. A handler always runs to its end, and the
  * host cuts off its effects afterward, so we have to note the state while the handler runs.
  */
+import type { CrashMoment, Effect } from '../../core/process.ts';
+import { nodeActionOf } from '../../faults/node-actions.ts';
 import type { UserCodeFact } from '../facts.ts';
 import { type LatestState, type RecordedState, storeNodeState } from './recorded-state.ts';
 
@@ -11,16 +13,18 @@ export interface CrashState extends LatestState {
 }
 
 export class CrashStates {
-  readonly #finished = new Map<object, CrashState>();
+  /** The state before the `start` handler, if the node may crash in it. */
+  initial: RecordedState | undefined;
+  readonly #finished = new Map<Effect<unknown>, CrashState>();
   /** The crash points in the handler that's running. */
-  readonly #open: (readonly [effect: object, state: RecordedState])[] = [];
+  readonly #open: (readonly [effect: Effect<unknown>, state: RecordedState])[] = [];
 
   beginStep(): void {
     if (this.#finished.size > 0) this.#finished.clear();
   }
 
   /** Notes the state at the call that produced `effect`. */
-  add(effect: object, state: RecordedState): void {
+  add(effect: Effect<unknown>, state: RecordedState): void {
     this.#open.push([effect, state]);
   }
 
@@ -34,12 +38,14 @@ export class CrashStates {
   }
 
   /** For a program that only reports its state after each handler. */
-  addInexact(effect: object, state: CrashState): void {
+  addInexact(effect: Effect<unknown>, state: CrashState): void {
     this.#finished.set(effect, state);
   }
 
-  after(effect: object): CrashState | undefined {
-    return this.#finished.get(effect);
+  after(moment: CrashMoment<unknown>): CrashState | undefined {
+    if (moment !== 'start') return this.#finished.get(moment);
+    const [, first] = [...this.#finished].find(([effect]) => nodeActionOf(effect)) ?? [];
+    return first && { ...first, initial: this.initial };
   }
 }
 

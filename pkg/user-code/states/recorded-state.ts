@@ -49,6 +49,7 @@ export type StoredState = {
   /** See `LatestState`. */
   readonly finished?: Json;
   readonly before?: Json;
+  readonly initial?: Json;
 };
 
 /** @param variables The top-level variables that the node's handlers have changed. */
@@ -83,24 +84,28 @@ export interface LatestState {
    * handler, and `recorded` is its state afterward.
    */
   readonly before?: RecordedState | undefined;
+  /** If the node crashed before its first action, its state before the `start` handler made any assignment. */
+  readonly initial?: RecordedState | undefined;
 }
 
 export function storeNodeState(
-  { recorded, finished, before }: LatestState,
+  { recorded, finished, before, initial }: LatestState,
   variables: readonly string[],
 ): StoredState {
   return {
     ...toStoredState(recorded, variables),
     ...(finished && { finished: toStoredState(finished, []) }),
     ...(before && { before: toStoredState(before, []) }),
+    ...(initial && { initial: toStoredState(initial, []) }),
   };
 }
 
 export function readNodeState(stored: Readonly<Record<string, Json | undefined>>): LatestState {
-  const { finished, before } = stored;
+  const { finished, before, initial } = stored;
   return {
     recorded: fromStoredState(stored),
     finished: isRecord(finished) ? fromStoredState(finished) : undefined,
     before: isRecord(before) ? fromStoredState(before) : undefined,
+    initial: isRecord(initial) ? fromStoredState(initial) : undefined,
   };
 }
