@@ -169,7 +169,7 @@ export class LiveView {
     const status: LiveStatus = {
       elapsedMs: performance.now() - this.#startedAt,
       plannedMs: kindOf(this.#resolved).minimumMs?.(plan) ?? 0,
-      crashed: plan.ids.filter((id) => this.#timeline.isDead(id)),
+      crashed: plan.ids.filter((id) => this.#timeline.hasCrashed(id)),
     };
     return `event: status\ndata: ${JSON.stringify(status)}\n\n`;
   }

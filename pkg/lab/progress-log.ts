@@ -12,6 +12,7 @@ const ALL_ROUNDS_UP_TO = 100;
 const MASTER_EVENTS: Readonly<Record<string, string>> = {
   gone: 'node crashed',
   back: 'node restarted',
+  joined: 'node joined late',
   fault: 'fault',
   stop: 'nodes told to decide',
   spared: 'random crash canceled',

@@ -46,7 +46,7 @@ export function messageTooltip(
   const end = {
     received: `took ${numberText((received ?? sent) - sent)} ms`,
     dropped: 'dropped by a fault',
-    lost: 'lost because a node crashed',
+    lost: "lost because a node wasn't running",
     open: 'still in flight when the run ended',
   }[messages.fate[message] ?? 'open'];
   return (

@@ -142,8 +142,30 @@ function drawGossip(kind: 'rumors' | 'membership' | 'averaging', random: Random)
       },
     }),
     network: drawNetwork(random),
-    faults: { schedule: drawSchedule(random), ...(more.chance(0.2) && { random: { cuts: 2 } }) },
+    faults: withJoins(
+      { schedule: drawSchedule(random), ...(more.chance(0.2) && { random: { cuts: 2 } }) },
+      count,
+      random.fork('joins'),
+    ),
   };
+}
+
+/** Lets a few nodes join late, in half of the larger experiments. Some of those also have churn. */
+function withJoins(
+  faults: { readonly schedule: readonly Entry[]; readonly random?: object },
+  count: number,
+  random: Random,
+): object {
+  // A fault can select a minority, or one of the nodes that haven't crashed, so enough of them must be there.
+  const most = Math.floor((count - faults.schedule.length - Math.floor(count / 2)) / 2);
+  if (most < 1 || !random.chance(1 / 2)) return faults;
+  const joins = 1 + random.integer(most);
+  if (random.chance(0.5)) {
+    const join = { fault: 'join', nodes: joins, atMs: pick([0, 50, 1000, 4000], random) };
+    return { ...faults, schedule: [...faults.schedule, join] };
+  }
+  const churn = pick([undefined, { stayMs: 8000 }, { stayMs: 4000, awayMs: 200 }], random);
+  return { ...faults, random: { ...faults.random, joins, forMs: 2000, ...(churn && { churn }) } };
 }
 
 function drawVectors(random: Random): object {

@@ -22,6 +22,8 @@ export interface GossipResult extends CommonResult {
 export interface GossipNodeResult {
   readonly id: NodeId;
   readonly fate: 'correct' | 'crashed';
+  /** If the node wasn't there at the start, when it joined, or null if it never did. */
+  readonly joinedMs?: number | null;
   /** The number of rumors that the node started. */
   readonly published: number;
   /** The number of rumors that the node received from other nodes. */

@@ -99,6 +99,10 @@ function draw(name: (typeof NAMES)[number], seed: number, random: Random): Drawn
         ...oneOf({ all: 5 }, { all: 2 }, counts, counts, churn),
         ...(!mayCrash && { crashes: 0 }),
         ...maybe(0.3, { forMs: 300, lastMs: 200 }),
+        // These protocols take their quorums from all of the IDs, so a join can make a response late.
+        ...(!('answerMs' in own) &&
+          name !== 'vouch' &&
+          random.fork('joins').chance(0.2) && { joins: 1 }),
       },
     },
   };

@@ -30,7 +30,7 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
       y: { name: 'estimate' },
       series: nodes.map((node): Series => ({
         name: node.id,
-        role: node.dead ? 'crashed' : 'correct',
+        role: node.hasCrashed ? 'crashed' : 'correct',
         points: estimatesByCycle(history, node).map(([x, y]) => [x, Number.isFinite(y) ? y : null]),
       })),
       levels: [{ name: 'mean of the inputs', y: mean, role: 'goal' }],
