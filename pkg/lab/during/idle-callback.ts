@@ -5,6 +5,8 @@ import { propertiesOf } from '../../core/json.ts';
 const ADVICE =
   "Only run(experiment, { during }) takes a callback. To try many seeds, write: for (let seed = 1; seed <= 100; seed++) await run(experiment, { engine: 'sim', seed, during });";
 
+const isCallback = (value: unknown): boolean => typeof value === 'function';
+
 /**
  * @param args The arguments after the experiment, starting with the options.
  * @param used The option that may be a function.
@@ -12,9 +14,14 @@ const ADVICE =
 export function assertNoIdleCallback(name: string, args: readonly unknown[], used?: string): void {
   const options = propertiesOf(args[0]);
   const key = [...Object.keys(options), 'during'].find(
-    (each) => each !== used && typeof options[each] === 'function',
+    (each) => each !== used && isCallback(options[each]),
   );
-  if (key === undefined && args.every((arg) => typeof arg !== 'function')) return;
+  if (
+    key === undefined &&
+    !args.some(isCallback) &&
+    !args.slice(1).some((arg) => isCallback(propertiesOf(arg)['during']))
+  )
+    return;
   const message = `Your callback would never be called. ${ADVICE}`;
   throw new ConfigError(`${name}()`, [{ path: key ?? '', message }]);
 }

@@ -34,9 +34,10 @@ for (const [runner, args] of Object.entries(RUNNERS))
           NO_COLOR: '1',
         };
         const { stdout } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
-        expect(stdout).to.match(/1 passing[^]*2 failing|pass 1\n.*fail 2/);
+        expect(stdout).to.match(/2 passing[^]*2 failing|pass 2\n.*fail 3/);
         expect(stdout).to.include('✔ passes');
         expectMentions(stdout, 'nothing awaited it', 'seed: 7', '"one leader"');
+        expect(stdout).to.not.match(/Caused by: *$/m);
         expect(stdout).to.include(`runner.test.mjs:${LINE}:`);
         if (runner !== 'node:test')
           expect(stdout.split('The check "one leader"')).to.have.length(2);
