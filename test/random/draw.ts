@@ -164,7 +164,7 @@ function withJoins(
     const join = { fault: 'join', nodes: joins, atMs: pick([0, 50, 1000, 4000], random) };
     return { ...faults, schedule: [...faults.schedule, join] };
   }
-  const churn = pick([undefined, { stayMs: 8000 }, { stayMs: 4000, awayMs: 200 }], random);
+  const churn = pick([false, { stayMs: 8000 }, { stayMs: 4000, awayMs: 200 }], random);
   return { ...faults, random: { ...faults.random, joins, forMs: 2000, ...(churn && { churn }) } };
 }
 

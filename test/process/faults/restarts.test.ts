@@ -1,4 +1,4 @@
-/** Restarts n2 in every kind of experiment that allows it, in both engines, and at each stage of n2's work. */
+/** Restarts n2, or lets it join late, in every kind of experiment that allows it, in both engines, and at each stage of n2's work. */
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe } from 'mocha';
@@ -20,6 +20,8 @@ interface Kind {
   readonly isPlanted?: true;
   /** Whether the default suite skips TCP, because another row covers the same monitor and node. */
   readonly isCovered?: true;
+  /** Whether n2 can join late. */
+  readonly isOpen?: boolean;
 }
 
 const agreement = (fields: object, count = 5): Kind => ({
@@ -32,14 +34,17 @@ const rumor = (fields: object): Kind => ({
     gossip: { messages: { count: 2, perSecond: 4, from: ['n1'] }, ...fields },
   },
   last: 'deliver',
+  isOpen: !('topology' in fields),
 });
 const averaging = (fields: object): Kind => ({
   experiment: { experiment: 'gossip', averaging: { cycleMs: 60, ...fields } },
+  isOpen: !('topology' in fields),
 });
 const protocol = (fields: object, last = 'decide'): Kind => ({
   experiment: { experiment: 'protocol', protocol: fields },
   last,
   isPlanted: true,
+  isOpen: true,
 });
 
 const file = fixture('late-error.mjs');
@@ -62,7 +67,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   },
   averaging: { ...averaging({ cycles: 10 }), last: 'averaged' },
   'averaging on a graph': { ...averaging({ topology: 'ring' }), isCovered: true },
-  membership: { experiment: { experiment: 'gossip', membership: {}, forMs: 4000 } },
+  membership: { experiment: { experiment: 'gossip', membership: {}, forMs: 4000 }, isOpen: true },
   broadcast: {
     experiment: { experiment: 'broadcast', broadcast: { rate: 20, loadMs: 400, recoveryMs: 300 } },
   },
@@ -131,4 +136,49 @@ describe('a node that restarts', () => {
           },
         );
       }
+});
+
+const joinAt = (atMs: number) => ({ fault: 'join', nodes: ['n2'], atMs });
+
+const JOINS = {
+  'at the start': [joinAt(0)],
+  'in the middle': [joinAt(100)],
+  'after the others have finished': [joinAt(1200)],
+  'and then restarts': [joinAt(100), restart(300, 400)],
+};
+
+describe('a node that joins', () => {
+  const folder = temporaryFolders();
+
+  for (const [name, { experiment, isPlanted, isOpen }] of Object.entries(KINDS))
+    for (const [stage, schedule] of Object.entries(isOpen === true ? JOINS : {}))
+      for (const engine of ['sim', 'tcp'] as const)
+        longIf(engine === 'tcp' && !/reliable|responds/.test(name))(
+          `${stage}, in ${name} (${engine})`,
+          async () => {
+            const out = join(folder(), 'run');
+            const base = { nodes: { count: 4 }, network: { delayMs: 10 }, faults: { schedule } };
+            const given = { ...base, ...experiment } as unknown as ExperimentInput<'gossip'>;
+            const { verdict, summary, checks, nodes } = await run(given, { engine, seed: 1, out });
+
+            const trace = readTrace(out);
+            const joinedAt = trace.find(({ kind }) => kind === 'joined')!.at;
+            expect(joinedAt).to.be.at.least(schedule[0]!.atMs);
+            expect(nodes[1]).to.include({ fate: 'correct', joinedMs: joinedAt });
+            const own = trace.filter(({ node }) => node === 'n2');
+            // Over TCP, two clocks can differ slightly.
+            expect(Math.min(...own.map(({ at }) => at))).to.be.within(joinedAt - 5, 60_000);
+
+            // The Python fixture takes any late start for a restart.
+            const recovers = schedule.length > 1 || (/Python/.test(name) && joinedAt >= 400);
+            if (isPlanted && recovers)
+              expect(JSON.stringify(checks)).to.include('The recovery failed');
+            else if (name === 'averaging') expect(verdict, summary).to.not.equal('fail');
+            else expect(verdict, summary).to.equal('pass');
+
+            const again = await run(join(out, 'config.yaml'), { engine: 'sim' });
+            if (engine === 'sim') expect(again.checks).to.deep.equal(checks);
+            else if (name !== 'averaging') expect(again.verdict, again.summary).to.equal(verdict);
+          },
+        );
 });

@@ -16,17 +16,6 @@ export function viewSizeFigure({ plan, nodes, timeline }: GossipHistory): LinesF
   const shown = sampleOf(joined, LINES_MAX);
   const first = plan.founders?.length ?? plan.ids.length;
   const actual = actualSizes(first, joined, timeline);
-  const seriesOf = (
-    name: string,
-    role: Series['role'],
-    points: readonly Point[],
-    untilMs: number,
-  ): Series => ({
-    name,
-    role,
-    stepped: true,
-    points: [...sampleOf(points, STEPS_MAX), [untilMs, points.at(-1)?.[1] ?? 0]],
-  });
   return {
     kind: 'lines',
     title: `The group started with ${count(first, 'node')}, and ended with ${actual.at(-1)?.[1]}`,
@@ -88,4 +77,14 @@ function viewSizes(
 
 function lastPerTime(points: readonly Point[]): readonly Point[] {
   return [...new Map(points)];
+}
+
+function seriesOf(
+  name: string,
+  role: Series['role'],
+  points: readonly Point[],
+  untilMs: number,
+): Series {
+  const last: Point = [untilMs, points.at(-1)?.[1] ?? 0];
+  return { name, role, stepped: true, points: [...sampleOf(points, STEPS_MAX), last] };
 }

@@ -1,0 +1,9 @@
+# yaml-language-server: $schema=../docs/config.schema.json
+#
+# n8 joins after all ten rumors have spread, and catches up by anti-entropy. The output says how long that took. Without
+# anti-entropy, n8 never gets them: try --set gossip.mode=spec
+experiment: gossip
+nodes: { count: 8 }
+gossip: { mode: reliable, messages: { count: 10 } }
+faults:
+  schedule: [{ fault: join, nodes: [n8], atMs: 2000 }]
