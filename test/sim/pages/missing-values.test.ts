@@ -94,6 +94,24 @@ describe('missing values', () => {
       .and.not.include('applies');
   });
 
+  it('leave a combination without a mean if a short outage went unsuspected', async () => {
+    const { rowsOf } = await runWith({
+      experiment: 'gossip',
+      nodes: { count: 8 },
+      membership: { probeMs: 1000, timeoutMs: 500 },
+      forMs: 5000,
+      faults: { schedule: [{ fault: 'pause', nodes: ['n1'], atMs: 2000, forMs: 1400 }] },
+      sweep: { repeat: 10 },
+    });
+    const [cell] = rowsOf('sweep.csv');
+    const suspected = rowsOf('runs.csv').filter((run) => run['firstSuspicionMs'] !== '').length;
+    expect(suspected).to.be.within(1, 9);
+    expect(cell).to.include({
+      'firstSuspicionMs.missing': `${10 - suspected}`,
+      'firstSuspicionMs.mean': '',
+    });
+  });
+
   it("get no arrow if a fault never started, so that the metric didn't apply", async () => {
     const { textOf } = await runWith({
       experiment: 'gossip',
