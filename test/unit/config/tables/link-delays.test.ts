@@ -25,6 +25,9 @@ describe('delaysIn', () => {
 
   it('names the key that would make a file readable', () => {
     expect(() => delaysIn(`${LINKS}\n1,4,20\n2,4,30\n3,4,70`, {})).to.throw('format: edges');
+    const short = 'site1,site2,latency_ms,jitter_ms\na,b,5,1\na,c,6,1\nb,c,7,1\nb,d,8,1';
+    expect(() => delaysIn(short, {})).to.throw('format: edges');
+    expect(() => delaysIn('ms,a,b,c\na,0,1,2\nb,1,0,3', {})).to.throw(/^(?!.*format: edges)/);
     expect(() => delaysIn(`source,target,weight\n${LINKS}`, {})).to.throw('column: NAME');
     expect(() => delaysIn(LINKS, { format: 'matrix', column: 3 })).to.throw('column');
   });
