@@ -1,9 +1,9 @@
 /** `maelstrom`: runs and checks solutions to the Gossip Glomers challenges, written in any language. */
-import { withExitCode, UsageError } from './command.ts';
+import { withExitCode, UsageError } from './shell/command.ts';
 import { suggest } from '../config/suggest.ts';
-import { createParser } from './parser.ts';
-import { EXIT } from './exit-codes.ts';
-import { commandText } from './invocation.ts';
+import { createParser } from './options/parser.ts';
+import { EXIT } from './shell/exit-codes.ts';
+import { commandText } from './shell/invocation.ts';
 
 /** Subcommands are loaded on demand, so that `test` doesn't load the many modules that only `compare` needs. */
 const COMMANDS: Readonly<

@@ -26,7 +26,7 @@ import { readReport } from '../../pkg/lab/report-file.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { COMMANDS, type Command } from './commands.ts';
 import { differences, parseOutput, TERMINAL } from './outputs.ts';
-import { EXIT } from '../../pkg/cli/exit-codes.ts';
+import { EXIT } from '../../pkg/cli/shell/exit-codes.ts';
 import { costIncreases, runMeasured, type Cost } from './costs.ts';
 import { PROGRAMS, PROJECT_FILES } from './programs.ts';
 import { TCP_CASES, compareOverTcp } from './verdicts.ts';

@@ -1,6 +1,6 @@
 /** Runs one generated experiment as a user would, and reports any problems. */
 import { existsSync, readFileSync } from 'node:fs';
-import { EXIT } from '../../pkg/cli/exit-codes.ts';
+import { EXIT } from '../../pkg/cli/shell/exit-codes.ts';
 import { ProcessWorkspace, running } from '../support/processes/lab-process.ts';
 
 /** A run that takes this long is considered hung. Generated experiments finish much sooner, even on a busy machine. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { allSettings } from '../../pkg/config/settings.ts';
-import { settingHelp } from '../../pkg/cli/setting-help.ts';
+import { settingHelp } from '../../pkg/cli/view/setting-help.ts';
 import { experimentFileMarkdown } from '../docs/config.ts';
 import { editorSchema } from '../docs/schema.ts';
 

@@ -4,7 +4,7 @@ import { readTextFile } from '../../config/text-file.ts';
 import type { RunFolder } from '../../lab/run-folder.ts';
 import type { ExploredViolation } from '../../sim/explore/search.ts';
 import { replaceWithBackup } from '../../trace/folder.ts';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../shell/command.ts';
 
 const comment = (note: string): readonly string[] => note.split('\n').map((line) => `#   ${line}`);
 

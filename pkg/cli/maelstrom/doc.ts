@@ -3,8 +3,8 @@ import { ERROR_KINDS } from '../../maelstrom/errors.ts';
 import { replySchemaText, type RpcDefinition } from '../../maelstrom/workbench/clients/rpc.ts';
 import { SERVICES } from '../../maelstrom/workbench/services.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
-import { EXIT } from '../exit-codes.ts';
-import { isHelpOrVersion } from '../parser.ts';
+import { EXIT } from '../shell/exit-codes.ts';
+import { isHelpOrVersion } from '../options/parser.ts';
 import { parseOptions } from './options.ts';
 
 const MESSAGE_RULES = `These rules apply in every language:

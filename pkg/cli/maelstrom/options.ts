@@ -7,10 +7,10 @@ import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { LATENCY_DISTRIBUTIONS } from '../../maelstrom/workbench/network/latency.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
-import { createParser, UnknownArgumentError } from '../parser.ts';
-import { UsageError } from '../command.ts';
+import { createParser, UnknownArgumentError } from '../options/parser.ts';
+import { UsageError } from '../shell/command.ts';
 import { suggest } from '../../config/suggest.ts';
-import { stringOption, numberOption, flagOption } from '../option-types.ts';
+import { stringOption, numberOption, flagOption } from '../options/option-types.ts';
 
 /** `--help` lists the options in this order, so the common ones come first. */
 export const TEST_OPTIONS = {

@@ -68,7 +68,7 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
     folder.linkLatest();
     const problems = blame(workload.name, history, journal, results);
     const [{ tryWriteReport }, { pageOfRun }] = await Promise.all([
-      import('../publish-report.ts'),
+      import('../browser/publish-report.ts'),
       import('../../maelstrom/workbench/report/page.ts'),
     ]);
     const report = await tryWriteReport(folder.path, () =>

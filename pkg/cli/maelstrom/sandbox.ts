@@ -11,7 +11,7 @@ import { builtInProgram } from '../../maelstrom/own-program.ts';
 import type { ProcessEnvironment, VirtualProcess } from '../../maelstrom/virtual-nodes.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { Realm } from '../../user-code/sandbox/realm.ts';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../shell/command.ts';
 import { NODE_LIBRARY, START_DATE_MS, installNodeGlobals } from './sandbox-globals.ts';
 
 export interface Sandbox {

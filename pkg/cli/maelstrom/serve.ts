@@ -1,8 +1,8 @@
 /** `maelstrom serve`: prints where the results are. Maelstrom serves results over HTTP, but ours are plain files. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { EXIT } from '../exit-codes.ts';
-import { isHelpOrVersion } from '../parser.ts';
+import { EXIT } from '../shell/exit-codes.ts';
+import { isHelpOrVersion } from '../options/parser.ts';
 import { parseOptions } from './options.ts';
 
 const OPTIONS = {

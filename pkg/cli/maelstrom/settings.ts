@@ -8,7 +8,7 @@ import { SERVICES } from '../../maelstrom/workbench/services.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS, findWorkload } from '../../maelstrom/workbench/workloads/registry.ts';
 import type { Workload } from '../../maelstrom/workbench/workloads/workload.ts';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../shell/command.ts';
 import { parseOptions, TEST_OPTIONS } from './options.ts';
 import { suggest } from '../../config/suggest.ts';
 

@@ -7,7 +7,7 @@ import { groupBy } from '../../core/maps.ts';
 import { INAPPLICABLE_COLUMN } from '../../lab/sweep/csv.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/formats.ts';
 import { summarize } from '../../lab/sweep/stats.ts';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../shell/command.ts';
 import { fieldsNamed, namesOf, sweptFields } from './swept-fields.ts';
 import { parsePath } from '../../config/overrides.ts';
 import { valueAt } from '../../experiment/schema/problem.ts';

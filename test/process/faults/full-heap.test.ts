@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { EXIT } from '../../../pkg/cli/exit-codes.ts';
+import { EXIT } from '../../../pkg/cli/shell/exit-codes.ts';
 import { everyNth } from '../../support/effort.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 

@@ -48,8 +48,8 @@ describe("a clone that's already built", () => {
    * either word.
    */
   function edit(word: 'one' | 'two'): void {
-    const file = join(top, 'pkg/cli/start.ts');
-    writeFileSync(file, `${read('pkg/cli/start.ts')}console.log('${word}');\n`);
+    const file = join(top, 'pkg/cli/shell/start.ts');
+    writeFileSync(file, `${read('pkg/cli/shell/start.ts')}console.log('${word}');\n`);
     utimesSync(file, 1000, 1000);
   }
 

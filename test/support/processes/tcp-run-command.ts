@@ -3,7 +3,7 @@
  * output and files. The commands can still launch nodes. To test exit codes and signals in a real process, use
  * `command.ts` or `lab-process.ts`.
  */
-import type { CommandName, PROGRAM } from '../../../pkg/cli/invocation.ts';
+import type { CommandName, PROGRAM } from '../../../pkg/cli/shell/invocation.ts';
 import { main } from '../../../pkg/cli/main.ts';
 import { captured } from './capture.ts';
 import { REPO_ROOT } from '../repository.ts';

@@ -1,7 +1,7 @@
 /** Sweep figures must show failed and incomplete runs, and must not rank curves that aren't comparable. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { fileOptionsOf } from '../../../../pkg/cli/figure-options.ts';
+import { fileOptionsOf } from '../../../../pkg/cli/options/figure-options.ts';
 import { sweepPage } from '../../../../pkg/cli/sweep/page.ts';
 import type { PlotChoice } from '../../../../pkg/cli/sweep/plot-choice.ts';
 import { sweepPlots } from '../../../../pkg/cli/sweep/plots.ts';

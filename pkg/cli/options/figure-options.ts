@@ -1,11 +1,11 @@
 /** The options for `report --to svg`, which control what a figure shows and how it looks in print. */
 import type { Argv } from 'yargs';
-import type { FileOptions } from '../report/draw/figure.ts';
-import { FONT_PX } from '../report/draw/text.ts';
-import type { Axis, Figure } from '../report/page.ts';
-import { UsageError } from './command.ts';
+import type { FileOptions } from '../../report/draw/figure.ts';
+import { FONT_PX } from '../../report/draw/text.ts';
+import type { Axis, Figure } from '../../report/page.ts';
+import { UsageError } from '../shell/command.ts';
 import { stringOption } from './option-types.ts';
-import type { PlotChoice } from './sweep/plot-choice.ts';
+import type { PlotChoice } from '../sweep/plot-choice.ts';
 
 export interface FigureArguments extends Omit<PlotChoice, 'y'> {
   readonly y?: readonly string[] | undefined;

@@ -1,6 +1,6 @@
 /** Lets a command take its experiment file as either `FILE` or `--config FILE`. */
 import type { Argv } from 'yargs';
-import { UsageError } from './command.ts';
+import { UsageError } from '../shell/command.ts';
 import { stringOption } from './option-types.ts';
 
 /** Adds `--config`. After parsing, `config` holds the file, whichever way it was given. */

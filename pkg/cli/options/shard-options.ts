@@ -1,7 +1,7 @@
 /** The options that split sweeps and searches across machines (`--shard`, `--merge`) and cores (`--jobs`). */
 import type { Argv } from 'yargs';
-import { UNSHARDED, parseShard, type Shard } from '../lab/shard.ts';
-import { UsageError } from './command.ts';
+import { UNSHARDED, parseShard, type Shard } from '../../lab/shard.ts';
+import { UsageError } from '../shell/command.ts';
 import { numberOption, stringOption } from './option-types.ts';
 
 export interface ShardArguments {

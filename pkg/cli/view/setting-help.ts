@@ -7,11 +7,11 @@ import {
   withScope,
   type ScopedText,
   type SettingDescription,
-} from '../config/describe-setting.ts';
-import { definitionsUnder, allSettings } from '../config/settings.ts';
-import { getOrInsert } from '../core/maps.ts';
-import { hangingIndent, wrap } from '../experiment/view/text.ts';
-import { KIND_LIST } from '../kinds/kind-lookup.ts';
+} from '../../config/describe-setting.ts';
+import { definitionsUnder, allSettings } from '../../config/settings.ts';
+import { getOrInsert } from '../../core/maps.ts';
+import { hangingIndent, wrap } from '../../experiment/view/text.ts';
+import { KIND_LIST } from '../../kinds/kind-lookup.ts';
 
 /** Longer lists of constraints are only shown on request, because they would bury the description. */
 const CONSTRAINTS_MAX = 8;

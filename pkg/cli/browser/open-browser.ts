@@ -1,6 +1,6 @@
 /** `--open`: opens a file or URL in the user's default browser. */
 import { spawn, spawnSync } from 'node:child_process';
-import { errorText } from '../core/errors.ts';
+import { errorText } from '../../core/errors.ts';
 
 const EXPLORER = 'explorer.exe';
 

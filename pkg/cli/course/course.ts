@@ -3,9 +3,9 @@
  * node from `global.nodeConfig`. It's loaded by `cmd/distribution.cjs`.
  */
 import { inspect } from 'node:util';
-import type { Server } from '../services/api.ts';
-import { RestartableNode } from './course/restartable-node.ts';
-import { createCourseUtil } from './course/util.ts';
+import type { Server } from '../../services/api.ts';
+import { RestartableNode } from './restartable-node.ts';
+import { createCourseUtil } from './util.ts';
 
 type StartCallback = (serverOrError: unknown) => void;
 

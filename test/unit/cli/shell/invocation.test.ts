@@ -1,9 +1,13 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { commandText, programText, type CommandInvocation } from '../../../pkg/cli/invocation.ts';
-import { shellWord } from '../../../pkg/core/shell-word.ts';
-import { REPO_ROOT } from '../../support/repository.ts';
+import {
+  commandText,
+  programText,
+  type CommandInvocation,
+} from '../../../../pkg/cli/shell/invocation.ts';
+import { shellWord } from '../../../../pkg/core/shell-word.ts';
+import { REPO_ROOT } from '../../../support/repository.ts';
 
 const from = (main: string, cwd = REPO_ROOT): CommandInvocation => ({
   main,

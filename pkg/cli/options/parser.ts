@@ -1,11 +1,11 @@
 /** The argument parser for all commands. It rejects mistakes that yargs would silently accept. */
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
-import { suggest } from '../config/suggest.ts';
-import { joinWords } from '../core/wording.ts';
-import { UsageError } from './command.ts';
-import { packageVersion } from '../runtime/files.ts';
-import { knownWidth } from './view/terminal.ts';
+import { suggest } from '../../config/suggest.ts';
+import { joinWords } from '../../core/wording.ts';
+import { UsageError } from '../shell/command.ts';
+import { packageVersion } from '../../runtime/files.ts';
+import { knownWidth } from '../view/terminal.ts';
 
 type Arguments = Readonly<Record<string, unknown>>;
 
@@ -97,7 +97,7 @@ export class UnknownArgumentError extends UsageError {
     );
     if (this.bareMessage === undefined || isPlural) return message;
     // Load the schema only now, because most commands that use this parser don't need it.
-    const { setOptionsFor } = await import('../config/advice.ts');
+    const { setOptionsFor } = await import('../../config/advice.ts');
     const options = setOptionsFor(argument);
     return options.length === 0
       ? message

@@ -1,7 +1,7 @@
 /** Formats commands and paths to match how the user ran the program, so they can be pasted into the same shell. */
 import { basename, delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import { shellWord } from '../core/shell-word.ts';
-import { packageFile } from '../runtime/files.ts';
+import { shellWord } from '../../core/shell-word.ts';
+import { packageFile } from '../../runtime/files.ts';
 
 export type CommandName =
   | 'run'

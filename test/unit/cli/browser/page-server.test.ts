@@ -1,9 +1,9 @@
 import { Server } from 'node:http';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
-import { allowedHosts, servePages } from '../../../pkg/cli/page-server.ts';
-import { occupyPort } from '../../support/network/ports.ts';
-import { expectLabError } from '../../support/experiments/refusal.ts';
+import { allowedHosts, servePages } from '../../../../pkg/cli/browser/page-server.ts';
+import { occupyPort } from '../../../support/network/ports.ts';
+import { expectLabError } from '../../../support/experiments/refusal.ts';
 
 /** The Host header that a browser sends. */
 const host = (port: number): string => new URL(`http://localhost:${port}`).host;

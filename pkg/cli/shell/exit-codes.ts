@@ -1,5 +1,5 @@
 /** The exit codes that all commands use. Scripts depend on them, so they must not change. */
-import type { Verdict } from '../checkers/check.ts';
+import type { Verdict } from '../../checkers/check.ts';
 
 export const EXIT = {
   /** Also used for `--help`, `--print-scripts`, and a manually started node that stayed until the run ended. */

@@ -1,11 +1,11 @@
 /** Draws several `--y` quantities in one figure. */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../core/maps.ts';
-import type { LinesFigure } from '../report/page.ts';
-import { UsageError } from './command.ts';
-import type { FigureArguments } from './figure-options.ts';
-import type { PlotChoice } from './sweep/plot-choice.ts';
-import { PLOTTED_CURVES_MAX } from './sweep/swept-fields.ts';
+import { groupBy } from '../../core/maps.ts';
+import type { LinesFigure } from '../../report/page.ts';
+import { UsageError } from '../shell/command.ts';
+import type { FigureArguments } from '../options/figure-options.ts';
+import type { PlotChoice } from './plot-choice.ts';
+import { PLOTTED_CURVES_MAX } from './swept-fields.ts';
 
 /** @throws {UsageError} if the quantities can't share their axes, or there are too many curves. */
 export function overlay(

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { MODELS } from '../../../pkg/algorithms/agreement/plan.ts';
-import { catalogueText } from '../../../pkg/cli/list.ts';
-import { main as run } from '../../../pkg/cli/run.ts';
-import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
-import { CATALOGUE, CATALOGUE_NAMES } from '../../../pkg/lab/catalogue.ts';
-import { KIND_NAMES } from '../../../pkg/kinds/kind-lookup.ts';
-import { captured } from '../../support/processes/capture.ts';
-import { expectMentions } from '../../support/facts.ts';
+import { MODELS } from '../../../../pkg/algorithms/agreement/plan.ts';
+import { catalogueText } from '../../../../pkg/cli/view/list.ts';
+import { main as run } from '../../../../pkg/cli/run.ts';
+import { ADVERSARIES } from '../../../../pkg/faults/adversaries/registry.ts';
+import { CATALOGUE, CATALOGUE_NAMES } from '../../../../pkg/lab/catalogue.ts';
+import { KIND_NAMES } from '../../../../pkg/kinds/kind-lookup.ts';
+import { captured } from '../../../support/processes/capture.ts';
+import { expectMentions } from '../../../support/facts.ts';
 
 const listOutput = async (...options: string[]): Promise<string> => {
   const { code, out, err } = await captured(() => run(['--list', ...options]));
