@@ -8,7 +8,7 @@ import { packageFile } from '../runtime/files.ts';
 import { requirementOf, type Attempt, type ScenarioResult } from './judge.ts';
 import { programIn } from './submission.ts';
 import { killGroupAtExit, killProcessGroup } from '../runtime/watchdog.ts';
-import { withTemporaryFolder } from '../lab/temporary-folder.ts';
+import { withTemporaryFolder } from '../lab/folder/temporary-folder.ts';
 
 export interface Grade {
   readonly submission: string;

@@ -1,7 +1,7 @@
 /** Runs an experiment, shows its progress, and reports the result. Shared by `run` and `master`. */
-import type { ClaimedFolder } from '../lab/claim-folder.ts';
+import type { ClaimedFolder } from '../lab/folder/claim-folder.ts';
 import type { Engine } from '../lab/engine.ts';
-import { openMasterLog } from '../lab/run-folder.ts';
+import { openMasterLog } from '../lab/folder/run-folder.ts';
 import { drawSeed, runExperiment } from '../lab/run.ts';
 import { listenForInterrupt } from './shell/command.ts';
 import type { OutputArguments } from './options/experiment-options.ts';
@@ -11,7 +11,7 @@ import { displayPath } from './shell/invocation.ts';
 import { openReport, tryWriteReport } from './browser/publish-report.ts';
 import { printNotice } from './view/notice.ts';
 import { hasColour, terminalWidth } from './view/terminal.ts';
-import { canExplain } from '../lab/page.ts';
+import { canExplain } from '../lab/report/page.ts';
 import { causeOf } from './view/cause-lines.ts';
 import { LiveView } from './browser/live-view.ts';
 import { createProgressView } from './view/progress.ts';

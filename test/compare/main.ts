@@ -22,7 +22,7 @@ import {
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { readReport } from '../../pkg/lab/report-file.ts';
+import { readReport } from '../../pkg/lab/report/report-file.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { COMMANDS, type Command } from './commands.ts';
 import { differences, parseOutput, TERMINAL } from './outputs.ts';

@@ -23,7 +23,7 @@ import { runDrawn, type Ran } from './run-drawn.ts';
 import { drawPair, runPair } from './pairs.ts';
 import { testRelations } from './relations.ts';
 import { drawSmallExperiment, SMALL_KINDS } from './small-experiments.ts';
-import { withTemporaryFolder } from '../../pkg/lab/temporary-folder.ts';
+import { withTemporaryFolder } from '../../pkg/lab/folder/temporary-folder.ts';
 import { drawProtocolExperiment } from './protocols/draw.ts';
 import { tryMany, tryRun } from './protocols/try.ts';
 

@@ -7,7 +7,7 @@ import { Random } from '../../pkg/core/random.ts';
 import { configOf } from '../../pkg/config/load.ts';
 import { validate } from '../../pkg/config/validate.ts';
 import type { ExperimentPlan, Result } from '../../pkg/experiment/experiment.ts';
-import { pageOf } from '../../pkg/lab/page.ts';
+import { pageOf } from '../../pkg/lab/report/page.ts';
 import { planRun } from '../../pkg/lab/planner.ts';
 import { reportOf } from '../../pkg/lab/result.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';

@@ -1,6 +1,6 @@
 /** Writes `report.html` and prints its path. Building the page can be slow, so commands print the verdict first. */
 import { errorText } from '../../core/errors.ts';
-import { writeReport } from '../../lab/report-file.ts';
+import { writeReport } from '../../lab/report/report-file.ts';
 import type { Page } from '../../report/page.ts';
 import { displayPath } from '../shell/invocation.ts';
 import { openInBrowser } from './open-browser.ts';

@@ -1,7 +1,7 @@
 /** Reads and writes counterexample files, which have one event per line. Lines that start with `#` are comments. */
 import { join } from 'node:path';
 import { readTextFile } from '../../config/text-file.ts';
-import type { RunFolder } from '../../lab/run-folder.ts';
+import type { RunFolder } from '../../lab/folder/run-folder.ts';
 import type { ExploredViolation } from '../../sim/explore/search.ts';
 import { replaceWithBackup } from '../../trace/folder.ts';
 import { UsageError } from '../shell/command.ts';

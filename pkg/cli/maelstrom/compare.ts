@@ -23,7 +23,7 @@ import { engineFor } from '../../lab/engine-for.ts';
 import { runExperiment } from '../../lab/run.ts';
 import { jsonObjectOf } from '../../maelstrom/workbench/checkers/values.ts';
 import type { BigJson } from '../../maelstrom/json.ts';
-import { withTemporaryFolder } from '../../lab/temporary-folder.ts';
+import { withTemporaryFolder } from '../../lab/folder/temporary-folder.ts';
 
 const WORLDS = ['stdio', 'virtual', 'tcp', 'sim'] as const;
 type World = (typeof WORLDS)[number];

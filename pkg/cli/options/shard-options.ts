@@ -1,6 +1,6 @@
 /** The options that split sweeps and searches across machines (`--shard`, `--merge`) and cores (`--jobs`). */
 import type { Argv } from 'yargs';
-import { UNSHARDED, parseShard, type Shard } from '../../lab/shard.ts';
+import { UNSHARDED, parseShard, type Shard } from '../../lab/shards/shard.ts';
 import { UsageError } from '../shell/command.ts';
 import { numberOption, stringOption } from './option-types.ts';
 

@@ -1,6 +1,6 @@
 /** Counts a node process's activities for the crashes and restarts that wait for them, as the simulator's schedule does. */
 import { ActivityCounter, type NodeActivity } from '../../faults/node-actions.ts';
-import type { DueKill } from '../fault-runner.ts';
+import type { DueKill } from '../faults/fault-runner.ts';
 
 export class DueKills {
   /** The master replaces this list between steps. */

@@ -1,5 +1,5 @@
 /** Simulates one run for the playground, and collects its result, report, animation, and debugger steps. */
-import { explainedPageOf } from '../page.ts';
+import { explainedPageOf } from '../report/page.ts';
 import { buildResult } from '../result.ts';
 import type { Page } from '../../report/page.ts';
 import { sortRecords, type TraceRecord, recordFilter } from '../../trace/record.ts';

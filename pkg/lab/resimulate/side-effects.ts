@@ -9,7 +9,7 @@ import { delimiter, dirname, join } from 'node:path';
 import type { RunPlan } from '../../experiment/plan.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { ExternalProgram } from '../../user-code/programs/program.ts';
-import { withTemporaryFolder } from '../temporary-folder.ts';
+import { withTemporaryFolder } from '../folder/temporary-folder.ts';
 import { pythonInterpreterOf } from '../../user-code/programs/python-command.ts';
 
 /** `skipped` is a clause that says why, and names the setting. */

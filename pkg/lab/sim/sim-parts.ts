@@ -6,7 +6,7 @@ import type { RunPlan } from '../../experiment/plan.ts';
 import type { Host } from '../../host/host.ts';
 import type { EventQueue } from '../../sim/event-queue.ts';
 import type { SimNode } from '../../sim/sim-node.ts';
-import type { FaultRunner } from '../fault-runner.ts';
+import type { FaultRunner } from '../faults/fault-runner.ts';
 
 export interface SimParts {
   readonly plan: RunPlan;

@@ -1,8 +1,8 @@
 /** Merges the shards of a sweep that was split with `--shard`. */
 import { join } from 'node:path';
 import { LabError } from '../../core/errors.ts';
-import type { ExperimentVersion } from '../same-experiment.ts';
-import { collectParts } from '../shard-results.ts';
+import type { ExperimentVersion } from '../shards/same-experiment.ts';
+import { collectParts } from '../shards/shard-results.ts';
 import { type SweepPlan, missingRuns } from './plan.ts';
 import { type SweepRun, readSweepPart } from './runs-file.ts';
 

@@ -1,5 +1,5 @@
 /** Lists a sweep's runs and splits them into shards. */
-import { UNSHARDED, type Shard } from '../shard.ts';
+import { UNSHARDED, type Shard } from '../shards/shard.ts';
 import type { SweepCell } from './expand.ts';
 import type { SweepRun } from './runs-file.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
-import { readReport } from '../../../pkg/lab/report-file.ts';
+import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { readReport } from '../../../pkg/lab/report-file.ts';
+import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { ENGINES, runIn } from '../../support/experiments/during.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 import { temporaryFolders } from '../../support/temporary.ts';

@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
 import { roundsToAgreement } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
-import { differenceOf } from '../../../pkg/lab/same-experiment.ts';
+import { differenceOf } from '../../../pkg/lab/shards/same-experiment.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
 import { expectThrowsLabError } from '../../support/experiments/refusal.ts';

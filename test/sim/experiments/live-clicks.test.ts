@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { applyFaultRequest, parseFaultRequest } from '../../../pkg/lab/injected-faults.ts';
+import { applyFaultRequest, parseFaultRequest } from '../../../pkg/lab/faults/injected-faults.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import { hostedRun, type Intervention } from '../../support/master/virtual-run.ts';
 

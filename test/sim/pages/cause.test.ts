@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { counterexampleFigures } from '../../../pkg/cli/explore/page.ts';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
-import { readReport } from '../../../pkg/lab/report-file.ts';
+import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { figureFile } from '../../../pkg/report/draw/figure.ts';
 import type { Figure } from '../../../pkg/report/page.ts';
 import { expectMentions } from '../../support/facts.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
-import { readReport } from '../../../pkg/lab/report-file.ts';
+import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';

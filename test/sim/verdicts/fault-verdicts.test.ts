@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Verdict } from '../../../pkg/checkers/check.ts';
 import { loadConfig, configOf } from '../../../pkg/config/load.ts';
-import { pageOf } from '../../../pkg/lab/page.ts';
+import { pageOf } from '../../../pkg/lab/report/page.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { compareSentences } from '../../random/sentences.ts';
 import { expectMentions, type Mention } from '../../support/facts.ts';

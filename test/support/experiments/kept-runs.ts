@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { RunFolder } from '../../../pkg/lab/run-folder.ts';
+import { RunFolder } from '../../../pkg/lab/folder/run-folder.ts';
 import { runExperiment, type RunReport } from '../../../pkg/lab/run.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
-import { RunFolder } from '../../../pkg/lab/run-folder.ts';
+import { RunFolder } from '../../../pkg/lab/folder/run-folder.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';

@@ -18,7 +18,7 @@ import type { NodeProgram } from '../../../pkg/experiment/node-program.ts';
 import { loadProgram } from '../../../pkg/kinds/node-programs.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
 import { HostedNodes } from './hosted-nodes.ts';
-import { assertInjectable } from '../../../pkg/lab/injected-faults.ts';
+import { assertInjectable } from '../../../pkg/lab/faults/injected-faults.ts';
 
 /** An action that a test performs `atMs` milliseconds after the master is created. */
 export type Intervention = readonly [

@@ -1,6 +1,6 @@
 /** Provides an example report page with every kind of figure, and reads the pages that runs write. */
 import { join } from 'node:path';
-import { readReport } from '../../../pkg/lab/report-file.ts';
+import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import type { Figure, Page } from '../../../pkg/report/page.ts';
 
 /** Reads the page data from a folder's `report.html`. */

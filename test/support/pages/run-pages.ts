@@ -1,6 +1,6 @@
 /** Builds report pages from simulated runs, and checks the invariants that every page must satisfy. */
 import { expect } from 'chai';
-import { pageOf } from '../../../pkg/lab/page.ts';
+import { pageOf } from '../../../pkg/lab/report/page.ts';
 import type { Figure, LinesFigure, MessagesFigure, Page } from '../../../pkg/report/page.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { simulateResult } from '../experiments/simulate-result.ts';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
-import { FaultRunner, type FaultPort } from '../../../pkg/lab/fault-runner.ts';
+import { FaultRunner, type FaultPort } from '../../../pkg/lab/faults/fault-runner.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { Supervisor } from '../../../pkg/lab/supervisor.ts';
 import { REPO_ROOT } from '../../support/repository.ts';

@@ -1,0 +1,192 @@
+/**
+ * A run folder holds `result.json`, `report.html`, the resolved `config.yaml`, and `trace.jsonl`. `logs` has
+ * `master.log`, each `<node>.log`, and `<node>.memory.jsonl`, the stable storage that a node reads when it restarts
+ * over TCP.
+ */
+
+import { appendFileSync, createWriteStream } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import {
+  linkFolder,
+  localStamp,
+  makeFolder,
+  makeFreshFolder,
+  replaceFile,
+} from '../../trace/folder.ts';
+import { folderName } from '../../config/folder-name.ts';
+import { type OutputFiles, assertReplaceable, filesInFormat } from './own-files.ts';
+import { outputKindIn, type OutputKind, markerFileOf } from '../stored/stored-folder.ts';
+import type { Result } from '../../experiment/experiment.ts';
+import { streamLog, type Log } from '../../runtime/log.ts';
+import { cannotWriteInFolder, cannotUseFolder } from './folder-error.ts';
+import { isUnfinished, listRunFiles, markFinished } from './unfinished-run.ts';
+
+export interface RunFolderOptions {
+  /** The files that the command may write. */
+  readonly files?: OutputFiles;
+  /** The experiment file, which must not be overwritten. */
+  readonly source?: string;
+  /** What the folder will hold, if it's something that can be resumed or repeated. */
+  readonly holds?: 'run' | 'sweep' | 'search';
+  /** Whether to point `runs/latest` at this folder right away. If false, that waits until `markLatest` is called. */
+  readonly isLatest?: boolean;
+  readonly now?: Date;
+}
+
+export class RunFolder {
+  readonly path: string;
+  /** The nodes that `log` has been called for. */
+  readonly #logged = new Set<string>();
+
+  private constructor(path: string) {
+    this.path = path;
+  }
+
+  /**
+   * Creates the folder. For a single run, use `claimRunFolder`.
+   * @param out The folder's path. Default: `runs/<time>-<name>`, with `runs/latest` linking to it.
+   * @throws {LabError} `ERR_RUN_FOLDER` if it can't be created, or if results or a user's files are in the way.
+   */
+  static create(
+    out: string | undefined,
+    name: string,
+    { files = {}, source, holds, isLatest = true, now = new Date() }: RunFolderOptions = {},
+  ): RunFolder {
+    const { day, time } = localStamp(now);
+    const wanted = resolve(out ?? join('runs', `${day}-${time}-${folderName(name)}`));
+    let path = wanted;
+    try {
+      if (out === undefined) path = makeFreshFolder(wanted);
+      assertNoResults(path, holds);
+      assertReplaceable(path, files, source);
+      makeFolder(join(path, 'logs'));
+      const folder = new RunFolder(path);
+      if (out === undefined && isLatest) folder.markLatest();
+      return folder;
+    } catch (error) {
+      throw cannotUseFolder(wanted, error);
+    }
+  }
+
+  /** Notes that these files will belong to the run, in case it's interrupted. */
+  expectFiles(names: readonly string[]): void {
+    listRunFiles(
+      this.path,
+      names.map((name) => join(this.path, name)),
+    );
+  }
+
+  /** Points the `latest` link in the parent folder at this folder. */
+  markLatest(): void {
+    linkFolder(join(dirname(this.path), 'latest'), this.path);
+  }
+
+  get logs(): string {
+    return join(this.path, 'logs');
+  }
+
+  /**
+   * Creates an empty log folder for one of several runs. Logs are opened for appending, and the nodes' stable storage
+   * is kept with them, so a run must never see files from an earlier run.
+   * @throws {LabError} `ERR_RUN_FOLDER`.
+   */
+  freshLogs(name: string): string {
+    const path = join(this.logs, name);
+    try {
+      return makeFreshFolder(path);
+    } catch (error) {
+      throw cannotWriteInFolder(path, error);
+    }
+  }
+
+  get trace(): string {
+    return join(this.path, 'trace.jsonl');
+  }
+
+  /** @throws {LabError} `ERR_RUN_FOLDER`. */
+  writeConfig(yaml: string): void {
+    this.writeFile('config.yaml', yaml);
+  }
+
+  /** @throws {LabError} `ERR_RUN_FOLDER`. */
+  writeFile(name: string, text: string): void {
+    const file = join(this.path, name);
+    try {
+      this.expectFiles([name]);
+      replaceFile(file, text);
+    } catch (error) {
+      throw cannotWriteInFolder(file, error);
+    }
+  }
+
+  /**
+   * Appends a protocol's log entry to the node's log. The entry is also in the trace, so a failed write is harmless.
+   */
+  log(node: string, entry: object): void {
+    try {
+      if (!this.#logged.has(node)) this.expectFiles([`logs/${node}.log`]);
+      this.#logged.add(node);
+      appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
+    } catch {
+      // Ignore the error. Disk problems are reported when the trace is written.
+    }
+  }
+
+  /** Protects the run's files from being replaced by another run. */
+  finishRun(): void {
+    markFinished(this.path);
+  }
+
+  /** @throws {LabError} `ERR_RUN_FOLDER`. */
+  writeResult(result: Result): void {
+    this.writeFile('result.json', `${JSON.stringify(result, null, 2)}\n`);
+  }
+}
+
+/** The files that the nodes' processes write: their logs and their stable storage. */
+export function nodeFilesOf(ids: readonly string[]): OutputFiles {
+  return {
+    ...filesInFormat(
+      ids.map((id) => `logs/${id}.log`),
+      'log',
+    ),
+    ...filesInFormat(
+      ids.map((id) => `logs/${id}.memory.jsonl`),
+      'storage',
+    ),
+  };
+}
+
+/**
+ * Throws if the folder holds a finished run or a different kind of output. A sweep or search may reuse a folder of its
+ * own kind, so that it can resume or start over after an interruption.
+ */
+export function assertNoResults(path: string, holds: OutputKind | undefined): void {
+  const found = outputKindIn(path);
+  if (found === undefined || (found === holds && (holds !== 'run' || isUnfinished(path)))) return;
+  const what = found === holds ? `another ${found}` : `a ${found}`;
+  throw new Error(
+    `It already contains ${markerFileOf(found)}, so it may hold the results of ${what}. Choose a different folder.`,
+  );
+}
+
+/** Writes `logs/master.log` in a run folder. */
+interface MasterLog {
+  readonly write: Log;
+  /** Resolves when the file is closed. */
+  readonly end: () => Promise<void>;
+}
+
+export function openMasterLog({ logs }: RunFolder): MasterLog {
+  const stream = createWriteStream(join(logs, 'master.log'));
+  // Ignore write errors, so that a logging failure doesn't end the run.
+  stream.on('error', () => undefined);
+  const closed = new Promise<void>((done) => void stream.once('close', done));
+  return {
+    write: streamLog('master', stream),
+    end: () => {
+      stream.end();
+      return closed;
+    },
+  };
+}

@@ -1,0 +1,38 @@
+/** Reads and writes `report.html`, a self-contained page that shows the results of a run. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { escape } from '../../report/markup.ts';
+import { packPage, unpackPage } from '../../report/pack.ts';
+import type { Page } from '../../report/page.ts';
+import { packageFile } from '../../runtime/files.ts';
+import { replaceFile } from '../../trace/folder.ts';
+import { assertReplaceable } from '../folder/own-files.ts';
+import { plainHtml } from '../../report/plain-page.ts';
+
+const DATA = /(<script type="application\/gzip\+base64" id="data">)(<\/script>)/;
+
+export function writeReport(folder: string, page: Page): string {
+  assertReplaceable(folder, { 'report.html': 'report' });
+  const path = join(folder, 'report.html');
+  replaceFile(path, reportHtml(page));
+  return path;
+}
+
+/**
+ * Reads the data embedded in a report.
+ * @throws {Error} if the file wasn't written by Murmuration.
+ */
+export function readReport(path: string): Page {
+  const [, data = ''] = /id="data">([^<]+)</.exec(readFileSync(path, 'utf8')) ?? [];
+  return unpackPage(gunzipSync(Buffer.from(data, 'base64')));
+}
+
+export function reportHtml(page: Page): string {
+  const data = gzipSync(packPage(page)).toString('base64');
+  // The replacements are functions, because `$&` has a special meaning in a replacement string.
+  return readFileSync(packageFile('#lib/report.html'), 'utf8')
+    .replace(/<title>.*?<\/title>/, () => `<title>${escape(page.summary)}</title>`)
+    .replace(DATA, (_, start: string, end: string) => `${start}${data}${end}`)
+    .replace('<main id="page">', (start) => start + plainHtml(page));
+}
