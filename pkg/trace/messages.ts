@@ -76,9 +76,11 @@ export class MessageReader {
   /** Emits the messages that never arrived. Call it at the end of the trace. */
   end(): void {
     for (const sent of this.#inFlight) {
-      const isLost = [sent.from, sent.to].some(
-        (id) => this.#severed.has(id) || this.#timeline.wasDead(id, WHOLE_RUN),
-      );
+      const isLost =
+        sent.sentMs <= this.#timeline.joinedAt(sent.to) ||
+        [sent.from, sent.to].some(
+          (id) => this.#severed.has(id) || this.#timeline.wasDead(id, WHOLE_RUN),
+        );
       this.#emit({ ...sent, receivedMs: null, fate: isLost ? 'lost' : 'open' });
     }
   }

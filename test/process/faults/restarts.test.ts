@@ -1,7 +1,7 @@
 /** Restarts n2, or lets it join late, in every kind of experiment that allows it, in both engines, and at each stage of n2's work. */
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe } from 'mocha';
+import { describe, it } from 'mocha';
 import { run, type ExperimentInput } from '../../../pkg/lab/index.ts';
 import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
@@ -181,4 +181,29 @@ describe('a node that joins', () => {
             else if (name !== 'averaging') expect(again.verdict, again.summary).to.equal(verdict);
           },
         );
+});
+
+const experiment = (fault: object) =>
+  ({
+    experiment: 'protocol',
+    nodes: { count: 3 },
+    protocol: { file: join(REPO_ROOT, 'test/fixtures/joins/present.mjs'), settleMs: 200 },
+    faults: { schedule: [joinAt(100), { nodes: ['n2'], atMs: 101, ...fault }] },
+  }) as ExperimentInput<'protocol'>;
+
+describe("a fault that comes while a newcomer's process is starting", () => {
+  for (const fault of [
+    { fault: 'crash' },
+    { fault: 'restart', forMs: 2 },
+    { fault: 'pause', forMs: 1500 },
+  ] as const)
+    it(`hits the node once it has joined (${fault.fault})`, async () => {
+      const { verdict, summary, nodes, exercised } = await run(experiment(fault), {
+        engine: 'tcp',
+      });
+      expect(verdict, summary).to.equal('pass');
+      expect(nodes[1]!.joinedMs).to.be.above(100);
+      expect(nodes[1]).to.include({ fate: fault.fault === 'crash' ? 'crashed' : 'correct' });
+      expect(exercised!.faults[fault.fault]).to.include({ effective: 1 });
+    });
 });

@@ -34,5 +34,7 @@ export function nodeOutagesOf(history: GossipHistory, shortestMs: number): reado
 const isolationsOf = oncePerHistory(({ timeline, plan }: GossipHistory): readonly NodeSpan[] =>
   timeline.links
     .isolations(plan.ids)
+    // Nobody can miss a node that has been cut off ever since it joined.
+    .filter(({ id, from }) => timeline.joinedAt(id) < from)
     .filter((span) => !timeline.unresponsive.some((it) => it.id === span.id && overlaps(it, span))),
 );
