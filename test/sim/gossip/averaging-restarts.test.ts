@@ -42,6 +42,13 @@ describe('averaging with a late restart', () => {
     expect(await average(restarting(9900, 100))).to.include({ verdict: 'unknown' });
   });
 
+  it("isn't judged by the result that a node lost", async () => {
+    const fields = { ...restarting(8000, 60), averaging: { protocol: 'push-sum', cycles: 60 } };
+    const { verdict, nodes } = await average({ ...fields, forMs: 10_000 });
+    expect(verdict).to.equal('unknown');
+    expect(nodes[3]!.average).to.be.closeTo(3, 1e-6);
+  });
+
   it("accepts a master.runMs that has room for the others' cycles only", async () => {
     const { verdict, timing } = await average({
       ...restarting(5000, 100),
