@@ -163,6 +163,11 @@ describe('a mix of asymmetric, symmetric, and benign faults', () => {
     expect(await worstSpread(6)).to.be.above(0.01);
   });
 
+  it('lets a node stay silent even if the faults fit the model', async () => {
+    const roomy = { ...mixed, mixed: { asymmetric: 2, symmetric: 0, benign: 1 } };
+    expectPass(await agree(8, roomy, { ...attacker, nodes: ['n1', 'n3'] }));
+  });
+
   it('needs outsideModel, because the attacker could be asymmetric on every node', async () => {
     const error = await errorOf(agree(7, { ...mixed, outsideModel: undefined }, attacker));
     expectMentions(error.message, 'asymmetric', 'outsideModel');
