@@ -52,7 +52,10 @@ const requests = [200, 250].map((atMs, i) => ({ atMs, node: `n${2 + 2 * i}`, nam
 
 const KINDS: Readonly<Record<string, Kind>> = {
   'agreement in a fixed number of rounds': agreement({ stop: 'rounds' }),
-  'agreement that the master stops': { experiment: agreement({ stop: 'master' }).experiment },
+  'agreement that the master stops': {
+    // Two rounds can be enough, so they have to be slow for the run to outlast the start of the restart.
+    experiment: { ...agreement({ stop: 'master' }).experiment, network: { delayMs: 120 } },
+  },
   'agreement that stops locally': { ...agreement({ stop: 'local' }), isCovered: true },
   'Byzantine agreement': {
     ...agreement({ model: 'async-byzantine', stop: 'rounds' }, 6),

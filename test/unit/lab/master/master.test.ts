@@ -149,13 +149,7 @@ describe('the master in virtual time', () => {
           }
           return summaryOf(run);
         });
-        // If n2 is killed after it decides, the master doesn't wait for it to rejoin, so the second outcome has no
-        // "back n2".
-        expect(outcomes).to.deep.equal([
-          'orderly, gone n2, back n2',
-          'orderly, gone n2',
-          'orderly',
-        ]);
+        expect(outcomes).to.deep.equal(['orderly, gone n2, back n2', 'orderly']);
       });
     }
 
