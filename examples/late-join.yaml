@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
-# n8 joins after all ten rumors have spread, and catches up by anti-entropy. The output says how long that took. Without
-# anti-entropy, n8 never gets them: try --set gossip.mode=spec
+# A node joins after all ten rumors have spread, and catches up by anti-entropy. Add --details to see how long that took.
+# Without anti-entropy, it never gets them: try --set gossip.mode=spec
 experiment: gossip
 nodes: { count: 8 }
 gossip: { mode: reliable, messages: { count: 10 } }
