@@ -81,6 +81,22 @@ describe('a hold fault', () => {
     expect([await verdictIf(true), await verdictIf(false)]).to.deep.equal(['pass', 'fail']);
   });
 
+  for (const [atMs, verdict] of [
+    [20, 'pass'],
+    [100, 'fail'],
+  ] as const)
+    it(`gives "${verdict}" if it starts at ${atMs} ms, outlasts the run, and a response was due at 60 ms`, async () => {
+      const code = `export default {
+        request(node, { id }) { node.state.id = id; node.after(110, 'ask'); node.after(200, 'give up'); },
+        timer: (node, name) => (name === 'ask' ? node.send('n2', 1) : node.answer(node.state, 1)),
+        message() {},
+      };`;
+      const protocol = { answerMs: 50, requests: [{ atMs: 10, node: 'n1', name: 'ping' }] };
+      const result = await run(inline(code, { protocol, faults: { schedule: [hold({ atMs })] } }));
+      expect(result.verdict, result.summary).to.equal(verdict);
+      expect(result.timing.runMs).to.be.below(600);
+    });
+
   it('is generated only by name, and ends in time for a run of fixed length', async () => {
     const code = `export default {
       state: () => ({ got: 0 }),
