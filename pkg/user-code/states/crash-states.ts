@@ -13,8 +13,6 @@ export interface CrashState extends LatestState {
 }
 
 export class CrashStates {
-  /** The state before the `start` handler, if the node may crash in it. */
-  initial: RecordedState | undefined;
   readonly #finished = new Map<Effect<unknown>, CrashState>();
   /** The crash points in the handler that's running. */
   readonly #open: (readonly [effect: Effect<unknown>, state: RecordedState])[] = [];
@@ -45,7 +43,7 @@ export class CrashStates {
   after(moment: CrashMoment<unknown>): CrashState | undefined {
     if (moment !== 'start') return this.#finished.get(moment);
     const [, first] = [...this.#finished].find(([effect]) => nodeActionOf(effect)) ?? [];
-    return first && { ...first, initial: this.initial };
+    return first && { ...first, neverActed: true };
   }
 }
 

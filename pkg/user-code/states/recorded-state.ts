@@ -49,7 +49,7 @@ export type StoredState = {
   /** See `LatestState`. */
   readonly finished?: Json;
   readonly before?: Json;
-  readonly initial?: Json;
+  readonly neverActed?: true;
 };
 
 /** @param variables The top-level variables that the node's handlers have changed. */
@@ -84,28 +84,28 @@ export interface LatestState {
    * handler, and `recorded` is its state afterward.
    */
   readonly before?: RecordedState | undefined;
-  /** If the node crashed before its first action, its state before the `start` handler made any assignment. */
-  readonly initial?: RecordedState | undefined;
+  /** Set if the node crashed in its `start` handler, before its first action. */
+  readonly neverActed?: true | undefined;
 }
 
 export function storeNodeState(
-  { recorded, finished, before, initial }: LatestState,
+  { recorded, finished, before, neverActed }: LatestState,
   variables: readonly string[],
 ): StoredState {
   return {
     ...toStoredState(recorded, variables),
     ...(finished && { finished: toStoredState(finished, []) }),
     ...(before && { before: toStoredState(before, []) }),
-    ...(initial && { initial: toStoredState(initial, []) }),
+    ...(neverActed && { neverActed }),
   };
 }
 
 export function readNodeState(stored: Readonly<Record<string, Json | undefined>>): LatestState {
-  const { finished, before, initial } = stored;
+  const { finished, before, neverActed } = stored;
   return {
     recorded: fromStoredState(stored),
     finished: isRecord(finished) ? fromStoredState(finished) : undefined,
     before: isRecord(before) ? fromStoredState(before) : undefined,
-    initial: isRecord(initial) ? fromStoredState(initial) : undefined,
+    neverActed: neverActed === true || undefined,
   };
 }

@@ -42,30 +42,6 @@ class Actor(Node):
 run(Actor)`,
 };
 
-/** Each node notes that it's done just before it emits an event and decides. */
-const EAGER = {
-  javascript: `export default {
-    state: () => ({ done: false }),
-    start(node) { node.state.done = true; node.emit('done', null); node.decide(1); },
-    checks: {
-      flag: ({ nodes }) => nodes.every(({ state, decided }) => state.done === decided),
-      events: ({ nodes, facts }) => facts.length === nodes.filter(({ decided }) => decided).length,
-    },
-  };`,
-  python: `
-class Eager(Node):
-    def __init__(self, event):
-        super().__init__(event)
-        self.done = False
-
-    def start(self, saved=None):
-        self.done = True
-        self.emit("done", None)
-        self.decide(1)
-
-run(Eager, checks={"flag": lambda run: all(node["state"]["done"] == node["decided"] for node in run["nodes"])})`,
-};
-
 /** For each activity, how many times to wait for it, and how many of the six actions then happen. */
 const STOPS: Record<(typeof NODE_ACTIVITIES)[number], readonly [number, number]> = {
   start: [1, 0],
@@ -105,16 +81,6 @@ describe('a fault that waits for an action', () => {
             expect(n3!.state['got']).to.equal(Number(after !== 'start'));
           },
         );
-
-  for (const language of ['javascript', 'python'] as const)
-    for (const engine of ['sim', 'tcp'] as const)
-      it(`doesn't blame a node for what it was about to do as it started (${language}, ${engine})`, async () => {
-        const schedule = [{ fault: 'crash', nodes: ['n1'], atMs: 0, after: 'start' }];
-        const experiment = experiments[language](EAGER[language], { faults: { schedule } });
-        const set = { 'protocol.f': 1, 'protocol.forMs': 200 };
-        const { verdict, summary } = await run(experiment as never, { engine, set });
-        expect(verdict, summary).to.equal('pass');
-      });
 
   for (const engine of ['sim', 'tcp'] as const) {
     it(`restarts a node whose decision would have ended the run (${engine})`, async () => {

@@ -1,0 +1,72 @@
+/** A node that crashes before its first action is neither blamed for what it was about to do, nor an excuse for others. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { run } from '../../../pkg/lab/index.ts';
+import { protocolExperiments } from '../../support/experiments/protocol-files.ts';
+
+/** Each node takes a share and announces it. The bug is that n7 takes too much. */
+const PROGRAMS = {
+  javascript: `
+    const total = (nodes) => nodes.reduce((sum, { state }) => sum + state.share, 0);
+    export default {
+      start(node) { node.state.share = node.id === 'n7' ? 100 : 1; node.emit('took', null); node.decide(1); },
+      checks: {
+        guarded: ({ nodes }) => nodes.every(({ state, decided }) => state === null || state.share > 0 === decided),
+        unguarded: ({ nodes }) => nodes.every(({ state, decided }) => state.share > 0 === decided),
+        events: ({ nodes, facts }) => facts.length === nodes.filter(({ state }) => state.share > 0).length,
+        'bug in the total': ({ nodes }) => (total(nodes) > 7 ? 'too much' : true),
+        'bug after a crash': ({ nodes, living }) => !nodes.some(({ dead }) => dead) || total(living) <= 7,
+      },
+      invariants: {
+        always: ({ nodes }) => nodes.every(({ state, decided }) => state.share > 0 === decided),
+        'bug at any time': ({ nodes }) => (total(nodes) > 7 ? 'too much' : true),
+      },
+    };`,
+  python: `
+class Taker(Node):
+    def start(self, saved=None):
+        self.share = 100 if self.id == "n7" else 1
+        self.decide(1)
+
+run(Taker, checks={
+    "guarded": lambda run: all(n["state"] is None or (n["state"]["share"] > 0) == n["decided"] for n in run["nodes"]),
+    "unguarded": lambda run: all((n["state"]["share"] > 0) == n["decided"] for n in run["nodes"]),
+    "bug in the total": lambda run: sum(n["state"]["share"] for n in run["nodes"]) <= 7,
+})`,
+};
+
+const crashing = (count: number, atMs = 0) => ({
+  nodes: { count: 7 },
+  'protocol.f': count,
+  'protocol.forMs': 200,
+  'faults.schedule': Array.from({ length: count }, (_, i) => ({
+    fault: 'crash',
+    nodes: [`n${i + 1}`],
+    atMs,
+    after: 'start',
+  })),
+});
+
+describe("a crash before a node's first action", () => {
+  const experiments = protocolExperiments();
+
+  for (const language of ['javascript', 'python'] as const)
+    for (const [engine, count] of [
+      ['sim', 1],
+      ['sim', 5],
+      ['tcp', 1],
+    ] as const)
+      it(`leaves only the real bugs if it hits ${count} of 7 nodes (${language}, ${engine})`, async () => {
+        const experiment = experiments[language](PROGRAMS[language]);
+        const { checks } = await run(experiment as never, { engine, set: crashing(count) });
+        expect(checks.map(({ name }) => name)).to.include('bug in the total');
+        for (const { name, verdict, detail } of checks)
+          expect(verdict, `${name}: ${detail}`).to.equal(name.startsWith('bug') ? 'fail' : 'pass');
+      });
+
+  it('asks for atMs: 0 if the node had already started', async () => {
+    const experiment = experiments.javascript('export default { start() {} };');
+    const { checks } = await run(experiment as never, { set: crashing(1, 5) });
+    expect(checks.find(({ name }) => name === 'faults')?.detail).to.include('atMs=0');
+  });
+});
