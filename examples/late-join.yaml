@@ -4,6 +4,6 @@
 # Without anti-entropy, it never gets them: try --set gossip.mode=spec
 experiment: gossip
 nodes: { count: 8 }
-gossip: { mode: reliable, messages: { count: 10 } }
+gossip: { mode: reliable, messages: { count: 10 }, settleMs: 15000 }
 faults:
   schedule: [{ fault: join, nodes: [n8], atMs: 2000 }]

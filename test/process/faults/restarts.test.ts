@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, type ExperimentInput } from '../../../pkg/lab/index.ts';
 import { longIf } from '../../support/effort.ts';
+import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { readTrace } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -186,12 +187,12 @@ describe('a node that joins', () => {
         );
 });
 
-const experiment = (fault: object) =>
+const experiment = (fault: object, ...more: object[]) =>
   ({
     experiment: 'protocol',
     nodes: { count: 3 },
     protocol: { file: join(REPO_ROOT, 'test/fixtures/joins/present.mjs'), settleMs: 200 },
-    faults: { schedule: [joinAt(100), { nodes: ['n2'], atMs: 101, ...fault }] },
+    faults: { schedule: [joinAt(100), { nodes: ['n2'], atMs: 101, ...fault }, ...more] },
   }) as ExperimentInput<'protocol'>;
 
 describe("a fault that comes while a newcomer's process is starting", () => {
@@ -208,5 +209,38 @@ describe("a fault that comes while a newcomer's process is starting", () => {
       expect(nodes[1]!.joinedMs).to.be.above(100);
       expect(nodes[1]).to.include({ fate: fault.fault === 'crash' ? 'crashed' : 'correct' });
       expect(exercised!.faults[fault.fault]).to.include({ effective: 1 });
+    });
+
+  it("isn't overtaken by a later fault on another of its nodes", async () => {
+    const both = { fault: 'restart', nodes: ['n1', 'n2'], forMs: 500 };
+    const crash = { fault: 'crash', nodes: ['n1'], atMs: 102 };
+    const { nodes } = await run(experiment(both, crash), { engine: 'tcp' });
+    expect(nodes.map(({ fate }) => fate)).to.deep.equal(['crashed', 'correct', 'correct']);
+  });
+});
+
+describe('a node that joins after another newcomer has crashed', () => {
+  const inline = inlineProtocols();
+
+  for (const engine of ['sim', 'tcp'] as const)
+    it(`hears of that node's join before its crash (${engine})`, async () => {
+      const code = `export default {
+        state: () => ({ heard: [] }),
+        start() {},
+        back(node, peer) { node.state.heard.push('back ' + peer); },
+        down(node, peer) { node.state.heard.push('down ' + peer); },
+      };`;
+      const faults = { schedule: [{ fault: 'join', nodes: ['n2', 'n3'] }] };
+      const fields = { nodes: { count: 3 }, protocol: { f: 1, settleMs: 50 }, faults };
+      const result = await run(inline(code, fields), {
+        engine,
+        async during(cluster) {
+          await cluster.join('n2');
+          await cluster.crash('n2');
+          await cluster.join('n3');
+          await cluster.until('state', ({ n3 }) => n3.heard.includes('down n2'));
+        },
+      });
+      expect(result).to.have.deep.nested.property('nodes[2].state.heard', ['back n2', 'down n2']);
     });
 });
