@@ -97,6 +97,19 @@ describe('a hold fault', () => {
       expect(result.timing.runMs).to.be.below(600);
     });
 
+  it("doesn't turn requests that never got a response into a pass by outlasting the run", async () => {
+    const code = `export default {
+      start(node) { node.after(50, 'beat'); },
+      timer(node) { node.broadcast(1); node.after(50, 'beat'); },
+      message() {},
+      request(node, request) { if (request.name === 'first') node.answer(request, 1); },
+    };`;
+    const requests = ['first', 'second'].map((name) => ({ atMs: 20, node: 'n1', name }));
+    const protocol = { answerMs: 100, forMs: 500, requests };
+    const result = await run(inline(code, { protocol, faults: { schedule: [hold()] } }));
+    expect(result.verdict, result.summary).to.equal('unknown');
+  });
+
   it('is generated only by name, and ends in time for a run of fixed length', async () => {
     const code = `export default {
       state: () => ({ got: 0 }),
