@@ -16,6 +16,15 @@ export class CrashStates {
   readonly #finished = new Map<Effect<unknown>, CrashState>();
   /** The crash points in the handler that's running. */
   readonly #open: (readonly [effect: Effect<unknown>, state: RecordedState])[] = [];
+  #firstStart: { readonly state: RecordedState | undefined } | undefined;
+
+  /**
+   * Call this before the `start` handler of a node that has saved nothing.
+   * @param state The state so far, if it's known.
+   */
+  beginFirstStart(state?: RecordedState): void {
+    this.#firstStart = { state };
+  }
 
   beginStep(): void {
     if (this.#finished.size > 0) this.#finished.clear();
@@ -42,8 +51,16 @@ export class CrashStates {
 
   after(moment: CrashMoment<unknown>): CrashState | undefined {
     if (moment !== 'start') return this.#finished.get(moment);
-    const [, first] = [...this.#finished].find(([effect]) => nodeActionOf(effect)) ?? [];
-    return first && { ...first, neverActed: true };
+    const effects = [...this.#finished.keys()];
+    const action = effects.find((effect) => nodeActionOf(effect) !== undefined);
+    const state = action && this.#finished.get(action);
+    if (action === undefined || state === undefined || this.#firstStart === undefined) return state;
+    // If the crash cut off no assignment, event, or decision, checks see the same node as before its start.
+    const isUntouched =
+      state.recorded === this.#firstStart.state &&
+      action === effects[0] &&
+      nodeActionOf(action) !== 'decide';
+    return isUntouched ? state : { ...state, neverActed: true };
   }
 }
 

@@ -84,7 +84,7 @@ export interface LatestState {
    * handler, and `recorded` is its state afterward.
    */
   readonly before?: RecordedState | undefined;
-  /** Set if the node crashed in its `start` handler, before its first action. */
+  /** Set if the node crashed before its first action, and its state may reflect what it was about to do. */
   readonly neverActed?: true | undefined;
 }
 

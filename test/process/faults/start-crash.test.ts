@@ -64,6 +64,58 @@ describe("a crash before a node's first action", () => {
           expect(verdict, `${name}: ${detail}`).to.equal(name.startsWith('bug') ? 'fail' : 'pass');
       });
 
+  /** Runs three nodes that should neither create nor lose coins, and crashes n1 at its start. */
+  async function verdictOnCoins(handlers: string, earlier: readonly object[] = []) {
+    const code = `export default {
+      state: () => ({ coins: 100 }),
+      message(node, coins) { node.state.coins += coins; },
+      ${handlers},
+      checks: {
+        coins({ nodes }) {
+          const total = nodes.reduce((sum, { state }) => sum + state.coins, 0);
+          return total <= 300 && total >= 100 * nodes.length;
+        },
+      },
+    };`;
+    const crash = { fault: 'crash', nodes: ['n1'], atMs: 30 * earlier.length, after: 'start' };
+    const set = { ...crashing(1), nodes: { count: 3 }, 'faults.schedule': [...earlier, crash] };
+    const { checks } = await run(experiments.javascript(code) as never, { engine: 'sim', set });
+    return checks.find(({ name }) => name === 'coins')?.verdict;
+  }
+
+  it('excuses the assignments that led up to the action', async () => {
+    const gives = `start(node) { if (node.id === 'n1') { node.state.coins -= 10; node.send('n2', 10); } }`;
+    expect(await verdictOnCoins(gives)).to.equal('pass');
+  });
+
+  it('excuses nothing if the node had changed nothing', async () => {
+    const mints = `start(node) { node.broadcast(0); }, down(node) { node.state.coins += 10; }`;
+    expect(await verdictOnCoins(mints)).to.equal('fail');
+  });
+
+  it('excuses nothing if the node had saved before a restart', async () => {
+    const mints = `start(node, saved) { node.state.life = (saved ?? 0) + 1; node.save(node.state.life); },
+      down(node) { node.state.coins += 10; }`;
+    const restart = { fault: 'restart', nodes: ['n1'], atMs: 20, forMs: 20 };
+    expect(await verdictOnCoins(mints, [restart])).to.equal('fail');
+  });
+
+  for (const [what, start, check] of [
+    ['an event', "node.emit('up', null); node.broadcast(0)", 'facts.length'],
+    ['a decision', 'node.decide(1)', 'nodes.filter(({ decided }) => decided).length'],
+  ])
+    it(`excuses ${what} that it cut off, even if the state hadn't changed`, async () => {
+      const code = `export default {
+        state: () => ({ isUp: true }),
+        start(node) { ${start}; },
+        message() {},
+        checks: { all: ({ nodes, facts }) => nodes.filter(({ state }) => state.isUp).length === ${check} },
+      };`;
+      const set = crashing(1);
+      const result = await run(experiments.javascript(code) as never, { engine: 'sim', set });
+      expect(result.verdict, result.summary).to.equal('pass');
+    });
+
   it('asks for atMs: 0 if the node had already started', async () => {
     const experiment = experiments.javascript('export default { start() {} };');
     const { checks } = await run(experiment as never, { set: crashing(1, 5) });
