@@ -174,15 +174,20 @@ describe('a node that joins', () => {
             expect(Math.min(...own.map(({ at }) => at))).to.be.within(joinedAt - 5, 60_000);
 
             // The Python fixture takes any late start for a restart.
-            const recovers = schedule.length > 1 || (/Python/.test(name) && joinedAt >= 400);
-            if (isPlanted && recovers)
+            const recoversAt = (atMs: number) =>
+              schedule.length > 1 || (/Python/.test(name) && atMs >= 400);
+            if (isPlanted && recoversAt(joinedAt))
               expect(JSON.stringify(checks)).to.include('The recovery failed');
             else if (name === 'averaging') expect(verdict, summary).to.not.equal('fail');
             else expect(verdict, summary).to.equal('pass');
 
             const again = await run(join(out, 'config.yaml'), { engine: 'sim' });
             if (engine === 'sim') expect(again.checks).to.deep.equal(checks);
-            else if (name !== 'averaging') expect(again.verdict, again.summary).to.equal(verdict);
+            else if (name !== 'averaging') {
+              // In the simulator, the join is on time.
+              const fails = isPlanted && recoversAt(schedule[0]!.atMs);
+              expect(again.verdict, again.summary).to.equal(fails ? 'fail' : 'pass');
+            }
           },
         );
 });
