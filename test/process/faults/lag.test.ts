@@ -146,8 +146,13 @@ describe('a TCP run on a slow machine', () => {
     expect(details).to.include('--max-old-space-size');
   });
 
-  it("waits for a restart that's scheduled just before the run ends", async () => {
-    const { verdict, details } = await runWith({ LAG_MS: '50' }, fixture('forget.yaml'));
+  it("waits for a restart that's due before the run ends, but finishes after it", async () => {
+    // The restart is due early enough that even a late master starts it in time.
+    const { verdict, details } = await runWith(
+      { LAG_MS: '50', BOOT_MS: '700' },
+      fixture('forget.yaml'),
+      'faults.schedule[0].atMs=300',
+    );
     expect(verdict, details).to.equal('fail');
     expect(details).to.include('n2 forgot');
   });
