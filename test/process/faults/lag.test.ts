@@ -146,16 +146,19 @@ describe('a TCP run on a slow machine', () => {
     expect(details).to.include('--max-old-space-size');
   });
 
-  it("waits for a restart that's due before the run ends, but finishes after it", async () => {
-    // The restart is due early enough that even a late master starts it in time.
-    const { verdict, details } = await runWith(
-      { LAG_MS: '50', BOOT_MS: '700' },
-      fixture('forget.yaml'),
-      'faults.schedule[0].atMs=300',
-    );
-    expect(verdict, details).to.equal('fail');
-    expect(details).to.include('n2 forgot');
-  });
+  for (const [late, delays] of Object.entries({
+    'the nodes are': { LAG_MS: '50' },
+    'the master is': { MASTER_LAG_MS: '60' },
+  }))
+    it(`waits for a restart that's scheduled just before the run ends, if ${late} late`, async () => {
+      const { verdict, details } = await runWith(
+        delays,
+        fixture('forget.yaml'),
+        'faults.schedule[0].forMs=148',
+      );
+      expect(verdict, details).to.equal('fail');
+      expect(details).to.include('n2 forgot');
+    });
 
   it("doesn't mistake a planned overload for lag", async () => {
     const file = experimentWith(
