@@ -23,6 +23,8 @@ interface Kind {
   readonly isCovered?: true;
   /** Whether n2 can join late. */
   readonly isOpen?: boolean;
+  /** How long n2 is down in the last stage. A run of fixed length needs time to spare for a slow restart. */
+  readonly downMs?: number;
 }
 
 const agreement = (fields: object, count = 5): Kind => ({
@@ -71,9 +73,14 @@ const KINDS: Readonly<Record<string, Kind>> = {
   },
   averaging: { ...averaging({ cycles: 10 }), last: 'averaged' },
   'averaging on a graph': { ...averaging({ topology: 'ring' }), isCovered: true },
-  membership: { experiment: { experiment: 'gossip', membership: {}, forMs: 4000 }, isOpen: true },
+  membership: {
+    experiment: { experiment: 'gossip', membership: {}, forMs: 4000 },
+    isOpen: true,
+    downMs: 600,
+  },
   broadcast: {
     experiment: { experiment: 'broadcast', broadcast: { rate: 20, loadMs: 400, recoveryMs: 300 } },
+    downMs: 50,
   },
   'a protocol that decides': protocol({ file }),
   'a protocol that responds': protocol({ file, requests }, 'answer'),
@@ -83,21 +90,21 @@ const KINDS: Readonly<Record<string, Kind>> = {
 
 const restart = (atMs: number, forMs: number) => ({ fault: 'restart', nodes: ['n2'], atMs, forMs });
 
-const STAGES = {
+const stages = (downMs = 1200) => ({
   'at the start': [restart(0, 400)],
   'in the middle': [restart(100, 400)],
   // The pause keeps the run going until n2 is down, and ends early enough for the others to finish without n2.
   'after it has finished': [
     { fault: 'pause', nodes: ['n4'], atMs: 0, forMs: 1100 },
-    restart(1000, 1200),
+    restart(1000, downMs),
   ],
-};
+});
 
 describe('a node that restarts', () => {
   const folder = temporaryFolders();
 
-  for (const [name, { experiment, last, isPlanted, isCovered }] of Object.entries(KINDS))
-    for (const [stage, schedule] of Object.entries(STAGES))
+  for (const [name, { experiment, last, isPlanted, isCovered, downMs }] of Object.entries(KINDS))
+    for (const [stage, schedule] of Object.entries(stages(downMs)))
       for (const engine of ['sim', 'tcp'] as const) {
         longIf(engine === 'tcp' && isCovered === true)(
           `${stage}, in ${name} (${engine})`,
