@@ -16,6 +16,12 @@ interface AnyChannel extends Receiver {
 /** The handlers for link events. They're called on a later turn of the event loop than the event itself. */
 type LinkEvents = Pick<LinkOwner, 'failed' | 'stallChanged'>;
 
+/** A pending call to `flushed`. */
+interface FlushWaiter {
+  readonly connectedOnly: boolean;
+  readonly finish: (isIdle: boolean) => void;
+}
+
 export class LinkTable implements LinkOwner, ChannelOwner {
   readonly limits: MeshLimits;
   readonly links = new Map<NodeId, Link>();
@@ -26,7 +32,7 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   /** Indexed by channel number. */
   readonly channels: (AnyChannel | undefined)[] = [];
   readonly #events: LinkEvents;
-  readonly #flushWaiters = new Set<() => void>();
+  readonly #flushWaiters = new Set<FlushWaiter>();
   #congestedCount = 0;
   #dirtyLinks: Link[] = [];
   #deferred: (() => void)[] = [];
@@ -75,23 +81,27 @@ export class LinkTable implements LinkOwner, ChannelOwner {
     return true;
   }
 
-  /** Waits until `isIdle` returns true. Resolves to false on timeout. */
+  /** Waits until `isIdle` returns true. Resolves to false on timeout, or if the links are closed first. */
   flushed(timeoutMs: number, connectedOnly: boolean): Promise<boolean> {
     if (this.isIdle(connectedOnly)) return Promise.resolve(true);
     return new Promise((resolve) => {
       const finish = (isIdle: boolean): void => {
         clearTimeout(timer);
-        this.#flushWaiters.delete(check);
+        this.#flushWaiters.delete(waiter);
         resolve(isIdle);
       };
-      const check = (): void => {
-        if (this.isIdle(connectedOnly)) finish(true);
-      };
+      const waiter = { connectedOnly, finish };
       const timer = setTimeout(() => finish(false), timeoutMs);
-      this.#flushWaiters.add(check);
+      this.#flushWaiters.add(waiter);
       this.flush();
       for (const link of this.links.values()) link.requestAck();
     });
+  }
+
+  /** Closes every link, and ends the waits for them, whose timers would otherwise keep the process alive. */
+  close(): void {
+    for (const { finish } of this.#flushWaiters) finish(false);
+    for (const link of this.links.values()) link.close();
   }
 
   linkTo(id: NodeId): Link | undefined {
@@ -131,7 +141,8 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   }
 
   progressed(link?: Link): void {
-    for (const call of this.#flushWaiters) call();
+    for (const { connectedOnly, finish } of this.#flushWaiters)
+      if (this.isIdle(connectedOnly)) finish(true);
     if (this.#flushWaiters.size > 0) link?.requestAck();
   }
 

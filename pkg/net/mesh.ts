@@ -241,7 +241,7 @@ export class Mesh {
   /**
    * Waits until all sent messages are delivered. Ignores peers that have failed, were removed, or never connected.
    * @param connectedOnly Whether to also ignore peers that are disconnected or that disconnect during the wait.
-   * @returns false on timeout.
+   * @returns false on timeout, or if the mesh closes first.
    */
   flushed(timeoutMs: number, connectedOnly = false): Promise<boolean> {
     return this.#table.flushed(timeoutMs, connectedOnly);
@@ -263,7 +263,7 @@ export class Mesh {
     this.#table.flush();
     const { closeMs } = this.#table.limits;
     await Promise.all([this.#listener.close(), this.#connections.end(closeMs)]);
-    for (const link of this.#table.links.values()) link.close();
+    this.#table.close();
   }
 
   #demandAdmissible(id: NodeId): void {
