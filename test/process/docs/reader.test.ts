@@ -64,4 +64,12 @@ describe("the checker for the manual's examples", () => {
       );
     });
   }
+
+  it('names the line of a command that never ends', async () => {
+    const page = join(folder(), 'page.md');
+    writeFileSync(page, block('sh', 'exec node -e "setInterval(() => {}, 1000)"'));
+    const reader = new Reader(folder(), { limitMs: 100 });
+    const problems = await reader.follow(relative(REPO_ROOT, page), true);
+    expect(problems.join('\n')).to.include('page.md:').and.to.include('Still running');
+  });
 });

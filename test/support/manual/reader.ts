@@ -21,20 +21,26 @@ import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { blocksOf, type Block } from '../documents.ts';
+import { quickOrLong } from '../effort.ts';
 import { REPO_ROOT } from '../repository.ts';
 import { missingLine } from './quotes.ts';
 
 const COPIED = ['cmd', 'config.yaml', 'dist/lib', 'dist/types', 'docs', 'examples', 'package.json'];
 
+/** This is shorter than Mocha's timeout, which wouldn't show the block that hangs or its output. */
+const BLOCK_MS_MAX = quickOrLong(480_000, 3_000_000);
+
 export class Reader {
   readonly #folder: string;
+  readonly #limitMs: number;
   readonly #saved = new Set<string>();
   /** The output of the most recent shell block, or undefined if that block didn't run. */
   #output: string | undefined;
 
   /** Turns an empty folder into a built copy of the repository, unless it's a project that has installed the package. */
-  constructor(folder: string, { isProject = false } = {}) {
+  constructor(folder: string, { isProject = false, limitMs = BLOCK_MS_MAX } = {}) {
     this.#folder = folder;
+    this.#limitMs = limitMs;
     if (isProject) return;
     for (const path of COPIED)
       cpSync(join(REPO_ROOT, path), join(folder, path), { recursive: true });
@@ -75,7 +81,15 @@ export class Reader {
       if (!child.killed && stopAt?.test(output) === true) child.kill('SIGINT');
     });
     return new Promise((resolve) => {
-      child.on('close', (code) => resolve({ code: child.killed ? 0 : code, output }));
+      const timer = setTimeout(() => {
+        resolve({ code: null, output: `${output}--- Still running after ${this.#limitMs} ms` });
+        child.kill();
+        child.stdout.destroy();
+      }, this.#limitMs);
+      child.on('close', (code) => {
+        clearTimeout(timer);
+        resolve({ code: child.killed ? 0 : code, output });
+      });
     });
   }
 
