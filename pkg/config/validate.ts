@@ -36,6 +36,7 @@ import { experimentSchema } from './schema.ts';
 import type { Experiment, KindName } from '../experiment/experiment.ts';
 import { isRecord, type UnknownRecord } from '../core/json.ts';
 import { TIME_MS_MAX } from '../experiment/schema/sections/values.ts';
+import { codeNamedIn } from './named-code.ts';
 
 /** `experiment` is present if and only if there are no problems. */
 export interface Validated {
@@ -195,7 +196,7 @@ export function checkConfig(
   ).map((problem) => ({ ...problem, path: writtenPath(problem.path, experiment) }));
 }
 
-/** Whether a fix removes the problem at a path without causing a new one. */
+/** Whether a fix removes the problem at a path without causing a new one, or replacing any of the user's code. */
 function solves(
   { settings }: FixOption,
   path: Path,
@@ -211,7 +212,8 @@ function solves(
     experiment,
   );
   const fixed = experimentSchema.safeParse(data).data;
-  if (fixed === undefined) return false;
+  if (fixed === undefined || codeNamedIn(fixed).length < codeNamedIn(experiment).length)
+    return false;
   const [before = [], after = []] = [experiment, fixed].map((each) =>
     ruleProblems(each, broken).map((problem) => pathText(problem.path)),
   );

@@ -7,6 +7,7 @@ import { type Path, isMapping, valueAt } from '../experiment/schema/problem.ts';
 import { withDependentDefaults } from './dependent-defaults.ts';
 import { setAt } from './overrides.ts';
 import { experimentSchema } from './schema.ts';
+import { withOmittedSettings } from '../experiment/omitted-settings.ts';
 
 /** For each setting that parsing filled in, the value that was written, or null if there was none. */
 type WrittenSettings = Readonly<Record<string, unknown>>;
@@ -14,7 +15,7 @@ type WrittenSettings = Readonly<Record<string, unknown>>;
 /** Returns a copy with its dependent defaults. For a sweep, `fromFiles.written` records how to undo every default. */
 export function withDefaults(written: unknown): unknown {
   const data = withDependentDefaults(written);
-  if (!isMapping(data) || !isMapping(data['sweep'])) return data;
+  if (!isMapping(data) || !isMapping(data['sweep'])) return withOmittedSettings(data, written);
   const { sweep: _, fromFiles, ...resolved } = experimentSchema.safeParse(data).data ?? {};
   const changes = Object.fromEntries([
     ...filledIn(written, resolved, []),

@@ -5,7 +5,7 @@
  */
 import { Random, pick } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
-import { swarm } from '../../pkg/lab/search/job.ts';
+import { swarm } from '../../pkg/lab/search/seed-experiment.ts';
 import { experimentOf } from '../support/experiments/simulate.ts';
 import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 import { withDependentDefaults } from '../../pkg/config/dependent-defaults.ts';

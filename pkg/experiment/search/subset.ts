@@ -14,7 +14,7 @@ import {
 import type { ScheduleEntry } from '../schema/schedule-entry.ts';
 import { regionsOf } from '../delays.ts';
 import type { CommonExperiment } from '../experiment.ts';
-import { isArray } from '../../core/json.ts';
+import { isArray, propertiesOf } from '../../core/json.ts';
 
 /**
  * Rewrites an experiment to list its nodes, their regions, and its Byzantine nodes by ID. Random streams are named
@@ -49,6 +49,7 @@ export function renumberNodes(config: CommonExperiment): object {
   const names = new Map(nodeIds(config).map((id, index) => [id, nodeId(`n${index + 1}`)] as const));
   const rename = (id: NodeId): NodeId => names.get(id) ?? id;
   const { liars, plan, schedule } = config.faults;
+  const { node: slow, ...scheduler } = propertiesOf(valueAt(config, ['faults', 'scheduler']));
   return {
     ...config,
     nodes: nodes.map((node, index) => ({ ...node, id: nodeId(`n${index + 1}`) })),
@@ -65,6 +66,9 @@ export function renumberNodes(config: CommonExperiment): object {
       ...(liars === undefined
         ? {}
         : { liars: { ...liars, nodes: byzantineIds(config).map(rename) } }),
+      ...(slow !== undefined && {
+        scheduler: { ...scheduler, node: rename(asNodeId(slow, 'node')) },
+      }),
     },
   };
 }

@@ -17,6 +17,8 @@ interface ShrinkOptions<K extends KindName> {
   /** Reports whether a valid experiment fails in the same way. Must be deterministic. */
   readonly fails: (config: ExperimentConfig<K>) => Promise<boolean>;
   readonly admits?: ((config: ExperimentConfig<K>) => boolean) | undefined;
+  /** Reductions to try before the kind's own. */
+  readonly reductions?: readonly Reduction<K>[];
   /** The maximum number of calls to `fails`, apart from a few at the end to renumber the nodes. */
   readonly triesMax: number;
   /** Aborting returns the smallest case found so far. */
@@ -38,6 +40,7 @@ export async function shrink<K extends KindName>({
   signal,
   width = 1,
   admits: isWanted = () => true,
+  reductions: first = [],
 }: ShrinkOptions<K>): Promise<ShrinkResult<K>> {
   let current = withExplicitNodes(config);
   let tries = 0;
@@ -74,7 +77,7 @@ export async function shrink<K extends KindName>({
   };
   for (let again = true; again;) {
     again = false;
-    for (const reduce of reductions) while (await step(reduce)) again = true;
+    for (const reduce of [...first, ...reductions]) while (await step(reduce)) again = true;
   }
   return { config: await withShortNames(current, fails, isWanted, width), tries };
 }

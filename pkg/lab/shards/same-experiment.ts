@@ -49,7 +49,9 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
       : [withoutPaths(before), withoutPaths(now.config)];
   const code = stored.code === undefined ? undefined : differingCode(stored.code, now.code);
   const clauses = [
-    differingSettings(a, b) ?? differingCombination(a, b),
+    differingSettings(a, b) ??
+      differingCombination(a, b) ??
+      (stored.build === OWN_VERSION ? differingOmissions(a, b) : undefined),
     code && `the code in ${code} is different`,
   ].filter((clause) => clause !== undefined);
   return clauses.length === 0 ? undefined : clauses.join(', and ');
@@ -131,6 +133,13 @@ function differingCombination(a: ExperimentConfig, b: ExperimentConfig): string 
   return field === undefined
     ? undefined
     : `some combinations have different settings${field && ` for ${field}`}`;
+}
+
+/** A search treats some defaults differently from the same values in a file. */
+function differingOmissions(a: ExperimentConfig, b: ExperimentConfig): string | undefined {
+  const [first = [], second = []] = [a, b].map(({ fromFiles }) => fromFiles?.omitted);
+  const all = [...first, ...second];
+  return settingsClause(all.filter((name) => first.includes(name) !== second.includes(name)));
 }
 
 function withoutPaths(config: ExperimentConfig): ExperimentConfig {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { experimentOf } from '../../../pkg/lab/search/job.ts';
+import { experimentOf } from '../../../pkg/lab/search/seed-experiment.ts';
 import { simulateAndSave } from '../../support/experiments/kept-runs.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import type { Drawn } from './draw.ts';

@@ -4,13 +4,19 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import Papa from 'papaparse';
-import { explore, run } from '../../../pkg/lab/index.ts';
+import { explore, type Result, run } from '../../../pkg/lab/index.ts';
 import { expectThrowsLabError } from '../../support/experiments/refusal.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { main } from '../../../pkg/cli/main.ts';
+import { saveRule, SYNC_BYZANTINE } from '../../support/agreement/custom-rules.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { captured } from '../../support/processes/capture.ts';
 
 const DISTRUST = join(REPO_ROOT, 'test/fixtures/verdicts/distrust');
+
+const WINDOW = join(REPO_ROOT, 'test/fixtures/searches/sliding-window.mjs');
 
 const exploreRule = (file: string) =>
   explore({
@@ -129,5 +135,79 @@ describe('a custom averaging rule', () => {
     );
     expect(verdict).to.equal('pass');
     expect(rounds[1]?.values).to.deep.equal({ n1: 1.5, n2: 2, n3: 2.5 });
+  });
+});
+
+const runWindow = (rule: object, trim = 1) =>
+  run({
+    experiment: 'agreement',
+    engine: 'sim',
+    seed: 1,
+    nodes: { count: 10 },
+    agreement: {
+      model: 'sync-graph',
+      f: 1,
+      edgeProbability: 0.25,
+      outsideModel: 'label',
+      rule: { file: WINDOW, settings: { window: 4, trim }, ...rule },
+    },
+    faults: { liars: { nodes: 1, strategy: 'constant', value: 2 } },
+  });
+
+const validityOf = ({ checks }: Result) => checks.find(({ name }) => name === 'validity')!;
+
+describe('a rule that averages over a sliding window', () => {
+  const folder = temporaryFolders();
+
+  it('fails validity with advice that makes it pass', async () => {
+    expectMentions(validityOf(await runWindow({})).advice ?? '', 'agreement.rule.remembers');
+    expect((await runWindow({ remembers: true })).verdict).to.equal('pass');
+  });
+
+  it("fails without advice if it doesn't trim, with or without remembers", async () => {
+    for (const rule of [{}, { remembers: true }])
+      expect(validityOf(await runWindow(rule, 0)))
+        .to.include({ verdict: 'fail' })
+        .and.not.have.property('advice');
+  });
+
+  it("says in the verdict that the range wasn't checked if it overshoots", async () => {
+    expectMentions(
+      (await runWindow({ overshoots: true }, 0)).summary ?? '',
+      'range',
+      "wasn't checked",
+    );
+    expect((await runWindow({ remembers: true })).summary).to.not.include("wasn't checked");
+    const args = [
+      '--config',
+      join(REPO_ROOT, 'examples/own-rule/middle.yaml'),
+      '--seed',
+      '1',
+      '--set',
+      'agreement.rule.overshoots=true',
+    ];
+    for (const command of [
+      ['sim', '--runs', '2', '--quiet'],
+      ['run', '--engine', 'sim', '--set', 'sweep.repeat=2'],
+    ]) {
+      const { out } = await captured(() =>
+        main('murmuration', [...command, ...args, '--out', folder()]),
+      );
+      expectMentions(out, 'PASS', 'range', "wasn't checked");
+    }
+  });
+
+  it("isn't confused with a rule without memory that leaves the previous round's range", async () => {
+    const file = saveRule(folder(), [
+      SYNC_BYZANTINE,
+      '(values, { round }) => (round === 2 ? 0.85 : values[0])',
+    ]);
+    const result = await run(file, {
+      engine: 'sim',
+      seed: 1,
+      set: { 'agreement.stop': { after: 5 } },
+    });
+    expectMentions(validityOf(result).detail, 'range of values in round 2');
+    expect(validityOf(result)).to.not.have.property('advice');
   });
 });

@@ -25,6 +25,26 @@ const protocolOf = (more: object) => ({
   protocol: { file: './code.mjs', forMs: 10, ...more },
 });
 
+const pauses = (forMs: number) => ({
+  experiment: 'gossip',
+  nodes: { count: 5 },
+  membership: { hideDeaths: true },
+  faults: {
+    schedule: [
+      { fault: 'crash', nodes: ['n1'], atMs: 1000 },
+      { fault: 'pause', nodes: ['n2'], atMs: 2000, forMs },
+    ],
+  },
+  sweep: { repeat: 3, 'nodes.count': [5, 6] },
+});
+
+const onRing = (swept: object) => ({
+  experiment: 'agreement',
+  nodes: { count: 8 },
+  agreement: { model: 'sync-graph', f: 0, topology: 'ring' },
+  sweep: { repeat: 2, ...swept },
+});
+
 describe('missing values', () => {
   const temporary = temporaryFolders();
 
@@ -48,7 +68,7 @@ describe('missing values', () => {
     };
     const textOf = async (...args: string[]): Promise<string> =>
       (await svgOf(...args)).replaceAll(/(?:<[^>]*>|\s)+/g, ' ');
-    return { table: printed.out, rowsOf, svgOf, textOf };
+    return { folder: out, table: printed.out, rowsOf, svgOf, textOf };
   }
 
   it("leave a run without an outage out of a detector's statistics", async () => {
@@ -92,6 +112,47 @@ describe('missing values', () => {
     expect(await textOf('--y', 'detectionMs'))
       .to.include('no mean')
       .and.not.include('applies');
+  });
+
+  it('are counted in the table and the figure if they are outages that nobody suspected', async () => {
+    const brief = await runWith(pauses(100));
+    expect(brief.rowsOf('sweep.csv')[0]).to.include({
+      'unsuspectedOutages.mean': '1',
+      'firstSuspicionMs.count': '3',
+    });
+    expect(brief.table).to.include('Unsuspected');
+    expectMentions(await brief.textOf('--y', 'firstSuspicionMs'), '3 unsuspected outages');
+    const long = await runWith(pauses(8000));
+    expect(long.table).to.not.include('Unsuspected');
+    expect(await long.textOf('--y', 'firstSuspicionMs')).to.not.include('unsuspected');
+  });
+
+  it("don't break up a curve whose graphs share a label, which only graphs of different sizes can", async () => {
+    const graphs = [
+      [4, 'line'],
+      [6, 'line'],
+      [4, 'ring'],
+      [6, 'star'],
+    ];
+    const { textOf, folder } = await runWith({
+      experiment: 'gossip',
+      nodes: { count: 4 },
+      gossip: { mode: 'push-pull', topology: 'line' },
+      sweep: { repeat: 2, 'nodes.count, gossip.topology': graphs },
+    });
+    const axes = ['--y', 'rounds', '--x', 'count', '--curves', 'topology'];
+    const text = await textOf(...axes, '--label', 'ring=mine', '--label', 'star=mine');
+    expect(text.match(/mine/g)?.length).to.equal(text.match(/\bline\b/g)?.length);
+    const { err } = await murmuration('report', folder, '--to', 'svg', '--label', 'ring=line');
+    expectMentions(err, 'same label');
+  });
+
+  it('give way to the final spread in a sweep of fixed length', async () => {
+    const fixed = await runWith(onRing({ 'agreement.stop.after': [3, 6] }));
+    const spread = Number(fixed.rowsOf('sweep.csv')[0]!['finalSpread.mean']);
+    expectMentions(fixed.table, 'Final spread', spread);
+    expect(await fixed.textOf('--figure', '1')).to.include('Final spread');
+    expect((await runWith(onRing({ 'nodes.count': [4, 5] }))).table).to.not.include('Final spread');
   });
 
   it('leave a combination without a mean if a short outage went unsuspected', async () => {

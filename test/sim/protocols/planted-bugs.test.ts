@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { experimentOf } from '../../../pkg/lab/search/job.ts';
+import { experimentOf } from '../../../pkg/lab/search/seed-experiment.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { quickOrLong } from '../../support/effort.ts';

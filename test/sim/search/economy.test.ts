@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { run } from '../../../pkg/lab/index.ts';
-import { experimentOf } from '../../../pkg/lab/search/job.ts';
+import { experimentOf } from '../../../pkg/lab/search/seed-experiment.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { leanOf, simRunner, type Trial } from '../../../pkg/lab/search/trial.ts';

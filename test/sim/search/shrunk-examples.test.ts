@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { expect } from 'chai';
 import { describe } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { experimentOf } from '../../../pkg/lab/search/job.ts';
+import { experimentOf } from '../../../pkg/lab/search/seed-experiment.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { failureOf, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { asRecord } from '../../../pkg/wire/schema.ts';

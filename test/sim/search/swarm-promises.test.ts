@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import type { ProtocolConfig } from '../../../pkg/kinds/protocol/schema.ts';
 import { run, search } from '../../../pkg/lab/index.ts';
-import { experimentOf } from '../../../pkg/lab/search/job.ts';
+import { experimentOf } from '../../../pkg/lab/search/seed-experiment.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';

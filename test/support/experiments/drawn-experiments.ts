@@ -2,7 +2,7 @@
 import { Random, pick } from '../../../pkg/core/random.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { validate } from '../../../pkg/config/validate.ts';
-import { swarm } from '../../../pkg/lab/search/job.ts';
+import { swarm } from '../../../pkg/lab/search/seed-experiment.ts';
 import { experimentOf } from './simulate.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 

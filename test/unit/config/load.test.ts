@@ -25,6 +25,7 @@ describe('loadConfig', () => {
     expect(loadConfig({ file: 'runs/my lab.yaml', text: SMALL })).to.deep.equal({
       name: 'my-lab',
       experiment: 'agreement',
+      fromFiles: { notes: [], omitted: ['agreement.maxRounds'] },
       engine: 'tcp',
       nodes: { count: 3, inputs: [1, 2, 3], ip: '127.0.0.1' },
       agreement: {

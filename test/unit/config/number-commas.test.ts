@@ -43,7 +43,7 @@ describe('a comma inside a number', () => {
     it(`is treated as a list separator, without a warning, in ${JSON.stringify(list)}`, () => {
       const config = loadConfig({ file: 'x.yaml', text: withInputs(list) });
       expect(config.nodes).to.deep.include({ inputs });
-      expect(config.fromFiles).to.equal(undefined);
+      expect(config.fromFiles?.warnings).to.equal(undefined);
     });
   }
 

@@ -6,6 +6,7 @@ import { resolveDraws, toYaml } from '../../../pkg/config/resolved.ts';
 import { byzantineIds, nodeAddresses } from '../../../pkg/experiment/schema/nodes.ts';
 import { type AgreementConfig, inputsOf } from '../../../pkg/kinds/agreement/schema.ts';
 import { agreementConfig, expectIssues, SMALL } from '../../support/experiments/config.ts';
+import { withoutOmittedSettings } from '../../../pkg/experiment/omitted-settings.ts';
 
 const load = (text: string, file = 'x.yaml'): AgreementConfig => agreementConfig({ file, text });
 
@@ -61,7 +62,7 @@ describe('toYaml', () => {
       expect(inputsOf(again)).to.deep.equal(drawn.inputs);
       expect(again.faults.plan).to.deep.equal(drawn.crashes);
       expect({ ...again, seed: 0, nodes: 0, faults: 0 }).to.deep.equal({
-        ...config,
+        ...withoutOmittedSettings(config),
         seed: 0,
         nodes: 0,
         faults: 0,

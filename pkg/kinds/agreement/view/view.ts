@@ -14,7 +14,7 @@ import { resultResolution } from './resolution.ts';
 import { digitsFor } from '../../../core/digits.ts';
 import { ownField, type Json } from '../../../core/json.ts';
 import { truncate, hangingIndent, formatSignificant } from '../../../experiment/view/text.ts';
-import type { AgreementConfig } from '../schema.ts';
+import { type AgreementConfig, uncheckedRange } from '../schema.ts';
 import type { RunEvent } from '../../../experiment/run-event.ts';
 import { phaseLines } from '../../../experiment/view/run-progress.ts';
 import { AGREEMENT_FACTS } from '../../../algorithms/agreement/facts.ts';
@@ -22,6 +22,12 @@ import { namesOrCount } from '../../../experiment/view/fault-text.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { NODES_SHOWN, shareOf, titledLines } from '../../outcome-text.ts';
 import { verdictOfCheck } from '../../../checkers/check.ts';
+
+function summaryOf(result: AgreementResult): string {
+  const { config } = result;
+  const caveat = config.experiment === 'agreement' ? uncheckedRange(config) : undefined;
+  return [agreementSentence(result), caveat ?? []].flat().join('; ');
+}
 
 /** Summarizes the outcome in one sentence. It says "agreed" only if the `epsilon-agreement` check passed. */
 function agreementSentence(result: AgreementResult): string {
@@ -234,7 +240,7 @@ export const agreementView: KindView<'agreement'> = {
     };
   },
   outcomeLines: nodeLines,
-  summary: agreementSentence,
+  summary: summaryOf,
   figures: agreementFigures,
   extraLines: graphLines,
 };

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { swarm } from '../../../../../pkg/lab/search/job.ts';
+import { swarm } from '../../../../../pkg/lab/search/seed-experiment.ts';
 import { agreementConfig } from '../../../../support/experiments/config.ts';
 
 /** A hash of what version 0.2.0 generates for seeds 1 to 200. Users have saved seeds, so this must never change. */
