@@ -10,6 +10,7 @@ import type { AgreementResult } from '../../../pkg/kinds/agreement/result.ts';
 import type { GossipResult } from '../../../pkg/kinds/gossip/result-format.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { withoutOmittedSettings } from '../../../pkg/experiment/omitted-settings.ts';
 
 const UNIFORM = { uniform: { min: 0, max: 1 } };
 const load = (sections: object) =>
@@ -136,8 +137,10 @@ describe('a fault that targets zero nodes', () => {
 
   it('is equivalent to omitting the fault', () => {
     expect(
-      load({ agreement: { f: 1 }, faults: { liars: { nodes: 0 }, schedule: [none] } }),
-    ).to.deep.equal(load({ agreement: { f: 1 } }));
+      withoutOmittedSettings(
+        load({ agreement: { f: 1 }, faults: { liars: { nodes: 0 }, schedule: [none] } }),
+      ),
+    ).to.deep.equal(withoutOmittedSettings(load({ agreement: { f: 1 } })));
   });
 
   it("doesn't shift the index reported in an error about a later schedule entry", () => {

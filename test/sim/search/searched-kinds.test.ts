@@ -246,8 +246,8 @@ describe('every experiment type', () => {
         .filter(([of]) => of === 'all' || of === `\`${kind}\``)
         .map(([, metric]) => metric);
       expect(documented).to.include.members(search.metrics.map(({ name }) => `\`${name}\``));
-      const shown = search.table.columns.map(({ metric }) => metric);
-      expect(search.metrics.map(({ name }) => name)).to.include.members(shown);
+      const [, section = ''] = read('docs/reference/results.md').split('\n## Metrics');
+      for (const { metric } of search.table.columns) expect(section).to.include(`\`${metric}\``);
     });
   }
 });

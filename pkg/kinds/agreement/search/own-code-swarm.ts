@@ -8,7 +8,7 @@ import { honestIds, nodeIds } from '../../../experiment/schema/nodes.ts';
 import { drawNodes } from '../../../experiment/single-faults.ts';
 import { MODEL_SUPPORT } from '../models/registry.ts';
 import { type AgreementConfig, inputsOf } from '../schema.ts';
-import { numberOf, withInputs } from './shrinking.ts';
+import { inputNumber, withInputs } from './shrinking.ts';
 
 export const OWN_CODE_LIMITS = 'other values of n and f, and inputs outside the range of yours';
 
@@ -36,7 +36,7 @@ function drawInputs(config: AgreementConfig, random: Random): readonly ValueJson
     'uniform' in given
       ? ids.map(() => random.uniform(given.uniform.min, given.uniform.max))
       : given;
-  const sorted = own.toSorted((a, b) => numberOf(a) - numberOf(b));
+  const sorted = own.toSorted((a, b) => inputNumber(a) - inputNumber(b));
   const [low = 0, high = 0] = [sorted[0], sorted.at(-1)];
   const isExact = arithmetic === 'rational' || MODEL_SUPPORT[model].isBinary === true;
   const pattern = pick(
@@ -47,7 +47,7 @@ function drawInputs(config: AgreementConfig, random: Random): readonly ValueJson
   return ids.map((id) => {
     if (id === lowest || id === highest) return id === lowest ? low : high;
     return pattern === 'uniform'
-      ? random.uniform(numberOf(low), numberOf(high))
+      ? random.uniform(inputNumber(low), inputNumber(high))
       : pick(pattern, random);
   });
 }
