@@ -6,6 +6,12 @@
 #   node cmd/run.js --config examples/broadcast.yaml
 #   node cmd/run.js --config examples/broadcast.yaml --set broadcast.variant=batched   # challenge 3e
 #   node cmd/run.js --config examples/broadcast.yaml --set engine=sim                  # run in the simulator
+#
+# To detect loss, the `topology` variant uses acknowledgments, and `flood` does nothing. The others attach a digest, or
+# summary, of the sender's values, which is much cheaper than acknowledgments.
+#
+# The built-in solutions keep their state in memory. After a restart, a node recovers values from its peers, but loses
+# any that it had acknowledged and not yet sent. Each node can resend only the latest 65,536 values.
 
 experiment: broadcast
 nodes: { count: 25 }

@@ -3,6 +3,9 @@
 //
 //   node cmd/run.js examples/slow-restart.yaml --quiet --secret-file runs/secret &
 //   node examples/cluster-status.mjs runs/latest runs/secret
+//
+// A program needs the master's port and the run's secret. For your own experiment, use launch scripts, or set
+// `master.port` and add `--secret-file`.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createDistribution } from 'murmuration';

@@ -9,6 +9,9 @@
 # Try: --set faults.liars.strategy=extreme       checkpoints that no honest node supports are ignored
 #      --set agreement.delphi.rho0=0.5           adds two levels of checkpoints and one round
 #      --set agreement.f=4                       rejected because the model requires n > 3f
+#
+# Delphi sends up to 50% more messages when the honest inputs differ, and the spread may not shrink in every round. With
+# `stop: rounds`, it runs four more rounds than the authors' implementation, because our proven bound is weaker.
 experiment: agreement
 nodes:
   count: 11

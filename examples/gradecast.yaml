@@ -5,6 +5,9 @@
 # first round shrinks the spread to f / (n - 2f), matching the proven bound, and the second shrinks it to 0.
 #   node cmd/run.js --config examples/gradecast.yaml
 # Try: --set agreement.arithmetic=rational   use exact fractions
+#
+# In general, if t_r nodes disrupt round r, R rounds leave at most (t_1 * ... * t_R)/(n - 2f)^R of the spread. Each
+# message holds up to n values.
 experiment: agreement
 nodes:
   count: 10

@@ -6,6 +6,17 @@
 #
 #   node cmd/run.js --config examples/graph.yaml
 #   node cmd/run.js --config examples/graph.yaml --set agreement.topology=ring  # rejected: one Byzantine node can split a ring
+#
+# Murmuration checks graphs of up to 18 nodes by exhaustive search. It can verify a larger graph in these cases:
+# - Some node can reach all the others, and f = 0.
+# - The graph is too dense to hold two isolated groups.
+# - More than 2f nodes have edges to and from every other node.
+# - The graph contains a circulant graph, in which each node sends to the next k around a circle, with k > 4f. That also
+#   settles the f-local condition (`agreement.fPer: neighbourhood`).
+#
+# Against Byzantine nodes, a single round might not reduce the spread. Suppose that however you split the honest nodes
+# in two, one group's influence reaches all of the other within L rounds. Then every L rounds leave at most 1 - 1/(2w^L)
+# of the spread, where w is the most values that a node averages. Real runs converge much faster.
 name: graph
 experiment: agreement
 seed: 1

@@ -19,6 +19,8 @@ for (let i = 0; i < 4; i++) nodes.push(await workers.status.spawn(address));
 console.log(`${await workers.census.count()} workers are running`);
 
 // Gossip changes a setting everywhere. The workers pass the message on, and recover it if it gets lost.
+// To repair losses, a node keeps up to 4,096 messages or 64 MiB per group for 60 seconds. If it uses more than 256
+// combinations of group and mode, it can deliver a message twice.
 const settings = {
   unit: 'fahrenheit',
   get() {
@@ -63,5 +65,11 @@ process.kill(pid, 'SIGKILL');
 while ((await workers.census.count()) === 4) await sleep(50);
 console.log(`${await workers.census.count()} workers are running`);
 console.log(`It's about ${Math.round(await workers.agreement.ask([], read, options))} degrees`);
+
+// If the worker came back, it would rejoin its groups and catch up on their changes, with three exceptions:
+// - The node only learns about the last 4,096 removals of services and members.
+// - If all of a group's nodes crash at once, their replacements get only the changes made by the program that spawns
+//   them.
+// - A replacement that you start manually responds with `ERR_NO_SERVICE` until the other nodes discover it.
 
 await workers.status.stop();

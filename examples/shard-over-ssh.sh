@@ -6,6 +6,10 @@
 # Each host needs a copy of the project, including the experiment, in ~/murmuration. The experiment must set `seed`, and
 # its path can't contain spaces. If SSH disconnects, the shards keep running on their hosts. Let them finish before you
 # run this script again, which resumes any unfinished shards.
+#
+# With Slurm, you don't need this script. Submit a job array (`--array=1-8`) from a shared folder, and run the sweep
+# with `--jobs 1 --shard $SLURM_ARRAY_TASK_ID/8 --out part-$SLURM_ARRAY_TASK_ID`. Make the merge job depend on
+# `afterany` rather than `afterok`, because a shard with a failed run exits with 1.
 experiment=${1:?Usage: shard-over-ssh.sh EXPERIMENT HOST...}
 shift
 

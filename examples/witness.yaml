@@ -7,6 +7,9 @@
 #   node cmd/run.js --config examples/witness.yaml
 # Try: --set faults.liars.strategy=witness-lies   Byzantine nodes misreport which values were delivered
 #      --set agreement.f=3                         rejected because 7 nodes tolerate at most two Byzantine nodes
+#
+# In each round, a node waits until it has every value that n - f nodes, called its witnesses, report having. Any two
+# nodes then share n - f values.
 experiment: agreement
 nodes:
   count: 7

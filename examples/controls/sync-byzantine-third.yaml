@@ -3,6 +3,10 @@
 # Must fail: with n = 3f, Byzantine nodes can keep the honest nodes apart forever by sending them different values.
 #
 #   node cmd/sim.js --config examples/controls/sync-byzantine-third.yaml --runs 1000
+#
+# To show the attack in a lecture, run it once, and then add `--set nodes.count=7` to defeat it:
+#
+#   node cmd/run.js --config examples/controls/sync-byzantine-third.yaml
 name: sync-byzantine-third
 experiment: agreement
 seed: 1

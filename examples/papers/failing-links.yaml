@@ -6,6 +6,9 @@
 #
 #   node cmd/run.js --config examples/papers/failing-links.yaml --out runs/links
 #   node cmd/murmuration.js report runs/links --to svg --y meanSquaredError --x-label round --out links.svg
+#
+# With `edgeProbability`, both directions of a link fail together. `network.loss` is a different model, in which each
+# direction fails separately and the weights don't adapt.
 
 experiment: agreement
 engine: sim

@@ -6,6 +6,9 @@
 #
 #   node cmd/run.js --config examples/papers/mixed-faults.yaml --out runs/mixed
 #   node cmd/murmuration.js report runs/mixed --to svg --y finalSpread --out mixed.svg
+#
+# To combine kinds of faults in your own experiment, set `outsideModel: label`, and write an attacker that acts
+# according to `self`, as mixed-faults.mjs does.
 
 experiment: agreement
 engine: sim

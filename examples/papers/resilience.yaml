@@ -4,6 +4,8 @@
 #
 #   node cmd/run.js --config examples/papers/resilience.yaml --out runs/resilience
 #   node cmd/murmuration.js report runs/resilience --to svg --y rounds --out resilience.svg
+#
+# To grow f with n, this sweeps `nodes.count` alone, and sets `agreement.f: max` and `faults.liars.nodes: f`.
 experiment: agreement
 engine: sim
 seed: 1

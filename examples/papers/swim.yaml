@@ -4,6 +4,15 @@
 #
 #   node cmd/run.js --config examples/papers/swim.yaml --out runs/swim
 #   node cmd/murmuration.js report runs/swim --to svg --y firstSuspicionMs --out swim.svg
+#
+# Each node monitors w others, where w = n - 1 with up to 11 nodes, and w is at most 10 in larger clusters. These
+# formulas assume at least five nodes:
+# - With random targets, a crashed node is first probed after 1/(1 - (1 - 1/w)^w) periods on average, or about 1.5. Our
+#   nodes probe in shuffled passes, so no target waits more than two passes. A closed connection triggers a probe at
+#   once, unless you set `membership.hideDeaths`.
+# - With loss rate q, a probe's two direct and three indirect pings to a live node all fail with probability
+#   (1 - (1 - q)^2)^2 (1 - (1 - q)^4)^3. That's 0.000002% at 1% loss, 0.006% at 5%, and 0.15% at 10%.
+# - Once C <= 3 other nodes confirm a suspicion, its timeout is 5 - 4 ln(C + 1)/ln 4 times the minimum.
 experiment: gossip
 engine: sim
 seed: 1
