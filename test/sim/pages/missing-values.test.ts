@@ -115,7 +115,7 @@ describe('missing values', () => {
   });
 
   it('are counted in the table and the figure if they are outages that nobody suspected', async () => {
-    const brief = await runWith(pauses(100));
+    const brief = await runWith(pauses(5));
     expect(brief.rowsOf('sweep.csv')[0]).to.include({
       'unsuspectedOutages.mean': '1',
       'firstSuspicionMs.count': '3',

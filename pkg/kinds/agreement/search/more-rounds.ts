@@ -5,7 +5,7 @@ import { toNumber } from '../../../core/rational.ts';
 import { isOmitted } from '../../../experiment/omitted-settings.ts';
 import { TIME_MS_MAX } from '../../../experiment/schema/sections/values.ts';
 import type { Retry, RunReader } from '../../../experiment/search/kind-search.ts';
-import { DEFAULT_STRATEGY } from '../../../faults/adversaries/names.ts';
+import { defaultStrategyFor } from '../usable-adversaries.ts';
 import type { AgreementConfig } from '../schema.ts';
 
 /** A rule that would need more than this many times the limit counts as stalled. */
@@ -41,7 +41,8 @@ export function withMoreRounds(
 }
 
 /** A single run has this attack too, so a search must give it the same verdict. */
-function hasDefaultAttack({ faults: { liars, scheduler, highSide } }: AgreementConfig): boolean {
-  const strategy = liars?.strategy ?? DEFAULT_STRATEGY;
-  return strategy === DEFAULT_STRATEGY && scheduler === undefined && highSide === undefined;
+function hasDefaultAttack({ agreement, faults }: AgreementConfig): boolean {
+  const { liars, scheduler, highSide } = faults;
+  const isUsual = liars === undefined || liars.strategy === defaultStrategyFor(agreement.model);
+  return isUsual && scheduler === undefined && highSide === undefined;
 }

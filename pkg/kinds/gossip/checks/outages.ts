@@ -30,6 +30,27 @@ export function nodeOutagesOf(history: GossipHistory, shortestMs: number): reado
     .toSorted((a, b) => a.from - b.from);
 }
 
+/**
+ * Counts the times that a node was paused or cut off while nobody tried to reach it. The timeline omits those faults,
+ * because they had no effect, but a detector that probes less often has more of them.
+ */
+export function unnoticedOutageCount(history: GossipHistory): number {
+  const { timeline } = history;
+  const known = nodeOutagesOf(history, 0);
+  const spans = timeline.scheduled.flatMap(({ action, nodes, from, to }) => {
+    const isUnplugged =
+      action.kind === 'partition' && action.direction === 'both' && nodes.length === 1;
+    return action.kind === 'pause' || isUnplugged ? nodes.map((id) => ({ id, from, to })) : [];
+  });
+  return [...groupBy(spans, ({ id }) => id).values()]
+    .flatMap((own) => mergeSpans(own, (first) => first))
+    .filter(
+      (span) =>
+        timeline.joinedAt(span.id) < span.from &&
+        !known.some((it) => it.id === span.id && overlaps(it, span)),
+    ).length;
+}
+
 /** A node that didn't respond to the master may still have reached its peers, so it doesn't count. */
 const isolationsOf = oncePerHistory(({ timeline, plan }: GossipHistory): readonly NodeSpan[] =>
   timeline.links
