@@ -30,6 +30,11 @@ export const PROTOCOL_IGNORED: readonly IgnoredSettings<ProtocolExperiment>[] = 
       faults.liars?.strategy === 'silent' && 'if the Byzantine strategy is silent',
   },
   {
+    paths: ['faults.liars.awaitRestart'],
+    when: ({ faults }) =>
+      faults.liars?.contradict !== true && 'unless faults.liars.contradict is true',
+  },
+  {
     paths: ['faults.liars.victims'],
     when: ({ faults }) =>
       !hasVictims(faults.liars?.strategy) &&

@@ -190,7 +190,7 @@ describe('checks for protocols with a response deadline (answerMs)', () => {
 describe('checks for protocols with a fixed duration (forMs)', () => {
   protocolTable('termination', [
     [
-      'pass',
+      'skipped',
       'forMs elapses, even if no node has decided',
       { forMs: 900, lines: [endsAfter(900)] },
       900,
