@@ -209,7 +209,7 @@ describe('vacuity detection', () => {
         'faults={schedule: [{fault: restart, nodes: [n2], atMs: 50, forMs: 100}]}',
       ],
       'restarts',
-      'protocol.settleMs',
+      'faults.schedule[0].forMs',
     ],
     [
       'a restart whose "after: save" trigger never fires',

@@ -62,12 +62,12 @@ describe('the linearizability check with unanswered requests', () => {
     expectMentions(finding.detail, 4, 7);
   });
 
-  it('passes a correct store whose run timed out, while the termination check suggests protocol.forMs', async () => {
+  it('passes a correct store whose run timed out, while the termination check suggests resending', async () => {
     const result = await run(protocol(SINGLE_COPY, partitioned()));
     expect(findingOf(result, 'linearizable').verdict).to.equal('pass');
     const termination = findingOf(result, 'termination');
     expect(termination).to.include({ verdict: 'fail', code: 'unanswered' });
-    expectMentions(termination.advice ?? '', 'protocol.forMs');
+    expect(termination.advice).to.include('send them again').and.not.include('forMs');
     expect((await run(protocol(SINGLE_COPY, partitioned({ forMs: 2000 })))).verdict).to.equal(
       'pass',
     );
