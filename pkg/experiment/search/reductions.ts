@@ -117,12 +117,20 @@ function* smallerF<C extends CommonExperiment>(config: C): Generator<C, void> {
   for (let f = 0; f < current; f++) yield restrictToNodes(config, keep, f);
 }
 
-/** Tries removing all schedule entries, then half of them, then a quarter, and so on down to a single entry. */
+/**
+ * Tries removing all schedule entries, then half of them, then a quarter, and so on down to a single entry. Joins stay,
+ * because a newcomer without its join would be a founder. They're removed along with their nodes.
+ */
 function* fewerEntries<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
-  for (let size = schedule.length; size >= 1; size = Math.floor(size / 2)) {
-    for (let from = 0; from < schedule.length; from += size) {
-      yield withSchedule(config, schedule.toSpliced(from, size));
+  const places = [...schedule.keys()].filter((place) => schedule[place]?.fault !== 'join');
+  for (let size = places.length; size >= 1; size = Math.floor(size / 2)) {
+    for (let from = 0; from < places.length; from += size) {
+      const removed = new Set(places.slice(from, from + size));
+      yield withSchedule(
+        config,
+        schedule.filter((_, place) => !removed.has(place)),
+      );
     }
   }
 }
@@ -133,7 +141,7 @@ function* smallerEntries<C extends CommonExperiment>(config: C): Generator<C, vo
   for (const [index, entry] of schedule.entries()) {
     const ids = nodesOfEntry(entry);
     for (const [place] of ids.entries()) {
-      if (ids.length === 1) break;
+      if (ids.length === 1 || entry.fault === 'join') break;
       yield withSchedule(
         config,
         schedule.with(index, { ...entry, nodes: ids.toSpliced(place, 1) }),

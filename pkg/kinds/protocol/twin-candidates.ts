@@ -4,10 +4,13 @@ import { nodeIds } from '../../experiment/schema/nodes.ts';
 import { affectedNodes, killEntries } from '../../experiment/schema/schedule-entry.ts';
 import type { ProtocolConfig } from './schema.ts';
 
-/** Excludes the nodes that the experiment crashes or places in a split by name, because those have to be honest. */
+/** Excludes the nodes that the experiment crashes, lets join, or places in a split by name, because those have to be honest. */
 export function twinCandidates(config: ProtocolConfig): readonly NodeId[] {
   const { plan = [], schedule } = config.faults;
-  const entries = [...killEntries(config), ...schedule.filter(({ fault }) => fault === 'twins')];
+  const entries = [
+    ...killEntries(config),
+    ...schedule.filter(({ fault }) => fault === 'twins' || fault === 'join'),
+  ];
   const { named } = affectedNodes(
     config,
     entries,

@@ -9,6 +9,7 @@ import { failureOf, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { asRecord } from '../../../pkg/wire/schema.ts';
 import { longIf, quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
+import { run as runExperiment, search, type ExperimentInput } from '../../../pkg/lab/index.ts';
 
 const run = simRunner(true);
 
@@ -22,6 +23,12 @@ const BUGS = {
   'examples/protocol/raft': ['log not saved', 'quorum', 'any log', 'stale read'],
   'examples/protocol/tendermint': ['no locks'],
   'examples/protocol/tombstones': ['grace'],
+};
+
+/** The bugs that need the recipe for rare bugs. No search finds the "promise not saved" bug in paxos. */
+const RARE_BUGS = {
+  'leader-lease': ['ticks', 'wall clock'],
+  raft: ['vote not saved', 'old terms'],
 };
 
 async function shrunkCase(path: string, bug: string) {
@@ -60,4 +67,20 @@ describe('shrunk test cases for the example protocols', function () {
       );
     }
   }
+
+  for (const [name, bugs] of Object.entries(RARE_BUGS))
+    for (const bug of bugs)
+      longIf(true)(`no longer fail once the rare "${bug}" bug in ${name} is fixed`, async () => {
+        const { failure } = await search(join(REPO_ROOT, `examples/protocol/${name}.yaml`), {
+          seed: 1,
+          swarm: true,
+          runs: 100,
+          screen: 20_000,
+          set: { 'protocol.settings.bug': bug, 'faults.random.waves': true },
+        });
+        const fixed = await runExperiment(failure!.experiment as ExperimentInput, {
+          set: { 'protocol.settings.bug': 'none' },
+        });
+        expect(fixed.verdict, fixed.summary).to.not.equal('fail');
+      });
 });
