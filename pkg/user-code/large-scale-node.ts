@@ -46,6 +46,7 @@ export class LargeScaleNodes {
       id: { get: () => cursor.self },
       self: { get: () => cursor.self },
       ids: { value: this.#view('ids') },
+      founders: { value: this.#view('ids') },
       up: { get: () => this.peers },
       peers: onFirstUse('peers', () => this.peers, this.#others),
       settings: onFirstUse('settings', () => toPlainData(settings, 'settings')),

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { During } from '../../../pkg/lab/index.ts';
+import { run as runLab, type During } from '../../../pkg/lab/index.ts';
 import { ENGINES, errorOf, expectPass, runIn } from '../../support/experiments/during.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -80,3 +80,24 @@ for (const engine of ENGINES)
       expectPass(await simulate(joinPath(out, 'config.yaml')));
     });
   });
+
+const fixture = (name: string) => joinPath(REPO_ROOT, 'test/fixtures/joins', name);
+
+describe('gossip with newcomers over TCP', () => {
+  it('lets a custom protocol reply to a newcomer', async () => {
+    const set = { 'nodes.count': 4, 'faults.random.joins': 2, forMs: 2500 };
+    const { checks } = await runLab(fixture('pull.yaml'), { engine: 'tcp', set });
+    expect(checks.find(({ name }) => name === 'no-errors')).to.include({ verdict: 'pass' });
+  });
+
+  it('has newcomers start the rumors once the founders have left', async () => {
+    const schedule = [
+      { fault: 'join', nodes: ['n3', 'n4'], atMs: 10 },
+      { fault: 'crash', nodes: ['n1', 'n2'], atMs: 900 },
+    ];
+    const gossip = { mode: 'spec', messages: { count: 4, perSecond: 0.9 } };
+    const set = { 'nodes.count': 4, gossip, faults: { schedule } };
+    const { nodes } = await runLab<'gossip'>(fixture('open.yaml'), { engine: 'tcp', set });
+    expect(nodes[2]!.published + nodes[3]!.published).to.equal(3);
+  });
+});

@@ -6,6 +6,7 @@ import {
   type GossipMeasures,
   type RumorMeasures,
   NO_COVERAGE,
+  unstartedField,
   withResidue,
 } from '../checks/measures.ts';
 import type { KindReport } from '../../../experiment/common-result.ts';
@@ -84,6 +85,7 @@ function rumorMeasures(history: LargeScaleHistory, plan: RumorsPlan): RumorMeasu
     : rumors.map(({ steps }) => steps.max);
   return {
     rumors: rumors.length,
+    ...unstartedField(plan, rumors.length),
     fanOut: isRoundBased(plan.mode)
       ? (plan.peersPerRound ?? 1)
       : fanOutOf(plan.fanOut, crowd.nodes),

@@ -18,7 +18,7 @@ export function viewSizeFigure({ plan, nodes, timeline }: GossipHistory): LinesF
   const actual = actualSizes(first, joined, timeline);
   return {
     kind: 'lines',
-    title: `The group started with ${count(first, 'node')}, and ended with ${actual.at(-1)?.[1]}`,
+    title: `The group started with ${count(first, 'node')}, and ${timeline.end === undefined ? 'now has' : 'ended with'} ${actual.at(-1)?.[1]}`,
     caption:
       'Each thin line is the number of members that one node knew of, including itself and those it suspected. The bold line is the number of running nodes.' +
       samplingNote(shown.length, joined.length, 'nodes'),

@@ -103,6 +103,7 @@ describe('buildResult for gossip', () => {
       measures: {
         rumors: {
           rumors: 2,
+          unstarted: 8,
           // The fan-out of ln 4 + 3 = 4.4 is capped at the number of peers.
           fanOut: 3,
           coverage: (3 / 4 + 1) / 2,
@@ -128,6 +129,7 @@ describe('buildResult for gossip', () => {
     expect(faults).to.deep.equal([]);
     expect(measures.rumors).to.deep.equal({
       rumors: 0,
+      unstarted: 10,
       fanOut: 3,
       coverage: null,
       residue: null,
