@@ -12,6 +12,7 @@ import { experimentOf } from '../../../pkg/lab/search/seed-experiment.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { byzantineIds } from '../../../pkg/experiment/schema/nodes.ts';
+import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 
 const fixture = (name: string): string => join(REPO_ROOT, 'test/fixtures/joins', `${name}.yaml`);
 const load = (name: string, ...sets: string[]) =>
@@ -112,5 +113,50 @@ describe('a Byzantine node that each seed picks', () => {
       byzantineIds(experimentOf({ config, swarm: false }, seed)),
     );
     expect([...new Set(picked)]).to.have.members(['n1', 'n4', 'n5', 'n6', 'n7']);
+  });
+});
+
+describe('a random join with protocol.settleMs', () => {
+  const inline = inlineProtocols();
+
+  it('can come after a timer that only changes the state', async () => {
+    const source = `export default {
+      state: () => ({ log: [1] }),
+      start(node) { if (node.founders.includes(node.id)) node.after(2000, 'trim'); else node.send('n1', 'ask'); },
+      timer(node) { node.state.log = []; },
+      message(node, log, from) { if (log === 'ask') node.send(from, node.state.log); else node.state.log = log; },
+      checks: { complete: ({ nodes }) => nodes[2].state.log.length === 1 },
+    };`;
+    const fields = {
+      nodes: { count: 3 },
+      protocol: { settleMs: 3000 },
+      faults: { random: { joins: 1 } },
+    };
+    const { failure } = await search(inline(source, fields), {
+      seed: 1,
+      runs: 50,
+      jobs: 1,
+      shrink: false,
+    });
+    expect(failure).to.include({ check: 'complete' });
+  });
+});
+
+const sizes = (churn: string) =>
+  SEEDS.map((seed) => {
+    const config = load(
+      'open',
+      'nodes.count=9',
+      `faults.random={partitions: 3, forMs: 500${churn}}`,
+    );
+    const { schedule } = planRun(config, seed);
+    return schedule.flatMap(({ action, nodes }) =>
+      action.kind === 'partition' ? nodes.length : [],
+    );
+  });
+
+describe('a random partition without joins', () => {
+  it('keeps its size when nodes leave', () => {
+    expect(sizes(', churn: {stayMs: 4000}')).to.deep.equal(sizes(''));
   });
 });
