@@ -69,6 +69,9 @@ export default {
       return chosen.size <= 1 || `The values from ${[...chosen].join(' and ')} were both chosen`;
     },
   },
+  sometimes: {
+    'a value is chosen': ({ nodes }) => nodes.some(({ state }) => state.chosen !== null),
+  },
 };
 
 function keep(node) {

@@ -29,6 +29,9 @@ export default {
       if (yes && no) return `${yes.id} committed, but ${no.id} aborted`;
     },
   },
+  sometimes: {
+    commit: ({ nodes }) => nodes.some(({ state }) => state.phase === 'commit'),
+  },
 };
 
 function finish(node, outcome) {

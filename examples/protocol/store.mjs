@@ -7,7 +7,7 @@ export default {
   // First, ask a majority for the latest value. Then store that value (for a read) or the new one on a majority.
   request(node, { id, name, args: { key, value } }) {
     const write = name === 'write' ? value : undefined;
-    node.state.open[id] = { id, key, write, newest: lookUp(node, key), replies: 1 };
+    node.state.open[id] = { id, key, write, newest: lookUp(node, key), replied: [node.self] };
     node.broadcast({ kind: 'ask', id, key });
   },
 
@@ -19,9 +19,11 @@ export default {
     }
     const operation = node.state.open[id];
     if (operation === undefined || operation.isStoring !== (kind === 'stored' || undefined)) return;
-    operation.replies += 1;
+    // Count senders instead of replies, because the network can duplicate a message.
+    if (operation.replied.includes(from)) return;
+    operation.replied.push(from);
     if (kind === 'tell' && isNewer(entry, operation.newest)) operation.newest = entry;
-    if (operation.replies * 2 <= node.ids.length) return;
+    if (operation.replied.length * 2 <= node.ids.length) return;
     if (kind === 'tell') store(node, operation);
     else finish(node, operation);
   },
@@ -44,7 +46,7 @@ function store(node, operation) {
     operation.newest = { turn, by: node.self, value: write };
   }
   operation.isStoring = true;
-  operation.replies = 1;
+  operation.replied = [node.self];
   keep(node, key, operation.newest);
   node.broadcast({ kind: 'store', id, key, entry: operation.newest });
 }
