@@ -76,8 +76,9 @@ export function isInstant(fault: unknown): boolean {
   return fault === 'crash' || fault === 'join';
 }
 
-/** The keys of a schedule entry that say when it applies. */
-const TIMES = ['atMs', 'atRound', 'whenDecided', 'forMs', 'after', 'latestMs', 'times', 'aimed'];
+/** The keys of a schedule entry that say when it applies, and those that tie it to what the nodes do. */
+const TIMES = ['atMs', 'atRound', 'whenDecided', 'forMs'];
+const TRIGGERS = ['after', 'times', 'latestMs', 'aimed'];
 
 /**
  * Reads an entry of `faults.schedule` that has no times and no random choices.
@@ -86,10 +87,20 @@ const TIMES = ['atMs', 'atRound', 'whenDecided', 'forMs', 'after', 'latestMs', '
 export function parseInjectedEntry(config: ExperimentConfig, given: unknown): UntimedFault {
   const entry = propertiesOf(given);
   const { fault, nodes = 'all', edges = [] } = entry;
-  const time = TIMES.find((key) => entry[key] !== undefined);
+  const [time, trigger] = [TIMES, TRIGGERS].map((keys) =>
+    keys.find((key) => entry[key] !== undefined),
+  );
   if (!INJECTABLE.some((kind) => kind === fault))
     throw new RangeError(
       `Pass an object whose "fault" is ${joinWords(INJECTABLE, 'or')}, such as { fault: "cut", edges: ["n1 <> n2"] }.`,
+    );
+  if (trigger !== undefined)
+    throw new RangeError(
+      `A fault with "${trigger}" has to be in faults.schedule, because an injected fault starts at once, between two steps.`,
+    );
+  if (fault !== 'cut' && entry['edges'] !== undefined)
+    throw new RangeError(
+      'Only a "cut" takes edges. List "nodes" instead, which affects all of their links.',
     );
   if (time !== undefined)
     throw new RangeError(`Remove "${time}". The fault starts now, and lasts until you heal it.`);
@@ -107,9 +118,20 @@ export function parseInjectedEntry(config: ExperimentConfig, given: unknown): Un
   if (parsed !== undefined)
     return { action: parsed.action, nodes: [...new Set(parsed.nodes)].toSorted(compareNodeIds) };
   const issues = problems.map(({ path, message }) =>
-    describeIssue({ path: pathText(path).replace(/^faults\.schedule\[0\]\.?/, ''), message }),
+    describeIssue({
+      path: pathText(path).replace(/^faults\.schedule\[0\]\.?/, ''),
+      message: withoutTimes(message),
+    }),
   );
   throw new RangeError(issues.join(' '));
+}
+
+/** Removes the keys that only a schedule accepts from a message that lists the valid keys. */
+function withoutTimes(message: string): string {
+  return message.replaceAll(
+    new RegExp(`, (?:${[...TIMES, ...TRIGGERS].join('|')})(?=[,.]|$)`, 'g'),
+    '',
+  );
 }
 
 /**

@@ -34,7 +34,7 @@ for (const [runner, args] of Object.entries(RUNNERS))
           NO_COLOR: '1',
         };
         const { stdout } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
-        expect(stdout).to.match(/2 passing[^]*2 failing|pass 2\n.*fail 3/);
+        expect(stdout).to.match(/3 passing[^]*2 failing|pass 3\n.*fail 3/);
         expect(stdout).to.include('✔ passes');
         expectMentions(stdout, 'nothing awaited it', 'seed: 7', '"one leader"');
         expect(stdout).to.not.match(/Caused by: *$/m);
