@@ -11,6 +11,7 @@ export interface Probe {
   readonly forMs?: number | null;
   readonly requests?: readonly object[];
   readonly network?: object;
+  readonly settings?: object;
   readonly faults?: { readonly random?: object; readonly liars?: { readonly strategy?: string } };
   /** The model checker's limits on faults. */
   readonly bounds?: object;
@@ -34,7 +35,7 @@ export default {
 
 export function probeFields(probe: Probe, tool: 'sim' | 'explore'): InlineFields {
   const { n = 3, f = 0, forMs = 1000, requests, network, faults = {} } = probe;
-  const settings = { isSim: tool === 'sim' };
+  const settings = { ...probe.settings, isSim: tool === 'sim' };
   return {
     protocol: { f, twice: false, settings, ...(forMs && { forMs }), ...(requests && { requests }) },
     nodes: { inputs: Array.from({ length: n }, (_, i) => 10 * (i + 1)) },
