@@ -60,6 +60,19 @@ describe('a hold fault', () => {
     });
   }
 
+  it('keeps an ordered link in order when the shorter of two holds ends', async () => {
+    const holds = [hold({ share: 0.5 }), hold({ share: 0.5, forMs: 300 })];
+    const [, n2] = await listen('sim', holds, { ordered: true });
+    expect(n2!.heard).to.deep.equal(NUMBERS);
+  });
+
+  it('counts the messages that it still holds when the run ends as received', async () => {
+    const fields = { protocol: { forMs: 100 }, faults: { schedule: [hold()] } };
+    const { nodes, traffic } = await run<'protocol'>(inline(LISTENER, fields) as never);
+    expect(nodes[1]!.state).to.deep.include({ heard: [] });
+    expect(traffic).to.include({ sent: 20, received: 20 });
+  });
+
   it("doesn't wake a paused node, and loses what a restarted node's old process would have gotten", async () => {
     const pause = { fault: 'pause', nodes: ['n2'], atMs: 100, forMs: 700 };
     const restart = { fault: 'restart', nodes: ['n3'], atMs: 100, forMs: 10 };

@@ -101,4 +101,14 @@ describe('swarm testing of a custom protocol', () => {
       const finding = checks.find(({ name }) => name === 'termination');
       expect([finding?.verdict, finding?.vacuous === true]).to.deep.equal([verdict, isVacuous]);
     });
+
+  it("doesn't count a run as vacuous if a crash loses one request and another is still open", async () => {
+    const requests = ['n1', 'n2'].map((node) => ({ atMs: 10, node, name: 'ping' }));
+    const protocol = { answerMs: 150, forMs: 100, requests };
+    const faults = { schedule: [{ fault: 'restart', nodes: ['n1'], atMs: 20, forMs: 5 }] };
+    const { checks } = await run(inline('export default { request() {} };', { protocol, faults }));
+    const finding = checks.find(({ name }) => name === 'termination');
+    expectMentions(finding?.detail ?? '', 'lost', 'deadline');
+    expect([finding?.verdict, finding?.vacuous === true]).to.deep.equal(['unknown', false]);
+  });
 });
