@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
+import { setImmediate as turn } from 'node:timers/promises';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { LabError } from '../../../pkg/core/errors.ts';
@@ -10,6 +12,7 @@ import type { MeshOptions } from '../../../pkg/net/mesh-options.ts';
 import type { SecurityMode } from '../../../pkg/net/security-mode.ts';
 import { RawPeer } from '../../support/network/raw-peer.ts';
 import { TestNode, closeNodes } from '../../support/network/test-node.ts';
+import { VirtualTimeouts } from '../../support/virtual-timeouts.ts';
 
 const NOW = millis(0);
 const GARBAGE = Uint8Array.of(0, 0xc1, 0xc1);
@@ -92,28 +95,30 @@ const CASES: readonly { mode: SecurityMode; plain: string; replayed: string; hal
 describe('Mesh, when an unauthenticated client keeps resending its "hello" frame', () => {
   afterEach(closeNodes);
 
-  it('still closes the connection at the handshake timeout', async () => {
-    const friend = await open('n1', 'auth');
-    const node = await open('n2', 'auth', { handshakeMs: 100 });
-    const { server, heard, ends } = await tap(() => node.mesh.address.port);
-    friend.dial(node, portOf(server));
-    await node.untilEvent('up n1');
-    const [hello = Buffer.alloc(0)] = heard;
-    const stranger = connect(node.mesh.address.port, '127.0.0.1');
-    const greeting = setInterval(() => stranger.write(hello), 20);
-    await new Promise((resolve) =>
-      stranger
-        .on('error', () => {})
-        .on('close', resolve)
-        .resume(),
-    );
-    clearInterval(greeting);
-    await node.until(() => node.turnedAway.length === 1, 'its end');
-    expect(node.turnedAway).to.deep.equal(['ERR_HANDSHAKE_TIMEOUT']);
-    await closeNodes();
-    for (const end of ends) end.destroy();
-    await new Promise((resolve) => server.close(resolve));
-  });
+  it('still closes the connection at the handshake timeout', () =>
+    VirtualTimeouts.during(async (time) => {
+      const friend = await open('n1', 'auth');
+      const node = await open('n2', 'auth', { handshakeMs: 100 });
+      const { server, heard, ends } = await tap(() => node.mesh.address.port);
+      friend.dial(node, portOf(server));
+      await node.untilEvent('up n1');
+      const [hello = Buffer.alloc(0)] = heard;
+      const stranger = connect(node.mesh.address.port, '127.0.0.1');
+      const closed = new Promise((resolve) => stranger.on('error', () => {}).on('close', resolve));
+      // The timeout is doubled for a client that has sent a frame.
+      for (let ms = 0; ms < 2 * 100; ms += 20) {
+        stranger.write(hello);
+        await once(stranger, 'data');
+        time.advance(20);
+        await turn();
+      }
+      await closed;
+      await node.until(() => node.turnedAway.length === 1, 'its end');
+      expect(node.turnedAway).to.deep.equal(['ERR_HANDSHAKE_TIMEOUT']);
+      await closeNodes();
+      for (const end of ends) end.destroy();
+      await new Promise((resolve) => server.close(resolve));
+    }));
 });
 
 for (const { mode, plain, replayed, halfOpen } of CASES) {
@@ -167,22 +172,27 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       await served(friend, node);
     });
 
-    it('limits the number of half-open connections', async () => {
-      const unauthenticatedMax = 8;
-      const [friend, node] = await pair(mode, { unauthenticatedMax, handshakeMs: 300 });
-      const calls = Array.from({ length: 40 }, () => say(node, halfOpen));
-      const busy = (): number => node.turnedAway.filter((code) => code === 'ERR_BUSY').length;
-      await node.until(
-        () => busy() === 40 - unauthenticatedMax,
-        'refusals of all that are too many',
-      );
-      expect(node.turnedAway.length).to.equal(40 - unauthenticatedMax);
-      await served(friend, node);
-      await Promise.all(calls);
-      await node.until(() => node.turnedAway.length === 40, 'the others, in time');
-      const late = node.turnedAway.filter((code) => code === 'ERR_HANDSHAKE_TIMEOUT').length;
-      expect(late).to.equal(unauthenticatedMax);
-    });
+    it('limits the number of half-open connections', () =>
+      VirtualTimeouts.during(async (time) => {
+        const unauthenticatedMax = 8;
+        const [friend, node] = await pair(mode, { unauthenticatedMax, handshakeMs: 300 });
+        const calls = Array.from({ length: 40 }, () => say(node, halfOpen));
+        const busy = (): number => node.turnedAway.filter((code) => code === 'ERR_BUSY').length;
+        await node.until(
+          () => busy() === 40 - unauthenticatedMax,
+          'refusals of all that are too many',
+        );
+        expect(node.turnedAway.length).to.equal(40 - unauthenticatedMax);
+        await served(friend, node);
+        // The timeout is doubled for a client that has sent a frame.
+        time.advance(300);
+        await turn();
+        time.advance(300);
+        await Promise.all(calls);
+        await node.until(() => node.turnedAway.length === 40, 'the others, in time');
+        const late = node.turnedAway.filter((code) => code === 'ERR_HANDSHAKE_TIMEOUT').length;
+        expect(late).to.equal(unauthenticatedMax);
+      }));
 
     it('admits a legitimate peer while a flood keeps every handshake slot full', async () => {
       const node = await open('n2', mode, { unauthenticatedMax: 32, handshakeMs: 60_000 });

@@ -6,6 +6,8 @@ import { millis } from '../../../pkg/core/ids.ts';
 import { FRAME } from '../../../pkg/net/frames.ts';
 import { HEADER_BYTES, writeHeader } from '../../../pkg/wire/frame.ts';
 import { TestNode, closeNodes } from '../../support/network/test-node.ts';
+import { until } from '../../support/processes/lab-process.ts';
+import { VirtualTimeouts } from '../../support/virtual-timeouts.ts';
 
 const frame = (type: number, text: string): Buffer => {
   const bytes = Buffer.alloc(HEADER_BYTES + text.length);
@@ -31,13 +33,16 @@ function call(node: TestNode, bytes: Uint8Array): { socket: Socket; over: Promis
 describe('Mesh, when an unauthenticated client connects', () => {
   let node: TestNode;
   let friend: TestNode;
+  let time: VirtualTimeouts;
+  afterEach(() => time.restore());
   beforeEach(async () => {
+    time = new VirtualTimeouts();
     node = (
       await TestNode.open('n2', { limits: { handshakeMs: 100, unauthenticatedMax: 3 } })
     ).bind();
     friend = (await TestNode.open('n1')).bind();
     friend.dial(node);
-    await friend.untilEvent('up n2');
+    await Promise.all([friend.untilEvent('up n2'), node.untilEvent('up n1')]);
   });
   afterEach(async () => {
     // The legitimate peer must still be able to send, regardless of what the other client did.
@@ -89,7 +94,10 @@ describe('Mesh, when an unauthenticated client connects', () => {
   }
 
   it('rejects a connection that sends no handshake before the timeout', async () => {
-    await call(node, new Uint8Array(0)).over;
+    const { over } = call(node, new Uint8Array(0));
+    await until('the node has accepted the connection', () => time.pending(100) === 1);
+    time.advance(100);
+    await over;
     await node.until(() => node.turnedAway.length === 1, 'the log entry');
     expect(node.turnedAway).to.deep.equal(['ERR_HANDSHAKE_TIMEOUT']);
   });
@@ -113,6 +121,8 @@ describe('Mesh, when an unauthenticated client connects', () => {
 
   it('responds with ERR_BUSY when the number of connections exceeds unauthenticatedMax', async () => {
     const calls = [1, 2, 3, 4, 5].map(() => call(node, new Uint8Array(0)));
+    await node.until(() => node.turnedAway.length === 2, 'two refusals');
+    time.advance(100);
     await Promise.all(calls.map(({ over }) => over));
     await node.until(() => node.turnedAway.length === 5, 'five log entries');
     expect(node.turnedAway.filter((code) => code === 'ERR_BUSY').length).to.equal(2);

@@ -10,6 +10,8 @@ import { createDistribution, type DistributionConfig } from '../../../pkg/index.
 import { hasAbandonedAttempt } from '../../../pkg/net/sockets.ts';
 import { OutageTracker } from '../../../pkg/runtime/outages.ts';
 import { SECRET } from '../../support/services/real.ts';
+import { HANG_TIMEOUT_MS } from '../../support/processes/lab-process.ts';
+import { VirtualTimeouts } from '../../support/virtual-timeouts.ts';
 
 const STATUS = { service: 'status', method: 'get', timeoutMs: 30_000 };
 
@@ -86,26 +88,27 @@ describe('a node behind an unreliable connection', () => {
     expect(code).to.equal('ERR_UNREACHABLE');
   });
 
-  it('is accepted again after a power loss that left its old connection open', async () => {
-    const [server, sensor] = [await start(), await start({ port: await freePort() })];
-    const relay = await relayTo(server.port);
-    const remote = { ...STATUS, node: relay.node };
-    await sensor.local.comm.send(['port'], remote);
-    // Simulate a rebooted machine, which sends nothing on the old connection but resets it when data arrives.
-    const { near, far } = relay.pairs.at(-1)!;
-    near.unpipe(far).destroy();
-    far
-      .unpipe(near)
-      .once('data', () => far.resetAndDestroy())
-      .resume();
-    await sensor.close();
-    const next = await start({ port: sensor.port });
-    // Use a 4 s timeout so that the test can't pass just because of the server's delayed acknowledgment, which would
-    // reset the old connection after 5 s.
-    expect(await next.local.comm.send(['port'], { ...remote, timeoutMs: 4000 })).to.equal(
-      server.port,
-    );
-  });
+  it('is accepted again after a power loss that left its old connection open', () =>
+    VirtualTimeouts.during(async () => {
+      const [server, sensor] = [await start(), await start({ port: await freePort() })];
+      const relay = await relayTo(server.port);
+      const remote = { ...STATUS, node: relay.node };
+      await sensor.local.comm.send(['port'], remote);
+      // Simulate a rebooted machine, which sends nothing on the old connection but resets it when data arrives.
+      const { near, far } = relay.pairs.at(-1)!;
+      near.unpipe(far).destroy();
+      far
+        .unpipe(near)
+        .once('data', () => far.resetAndDestroy())
+        .resume();
+      await sensor.close();
+      const next = await start({ port: sensor.port });
+      // Virtual time never advances, so the test can't pass just because of the server's delayed acknowledgment, which
+      // would reset the old connection after 5 s.
+      expect(
+        await next.local.comm.send(['port'], { ...remote, timeoutMs: HANG_TIMEOUT_MS }),
+      ).to.equal(server.port);
+    }));
 
   it('rejects calls with ERR_QUEUE_FULL once many small calls add up to queueBytesMax', async () => {
     const limits = { queueBytesMax: 2 ** 21, frameBytesMax: 2 ** 20 };
