@@ -1,6 +1,8 @@
 /** Allocates ports dynamically, so that tests running in parallel don't collide. */
-import { createServer } from 'node:net';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { createServer, type Socket } from 'node:net';
 import { randomInt } from 'node:crypto';
+import { setImmediate as turn } from 'node:timers/promises';
 
 /** Occupies a port with a server that immediately closes every connection. */
 export async function occupyPort(): Promise<{ port: number; close(): Promise<void> }> {
@@ -17,6 +19,23 @@ export async function occupyPort(): Promise<{ port: number; close(): Promise<voi
 export async function freePort(): Promise<number> {
   const [port = 0] = await freePorts(1);
   return port;
+}
+
+/** Resolves once a connection that this process opens to `port` has been refused, and its owner has heard of that. */
+export async function refusalAt(port: number): Promise<void> {
+  await new Promise<void>((resolve) => {
+    const watch = (message: unknown): void => {
+      const { socket } = message as { socket: Socket };
+      socket.once('error', (error: Error & { code?: string; port?: number }) => {
+        if (error.code !== 'ECONNREFUSED' || error.port !== port) return;
+        unsubscribe('net.client.socket', watch);
+        socket.once('close', () => resolve());
+      });
+    };
+    subscribe('net.client.socket', watch);
+  });
+  // A mesh defers its events.
+  await turn();
 }
 
 /** Returns whether a server could listen on this address right now. */

@@ -7,7 +7,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter, once } from 'node:events';
 import { Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import { after, before } from 'mocha';
+import { after } from 'mocha';
 import { main } from '../../../pkg/cli/main.ts';
 import { HANG_TIMEOUT_MS, type ProcessExitStatus } from './lab-process.ts';
 
@@ -116,19 +116,4 @@ export function inProcessCommands(): (name: Name, args: readonly string[]) => In
  */
 export function interruptInProcess(): void {
   process.emit('SIGINT', 'SIGINT');
-}
-
-/**
- * Runs a mostly idle test in the background, such as one that waits for a 2 s timeout in the master. Its body starts
- * before the suite's first test and runs concurrently with the other tests. Declare these tests last so that they don't
- * hold up the others.
- */
-export function backgroundTest(body: () => Promise<void>): () => Promise<void> {
-  let begun: Promise<void> | undefined;
-  before(() => {
-    begun = body();
-    // Prevent an unhandled rejection. The test still reports the error later, when it awaits this promise.
-    begun.catch(() => undefined);
-  });
-  return async () => begun;
 }
