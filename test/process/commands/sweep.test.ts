@@ -3,9 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
-import { cpuSlowdownFactor } from '../../support/processes/crowding.ts';
 import { expectMentions, textMentions } from '../../support/facts.ts';
-import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
+import {
+  ProcessWorkspace,
+  SELF_INTERRUPT,
+  cpuMsAfterInterrupt,
+} from '../../support/processes/lab-process.ts';
 import { readPage } from '../../support/pages/pages.ts';
 import { call, type InProcessOutput } from '../../support/processes/tcp-run-command.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
@@ -69,13 +72,11 @@ describe('a sweep on the command line', () => {
 
   it('stops promptly on Ctrl-C, and can then be resumed in the same folder', async () => {
     const many = ['--config', 'small.yaml', '--out', 'b', '--set', 'sweep.repeat=9999'];
-    const env = { CI: 'true', FORCE_COLOR: '1' };
-    const first = bench.lab('run', many, { env });
-    await first.said(/\n/);
-    const start = performance.now();
-    first.kill('SIGINT');
+    const env = { CI: 'true', FORCE_COLOR: '1', ...SELF_INTERRUPT };
+    // Fix the number of workers, because each one adds to the CPU time.
+    const first = bench.lab('run', [...many, '--jobs', '2'], { env });
     expect(await first.end(), first.transcript()).to.deep.equal({ code: 2, signal: null });
-    expect(performance.now() - start).to.be.below(1000 * cpuSlowdownFactor());
+    expect(cpuMsAfterInterrupt(first)).to.be.below(1000);
     expect(first.stdout, 'in a pipe').to.match(VERDICT_LINES.unknown).and.to.not.include('\u001B');
     expectMentions(first.stdout, '--out b');
     const second = await sweep('--out', 'b', '--set', 'sweep.repeat=20', '--json');
