@@ -90,7 +90,29 @@ const { TIMED_ROWS }: { TIMED_ROWS: Record<string, Row> } = await import(
 );
 
 /** The timed rows in which the engines can differ, and why. */
-const DIFFERENCES: Record<string, string> = {};
+const DIFFERENCES: Record<string, string> = Object.fromEntries(
+  Object.entries({
+    'the processes race to start': ['restart all', 'join at 0', 'join two at once'],
+    'the waiting events can come in any order': [
+      'pause: order of a message and a later timer',
+      'pause: order of a timer and a later message',
+      'pause: order across senders',
+      'pause: message, then a request',
+      'hold and pause',
+    ],
+    'a real process takes longer to start than the gap between the faults': [
+      'restart twice, 10 ms apart',
+      'join, then restart',
+    ],
+    "a paused process can't accept a restarted peer's connection": [
+      'pause: sender restarts, sends, and crashes',
+    ],
+    'the master hears of a decision after a round trip': [
+      'crash whenDecided',
+      'partition whenDecided',
+    ],
+  }).flatMap(([reason, names]) => names.map((name) => [name, reason])),
+);
 
 describe('the two engines', () => {
   const folder = temporaryFolders();

@@ -53,6 +53,11 @@ describe('the summary of an inconclusive run', () => {
     expect(await run(CONFIG, { ...OPTIONS, set })).to.include({ verdict: 'pass' });
   });
 
+  it("says that a custom protocol's fault never healed", async () => {
+    const endless = fields([{ fault: 'partition', nodes: ['n1'], atMs: 0 }]);
+    expect((await run(inline(exchange(0), endless), OPTIONS)).summary).to.include('never healed');
+  });
+
   it('names only the limit if the network is just slow', async () => {
     const { summary } = await run(CONFIG, { ...OPTIONS, set: { 'network.delayMs': 60_000 } });
     expect(summary).to.include('master.runMs').and.not.include('forMs');
@@ -60,14 +65,18 @@ describe('the summary of an inconclusive run', () => {
 });
 
 describe('the advice for a partition that came too late', () => {
-  for (const startMs of [0, 2000])
-    it(`makes it hit the work that starts at ${startMs} ms`, async () => {
-      const late = fields([{ fault: 'partition', nodes: ['n3'], atMs: 5000, forMs: 200 }]);
+  for (const [startMs, forMs] of [
+    [0, 200],
+    [2000, 200],
+    [20, 2],
+  ] as const)
+    it(`makes ${forMs} ms hit the work that starts at ${startMs} ms`, async () => {
+      const late = fields([{ fault: 'partition', nodes: ['n3'], atMs: 5000, forMs }]);
       const experiment = inline(exchange(startMs), late);
-      const [, atMs] = /atMs=(\d+)/.exec(
-        checkOf(await run(experiment, OPTIONS), 'faults').advice!,
-      )!;
-      const set = { 'faults.schedule[0].atMs': Number(atMs) };
+      const { advice = '' } = checkOf(await run(experiment, OPTIONS), 'faults');
+      const set = Object.fromEntries(
+        [...advice.matchAll(/'(\S+)=(\d+)'/g)].map(([, key, ms]) => [key, Number(ms)]),
+      );
       expect(await run(experiment, { ...OPTIONS, set })).to.include({ verdict: 'fail' });
     });
 });

@@ -29,6 +29,7 @@ export interface Row {
   readonly during?: (cluster: Cluster, settle: () => Promise<void>) => Promise<void>;
 }
 
+type Observation = Record<'node' | 'kind' | 'text', string> & { seq: number; value?: number };
 type Lanes = Record<string, readonly string[]>;
 type States = Readonly<Record<string, { readonly seen: readonly string[] }>>;
 
@@ -96,11 +97,11 @@ function experimentOf(row: Row): ExperimentInput<'protocol'> {
 }
 
 /** Groups the observations by node, by incarnation, and by kind, so that only a defined order counts. */
-function lanesOf(records: readonly Record<string, any>[], { order, loose }: Row): Lanes {
+function lanesOf(records: readonly Observation[], { order, loose }: Row): Lanes {
   const lanes: Record<string, string[]> = {};
   const lives = new Map<string, number>();
   const add = (lane: string, text: string): void => void (lanes[lane] ??= []).push(text);
-  for (const { node, kind, text, value } of records.toSorted((a, b) => a['seq'] - b['seq'])) {
+  for (const { node, kind, text, value } of records.toSorted((a, b) => a.seq - b.seq)) {
     if (kind === 'decide' || kind === 'answer') add(`${node} ${kind}`, String(value));
     if (kind !== 'log' || !text.startsWith('@')) continue;
     const [event, ...rest] = JSON.parse(text.slice(2));
