@@ -93,6 +93,13 @@ const { TIMED_ROWS }: { TIMED_ROWS: Record<string, Row> } = await import(
 const DIFFERENCES: Record<string, string> = Object.fromEntries(
   Object.entries({
     'the processes race to start': ['restart all', 'join at 0', 'join two at once'],
+    'a crash races with the steps of other nodes': [
+      'crash two nodes after send',
+      'crash two nodes after send, both acting',
+      'plan afterSends',
+      'crash.probability',
+    ],
+    'only the simulator adds latency': ['network.latencyMs'],
     'the waiting events can come in any order': [
       'pause: order of a message and a later timer',
       'pause: order of a timer and a later message',
@@ -103,6 +110,7 @@ const DIFFERENCES: Record<string, string> = Object.fromEntries(
     'a real process takes longer to start than the gap between the faults': [
       'restart twice, 10 ms apart',
       'join, then restart',
+      'random.churn',
     ],
     "a paused process can't accept a restarted peer's connection": [
       'pause: sender restarts, sends, and crashes',
