@@ -92,18 +92,20 @@ export function parseInjectedEntry(config: ExperimentConfig, given: unknown): Un
   );
   if (!INJECTABLE.some((kind) => kind === fault))
     throw new RangeError(
-      `Pass an object whose "fault" is ${joinWords(INJECTABLE, 'or')}, such as { fault: "cut", edges: ["n1 <> n2"] }.`,
+      `Pass an object whose "fault" is ${joinWords(INJECTABLE, 'or')}, such as { fault: "cut", edges: ["n1 <> n2"] }. Other faults have to be in faults.schedule.`,
     );
   if (trigger !== undefined)
     throw new RangeError(
-      `A fault with "${trigger}" has to be in faults.schedule, because an injected fault starts at once, between two steps.`,
+      `A fault with "${trigger}" has to be in faults.schedule, because an injected fault starts at once, between two steps.${trigger === 'after' ? ' Only a crash, restart, or split can wait for an action.' : ''}`,
     );
   if (fault !== 'cut' && entry['edges'] !== undefined)
     throw new RangeError(
       'Only a "cut" takes edges. List "nodes" instead, which affects all of their links.',
     );
   if (time !== undefined)
-    throw new RangeError(`Remove "${time}". The fault starts now, and lasts until you heal it.`);
+    throw new RangeError(
+      `Remove "${time}". The fault starts now, and ${isInstant(fault) ? 'is permanent' : 'lasts until you heal it'}.`,
+    );
   if (!(Array.isArray(nodes) || nodes === 'all') || !Array.isArray(edges))
     throw new RangeError(
       'List the nodes or edges in an array, because a test makes its own choices.',
@@ -126,12 +128,10 @@ export function parseInjectedEntry(config: ExperimentConfig, given: unknown): Un
   throw new RangeError(issues.join(' '));
 }
 
-/** Removes the keys that only a schedule accepts from a message that lists the valid keys. */
+/** Removes the keys that only a schedule accepts from a message that suggests keys. */
 function withoutTimes(message: string): string {
-  return message.replaceAll(
-    new RegExp(`, (?:${[...TIMES, ...TRIGGERS].join('|')})(?=[,.]|$)`, 'g'),
-    '',
-  );
+  const key = `(?:${[...TIMES, ...TRIGGERS].join('|')})`;
+  return message.replaceAll(new RegExp(`, ${key}(?=[,.]|$)| Did you mean ${key}\\?`, 'g'), '');
 }
 
 /**
