@@ -31,7 +31,7 @@ export interface Row {
 
 type Observation = Record<'node' | 'kind' | 'text', string> & { seq: number; value?: number };
 type Lanes = Record<string, readonly string[]>;
-type States = Readonly<Record<string, { readonly seen: readonly string[] }>>;
+type States = Readonly<Record<string, { readonly seen: readonly string[] } | null>>;
 
 const USUAL_SCRIPT = [500, 1300, 3000].map((atMs, i) => [atMs, '*', 'ABC'[i], 'save cast look']);
 
@@ -50,7 +50,7 @@ export async function observeBoth(row: Row, folder: string): Promise<Record<'sim
 }
 
 const sorted = (states: States) =>
-  Object.fromEntries(Object.entries(states).map(([id, { seen }]) => [id, seen.toSorted()]));
+  Object.fromEntries(Object.entries(states).map(([id, state]) => [id, state?.seen.toSorted()]));
 
 async function observe(
   row: Row,
