@@ -1,4 +1,4 @@
-/** `--open`: opens a file or URL in the user's default browser. */
+/** `--open`: opens a file in the user's default browser. */
 import { spawn, spawnSync } from 'node:child_process';
 import { errorText } from '../../core/errors.ts';
 
@@ -19,7 +19,6 @@ export async function openInBrowser(
   const failure = await openWith(OPENERS[platform] ?? DEFAULT_OPENER, path);
   if (failure === undefined || process.env['WSL_DISTRO_NAME'] === undefined) return failure;
   // WSL usually has no browser of its own, so use the one in Windows.
-  if (URL.canParse(path)) return openWith(EXPLORER, path);
   const { status, stdout } = spawnSync('wslpath', ['-w', path], {
     encoding: 'utf8',
     timeout: OPENER_TIMEOUT_MS,
