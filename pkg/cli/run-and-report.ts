@@ -56,7 +56,6 @@ async function runInLockedFolder(options: RunAndReportOptions): Promise<number> 
       seed,
       folder,
       engine,
-      isLastRun: true,
       observe: (event) => {
         view.observe(event);
         live?.observe(event);

@@ -27,7 +27,6 @@ const WITHOUT_EFFECT_IN_SIMULATOR: readonly Path[] = [
   ['master', 'joinMs'],
   ['network', 'frameBytesMax'],
   ['network', 'queueBytesMax'],
-  ['protocol', 'resimulate'],
 ];
 
 interface Axis {

@@ -16,7 +16,6 @@ const REPEAT_MS_MAX = 10_000;
 /**
  * @param records The original run's records, which the replay must match.
  * @param hurried The messages that the original run delivered early, if any.
- * @param endMs If set, the replay continues until this time, even after it has stopped collecting details.
  * @returns undefined if the run is too long or the replay diverges.
  */
 export async function replayWithDetails(
@@ -24,7 +23,6 @@ export async function replayWithDetails(
   records: readonly TraceRecord[],
   untilMs: number,
   hurried?: ReadonlyMap<number, number>,
-  endMs?: number,
 ): Promise<AnnotatedTrace | undefined> {
   const items: AnnotatedTrace[number][] = [];
   const repeated: TraceRecord[] = [];
@@ -43,8 +41,7 @@ export async function replayWithDetails(
     items.push({ node, at: recordedMs(atMs), event, timers, state });
     return effects;
   };
-  const stopMs = Math.max(untilMs, endMs ?? 0) + 1;
-  await simEngine({ fast: false, watch, untilMs: stopMs, ...(hurried && { hurried }) })(
+  await simEngine({ fast: false, watch, untilMs: untilMs + 1, ...(hurried && { hurried }) })(
     { ...plan, setup: { ...plan.setup, trace: 'full' } },
     {
       observe: (event) => {
@@ -53,7 +50,7 @@ export async function replayWithDetails(
         items.push(event.record);
         repeated.push(event.record);
       },
-      signal: (endMs === undefined ? limit : new AbortController()).signal,
+      signal: limit.signal,
       log: () => undefined,
     },
   );

@@ -8,6 +8,7 @@ import { summaryOf } from '../result.ts';
 import { summarizeFaults } from '../../experiment/view/fault-text.ts';
 import { duration } from '../../core/rounding.ts';
 import { roundPageMs } from '../../experiment/view/time-axis.ts';
+import { simulateAgain } from '../resimulate/again.ts';
 import { replayWithDetails } from './annotated-trace.ts';
 import {
   LIVENESS,
@@ -72,10 +73,10 @@ export async function explainedPageOf(
   const violation = firstViolation(result, violationsOf(result, plan, records));
   // A liveness violation is dated at its request but only becomes visible later, so replay the whole run.
   const untilMs = violation?.check === LIVENESS ? result.timing.runMs + 1 : (violation?.atMs ?? 0);
-  // An external program writes its files again in a replay, so stopping early would leave them incomplete.
-  const isExternal = plan.experiment === 'protocol' && plan.program !== undefined;
-  const endMs = isExternal ? records.at(-1)?.at : undefined;
-  const details = await replayWithDetails(run, records, untilMs, hurried, endMs);
+  const replay = (safe: RunPlan): Promise<AnnotatedTrace | undefined> =>
+    replayWithDetails(safe, records, untilMs, hurried);
+  // If a replay could repeat an external program's side effects, the page shows only what the trace recorded.
+  const { value: details } = await simulateAgain(run, replay);
   return { ...pageOf(result, plan, records, details), about };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the simulations that accompany a TCP run from repeating a program's side effects, such as writing its
+ * Keeps the simulations that accompany a run from repeating a program's side effects, such as writing its
  * measurements to a file. JavaScript handlers can't have any, and Python runs under `sitecustomize.py`.
  * Anything else needs the user's permission.
  */
@@ -9,11 +9,9 @@ import { delimiter, dirname, join } from 'node:path';
 import type { RunPlan } from '../../experiment/plan.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { ExternalProgram } from '../../user-code/programs/program.ts';
+import type { Guarded } from './again.ts';
 import { withTemporaryFolder } from '../folder/temporary-folder.ts';
 import { pythonInterpreterOf } from '../../user-code/programs/python-command.ts';
-
-/** `skipped` is a clause that says why, and names the setting. */
-type Guarded<T> = { readonly value: T } | { readonly skipped: string };
 
 const PROBE_MS = 10_000;
 
@@ -53,7 +51,7 @@ export async function withoutSideEffects<T>(
     const value = await simulate({
       ...run,
       config: { ...config, protocol: { ...config.protocol, program: guarded } },
-      setup: { ...setup, plan: { ...plan, program: guarded } },
+      setup: { ...setup, plan: { ...plan, program: guarded, reusesProgram: true } },
     }).finally(() => killCopies(guarded));
     const [effect = ''] = readFileSync(marker, 'utf8').split('\n', 1);
     return effect === '' ? { value } : unsafe(effect);

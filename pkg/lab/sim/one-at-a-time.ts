@@ -2,15 +2,14 @@
  * Keeps simulations of external programs from overlapping, as they would in `Promise.all`. They reuse the same
  * processes, so one run's events would reach another run's nodes.
  */
+import { externalProgramOf } from '../../kinds/protocol/external-program.ts';
 import type { Engine } from '../engine.ts';
 
 let previous: Promise<unknown> = Promise.resolve();
 
 export function oneAtATime(engine: Engine): Engine {
   return (plan, context) => {
-    const { config } = plan;
-    if (config.experiment !== 'protocol' || config.protocol.program === undefined)
-      return engine(plan, context);
+    if (externalProgramOf(plan.config) === undefined) return engine(plan, context);
     const outcome = previous.then(() => engine(plan, context));
     previous = outcome.then(
       () => undefined,

@@ -27,7 +27,7 @@ describe("a program's side effects over TCP", () => {
       'protocol.program': ['python3', '-E', script],
     }),
     'a wrapper': (script) => ({ 'protocol.program': ['sh', '-c', `exec python3 ${script}`] }),
-    'random faults': () => ({ 'faults.random': { partitions: 1 } }),
+    'random faults': () => ({ 'faults.random': { partitions: 1, forMs: 100 } }),
     'the simulation turned off': () => ({ 'protocol.resimulate': false }),
   };
   async function appendedWith(settings: (script: string) => object) {

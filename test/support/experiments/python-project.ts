@@ -44,7 +44,6 @@ run(Mine${check === undefined ? '' : ', {"own": own}'})
     protocol: {
       program: ['python3', script],
       forMs: 200,
-      twice: false,
       ...(shared !== undefined && { checks }),
     },
   };
