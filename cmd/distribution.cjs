@@ -16,6 +16,8 @@
 // program loads supports `util.wire.toAsync(fn)` and `local.routes.get({service, gid})`. Nodes that are spawned or
 // started from a shell don't have `toAsync`, and accept only `local` as the `gid`.
 //
+// A method or RPC function gets a callback as its last parameter, whatever its name is (`callbacks: true`).
+//
 // To start a node from a shell, run either of these commands:
 //   node distribution.js --ip 127.0.0.1 --port 8081
 //   node distribution.js --config '{"ip": "127.0.0.1", "port": 8081}'
@@ -29,6 +31,7 @@ const describesNode = isProgram
   : !isJest && process.argv.includes('--config');
 
 if (describesNode && !('nodeConfig' in globalThis)) {
+  process.argv.splice(2, 0, '--callbacks');
   void import('./launch.js').then(({ launch }) => launch('node'));
 } else {
   require('./stamp.cjs').ensureBuilt(join(__filename, '../../dist/lib/course.cjs'));

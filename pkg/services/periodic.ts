@@ -11,12 +11,14 @@ import { callUserFunction } from './calls/user-functions.ts';
 export class PeriodicTasks {
   readonly #process: ServiceProcess;
   readonly #idPrefix: string;
+  readonly #callbacks: boolean | undefined;
   #lastNumber = 0;
   /** Maps each running task to the error from its most recent run, if any. */
   readonly #errors = new Map<string, Error | undefined>();
 
   /** @param idPrefix Identifies the node that runs the tasks. */
-  constructor(process: ServiceProcess, idPrefix: string) {
+  constructor(process: ServiceProcess, idPrefix: string, callbacks?: boolean) {
+    this.#callbacks = callbacks;
     this.#process = process;
     this.#idPrefix = idPrefix;
   }
@@ -47,7 +49,7 @@ export class PeriodicTasks {
         if (this.#errors.has(id))
           this.#errors.set(id, isFailure(error) ? asError(error) : undefined);
       };
-      callUserFunction(fn, undefined, { args: [], reply });
+      callUserFunction(fn, undefined, { args: [], reply, callbacks: this.#callbacks });
     });
   }
 }

@@ -87,7 +87,7 @@ export class PendingCalls {
       for (const [id, call] of pending.entries()) {
         const { deadline, timeoutMs } = call;
         if (deadline + graceMs > now) continue;
-        const text = `${describeCall(call)} didn't respond within ${timeoutMs} ms. Make sure that the method calls its callback. If it takes none, add "callbacks: false" to its service.`;
+        const text = `${describeCall(call)} didn't respond within ${timeoutMs} ms. If the method has a callback, make sure that it's called. If that parameter holds data instead, add "callbacks: false" to its service.`;
         this.settle(to, id, [new LabError('ERR_TIMEOUT', text)]);
       }
     }

@@ -26,6 +26,7 @@ interface RpcOptions {
   readonly self: NodeInfo;
   readonly epoch: number;
   readonly keyOf: KeyOf;
+  readonly callbacks?: boolean | undefined;
   /** Calls `rpc.call` on the node that created a stub. */
   readonly send: (node: NodeInfo, args: readonly unknown[], reply: Reply) => void;
   readonly toApi: ApiAdapter;
@@ -59,7 +60,12 @@ export class Rpc {
         const { fn } = this.#require(
           isPublic && number < NUMBERS_PER_EPOCH ? this.#base + number : number,
         );
-        callUserFunction(fn, undefined, { args: Array.isArray(args) ? args : [], reply });
+        const { callbacks } = this.#options;
+        callUserFunction(fn, undefined, {
+          args: Array.isArray(args) ? args : [],
+          reply,
+          callbacks,
+        });
       },
     };
   }

@@ -18,8 +18,8 @@ const SEEDS = Array.from({ length: quickOrLong(1, 400) }, (_, i) => i + 1);
 /** Creates a service whose `read` method returns the given string. */
 const saying = (text: string) => ({
   text,
-  read(take: ResponseCallback): void {
-    take(null, Reflect.get(this, 'text'));
+  read(callback: ResponseCallback): void {
+    callback(null, Reflect.get(this, 'text'));
   },
 });
 
