@@ -10,7 +10,8 @@ export function isIp(text: string): boolean {
 
 /** Whether only this machine can reach the address. */
 export function isLoopback(ip: string): boolean {
-  return ip === 'localhost' || ip === '::1' || (isIpv4(ip) && ip.startsWith('127.'));
+  const unmapped = ip.replace(/^::ffff:/i, '');
+  return ip === 'localhost' || ip === '::1' || (isIpv4(unmapped) && unmapped.startsWith('127.'));
 }
 
 /** Maps `localhost` to 127.0.0.1, even if the system prefers ::1. Other names vary by machine and are left as is. */

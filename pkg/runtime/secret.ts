@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto';
 
 const SECRET_BYTES = 32;
 
-/** The minimum recommended length of a secret. Shorter secrets could be guessed. */
+/** The minimum length of a secret. Shorter secrets could be guessed. */
 export const SECRET_CHARACTERS_MIN = 16;
 
 export function generateSecret(): string {

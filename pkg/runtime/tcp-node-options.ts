@@ -6,10 +6,12 @@ import type { NodeInfo } from '../services/node-info.ts';
 import type { Services } from '../services/node-services.ts';
 import type { ClusterSettings } from './cluster.ts';
 import type { ChildNodesOptions } from './child-nodes.ts';
+import type { Log } from './log.ts';
 
 export interface TcpNodeOptions extends ClusterSettings, ChildNodesOptions {
   /** The node's address, plus any data stored with it. Port 0 picks any free port. */
   readonly node: NodeInfo;
+  readonly log: Log;
   /**
    * Whether a master decides which nodes have crashed, as in experiments. If so, the node keeps dialing unreachable
    * peers, and accepts a replacement process only when told to. By default, calls to unreachable peers fail

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe } from 'mocha';
-import { WORKERS, distributeScripts, fromScripts, overSsh } from '../support/hosts/runs.ts';
+import { RUN, WORKERS, distributeScripts, fromScripts, overSsh } from '../support/hosts/runs.ts';
 import { onHosts, type Host, type TestBed } from '../support/hosts/test-bed.ts';
 
 const THREE = '/opt/fixtures/three.yaml';
@@ -65,6 +65,31 @@ for (const [how, start] of [
     );
   });
 }
+
+describe('traffic between hosts', () => {
+  onHosts(
+    "is encrypted when a run's config.yaml from loopback is run on other hosts",
+    async (bed) => {
+      await bed.on('alpha', `${RUN} ${THREE} --out first`).exits();
+      await overSsh(bed, 'first/config.yaml --out second').exits();
+      await bed.on('alpha', 'grep "mode: tls" second/config.yaml').exits();
+      const refusal = await overSsh(bed, 'first/config.yaml --set security.mode=auth').exits(64);
+      expect(refusal).to.include('security.mode=tls');
+    },
+  );
+
+  onHosts("isn't sent in plaintext by a node that listens only on loopback", async (bed) => {
+    const listener = bed.on(
+      'beta',
+      `node -e "net.createServer((it) => it.on('data', () => console.log('data')).on('close', () => process.exit())).listen(7400, () => console.log('ready'))"`,
+    );
+    await listener.prints(/ready/);
+    const caller = bed.on('alpha', `node /opt/fixtures/member.mjs '{"ip": "127.0.0.1"}'`);
+    caller.child.stdin!.write('send beta hello\n');
+    expect(await caller.exits(1)).to.include('security.mode to tls');
+    expect(await listener.exits()).to.not.include('data');
+  });
+});
 
 describe('a master with an IP address', () => {
   onHosts(

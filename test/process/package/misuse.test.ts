@@ -83,13 +83,9 @@ function warningsFor(config: object): unknown[] {
 }
 
 describe('createDistribution', () => {
-  it('warns about a misspelled option, but accepts other unknown fields as user data', () => {
-    expectMentions(JSON.stringify(warningsFor({ timeoutMS: 9 })), 'timeoutMS', 'timeoutMs');
-    expectMentions(
-      JSON.stringify(warningsFor({ limits: { stallMs: 1 } })),
-      'stallMs',
-      'queueBytesMax',
-    );
+  it('throws on a misspelled option, but accepts other unknown fields as user data', () => {
+    expect(() => warningsFor({ timeoutMS: 9 })).to.throw(/timeoutMS.*timeoutMs/);
+    expect(() => warningsFor({ limits: { stallMs: 1 } })).to.throw(/stallMs.*queueBytesMax/);
     expect(warningsFor({ rack: 7, listen: '127.0.0.1', timeoutMs: 9 })).to.deep.equal([]);
   });
 

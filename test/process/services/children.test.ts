@@ -233,7 +233,7 @@ describe('spawned node processes', () => {
       await on(two, 'stop');
       await on(one, 'spawn', two);
       await ask();
-      const stranger = createDistribution({ ...config, secret: 'another', log: () => {} });
+      const stranger = createDistribution({ ...config, secret: 'not known to the others', log: () => {} });
       await stranger.node.start();
       for (const to of [address, one]) {
         const remote = { node: to, service: 'status', method: 'get' };

@@ -159,7 +159,7 @@ describe('nodes in real processes', () => {
 
   for (const ip of [hostname(), 'localhost']) {
     it(`can be spawned with ${ip === 'localhost' ? ip : "the machine's host name"} as their address`, async () => {
-      const here = await start();
+      const here = await start(ip === 'localhost' ? {} : { security: { mode: 'tls' } });
       const { port } = await spawn(here, { ip });
       const node = { ip: ip === 'localhost' ? '127.0.0.1' : ip, port };
       expect(await here.api.local.comm.send(['ip'], { node, ...STATUS })).to.equal(ip);

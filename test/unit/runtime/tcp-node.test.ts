@@ -230,14 +230,16 @@ describe('TcpNode', () => {
     expect(logged).to.deep.equal([['warn', 'unheard-error', { code, message }]]);
   });
 
-  it('warns that it\'s ignoring the "host" option of spawn() when it can\'t start a node on that host', async () => {
-    const logged: unknown[] = [];
-    const node = await listening({ log: (...line) => logged.push(line.slice(0, 2)) });
-    const { status } = asLocalServices(node.services.local);
-    const spawned = await status.spawn({ ip: IP, port: 0, host: 'beta' });
-    expect(spawned).to.include({ host: 'beta' });
-    expect(logged[0]).to.deep.equal(['warn', 'host-ignored']);
-  });
+  for (const [what, config, fix] of [
+    ['on another host without a launch command', { host: 'beta' }, 'launch'],
+    ['that other machines could reach in plaintext', { listen: '0.0.0.0' }, 'tls'],
+  ] as const) {
+    it(`refuses to spawn a node ${what}`, async () => {
+      const { status } = asLocalServices((await listening({})).services.local);
+      const error = await status.spawn({ ip: IP, port: 0, ...config }).catch((why: unknown) => why);
+      expect(String(error)).to.include(fix).and.include(Object.values(config)[0]);
+    });
+  }
 
   it('accepts nodes with explicit IDs even when their addresses have the same short ID', async () => {
     const { groups } = (await listening({ supervised: true })).services;
