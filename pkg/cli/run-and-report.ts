@@ -1,7 +1,6 @@
 /** Runs an experiment, shows its progress, and reports the result. Shared by `run` and `master`. */
-import type { ClaimedFolder } from '../lab/folder/claim-folder.ts';
 import type { Engine } from '../lab/engine.ts';
-import { openMasterLog } from '../lab/folder/run-folder.ts';
+import { type RunFolder, openMasterLog } from '../lab/folder/run-folder.ts';
 import { drawSeed, runExperiment } from '../lab/run.ts';
 import { listenForInterrupt } from './shell/command.ts';
 import type { OutputArguments } from './options/experiment-options.ts';
@@ -9,7 +8,6 @@ import { EXIT } from './shell/exit-codes.ts';
 import type { Page } from '../report/page.ts';
 import { displayPath } from './shell/invocation.ts';
 import { openReport, tryWriteReport } from './browser/publish-report.ts';
-import { printNotice } from './view/notice.ts';
 import { hasColour, terminalWidth } from './view/terminal.ts';
 import { canExplain } from '../lab/report/page.ts';
 import { causeOf } from './view/cause-lines.ts';
@@ -18,7 +16,8 @@ import { createProgressView } from './view/progress.ts';
 import { repeatCommandText, runFindings, runFooter, verdictLine } from './view/summary.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
-interface RunAndReportOptions extends OutputArguments, ClaimedFolder {
+interface RunAndReportOptions extends OutputArguments {
+  readonly folder: RunFolder;
   readonly config: ExperimentConfig;
   readonly engine: Engine;
   /** Whether to show the run live in a browser, where the user can inject faults. */
@@ -28,15 +27,8 @@ interface RunAndReportOptions extends OutputArguments, ClaimedFolder {
 }
 
 /** Returns the exit code. Throws `ERR_RUN_FOLDER` if the result was printed but couldn't be saved. */
-export async function runAndReport(options: RunAndReportOptions): Promise<number> {
-  const { lock, earlierRun } = options;
-  if (earlierRun !== undefined)
-    printNotice(`Moved the interrupted run to ${displayPath(earlierRun)}.`);
-  try {
-    return await runInLockedFolder(options);
-  } finally {
-    lock.release();
-  }
+export function runAndReport(options: RunAndReportOptions): Promise<number> {
+  return runInLockedFolder(options).finally(() => options.folder.release());
 }
 
 async function runInLockedFolder(options: RunAndReportOptions): Promise<number> {

@@ -124,7 +124,7 @@ export class Mesh {
   static async listen(options: MeshOptions): Promise<Mesh> {
     const { id, ip, run, security } = options;
     const mode = security?.mode ?? 'auth';
-    assertSecurityMode(mode, ip, options.secret);
+    assertSecurityMode(mode, ip);
     const secret = mode === 'off' ? '' : options.secret;
     const sockets = await createSockets(mode, secret);
     const { server, address } = await openServer(options);

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { readTextFile } from '../../config/text-file.ts';
 import type { RunFolder } from '../../lab/folder/run-folder.ts';
 import type { ExploredViolation } from '../../sim/explore/search.ts';
-import { replaceWithBackup } from '../../trace/folder.ts';
 import { UsageError } from '../shell/command.ts';
 
 const comment = (note: string): readonly string[] => note.split('\n').map((line) => `#   ${line}`);
@@ -17,9 +16,8 @@ export function writeCounterexample(folder: RunFolder, { text, steps }: Explored
       ...[...changes, ...effects].flatMap(comment),
     ]),
   ];
-  const path = join(folder.path, 'counterexample.txt');
-  replaceWithBackup(path, `${lines.join('\n')}\n`);
-  return path;
+  folder.writeFile('counterexample.txt', `${lines.join('\n')}\n`);
+  return join(folder.path, 'counterexample.txt');
 }
 
 /** Throws a `ConfigError` if the file can't be read, or a `UsageError` if it has no events. */

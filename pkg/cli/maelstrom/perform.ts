@@ -1,4 +1,6 @@
 /** Runs one test for the `test` and `challenge` commands, showing its progress and storing its results in a folder. */
+import { join } from 'node:path';
+import { FolderLock, LOCK_FILE } from '../../lab/folder/folder-lock.ts';
 import type { BigJsonObject } from '../../maelstrom/json.ts';
 import { blame, explanationLines } from '../../maelstrom/workbench/report/blame.ts';
 import { assertRunnable, runTest, type TestRunOptions } from '../../maelstrom/workbench/run.ts';
@@ -40,6 +42,7 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
   if (run === runTest) assertRunnable(options);
   const startedAt = new Date();
   const folder = createStoreFolder(workload.name, options.out, startedAt);
+  const lock = FolderLock.take(join(folder.path, LOCK_FILE));
   const progress = new SessionProgress({ ...options, out: screen });
   try {
     const { session, results: judged } = await run({
@@ -83,6 +86,7 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
     };
   } finally {
     progress.end();
+    lock.release();
   }
 }
 

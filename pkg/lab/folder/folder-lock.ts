@@ -10,6 +10,9 @@ import { hostname } from 'node:os';
 import { LabError, errorCode } from '../../core/errors.ts';
 import { cannotWriteInFolder } from './folder-error.ts';
 
+/** The claims file of every command. */
+export const LOCK_FILE = 'murmuration.lock';
+
 const RENEW_MS = 10_000;
 const EXPIRY_MS = 60_000;
 
@@ -106,9 +109,7 @@ function claimsIn(path: string): readonly Claim[] {
   // A renewal replaces the claim but keeps its position.
   const claims = new Map<string, Claim>();
   for (const line of text.split('\n')) {
-    // Claims from earlier versions have no host or time.
-    const [, pid, token, host = hostname(), atMs = 0] =
-      /^(\d+) ([\w-]+)(?: (.*) (\d+))?$/.exec(line) ?? [];
+    const [, pid, token, host = '', atMs] = /^(\d+) ([\w-]+) (.*) (\d+)$/.exec(line) ?? [];
     if (token !== undefined)
       claims.set(token, { pid: Number(pid), token, host, atMs: Number(atMs) });
   }

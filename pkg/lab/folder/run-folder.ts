@@ -5,8 +5,9 @@
  */
 
 import { appendFileSync, createWriteStream } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import {
+  exists,
   linkFolder,
   localStamp,
   makeFolder,
@@ -14,56 +15,62 @@ import {
   replaceFile,
 } from '../../trace/folder.ts';
 import { folderName } from '../../config/folder-name.ts';
-import { type OutputFiles, assertReplaceable, filesInFormat } from './own-files.ts';
-import { outputKindIn, type OutputKind, markerFileOf } from '../stored/stored-folder.ts';
+import { OutputFolder, type OutputFolderOptions } from './output-folder.ts';
+import { type OutputFiles, filesInFormat } from './own-files.ts';
+import { MARKER_FILES, type OutputKind } from '../stored/stored-folder.ts';
 import type { Result } from '../../experiment/experiment.ts';
 import { streamLog, type Log } from '../../runtime/log.ts';
 import { cannotWriteInFolder, cannotUseFolder } from './folder-error.ts';
-import { isUnfinished, listRunFiles, markFinished } from './unfinished-run.ts';
+import {
+  isUnfinished,
+  listRunFiles,
+  markFinished,
+  markUnfinished,
+  setRunAside,
+} from './unfinished-run.ts';
 
-export interface RunFolderOptions {
-  /** The files that the command may write. */
-  readonly files?: OutputFiles;
-  /** The experiment file, which must not be overwritten. */
-  readonly source?: string;
-  /** What the folder will hold, if it's something that can be resumed or repeated. */
-  readonly holds?: 'run' | 'sweep' | 'search';
+/** The files that identify the results which `report` can't open. */
+const OTHER_MARKERS = [
+  ['counterexample.txt', 'model check'],
+  ['survey.json', 'survey'],
+  ['grades.json', 'grading'],
+] as const;
+
+type ResultKind = OutputKind | (typeof OTHER_MARKERS)[number][1];
+
+export interface RunFolderOptions extends Omit<OutputFolderOptions, 'check'> {
+  /** What the folder will hold. Default: a run. */
+  readonly holds?: ResultKind;
   /** Whether to point `runs/latest` at this folder right away. If false, that waits until `markLatest` is called. */
   readonly isLatest?: boolean;
   readonly now?: Date;
 }
 
-export class RunFolder {
-  readonly path: string;
+export class RunFolder extends OutputFolder {
   /** The nodes that `log` has been called for. */
   readonly #logged = new Set<string>();
 
-  private constructor(path: string) {
-    this.path = path;
-  }
-
   /**
-   * Creates the folder. For a single run, use `claimRunFolder`.
+   * Creates and locks the folder. For a single run, use `claimRunFolder`.
    * @param out The folder's path. Default: `runs/<time>-<name>`, with `runs/latest` linking to it.
-   * @throws {LabError} `ERR_RUN_FOLDER` if it can't be created, or if results or a user's files are in the way.
+   * @throws {LabError} `ERR_RUN_FOLDER` if it can't be created or is in use, or if results or a user's files are in the way.
    */
   static create(
     out: string | undefined,
     name: string,
-    { files = {}, source, holds, isLatest = true, now = new Date() }: RunFolderOptions = {},
+    { holds = 'run', isLatest = true, now = new Date(), ...options }: RunFolderOptions = {},
   ): RunFolder {
     const { day, time } = localStamp(now);
     const wanted = resolve(out ?? join('runs', `${day}-${time}-${folderName(name)}`));
-    let path = wanted;
+    let folder: RunFolder | undefined;
     try {
-      if (out === undefined) path = makeFreshFolder(wanted);
-      assertNoResults(path, holds);
-      assertReplaceable(path, files, source);
-      makeFolder(join(path, 'logs'));
-      const folder = new RunFolder(path);
+      const path = out === undefined ? makeFreshFolder(wanted) : wanted;
+      folder = new RunFolder(path, { ...options, check: () => assertNoResults(path, holds) });
+      if (holds === 'run') makeFolder(folder.logs);
       if (out === undefined && isLatest) folder.markLatest();
       return folder;
     } catch (error) {
+      folder?.release();
       throw cannotUseFolder(wanted, error);
     }
   }
@@ -132,6 +139,15 @@ export class RunFolder {
     }
   }
 
+  /** Moves an interrupted run out of the way, and marks the new run as unfinished. */
+  startRun(): void {
+    if (isUnfinished(this.path)) {
+      const subfolder = relative('.', setRunAside(this.path));
+      this.notify?.(`Moved the interrupted run to ${subfolder}.`);
+    }
+    markUnfinished(this.path);
+  }
+
   /** Protects the run's files from being replaced by another run. */
   finishRun(): void {
     markFinished(this.path);
@@ -158,15 +174,17 @@ export function nodeFilesOf(ids: readonly string[]): OutputFiles {
 }
 
 /**
- * Throws if the folder holds a finished run or a different kind of output. A sweep or search may reuse a folder of its
- * own kind, so that it can resume or start over after an interruption.
+ * Throws if the folder holds a different kind of result, or a finished run or grading. Any other command may reuse a
+ * folder of its own kind, to resume or to start over.
  */
-export function assertNoResults(path: string, holds: OutputKind | undefined): void {
-  const found = outputKindIn(path);
-  if (found === undefined || (found === holds && (holds !== 'run' || isUnfinished(path)))) return;
+export function assertNoResults(path: string, holds?: ResultKind): void {
+  const markers = [...MARKER_FILES, ...OTHER_MARKERS];
+  const [file, found] = markers.find(([name]) => exists(join(path, name))) ?? [];
+  const isFinal = (holds === 'run' || holds === 'grading') && !isUnfinished(path);
+  if (found === undefined || (found === holds && !isFinal)) return;
   const what = found === holds ? `another ${found}` : `a ${found}`;
   throw new Error(
-    `It already contains ${markerFileOf(found)}, so it may hold the results of ${what}. Choose a different folder.`,
+    `It already contains ${file}, so it may hold the results of ${what}. Choose a different folder.`,
   );
 }
 

@@ -7,15 +7,19 @@ import { packPage, unpackPage } from '../../report/pack.ts';
 import type { Page } from '../../report/page.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { replaceFile } from '../../trace/folder.ts';
-import { assertReplaceable } from '../folder/own-files.ts';
+import { type OutputFiles, assertReplaceable } from '../folder/own-files.ts';
+import { withoutLocalPaths } from './local-paths.ts';
 import { plainHtml } from '../../report/plain-page.ts';
+
+export const REPORT_FILE: OutputFiles = { 'report.html': 'report' };
 
 const DATA = /(<script type="application\/gzip\+base64" id="data">)(<\/script>)/;
 
+/** The caller must hold the folder's lock, and must have cleared any earlier report. */
 export function writeReport(folder: string, page: Page): string {
-  assertReplaceable(folder, { 'report.html': 'report' });
+  assertReplaceable(folder, REPORT_FILE);
   const path = join(folder, 'report.html');
-  replaceFile(path, reportHtml(page));
+  replaceFile(path, reportHtml(withoutLocalPaths(page, folder)));
   return path;
 }
 

@@ -113,7 +113,7 @@ function identityOf(config: unknown): object {
 }
 
 /** Returns a clause that names the settings that differ, or undefined if there are none. */
-export function differingSettings(a: ExperimentConfig, b: ExperimentConfig): string | undefined {
+function differingSettings(a: ExperimentConfig, b: ExperimentConfig): string | undefined {
   return settingsClause(differingFields(comparableForm(a), comparableForm(b)));
 }
 

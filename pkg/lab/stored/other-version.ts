@@ -2,7 +2,6 @@
  * Handles stored runs that another version of Murmuration made. Any version can change a seed's schedule, a check, or
  * a metric, so sweeps and searches repeat those runs instead of counting them.
  */
-import { rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { backUpFile } from '../../trace/folder.ts';
 import { OWN_VERSION } from './own-version.ts';
@@ -25,7 +24,5 @@ export function retireRuns(
   results: readonly string[] = [],
 ): string {
   const backups = [file, ...results].map((path) => basename(backUpFile(path)));
-  // The new runs may not produce all of these files, and an old one would look like theirs.
-  for (const path of results) rmSync(path);
   return `The runs in ${basename(file)} are from ${otherVersion}, so they'll be repeated. The old results are backed up as ${joinWords(backups)}.`;
 }

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { exists } from '../../trace/folder.ts';
 
 /** The files that identify each kind of folder. */
-const MARKER_FILES = [
+export const MARKER_FILES = [
   ['result.json', 'run'],
   ['runs.jsonl', 'sweep'],
   ['search.json', 'search'],
@@ -12,10 +12,6 @@ const MARKER_FILES = [
 ] as const;
 
 export type OutputKind = (typeof MARKER_FILES)[number][1];
-
-export function markerFileOf(kind: OutputKind): string | undefined {
-  return MARKER_FILES.find(([, other]) => other === kind)?.[0];
-}
 
 export interface StoredFolder {
   readonly path: string;
@@ -39,6 +35,6 @@ export function findStoredFolder(path: string): StoredFolder | undefined {
 }
 
 /** @returns undefined if the folder has no output that we can read or resume. */
-export function outputKindIn(folder: string): OutputKind | undefined {
+function outputKindIn(folder: string): OutputKind | undefined {
   return MARKER_FILES.find(([file]) => exists(join(folder, file)))?.[1];
 }

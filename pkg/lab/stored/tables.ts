@@ -11,8 +11,10 @@ import type { Result } from '../../experiment/experiment.ts';
 import { MESSAGE_FACTS } from '../../trace/facts.ts';
 import { numberOf } from '../../core/rounding.ts';
 
+export const TABLE_NAMES = ['rounds', 'events', 'messages', 'rumors', 'curves'] as const;
+
 interface ExportRow {
-  readonly table: string;
+  readonly table: (typeof TABLE_NAMES)[number];
   /** Values by column name. Every row in a table has the same columns in the same order. */
   readonly cells: Readonly<Record<string, unknown>>;
 }
@@ -29,7 +31,8 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
     result.experiment === 'agreement' && result.roundsToAgreement !== undefined
       ? { partial: Number(result.rounds[Number(round)]?.partial === true) }
       : {};
-  const add = (table: string, cells: ExportRow['cells']): void => void rows.push({ table, cells });
+  const add = (table: ExportRow['table'], cells: ExportRow['cells']): void =>
+    void rows.push({ table, cells });
   const nodes: readonly { readonly id: NodeId; readonly fate: string }[] =
     'nodes' in result ? result.nodes : [];
   const fates = new Map(nodes.map(({ id, fate }) => [id, fate]));

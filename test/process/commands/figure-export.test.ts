@@ -1,5 +1,5 @@
 /** Tests `report --to svg`, which exports figures for use in papers. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -59,11 +59,13 @@ describe('report --to svg', () => {
   const noticeFor = async (more: string) =>
     (await command(`report sweep --to svg --out paper${more}`)).stderr;
 
-  it('says if an export leaves figures behind or changes what a file shows', async () => {
+  it('removes the figures that an earlier export would leave behind, and says so', async () => {
     expect([await noticeFor(''), await noticeFor('')]).to.deep.equal(['', '']);
-    expect(await noticeFor(' --y sent'))
-      .to.include('1-lines.svg now shows')
-      .and.include('left over');
+    expect(await noticeFor(' --y sent')).to.include('Removed 2-');
+    expect(readdirSync(join(folder, 'paper'))).to.have.members([
+      '.murmuration.json',
+      '1-lines.svg',
+    ]);
   });
 
   it('draws one curve per algorithm from settings that vary together, without merging rows', async () => {

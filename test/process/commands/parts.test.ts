@@ -1,6 +1,7 @@
 /** End-to-end tests for sharded sweeps and `sim` searches. Merged shards must match the unsharded result. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
@@ -75,9 +76,12 @@ describe('sharding', () => {
       JSON.stringify({ ...checkpoint, runs: 60, seconds: 500 }),
     );
     rmSync(join(folder, 'killed/search.json'));
-    writeFileSync(join(folder, 'killed/search.lock'), `${process.ppid} ${crypto.randomUUID()}\n`);
+    writeFileSync(
+      join(folder, 'killed/murmuration.lock'),
+      `${process.ppid} ${crypto.randomUUID()} ${hostname()} 0\n`,
+    );
     expectMentions((await part(120, 'killed')).stderr, process.ppid);
-    rmSync(join(folder, 'killed/search.lock'));
+    rmSync(join(folder, 'killed/murmuration.lock'));
     expectMentions((await part(120, 'killed')).stdout.split('\n')[0]!, 60, 20);
     expect(found('killed')).to.deep.equal(found('unbroken'));
     expect(JSON.parse(text('killed', 'search.json')).seconds).to.be.above(500);

@@ -33,7 +33,7 @@ describe('the folder of an interrupted run', () => {
   }
 
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
-    it(`stays locked until ${signal} stops the run, and can then be reused only by the same experiment`, async () => {
+    it(`stays locked until ${signal} stops the run, and can then be reused`, async () => {
       const out = bench.path('out');
       const first = run('tcp', 20_000);
       await first.said(/nodes joined/);
@@ -44,7 +44,6 @@ describe('the folder of an interrupted run', () => {
       await bench.lab('murmuration', ['report', out, '--to', 'csv']).end();
       writeFileSync(join(out, 'slurm.out'), '');
 
-      await expectRefusal('engine');
       const trace = readFileSync(join(out, 'trace.jsonl'), 'utf8');
 
       const second = run('tcp', 20_000);
@@ -54,6 +53,7 @@ describe('the folder of an interrupted run', () => {
       expectMentions(second.stderr, 'out/interrupted');
       expect(readFileSync(join(out, 'interrupted/trace.jsonl'), 'utf8')).to.equal(trace);
       expect(readdirSync(out)).to.have.members([
+        '.murmuration.json',
         'config.yaml',
         'interrupted',
         'logs',

@@ -1,6 +1,7 @@
 /** End-to-end tests for sweeps: the results table, output files, resuming after Ctrl-C, and errors. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
 import { expectMentions, textMentions } from '../../support/facts.ts';
@@ -108,10 +109,10 @@ describe('a sweep on the command line', () => {
   });
 
   it('adds only the missing runs when sweep.repeat is raised, unless another process holds the lock', async () => {
-    const lock = bench.path('a', 'sweep.lock');
+    const lock = bench.path('a', 'murmuration.lock');
     expect(existsSync(lock)).to.equal(false);
     // Use the parent's PID so that the lock belongs to another live process.
-    writeFileSync(lock, `${process.ppid} ${crypto.randomUUID()}\n`);
+    writeFileSync(lock, `${process.ppid} ${crypto.randomUUID()} ${hostname()} 0\n`);
     const more = ['--out', 'a', '--set', 'sweep.repeat=4'];
     const refused = await sweep(...more);
     expect([refused.code, refused.stdout]).to.deep.equal([2, '']);

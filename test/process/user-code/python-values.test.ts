@@ -101,36 +101,14 @@ describe('a Python check', () => {
     ['setattr(NOOP.inner, "size", 2) or NOOP', 'x.inner.size == 2', 'pass'],
     ['eval("(" * 60 + "1" + ",)" * 60)', 'repr(x).count("(") == 60', 'pass'],
     ['FIRST', 'x is FIRST', 'pass'],
-    // These checks were written for JSON.
-    ['FIRST', 'x != [0]', 'fail'],
-    ['NOOP', 'x != {"size": 1, "inner": {"size": 1}}', 'fail'],
-    ['deque()', 'x != "deque([])"', 'unknown'],
-    ['Role.LEADER', 'x != "Role.LEADER"', 'fail'],
-    ['Role.LEADER', 'not x.endswith("LEADER")', 'fail'],
-    ['Role.LEADER', 'x not in {"Role.LEADER", "other"}', 'unknown'],
-    ['{0: 1}', '"0" not in x', 'fail'],
-    ['{0: 1}', 'all(key != "0" for key in x)', 'unknown'],
-    ['{2, 1}', 'x != [1, 2]', 'fail'],
-    ['{(1, 2)}', '[1, 2] in x', 'pass'],
-    ['Lease(1)', 'x != "Lease(until=1)"', 'unknown'],
-    ['{2, 1}', 'x[0] == 1 and json.dumps(x)', 'pass'],
-    ['Box()', 'x["size"] == x.get("size") == x.size and x == {"size": 1}', 'pass'],
+    ['[Box(), Box()]', 'x[0] == x[1] == Box()', 'pass'],
+    ['{2, 1}', 'x == {1, 2} and x != [1, 2]', 'pass'],
+    ['{0: 1}', '"0" not in x', 'pass'],
   ] as const) {
     it(`gives ${verdict} for ${holds} if x is ${value}`, async () => {
       const finding = (await run(experimentOf(script(value, holds)))).checks.at(-1)!;
       expect(finding, finding.detail).to.include({ name: 'mine', verdict });
       if (verdict === 'unknown') expect(finding.detail).to.include("state['x']");
-    });
-  }
-
-  for (const [holds, warns] of [
-    ['str(0) not in x.keys()', true],
-    ['str(0) in x.keys()', true],
-    ['0 in x.keys()', false],
-  ] as const) {
-    it(`${warns ? 'gets a' : 'gets no'} warning about JSON for ${holds}`, async () => {
-      const result = await run(experimentOf(script('{0: 1}', holds)));
-      expect(JSON.stringify(result).includes('JSON forms')).to.equal(warns);
     });
   }
 

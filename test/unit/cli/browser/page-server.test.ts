@@ -19,9 +19,10 @@ describe('allowedHosts', () => {
   });
 });
 
+const serve = () => servePages((path, _, response) => response.end(`handled ${path}`));
+
 describe('a page server', () => {
   const folder = temporaryFolders();
-  const serve = () => servePages((path, _, response) => response.end(`handled ${path}`));
 
   it('handles only the requests that have its token', async () => {
     const [server, other] = [await serve(), await serve()];

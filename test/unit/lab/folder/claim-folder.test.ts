@@ -2,16 +2,15 @@ import { copyFileSync, cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { configOf, loadConfig } from '../../../../pkg/config/load.ts';
-import { errorText } from '../../../../pkg/core/errors.ts';
 import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 import { claimRunFolder } from '../../../../pkg/lab/folder/claim-folder.ts';
 import { RunFolder } from '../../../../pkg/lab/folder/run-folder.ts';
 import { runExperiment } from '../../../../pkg/lab/run.ts';
 import { simEngine } from '../../../../pkg/lab/sim/simulate.ts';
 import { StoredRun } from '../../../../pkg/lab/stored/stored-run.ts';
-import { markUnfinished } from '../../../../pkg/lab/folder/unfinished-run.ts';
 import { expectMentions } from '../../../support/facts.ts';
 import { REPO_ROOT } from '../../../support/repository.ts';
+import { captureLabError } from '../../../support/values.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 
 const protocolWith = (invariant: string): string => `export default {
@@ -40,7 +39,7 @@ describe('claimRunFolder', () => {
         },
         { folder: project },
       );
-    const { folder, lock } = await claimRunFolder(out, experiment());
+    const folder = claimRunFolder(out, experiment());
     const interrupt = new AbortController();
     await runExperiment({
       config: experiment(),
@@ -53,32 +52,21 @@ describe('claimRunFolder', () => {
         if (event.kind === 'record' && event.record.at > 3) interrupt.abort('it was interrupted');
       },
     });
-    lock.release();
-    return { out, file, experiment };
+    folder.release();
+    return { out, experiment };
   }
 
-  it('moves an interrupted run into a subfolder when the same experiment is run again', async () => {
+  it('moves an interrupted run into a subfolder, even for another experiment', async () => {
     const { out, experiment } = await interruptedRun();
     writeFileSync(join(out, 'slurm.out'), 'mine');
-    (await claimRunFolder(out, experiment())).lock.release();
+    claimRunFolder(out, experiment({ nodes: { count: 3 } })).release();
     expect(StoredRun.open(join(out, 'interrupted')).result.seed).to.equal(7);
     expect(readdirSync(out)).to.include('slurm.out').and.not.include('result.json');
   });
 
-  it('refuses to replace an interrupted run if the settings, seed, or code have changed', async () => {
-    const { out, file, experiment } = await interruptedRun();
-    expectMentions(await refusalOf(out, experiment({ nodes: { count: 3 } })), 'nodes.count');
-    expectMentions(await refusalOf(out, experiment({ seed: 8 })), 'seed');
-    writeFileSync(file, protocolWith('Math.PI > 3'));
-    expectMentions(await refusalOf(out, experiment()), 'protocol.js');
-  });
-
   it('refuses to replace an interrupted run that found a failure', async () => {
     const { out, experiment } = await interruptedRun('false');
-    expectMentions(await refusalOf(out, experiment()), 'result.json');
-    // Version 0.4 marked such runs as unfinished, so check that the run is also protected when it has that marker.
-    markUnfinished(out);
-    expectMentions(await refusalOf(out, experiment()), 'failure');
+    expectMentions(refusalOf(out, experiment()), 'result.json');
   });
 
   it('refuses to replace a run that ended early without being interrupted', async () => {
@@ -87,7 +75,7 @@ describe('claimRunFolder', () => {
       { experiment: 'gossip', gossip: {}, engine: 'sim', nodes: { count: 4 } },
       { folder: out },
     );
-    const { folder, lock } = await claimRunFolder(out, config);
+    const folder = claimRunFolder(out, config);
     const { result } = await runExperiment({
       config,
       seed: 7,
@@ -98,41 +86,37 @@ describe('claimRunFolder', () => {
       log: () => {},
       observe: () => {},
     });
-    lock.release();
+    folder.release();
     expect(result.verdict).to.equal('unknown');
-    expectMentions(await refusalOf(out, config), 'result.json');
+    expectMentions(refusalOf(out, config), 'result.json');
   });
 
   it('reuses a folder when the experiment is loaded from a copy of its config.yaml, but not from the original @slow', async () => {
     const { out } = await interruptedRun();
     const [source, file] = [join(out, 'config.yaml'), join(out, 'again.yaml')];
-    expectMentions(await refusalOf(out, loadConfig({ file: source }), { source }), 'config.yaml');
+    expectMentions(refusalOf(out, loadConfig({ file: source }), { source }), 'config.yaml');
     copyFileSync(source, file);
-    (await claimRunFolder(out, loadConfig({ file }), { source: file })).lock.release();
+    claimRunFolder(out, loadConfig({ file }), { source: file }).release();
     expect(readdirSync(out)).to.include.members(['again.yaml', 'protocol.js']);
   });
 
   it("doesn't let other commands use an interrupted run's folder", async () => {
     const { out } = await interruptedRun();
-    expect(() => RunFolder.create(out, 'grades')).to.throw('result.json');
+    expect(() => RunFolder.create(out, 'grades', { holds: 'grading' })).to.throw('result.json');
   });
 
-  it('reuses the folder of an unfinished version 0.4 run when the experiment is the same', async () => {
+  it('reuses the folder of an unfinished version 0.4 run', () => {
     const [stored, out] = [join(REPO_ROOT, 'test/fixtures/stored/0.4'), newFolder()];
     cpSync(join(stored, 'interrupted'), out, { recursive: true });
-    const { lock, earlierRun } = await claimRunFolder(
-      out,
-      loadConfig({ file: join(stored, 'slow.yaml') }),
-    );
-    lock.release();
-    expect(earlierRun).to.equal(join(out, 'interrupted'));
+    claimRunFolder(out, loadConfig({ file: join(stored, 'slow.yaml') })).release();
+    expect(readdirSync(join(out, 'interrupted'))).to.include('result.json');
   });
 });
 
 /** Tries to claim the folder and returns the error message. Also asserts that no file was added or removed. */
-async function refusalOf(out: string, config: ExperimentConfig, options = {}): Promise<string> {
+function refusalOf(out: string, config: ExperimentConfig, options = {}): string {
   const files = readdirSync(out, { recursive: true });
-  const message = await claimRunFolder(out, config, options).then(() => '', errorText);
+  const { message } = captureLabError(() => claimRunFolder(out, config, options));
   expect(readdirSync(out, { recursive: true })).to.deep.equal(files);
   return message;
 }

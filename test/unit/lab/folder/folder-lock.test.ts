@@ -26,7 +26,7 @@ describe('FolderLock', () => {
   it('ignores stale locks from a dead process or a reused process ID', () => {
     const path = join(folder, 'b');
     const { pid } = spawnSync(process.execPath, ['--version']);
-    writeFileSync(path, `${pid} dead\n${process.pid} long-ago\n`);
+    writeFileSync(path, `${pid} dead ${hostname()} 0\n${process.pid} long-ago ${hostname()} 0\n`);
     const lock = FolderLock.take(path);
     expectThrowsLabError(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.pid}`);
     lock.release();
@@ -45,7 +45,7 @@ describe('FolderLock', () => {
 
   it("respects a live process's lock even if the file has malformed lines", () => {
     const path = join(folder, 'c');
-    writeFileSync(path, `garbage\n${process.ppid} alive\n`);
+    writeFileSync(path, `garbage\n${process.ppid} alive ${hostname()} 0\n`);
     expectThrowsLabError(() => FolderLock.take(path), 'ERR_RUN_FOLDER', `${process.ppid}`);
     expect(readFileSync(path, 'utf8')).to.include('alive');
   });

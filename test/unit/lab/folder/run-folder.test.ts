@@ -32,7 +32,7 @@ describe('RunFolder', () => {
     expect(path).to.equal(join(process.cwd(), 'runs', '20261120-142501-mine'));
     expect(logs).to.equal(join(path, 'logs'));
     expect(trace).to.equal(join(path, 'trace.jsonl'));
-    expect(readdirSync(path)).to.deep.equal(['logs']);
+    expect(readdirSync(path)).to.have.members(['logs', 'murmuration.lock']);
     expect(readlinkSync('runs/latest')).to.equal('20261120-142501-mine');
   });
 
@@ -61,21 +61,30 @@ describe('RunFolder', () => {
   }
 
   it("rejects a folder that already holds a result or can't be created", () => {
-    RunFolder.create('used', 'mine').writeResult(RESULT);
-    refused('used', 'used');
+    const used = RunFolder.create('used', 'mine');
+    used.writeResult(RESULT);
+    used.release();
+    refused('used', 'used', 'result.json');
     writeFileSync('file', '');
     refused('file', 'file', 'ENOTDIR');
     refused('file/below', 'file/below', 'ENOTDIR');
   });
 
-  const kept = { sweep: 'runs.jsonl', search: 'search.json', 'Maelstrom test': 'node-logs' };
+  const kept = {
+    sweep: 'runs.jsonl',
+    search: 'search.json',
+    'Maelstrom test': 'node-logs',
+    survey: 'survey.json',
+    'model check': 'counterexample.txt',
+    grading: 'grades.json',
+  };
   for (const [name, mark] of Object.entries(kept)) {
     it(`doesn't let another kind of command reuse a folder with ${name} results`, () => {
       mkdirSync('used');
       writeFileSync(join('used', mark), '');
-      for (const holds of ['run', 'sweep', 'search'] as const) {
+      for (const holds of ['run', 'sweep', 'search', 'survey', 'model check'] as const) {
         const create = () => RunFolder.create('used', 'x', { holds });
-        if (holds === name) expect(create().path).to.equal(join(process.cwd(), 'used'));
+        if (holds === name) create().release();
         else expectThrowsLabError(create, 'ERR_RUN_FOLDER', join(process.cwd(), 'used'), name);
       }
     });
@@ -91,6 +100,7 @@ describe('RunFolder', () => {
     run.writeConfig('seed: 7\n');
     run.writeResult(RESULT);
     run.writeResult({ ...RESULT, verdict: 'fail' });
+    run.release();
     expect(readFileSync('here/config.yaml', 'utf8')).to.equal('seed: 7\n');
     expect(readFileSync('here/result.json', 'utf8')).to.equal(
       '{\n  "version": 1,\n  "verdict": "fail"\n}\n',
