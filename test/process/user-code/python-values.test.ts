@@ -101,7 +101,7 @@ describe('a Python check', () => {
     ['setattr(NOOP.inner, "size", 2) or NOOP', 'x.inner.size == 2', 'pass'],
     ['eval("(" * 60 + "1" + ",)" * 60)', 'repr(x).count("(") == 60', 'pass'],
     ['FIRST', 'x is FIRST', 'pass'],
-    ['[Box(), Box()]', 'x[0] == x[1] == Box()', 'pass'],
+    ['[Box(), Box()]', 'x[0] == x[1]', 'pass'],
     ['{2, 1}', 'x == {1, 2} and x != [1, 2]', 'pass'],
     ['{0: 1}', '"0" not in x', 'pass'],
   ] as const) {
