@@ -8,6 +8,7 @@
 experiment: protocol
 protocol:
   program: [python3, ./two-phase-commit.py]
+  resimulate: true # the program writes no files, so sweeps can reuse its processes
   settings: { everyMs: 20, refuseBelow: 0.1 } # a node with an input below 0.1 votes no
 nodes: { count: 5, inputs: { uniform: { min: 0, max: 1 } } }
 network: { delayMs: { min: 1, max: 20 }, loss: 0.1 }
