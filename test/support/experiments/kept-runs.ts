@@ -26,17 +26,18 @@ export async function simulateAndSave(
   { fast = false } = {},
 ): Promise<SavedSimulation> {
   const records: TraceRecord[] = [];
+  const run = RunFolder.create(folder, 'run');
   const report = await runExperiment({
     config,
     seed,
-    folder: RunFolder.create(folder, 'run'),
+    folder: run,
     engine: simEngine({ fast }),
     observe: (event) => {
       if (event.kind === 'record') records.push(event.record);
     },
     signal: new AbortController().signal,
     log: () => {},
-  });
+  }).finally(() => run.release());
   return { ...report, plan: (await resolveRun(config, seed)).setup.plan, records, folder };
 }
 

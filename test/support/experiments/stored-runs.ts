@@ -12,15 +12,16 @@ export async function store(
   seed: number,
   folder: string,
 ): Promise<StoredRun> {
+  const run = RunFolder.create(join(folder, 'run'), config.name);
   await runExperiment({
     config,
     seed,
-    folder: RunFolder.create(join(folder, 'run'), config.name),
+    folder: run,
     engine: simEngine({ fast: true }),
     observe: () => {},
     signal: new AbortController().signal,
     log: () => {},
-  });
+  }).finally(() => run.release());
   return StoredRun.open(join(folder, 'run'));
 }
 
