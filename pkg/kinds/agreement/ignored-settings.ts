@@ -1,7 +1,8 @@
 /** The settings that an agreement experiment ignores under some conditions. */
 import { isSynchronous } from '../../algorithms/agreement/protocol.ts';
 import type { IgnoredSettings } from '../../experiment/ignored-settings.ts';
-import { actionOf, losesMessages } from '../../experiment/schema/schedule-entry.ts';
+import { actionOf } from '../../experiment/schema/schedule-entry.ts';
+import { losesMessages } from '../../faults/traits.ts';
 import type { AgreementExperiment } from './schema.ts';
 
 export const AGREEMENT_IGNORED: readonly IgnoredSettings<AgreementExperiment>[] = [

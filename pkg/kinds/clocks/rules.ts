@@ -15,16 +15,13 @@ import {
   resilienceOptions,
 } from '../../experiment/schema/rules/rule.ts';
 import { commonScheduleRules, checkTimedSchedule } from '../../experiment/schema/rules/schedule.ts';
-import {
-  RANDOM_KILLS_RULE,
-  toleranceCheck,
-  type FaultType,
-} from '../../experiment/schema/rules/tolerance.ts';
+import { RANDOM_KILLS_RULE, toleranceCheck } from '../../experiment/schema/rules/tolerance.ts';
+import { type FaultType, effectOf } from '../../faults/traits.ts';
 import { TIME_MS_MAX } from '../../experiment/schema/sections/values.ts';
 import { clockSetting, type ClocksExperiment } from './schema.ts';
 
 export function clocksIntolerance(_: ClocksExperiment, fault: FaultType): string | undefined {
-  return fault === 'crash' || fault === 'duplicate'
+  return fault === 'crash' || effectOf(fault) === 'duplicate'
     ? undefined
     : 'Clock synchronization requires every message to be handled within a known time';
 }

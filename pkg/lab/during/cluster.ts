@@ -1,7 +1,9 @@
 /** The public types for the `during` option of `run`, which lets a test drive a running cluster. */
 /* oxlint-disable typescript/no-explicit-any -- Only a test knows the types of its protocol's values. */
+import type * as z from 'zod';
 import type { MemberState } from '../../algorithms/membership/claims.ts';
 import type { GroupAnswer, GroupServices, LocalServices } from '../../services/api.ts';
+import type { scheduleSchema } from '../../experiment/schema/sections/schedule.ts';
 
 /** A node's status keys in an experiment. Reading a key that the experiment doesn't have is an error. */
 export interface ClusterStatus {
@@ -26,23 +28,21 @@ export interface ClusterStatus {
 }
 
 /** An entry of `faults.schedule` without its times. A fault on messages affects all nodes, unless you list some. */
-export type InjectedEntry =
-  | { readonly fault: 'crash' | 'restart' | 'pause' | 'burn' | 'join'; readonly nodes: NodeList }
-  | {
-      readonly fault: 'partition';
-      readonly nodes: NodeList;
-      readonly direction?: 'both' | 'in' | 'out';
-    }
-  | { readonly fault: 'cut'; readonly edges: readonly string[] }
-  | {
-      readonly fault: 'loss' | 'duplicate' | 'reorder';
-      readonly share: number;
-      readonly nodes?: NodeList;
-    }
-  | { readonly fault: 'delay'; readonly ms: number; readonly nodes?: NodeList }
-  | { readonly fault: 'hold'; readonly share?: number; readonly nodes?: NodeList };
+export type InjectedEntry = Untimed<NonNullable<z.input<typeof scheduleSchema>>[number]>;
 
-type NodeList = readonly string[] | 'all';
+type Untimed<Entry> = Entry extends { fault: 'split' | 'clock' | 'twins' }
+  ? never
+  : { readonly [Key in keyof Entry as Exclude<Key, Timing>]: Listed<Key, Entry[Key]> };
+
+type Timing =
+  'atMs' | 'atRound' | 'whenDecided' | 'forMs' | 'after' | 'times' | 'latestMs' | 'aimed';
+
+/** A test makes its own choices, so it lists its nodes and edges. */
+type Listed<Key, Value> = Key extends 'nodes'
+  ? readonly string[] | 'all'
+  : Key extends 'edges'
+    ? readonly string[]
+    : Value;
 
 type Falsy = false | 0 | '' | null | undefined;
 

@@ -1,6 +1,6 @@
 /** Explains a timeout that no higher limit would fix. */
 import { names } from '../../core/wording.ts';
-import { cutsOffPermanently } from '../../experiment/schema/schedule-entry.ts';
+import { cutsOffPermanently } from '../../faults/traits.ts';
 import { startMs, type ScheduledFault } from '../../faults/schedule.ts';
 
 /** Returns a clause to append to the cause, or '' if every fault that cuts off a node also heals. */

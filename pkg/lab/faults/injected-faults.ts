@@ -12,10 +12,9 @@ import { validate } from '../../config/validate.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import {
   joinTimesOf,
-  LINK_ACTION_KINDS,
-  type CutAction,
   type ScheduledAction,
   type ScheduledFault,
+  startMs,
 } from '../../faults/schedule.ts';
 import type { RunOutcome } from '../engine.ts';
 import type { RunControl } from '../run-control.ts';
@@ -28,9 +27,10 @@ import type { FaultBudget } from '../../checkers/fault-budget.ts';
 import { assertWithinF, killedBy, randomCrashesOf } from '../../experiment/crashes.ts';
 import { faultyNodesOf, resolveSchedule } from '../../experiment/schedule.ts';
 import { faultsOf } from '../../experiment/schema/nodes.ts';
-import { waitsForTest } from '../../experiment/schema/schedule-entry.ts';
+import { waitsForTest, scheduleEntryOf } from '../../experiment/schema/schedule-entry.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { MASTER_FACTS } from '../../trace/facts.ts';
+import { ACTION_KINDS, effectOf } from '../../faults/traits.ts';
 
 /** The faults that the live view can inject. `restart` keeps nodes down until the fault is healed. */
 const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
@@ -69,7 +69,7 @@ export async function applyFaultRequest(request: FaultRequest, control: RunContr
 }
 
 /** The faults that can start at any moment. A node plans for the others before the run. */
-const INJECTABLE = ['crash', 'restart', 'pause', 'burn', ...LINK_ACTION_KINDS, 'join'];
+const INJECTABLE = ACTION_KINDS.filter((kind) => effectOf(kind) !== 'planned');
 
 /** Whether a fault happens once and for all, so that there's nothing to heal. */
 export function isInstant(fault: unknown): boolean {
@@ -289,31 +289,22 @@ function withEntries(
   const schedule = [
     // The test's own joins take the place of the entries that waited for them.
     ...config.faults.schedule.filter((entry) => !waitsForTest(entry)),
-    ...added.map((fault) => scheduleEntryOf(fault, config)),
+    ...added.map((fault) => scheduleEntryOf(asScheduled(fault, config))),
   ];
   return { ...config, faults: { ...config.faults, schedule } };
 }
 
-/** Converts a fault to a `faults.schedule` entry. Times are rounded to a tenth of a millisecond. */
-function scheduleEntryOf(fault: ScheduledFault, { master }: ExperimentConfig): object {
-  const { action, nodes, when } = fault;
-  const { kind, ...details } = action.kind === 'cut' ? cutEntryOf(action) : action;
+/** Rounds an injected fault's times to a tenth of a millisecond, and says what became of it if it never healed. */
+function asScheduled(fault: ScheduledFault, { master }: ExperimentConfig): ScheduledFault {
+  const { action, nodes } = fault;
   // A `hold` needs an end, but a test that failed never healed it.
-  const forMs = fault.forMs ?? (kind === 'hold' ? master.runMs : undefined);
-  const atMs = when.kind === 'time' ? roundToTenth(when.ms) : 0;
-  // If a `restart` fault was never healed, the node never came back, so record a crash instead.
-  const isCrash = kind === 'restart' && forMs === undefined;
+  const forMs = fault.forMs ?? (action.kind === 'hold' ? master.runMs : undefined);
   return {
-    fault: isCrash ? 'crash' : kind,
+    action: action.kind === 'restart' && forMs === undefined ? { kind: 'crash' } : action,
     nodes,
-    atMs,
-    ...details,
-    ...(forMs === undefined ? {} : { forMs: Math.max(0.1, roundToTenth(forMs)) }),
+    when: { kind: 'time', ms: roundToTenth(startMs(fault)) },
+    ...(forMs !== undefined && { forMs: Math.max(0.1, roundToTenth(forMs)) }),
   };
-}
-
-function cutEntryOf({ kind, edges }: CutAction): { kind: 'cut'; edges: unknown } {
-  return { kind, edges: typeof edges === 'number' ? edges : edges.map((ends) => ends.join(' > ')) };
 }
 
 const roundToTenth = (ms: number): number => Math.round(ms * 10) / 10;

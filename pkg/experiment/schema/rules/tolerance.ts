@@ -3,23 +3,14 @@ import { killRestriction, roomForCrashes } from '../../crashes.ts';
 import type { Experiment } from '../../experiment.ts';
 import { kindSetting } from '../nodes.ts';
 import { type Path, valueAt } from '../problem.ts';
-import { type ScheduleEntry, actionOf, losesMessages } from '../schedule-entry.ts';
+import { actionOf } from '../schedule-entry.ts';
+import { losesMessages, type FaultType, isLossy } from '../../../faults/traits.ts';
 import { COUNTED_FAULTS, FAULT_OF_COUNT } from '../sections/random-faults.ts';
 import type { ConfigRule } from './rule.ts';
 import { scheduleEntries } from './schedule.ts';
 
-export type FaultType = ScheduleEntry['fault'];
-
 /** Returns the requirement that rules out a fault, such as `sync-crash requires ...`, or undefined if it's tolerated. */
 export type Intolerance<E> = (experiment: E, fault: FaultType) => string | undefined;
-
-export const LOSSY_FAULTS: ReadonlySet<FaultType> = new Set([
-  'restart',
-  'partition',
-  'split',
-  'cut',
-  'loss',
-]);
 
 /** Builds the check that rejects a kind's intolerable faults, in both `faults.schedule` and `faults.random`. */
 export function toleranceCheck<E extends Experiment>(
@@ -29,7 +20,7 @@ export function toleranceCheck<E extends Experiment>(
     const { random } = experiment.faults;
     const requested: (readonly [FaultType, Path])[] = [
       ...scheduleEntries(experiment)
-        .filter(([entry]) => !LOSSY_FAULTS.has(entry.fault) || losesMessages(actionOf(entry)))
+        .filter(([entry]) => !isLossy(entry.fault) || losesMessages(actionOf(entry)))
         .map(([{ fault }, path]) => [fault, path] as const),
       ...COUNTED_FAULTS.filter((name) => Number(valueAt(random, [name])) > 0).map(
         (name) => [FAULT_OF_COUNT[name], ['faults', 'random', name]] as const,

@@ -5,6 +5,8 @@ import type { GossipHistory } from './history.ts';
 import type { NodeSpan } from '../../../trace/timeline.ts';
 import { mergeSpans, overlaps } from '../../../trace/spans.ts';
 import { oncePerHistory } from '../../../checkers/derived.ts';
+import { dropsEverything } from '../../../faults/traits.ts';
+import { isIsolated } from '../../../trace/link-states.ts';
 
 export interface NodeOutage extends NodeSpan {
   /** If the node was cut off from everyone, the nodes that were cut off at the same moment, including itself. */
@@ -35,12 +37,13 @@ export function nodeOutagesOf(history: GossipHistory, shortestMs: number): reado
  * because they had no effect, but a detector that probes less often has more of them.
  */
 export function unnoticedOutageCount(history: GossipHistory): number {
-  const { timeline } = history;
+  const { timeline, plan } = history;
   const known = nodeOutagesOf(history, 0);
   const spans = timeline.scheduled.flatMap(({ action, nodes, from, to }) => {
-    const isUnplugged =
-      action.kind === 'partition' && action.direction === 'both' && nodes.length === 1;
-    return action.kind === 'pause' || isUnplugged ? nodes.map((id) => ({ id, from, to })) : [];
+    const isCutOff = (id: NodeId): boolean =>
+      action.kind === 'pause' ||
+      (dropsEverything(action) && isIsolated([{ action, nodes }], id, plan.ids));
+    return nodes.filter(isCutOff).map((id) => ({ id, from, to }));
   });
   return [...groupBy(spans, ({ id }) => id).values()]
     .flatMap((own) => mergeSpans(own, (first) => first))

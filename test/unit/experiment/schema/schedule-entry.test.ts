@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ACTION_KINDS } from '../../../../pkg/faults/schedule.ts';
+import { ACTION_KINDS } from '../../../../pkg/faults/traits.ts';
 import { discriminatorValues, schemasAt } from '../../../../pkg/config/schema.ts';
 import {
   expectConfigRejected,
