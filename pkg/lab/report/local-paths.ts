@@ -32,6 +32,9 @@ export function withoutLocalPaths(page: unknown, folder: string): unknown {
     'g',
   );
   const shorten = (path: string): string => {
+    // A headline can cut a path short.
+    if (path.endsWith('…') && roots.some(([root]) => root.startsWith(path.slice(0, -1))))
+      return '…';
     // A protocol's data can look like a path, as the key /users/ada does.
     const head = /^[^/]*\/[^/]+\/[^/]+/.exec(path)?.[0];
     if (head === undefined || !existsSync(head)) return path;
