@@ -8,6 +8,7 @@ import { joinTimesOf, type ScheduledFault } from '../../faults/schedule.ts';
 import type { Span } from '../../trace/spans.ts';
 import { rumorStartMs } from './duration.ts';
 import type { GossipConfig } from './schema.ts';
+import { isKilling } from '../../faults/traits.ts';
 
 /** Over TCP, a join can be this late, so a newcomer starts rumors sooner only if no other node can. */
 const JOIN_LAG_MS = 500;
@@ -25,7 +26,7 @@ export function planPublications(
 ): readonly Publication[] {
   const { count, from } = messages;
   const joinTimes = joinTimesOf(schedule);
-  const downtimes = downtimesOf(schedule, joinTimes.size > 0);
+  const downtimes = downtimesOf(schedule);
   const joinedBefore = (ms: number): readonly NodeId[] =>
     joinTimes.size === 0 ? all : all.filter((id) => (joinTimes.get(id) ?? -Infinity) < ms);
   return Array.from({ length: count }, (_, index) => {
@@ -43,15 +44,10 @@ export function planPublications(
   });
 }
 
-/** @param hasJoins Restarts count only in runs with joins, so that stored runs without joins replay exactly. */
-function downtimesOf(
-  schedule: readonly ScheduledFault[],
-  hasJoins: boolean,
-): ReadonlyMap<NodeId, readonly Span[]> {
+function downtimesOf(schedule: readonly ScheduledFault[]): ReadonlyMap<NodeId, readonly Span[]> {
   const downtimes = new Map<NodeId, Span[]>();
   for (const { action, nodes, when, forMs = Infinity } of schedule) {
-    const isDown = action.kind === 'crash' || (hasJoins && action.kind === 'restart');
-    if (!isDown || when.kind !== 'time') continue;
+    if (!isKilling(action.kind) || when.kind !== 'time') continue;
     const to = action.kind === 'crash' ? Infinity : (when.latestMs ?? when.ms) + forMs;
     for (const id of nodes) getOrInsert(downtimes, id, () => []).push({ from: when.ms, to });
   }

@@ -52,14 +52,11 @@ export class Rpc {
     this.#lastNumber = this.#base;
   }
 
-  /** Creates the `rpc` service. If `isPublic` is set, it also accepts function numbers that omit the epoch. */
-  service(isPublic: boolean): Methods {
+  /** Creates the `rpc` service. */
+  service(): Methods {
     return {
       call: ([given, args], reply) => {
-        const number = asInteger(given, 'rpc');
-        const { fn } = this.#require(
-          isPublic && number < NUMBERS_PER_EPOCH ? this.#base + number : number,
-        );
+        const { fn } = this.#require(asInteger(given, 'rpc'));
         const { callbacks } = this.#options;
         callUserFunction(fn, undefined, {
           args: Array.isArray(args) ? args : [],
