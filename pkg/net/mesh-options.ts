@@ -46,6 +46,8 @@ export interface MeshEvents {
   readonly peerStalled?: (id: NodeId, roomBytes: number) => void;
   /** A stalled peer is accepting data again, or its link has closed. */
   readonly peerResumed?: (id: NodeId) => void;
+  /** We refused a process of this run, which gave this ID, because it runs another release. */
+  readonly otherRelease?: (id: string) => void;
   /** The link has failed permanently, so any further messages to the peer are lost. */
   readonly peerFailed?: (id: NodeId, error: LabError) => void;
 }

@@ -21,6 +21,7 @@ import {
   type ProcessIdentity,
   type LinkPosition,
   DialerHandshake,
+  VersionRefusal,
 } from './handshake.ts';
 import type { Link } from './link.ts';
 import { Listener, openServer } from './listener.ts';
@@ -113,6 +114,8 @@ export class Mesh {
         const isHarmless =
           error instanceof RepeatedRefusal || HARMLESS_ERRORS.includes(errorCode(error));
         this.#log(isHarmless ? 'debug' : 'warn', 'turned-away', { remote, ...errorFields(error) });
+        if (error instanceof VersionRefusal && error.member !== undefined)
+          this.#events.otherRelease?.(error.member);
       },
     });
   }

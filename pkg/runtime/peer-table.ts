@@ -105,6 +105,9 @@ export class PeerTable {
         this.#peerUnreachable(id, error.message);
         for (const { peerFailed } of observers) peerFailed?.(id, error);
       },
+      otherRelease: (id) => {
+        for (const { otherRelease } of observers) otherRelease?.(id);
+      },
       ...(this.#options.supervised
         ? {}
         : { otherAnswered: (...args) => this.#otherAnswered(...args) }),

@@ -36,6 +36,7 @@ export function createNetworkNode(
   node.onStopRequest(events.stopRequested);
   node.observe({
     peerUp: events.linkUp,
+    otherRelease: events.otherRelease,
     peerDown: events.linkDown,
     peerFailed: (id, error) => events.lost(id, `its link failed: ${error.message}`),
   });
