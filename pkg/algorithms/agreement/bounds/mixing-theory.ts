@@ -5,10 +5,11 @@
  * sum to 1 (Perron-Frobenius), and p·x is the same in every round. The values converge to p·x unless the roots form a
  * periodic component. The convergence rate is rho, the second largest eigenvalue modulus (Xiao and Boyd 2004).
  */
-import { indicesBelow, type Graph, inNeighbours } from '../../topology/graph.ts';
+import { indicesBelow, type Graph, hopsFrom } from '../../topology/graph.ts';
 import { gcd } from '../../../core/rational.ts';
 import { itemAt } from '../../../core/item-at.ts';
-import { getOrInsert, groupBy } from '../../../core/maps.ts';
+import { getOrInsert } from '../../../core/maps.ts';
+import { componentsOf } from '../../../core/components.ts';
 
 type Matrix = readonly Float64Array[];
 
@@ -25,28 +26,11 @@ function senderGraphOf(matrix: Matrix): Graph {
   return matrix.map((row) => indicesBelow(row.length).filter((j) => itemAt(row, j) > 0));
 }
 
-/** Returns the distance from `first` to every node that it can reach. */
-function distancesFrom(first: number, graph: Graph): ReadonlyMap<number, number> {
-  const distances = new Map([[first, 0]]);
-  for (const [node, distance] of distances)
-    for (const next of graph[node] ?? [])
-      if (!distances.has(next)) distances.set(next, distance + 1);
-  return distances;
-}
-
 /** Finds a strongly connected component with no incoming edges. Maps each member to its distance from one root. */
 function rootsOf(heard: Graph): ReadonlyMap<number, number> {
-  const speaks = inNeighbours(heard);
-  // Find the last node that no earlier node can reach. Every node that can reach this root is in the root's own
-  // component, so that component has no incoming edges.
-  const influenced = new Set<number>();
-  let root = 0;
-  for (const node of heard.keys()) {
-    if (influenced.has(node)) continue;
-    root = node;
-    for (const other of distancesFrom(node, speaks).keys()) influenced.add(other);
-  }
-  return distancesFrom(root, heard);
+  const [members = []] = componentsOf(heard.length, (node) => heard[node] ?? []);
+  const hops = hopsFrom(heard, members[0] ?? 0);
+  return new Map(members.map((node) => [node, itemAt(hops, node)]));
 }
 
 /** Returns the GCD of the cycle lengths in the root component. If it's above 1, the values oscillate forever. */
@@ -95,11 +79,7 @@ export function influenceOf(matrix: Matrix): Float64Array {
 export function convergenceRate(matrix: Matrix, influence: Float64Array): number | undefined {
   if (matrix.length > RATE_NODES_MAX) return undefined;
   const heard = senderGraphOf(matrix);
-  const reached = heard.map((_, node) => distancesFrom(node, heard));
-  const parts = groupBy(heard.keys(), (node) =>
-    reached.findIndex((own, other) => own.has(node) && itemAt(reached, node).has(other)),
-  );
-  const rates = [...parts.values()].map((nodes) => {
+  const rates = componentsOf(heard.length, (node) => heard[node] ?? []).map((nodes) => {
     const block = nodes.map((i) => Float64Array.from(nodes, (j) => itemAt(itemAt(matrix, i), j)));
     // Only the root component has eigenvalue 1, and subtracting p from each row removes it. In the other components,
     // p is 0, so the subtraction changes nothing.

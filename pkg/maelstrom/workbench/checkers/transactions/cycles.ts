@@ -9,7 +9,7 @@ import {
   type CycleAnomaly,
   type AnomalyFamily,
 } from './anomalies.ts';
-import { cyclicComponents } from './components.ts';
+import { cyclicComponents } from '../../../../core/components.ts';
 import type { DependencyGraph, EdgeReason, Relation } from './dependency-graph.ts';
 import { itemAt } from '../../../../core/item-at.ts';
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { array, assert, constantFrom, nat, property, tuple } from 'fast-check';
 import { describe, it } from 'mocha';
 import type { CycleAnomaly } from '../../../../../../pkg/maelstrom/workbench/checkers/transactions/anomalies.ts';
-import { cyclicComponents } from '../../../../../../pkg/maelstrom/workbench/checkers/transactions/components.ts';
+import { cyclicComponents } from '../../../../../../pkg/core/components.ts';
 import { findCycles } from '../../../../../../pkg/maelstrom/workbench/checkers/transactions/cycles.ts';
 import {
   DependencyGraph,
