@@ -2,40 +2,23 @@
  * Keeps a run's clock, in milliseconds since the start, and its scheduled tasks. Time only moves when `advance` is
  * called. Real runs follow the wall clock, while tests jump ahead instantly.
  */
-import { PriorityQueue } from '../../core/priority-queue.ts';
-
-interface Task {
-  readonly run: () => void;
-  cancelled: boolean;
-}
+import { EventQueue } from '../../sim/event-queue.ts';
 
 /** Cancels a task. Does nothing if the task has already run. */
 export type Cancel = () => void;
 
-export class TaskScheduler {
-  readonly #tasks = new PriorityQueue<Task>();
-  #now = 0;
-
-  get now(): number {
-    return this.#now;
-  }
-
-  /** The time when the next task is due, or Infinity if there are no tasks. */
-  get nextAt(): number {
-    return this.#tasks.nextAt;
-  }
-
+export class TaskScheduler extends EventQueue {
   /** Schedules a task. If `ms` is in the past, the task runs after the other tasks that are already due now. */
   at(ms: number, run: () => void): Cancel {
-    const task = { run, cancelled: false };
-    this.#tasks.push(Math.max(ms, this.#now), task);
+    let isCanceled = false;
+    this.schedule(ms, () => isCanceled || run());
     return () => {
-      task.cancelled = true;
+      isCanceled = true;
     };
   }
 
   after(ms: number, run: () => void): Cancel {
-    return this.at(this.#now + ms, run);
+    return this.at(this.now + ms, run);
   }
 
   /**
@@ -43,11 +26,7 @@ export class TaskScheduler {
    * behind `ms`. Otherwise, overdue tasks would appear to run on time after the machine stalls.
    */
   advance(ms: number, lateMs = Infinity): void {
-    while (this.#tasks.nextAt <= ms) {
-      this.#now = Math.max(this.#now, this.#tasks.nextAt, ms - lateMs);
-      const task = this.#tasks.pop();
-      if (task?.cancelled === false) task.run();
-    }
-    this.#now = Math.max(this.#now, ms);
+    while (this.nextAt <= ms) this.runNext(Math.max(this.now, ms - lateMs));
+    this.waitUntil(ms);
   }
 }

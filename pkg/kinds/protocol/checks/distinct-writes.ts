@@ -4,7 +4,7 @@
  * its write, or two of those groups each have to precede the other.
  */
 import { itemAt } from '../../../core/item-at.ts';
-import type { RegisterCall } from '../../../maelstrom/workbench/checkers/register-search.ts';
+import type { RegisterCall } from '../../../checkers/register-search.ts';
 
 /** A write and the reads of its value. The fields are positions in the history. */
 interface ValueGroup {

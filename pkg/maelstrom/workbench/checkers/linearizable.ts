@@ -6,7 +6,7 @@
 import type { BigJson, BigJsonObject } from '../../json.ts';
 import { callsOf, type HistoryCall, type OperationHistory, type Op } from '../history.ts';
 import { worstValidity, type CheckResult } from '../verdict.ts';
-import { searchRegister, type RegisterCall } from './register-search.ts';
+import { searchRegister, type RegisterCall } from '../../../checkers/register-search.ts';
 import { Numbering } from './numbering.ts';
 import { jsonKeyOf, jsonListOf, opToJson, textOrJson } from './values.ts';
 import { groupBy } from '../../../core/maps.ts';

@@ -5,10 +5,7 @@ import {
   canOrderValues,
   hasDistinctWrites,
 } from '../../../../../pkg/kinds/protocol/checks/distinct-writes.ts';
-import {
-  searchRegister,
-  type RegisterCall,
-} from '../../../../../pkg/maelstrom/workbench/checkers/register-search.ts';
+import { searchRegister, type RegisterCall } from '../../../../../pkg/checkers/register-search.ts';
 
 /** Call i takes effect at time i. Some reads return the wrong value, and clock error widens every interval. */
 function historyOf(

@@ -1,10 +1,7 @@
 import { expect } from 'chai';
 import { array, assert, boolean, constantFrom, nat, property, record } from 'fast-check';
 import { describe, it } from 'mocha';
-import {
-  searchRegister,
-  type RegisterCall,
-} from '../../../../../pkg/maelstrom/workbench/checkers/register-search.ts';
+import { searchRegister, type RegisterCall } from '../../../pkg/checkers/register-search.ts';
 
 /**
  * Checks linearizability by brute force, trying every order that respects real time with every subset of the
