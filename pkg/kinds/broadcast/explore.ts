@@ -6,7 +6,7 @@ import { names, quote } from '../../core/wording.ts';
 import { LabError } from '../../core/errors.ts';
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
-import type { Effect, Event, Explorable } from '../../core/process.ts';
+import type { Explorable } from '../../core/process.ts';
 import { Random } from '../../core/random.ts';
 import { LoadedNode } from '../../maelstrom/glomers/load/loaded-node.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
@@ -16,6 +16,7 @@ import { exploreStates, type ReachedState } from '../../sim/explore/explorer.ts'
 import type { ExploreTask, KindExploration } from '../../experiment/explore.ts';
 import { crashCoverage } from '../../experiment/coverage.ts';
 import { STORED_EVENTS } from '../../core/stored-phrases.ts';
+import { exploredNode } from '../../experiment/explored-node.ts';
 
 const READER = nodeId('c1');
 
@@ -40,7 +41,7 @@ export function* exploreBroadcast({
   const found = yield* exploreStates<Envelope>(
     {
       ids: plan.ids,
-      make: (id) => new ExploredNode(id, plan, Random.fromSeed(seed)),
+      make: (id) => nodeOf(id, plan, Random.fromSeed(seed)),
       crashes: 0,
       canonical: (fact) => fact,
       lasting: () => null,
@@ -61,43 +62,19 @@ export function* exploreBroadcast({
   return { ...found, covered, doubts };
 }
 
-/** Wraps a node and reads its values after every event. The model checker uses those values as the node's state. */
-class ExploredNode implements Explorable<Envelope> {
-  readonly #process: LoadedNode;
-  /** The events that arrived before `start`. */
-  readonly #earlyEvents: string[] = [];
-  #values: readonly Json[] | undefined;
-
-  constructor(self: NodeId, plan: BroadcastPlan, random: Random) {
-    this.#process = new LoadedNode({ self, plan, random: random.fork(`node:${self}`) });
-  }
-
-  step(
-    event: Event<Envelope>,
-    now: Parameters<LoadedNode['step']>[1],
-  ): readonly Effect<Envelope>[] {
-    const effects = this.#process.step(event, now);
-    if (event.kind !== 'start' && this.#values === undefined) {
-      this.#earlyEvents.push(JSON.stringify(event));
-      return effects;
-    }
-    const body = envelope({ type: 'read', msg_id: 1 });
-    const known = this.#process
-      .step({ kind: 'message', from: READER, body }, now)
+/** A node's state is its values, which we read after every event. It emits them whenever they change. */
+function nodeOf(self: NodeId, plan: BroadcastPlan, random: Random): Explorable<Envelope> {
+  const process = new LoadedNode({ self, plan, random: random.fork(`node:${self}`) });
+  let count = -1;
+  return exploredNode(process, (effects, now) => {
+    const values = process
+      .step({ kind: 'message', from: READER, body: envelope({ type: 'read', msg_id: 1 }) }, now)
       .flatMap((effect) => (effect.kind === 'send' ? valuesIn(effect.body) : []))
       .toSorted((a, b) => Number(a) - Number(b));
-    if (known.length === this.#values?.length) return effects;
-    this.#values = known;
-    return [...effects, { kind: 'emit', fact: { kind: 'knows', values: known } }];
-  }
-
-  view() {
-    return this.#process.view();
-  }
-
-  fingerprint(): Json {
-    return { values: this.#values ?? null, early: this.#values ? [] : this.#earlyEvents };
-  }
+    if (values.length !== count) effects.push({ kind: 'emit', fact: { kind: 'knows', values } });
+    count = values.length;
+    return values;
+  });
 }
 
 function valuesIn({ body: { messages } }: Envelope): readonly Json[] {

@@ -5,18 +5,10 @@
  */
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
-import type { Anomaly } from './transactions/anomalies.ts';
-import {
-  lostUpdates,
-  unexpectedSteps,
-  type AnomalyCase,
-  readCase,
-  abortedAndGarbageReads,
-} from './transactions/non-cycle-anomalies.ts';
+import { type AnomalyCase, readCase, commonAnomalies } from './transactions/non-cycle-anomalies.ts';
 import { transactionResult, type TransactionCheckOptions } from './transactions/report.ts';
 import {
   transactionsOf,
-  intermediateWritesIn,
   writersIn,
   type MicroOp,
   type Transaction,
@@ -34,40 +26,19 @@ export function checkListAppend(
 ): CheckResult {
   const transactions = transactionsOf(history);
   const versions = listVersionsIn(transactions);
-  const { aborted, garbage } = abortedAndGarbageReads(transactions, 'list');
-  const cases = new Map<Anomaly, readonly AnomalyCase[]>([
-    ['unexpected-steps', unexpectedSteps(transactions)],
-    ['G1a', aborted],
-    ['G1b', intermediateReads(transactions)],
-    ['garbage-read', garbage],
-    ['internal', internalReads(transactions)],
-    ['future-read', futureReads(transactions)],
-    ['duplicate-elements', duplicateElements(transactions)],
-    ['incompatible-order', incompatibleOrders(versions.values())],
-    ['dirty-update', dirtyUpdates(transactions, versions.values())],
-    ['lost-update', lostUpdates(transactions)],
-  ]);
+  const { cases, garbage } = commonAnomalies(transactions, 'list');
+  cases.set('garbage-read', garbage);
+  cases.set('internal', internalReads(transactions));
+  cases.set('future-read', futureReads(transactions));
+  cases.set('duplicate-elements', duplicateElements(transactions));
+  cases.set('incompatible-order', incompatibleOrders(versions.values()));
+  cases.set('dirty-update', dirtyUpdates(transactions, versions.values()));
   const graph = listGraph(transactions, versions);
   const findings = { cases, graph, explain: explainListEdge, unknownIfIncomplete: true };
   return transactionResult(transactions, findings, options);
 }
 
 // The functions below find anomalies that don't require a dependency graph. Source: `elle.list-append`.
-
-/** Finds reads that observed another transaction's intermediate state (G1b). */
-function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
-  const intermediate = intermediateWritesIn(transactions);
-  return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
-    const element = jsonListOf(microOp.value).at(-1);
-    if (element === undefined) return [];
-    const writer = intermediate.get(microOp.key, element);
-    if (writer === undefined || writer === transaction) return [];
-    const explanation =
-      `${transaction.name} read an intermediate version of key ${nilOrJson(microOp.key)} that ends with ${nilOrJson(element)}, ` +
-      `but ${writer.name} appended that element and then went on to append more`;
-    return [readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) })];
-  });
-}
 
 /** Finds reads that contradict earlier reads or appends in the same transaction. */
 function internalReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {

@@ -7,7 +7,9 @@ import {
   type Transaction,
   successfulReadsIn,
   writersIn,
+  intermediateWritesIn,
 } from './transaction.ts';
+import type { Anomaly } from './anomalies.ts';
 
 /** One instance of an anomaly, with structured details and a human-readable explanation. */
 export interface AnomalyCase {
@@ -19,7 +21,7 @@ export interface AnomalyCase {
  * Finds transactions that read the same version of a key and then wrote to that key, so that all but one of the
  * updates are lost. Source: `elle.txn/lost-update-cases` and Adya's H-lu.
  */
-export function lostUpdates(transactions: readonly Transaction[]): readonly AnomalyCase[] {
+function lostUpdates(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const updates = new KeyValueIndex<{ key: BigJson; value: BigJson; by: Transaction[] }>();
   for (const transaction of transactions) {
     if (transaction.type !== 'ok') continue;
@@ -62,7 +64,7 @@ function readsBeforeWrites({ microOps }: Transaction): readonly MicroOp[] {
  * Finds responses whose steps don't match the request, such as a read that comes back as a write. We can't tell what
  * such a transaction read, so the other checks would silently ignore it.
  */
-export function unexpectedSteps(transactions: readonly Transaction[]): readonly AnomalyCase[] {
+function unexpectedSteps(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions.flatMap((transaction) => {
     const { type, op, requested } = transaction;
     if (type !== 'ok') return [];
@@ -104,8 +106,46 @@ export function readCase(
   };
 }
 
+/** Finds the anomalies that lists and registers share. Only lists count garbage reads as one. */
+export function commonAnomalies(
+  transactions: readonly Transaction[],
+  type: 'list' | 'register',
+): {
+  readonly cases: Map<Anomaly, readonly AnomalyCase[]>;
+  readonly garbage: readonly AnomalyCase[];
+} {
+  const { aborted, garbage } = abortedAndGarbageReads(transactions, type);
+  const cases = new Map<Anomaly, readonly AnomalyCase[]>([
+    ['unexpected-steps', unexpectedSteps(transactions)],
+    ['G1a', aborted],
+    ['G1b', intermediateReads(transactions, type === 'list')],
+    ['lost-update', lostUpdates(transactions)],
+  ]);
+  return { cases, garbage };
+}
+
+/** Finds reads that observed another transaction's intermediate state (G1b). */
+function intermediateReads(
+  transactions: readonly Transaction[],
+  isList: boolean,
+): readonly AnomalyCase[] {
+  const intermediate = intermediateWritesIn(transactions);
+  return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
+    const element = isList ? jsonListOf(microOp.value).at(-1) : microOp.value;
+    if (element === undefined) return [];
+    const writer = intermediate.get(microOp.key, element);
+    if (writer === undefined || writer === transaction) return [];
+    const [key, value] = [nilOrJson(microOp.key), nilOrJson(element)];
+    const explanation = isList
+      ? `${transaction.name} read an intermediate version of key ${key} that ends with ${value}, but ${writer.name} appended that element and then went on to append more`
+      : `${transaction.name} read key ${key} = ${value}, a value that ${writer.name} wrote and then overwrote`;
+    const details = { ...(isList && { element }), writer: opToJson(writer.op) };
+    return [readCase(transaction, microOp, explanation, details)];
+  });
+}
+
 /** Finds reads of values that a failed transaction wrote (G1a) or that were never written (garbage reads). */
-export function abortedAndGarbageReads(
+function abortedAndGarbageReads(
   transactions: readonly Transaction[],
   type: 'list' | 'register',
 ): Readonly<Record<'aborted' | 'garbage', readonly AnomalyCase[]>> {
