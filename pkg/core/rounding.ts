@@ -21,10 +21,14 @@ export function formatShort(value: number, digits = 4): string {
   const size = Math.abs(rounded);
   const plain = String(rounded);
   if (size === 0 || (size >= 1e-5 && size < 1e6)) return plain;
-  const scientific = rounded.toExponential().replace('e+', 'e');
+  const scientific = formatScientific(value, digits);
   // Use plain notation only if it needs no padding zeros, which would look like significant digits.
   const isKnown = size >= 1 && digits > Math.log10(size);
   return isKnown && plain.length < scientific.length ? plain : scientific;
+}
+
+export function formatScientific(value: number, digits: number): string {
+  return Number(value.toPrecision(digits)).toExponential().replace('e+', 'e');
 }
 
 /** Rounds up to `digits` significant digits, so that the result is still an upper bound. */

@@ -10,7 +10,8 @@ import {
 } from '../../config/describe-setting.ts';
 import { definitionsUnder, allSettings } from '../../config/settings.ts';
 import { getOrInsert } from '../../core/maps.ts';
-import { hangingIndent, wrap } from '../../experiment/view/text.ts';
+import { hangingIndent } from '../../experiment/view/text.ts';
+import { wrap } from '../../core/wording.ts';
 import { KIND_LIST } from '../../kinds/kind-lookup.ts';
 
 /** Longer lists of constraints are only shown on request, because they would bury the description. */

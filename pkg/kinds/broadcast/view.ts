@@ -3,9 +3,8 @@ import { count, wasOrWere } from '../../core/wording.ts';
 import { nodeCount } from '../../experiment/schema/nodes.ts';
 import type { BroadcastConfig } from './schema.ts';
 import { LineProgressView } from '../../experiment/view/line-progress.ts';
-import { duration } from '../../core/rounding.ts';
+import { duration, formatShort } from '../../core/rounding.ts';
 import type { BroadcastResult } from './result.ts';
-import { formatSignificant } from '../../experiment/view/text.ts';
 import { objectOf } from '../../checkers/record-fields.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { Figure, LinesFigure, TableFigure } from '../../report/page.ts';
@@ -83,7 +82,7 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
       'Load:',
       `Clients sent ${count(operations, 'request')}, including ${count(broadcasts, 'broadcast')}.`,
     ],
-    ['Cost:', `Nodes sent ${formatSignificant(messagesPerOp, 4)} messages per request.`],
+    ['Cost:', `Nodes sent ${formatShort(messagesPerOp, 4)} messages per request.`],
     [
       'Latency:',
       quantiles.length === 0

@@ -1,5 +1,6 @@
 /** Formats numbers and times for figures, and estimates the width of text. */
 import { decimalsFor, digitsFor } from '../../core/digits.ts';
+import { formatScientific, formatShort } from '../../core/rounding.ts';
 
 /**
  * Formats a number with about four significant digits: `0.4432`, `1.4e-4`, `15,145`.
@@ -8,11 +9,9 @@ import { decimalsFor, digitsFor } from '../../core/digits.ts';
 export function numberText(value: number, resolution = 0): string {
   const size = Math.abs(value);
   const scientific = digitsFor(value, resolution, 2);
-  if (size !== 0 && (size < 1e-3 || (size >= 1e9 && scientific === 2))) {
-    const [digits = '', power = ''] = value.toExponential(scientific - 1).split('e');
-    return `${Number(digits)}e${Number(power)}`;
-  }
-  if (size < 1000) return String(Number(value.toPrecision(digitsFor(value, resolution, 4))));
+  if (size !== 0 && (size < 1e-3 || (size >= 1e9 && scientific === 2)))
+    return formatScientific(value, scientific);
+  if (size < 1000) return formatShort(value, digitsFor(value, resolution, 4));
   return value.toLocaleString('en', { maximumFractionDigits: decimalsFor(resolution) });
 }
 
@@ -38,13 +37,4 @@ export const FONT_PX = 13;
 /** Estimates the width of a string in pixels. Measuring it exactly would require a browser. */
 export function textWidth(text: string, fontPx = FONT_PX): number {
   return text.length * fontPx * 0.6;
-}
-
-/** Wraps text at spaces or after commas. Words are only split if they don't fit on a line. */
-export function wrapText(text: string, charsMax: number): readonly string[] {
-  const most = Math.max(8, charsMax) - 1;
-  return (
-    text.match(new RegExp(`\\S(?:.{0,${most}}(?:(?= |$)|(?<=,)(?!\\d{3}\\b))|.{${most}})`, 'g')) ??
-    []
-  );
 }

@@ -13,7 +13,7 @@ import type { AgreementResult, NodeResult, RoundResult } from '../result.ts';
 import { resultResolution } from './resolution.ts';
 import { digitsFor } from '../../../core/digits.ts';
 import { ownField, type Json } from '../../../core/json.ts';
-import { truncate, hangingIndent, formatSignificant } from '../../../experiment/view/text.ts';
+import { truncate, hangingIndent } from '../../../experiment/view/text.ts';
 import { type AgreementConfig, uncheckedRange } from '../schema.ts';
 import type { RunEvent } from '../../../experiment/run-event.ts';
 import { phaseLines } from '../../../experiment/view/run-progress.ts';
@@ -174,7 +174,7 @@ function endOf({ fate, decision, round }: NodeResult, shown: (json: Json) => str
 
 /** Shows short exact values in full, and longer ones as rounded decimals. */
 function valueText(json: Json, apart: number): string {
-  const rounded = (one: number): string => formatSignificant(one, digitsFor(one, apart, DIGITS));
+  const rounded = (one: number): string => formatShort(one, digitsFor(one, apart, DIGITS));
   if (typeof json === 'number') return rounded(json);
   const value = typeof json === 'string' ? json : JSON.stringify(json);
   if (value.length <= VALUE_CHARS_MAX) return value;
@@ -217,7 +217,7 @@ export class PlainLines {
       const round = this.#progress.round(this.#nextRound);
       if (round?.complete !== true) return lines;
       const nodes = count(round.reached, 'node');
-      const apart = round.spread === 0 ? 0 : formatSignificant(round.spread, 4);
+      const apart = round.spread === 0 ? 0 : formatShort(round.spread, 4);
       lines.push(`Round ${round.round}: spread ${apart} across ${nodes}`);
       this.#nextRound += 1;
     }

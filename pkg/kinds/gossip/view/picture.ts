@@ -5,7 +5,9 @@
 import colours from 'picocolors';
 import type { GossipConfig } from '../schema.ts';
 import type { RunEvent } from '../../../experiment/run-event.ts';
-import { truncate, formatSignificant, wrap, runHeading } from '../../../experiment/view/text.ts';
+import { truncate, runHeading } from '../../../experiment/view/text.ts';
+import { wrap } from '../../../core/wording.ts';
+import { formatShort } from '../../../core/rounding.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
 
@@ -79,7 +81,7 @@ export class GossipPicture {
     const { cycle, range } = this.#progress;
     if (this.#config.averaging === undefined || range === undefined) return [];
     const { cycles } = this.#config.averaging;
-    return [`  Cycle ${cycle} of ${cycles}: spread ${formatSignificant(range, 3)}`];
+    return [`  Cycle ${cycle} of ${cycles}: spread ${formatShort(range, 3)}`];
   }
 
   #status(): string {

@@ -1,10 +1,11 @@
-import { count } from '../../../../pkg/core/wording.ts';
+import { count, wrap } from '../../../../pkg/core/wording.ts';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { truncate, formatSignificant, wrap } from '../../../../pkg/experiment/view/text.ts';
+import { truncate } from '../../../../pkg/experiment/view/text.ts';
+import { formatShort } from '../../../../pkg/core/rounding.ts';
 
-describe('formatSignificant', () => {
+describe('formatShort', () => {
   const cases: readonly [value: number, want: string][] = [
     [0, '0'],
     [-0, '0'],
@@ -18,19 +19,19 @@ describe('formatSignificant', () => {
     [0.000_009_99, '9.99e-6'],
     [123_456.789, '123456.8'],
     [999_999, '999999'],
-    [1e6, '1.00e+6'],
-    [-1e9, '-1.00e+9'],
-    [5e-324, '4.94e-324'],
+    [1e6, '1e6'],
+    [-1e9, '-1e9'],
+    [5e-324, '5e-324'],
     [Infinity, 'Infinity'],
     [Number.NaN, 'NaN'],
   ];
   for (const [value, want] of cases) {
-    it(`writes ${value} as ${want}`, () => expect(formatSignificant(value)).to.equal(want));
+    it(`writes ${value} as ${want}`, () => expect(formatShort(value, 7)).to.equal(want));
   }
 
   it('uses the requested number of significant digits', () => {
-    expect(formatSignificant(0.123_456_789, 4)).to.equal('0.1235');
-    expect(formatSignificant(123_456.789, 4)).to.equal('123500');
+    expect(formatShort(0.123_456_789, 4)).to.equal('0.1235');
+    expect(formatShort(123_456.789, 4)).to.equal('123500');
   });
 });
 
@@ -49,6 +50,7 @@ describe('wrap()', () => {
     ['a  b\n c', 20, ['a b c']],
     ['abcdefghijklmnop qr', 10, ['abcdefghij', 'klmnop qr']],
     ['x abcdefghijklmnop', 10, ['x', 'abcdefghij', 'klmnop']],
+    ['[1000,2,3,4000]', 10, ['[1000,2,3,', '4000]']],
     ['too narrow for anybody', 1, ['too narrow', 'for', 'anybody']],
     ['as long as it likes', Infinity, ['as long as it likes']],
   ];
