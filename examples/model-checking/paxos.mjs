@@ -3,9 +3,9 @@
 // Bug 'own value': a proposer ignores previously accepted values. Bug 'nothing saved' only shows up after a restart.
 const SERVERS = ['n1', 'n2', 'n3'];
 const isAbove = (a, b) => a[0] > b[0] || (a[0] === b[0] && a[1] > b[1]);
-const serverOf = (node, step) => SERVERS[(node.ids.indexOf(node.self) + step) % 3];
+const serverOf = (node, step) => SERVERS[(node.ids.indexOf(node.id) + step) % 3];
 const toServers = (node, message) =>
-  SERVERS.forEach((id) => id !== node.self && node.send(id, message));
+  SERVERS.forEach((id) => id !== node.id && node.send(id, message));
 
 export default {
   state: () => ({
@@ -18,11 +18,11 @@ export default {
   }),
   start(node, saved) {
     if (saved) Object.assign(node.state, saved);
-    if (saved === undefined && !SERVERS.includes(node.self))
+    if (saved === undefined && !SERVERS.includes(node.id))
       node.send(serverOf(node, 0), { kind: 'put' });
   },
   message(node, { kind, ballot, value, accepted }, from) {
-    const { state, self } = node;
+    const { state } = node;
     if (kind === 'done') return node.send(serverOf(node, 1), { kind: 'get' });
     if (kind === 'value') return void (state.chosen = value);
     if (state.chosen !== null)
@@ -31,8 +31,8 @@ export default {
     if (kind === 'put' && state.wish === null) {
       Object.assign(state, {
         wish: from,
-        ballot: [state.ballot[0] + 1, self],
-        promises: { [self]: state.accepted },
+        ballot: [state.ballot[0] + 1, node.id],
+        promises: { [node.id]: state.accepted },
       });
       keep(node);
       toServers(node, { kind: 'prepare', ballot: state.ballot });
@@ -47,7 +47,7 @@ export default {
         .filter(Boolean)
         .toSorted((a, b) => (isAbove(a.ballot, b.ballot) ? -1 : 1));
       if (newest && node.settings.bug !== 'own value') state.wish = newest.value;
-      Object.assign(state, { accepted: { ballot, value: state.wish }, acks: [self] });
+      Object.assign(state, { accepted: { ballot, value: state.wish }, acks: [node.id] });
       keep(node);
       toServers(node, { kind: 'accept', ballot, value: state.wish });
     } else if (kind === 'accept' && !isAbove(state.ballot, ballot)) {

@@ -4,7 +4,7 @@ export default {
   state: ({ ids }) => ({ phase: 'working', yes: ids.map(() => false) }),
   start(node) {
     node.after(100, 'patience');
-    if (node.self === 'n1') node.broadcast('prepare');
+    if (node.id === 'n1') node.broadcast('prepare');
   },
   timer(node) {
     if (node.state.phase === 'working' || node.settings.bug === 'impatient') finish(node, 'abort');
@@ -39,5 +39,5 @@ function finish(node, outcome) {
   node.state.yes = [];
   node.cancel('patience');
   node.decide(outcome);
-  if (node.self === 'n1') node.broadcast(outcome);
+  if (node.id === 'n1') node.broadcast(outcome);
 }

@@ -8,9 +8,9 @@ export default {
   },
 
   timer(node) {
-    const { state, settings, ids, self } = node;
+    const { state, settings, ids } = node;
     if (state.round === settings.rounds) return node.decide(state.value);
-    const next = ids[(ids.indexOf(self) + 1) % ids.length];
+    const next = ids[(ids.indexOf(node.id) + 1) % ids.length];
     node.send(next, { kind: 'offer', value: state.value });
     state.round += 1;
     node.after(settings.everyMs, 'push');

@@ -55,7 +55,7 @@ function say(node: Self, value: Value): void {
   const { round, phase } = node.state;
   const message: Message = { round, phase, value };
   node.broadcast(message);
-  hear(node, message, node.self);
+  hear(node, message, node.id);
 }
 
 /** Keeps only the first value from each sender, because a Byzantine node can send several. */

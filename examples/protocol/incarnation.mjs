@@ -12,8 +12,8 @@ export default {
     // `edition` simulates a configuration file that's edited before each start.
     const edition = (saved ?? 0) + 1;
     node.save(edition);
-    node.state.members[node.self] = { incarnation: 1, status: 'alive', meta: `edition ${edition}` };
-    node.emit('started', node.state.members[node.self]);
+    node.state.members[node.id] = { incarnation: 1, status: 'alive', meta: `edition ${edition}` };
+    node.emit('started', node.state.members[node.id]);
     node.after(node.settings.probeMs * node.random(), 'probe');
   },
 
@@ -29,7 +29,7 @@ export default {
   message(node, { kind, members }, from) {
     const { state } = node;
     for (const [id, news] of Object.entries(members)) {
-      if (id === node.self) object(node, news);
+      if (id === node.id) object(node, news);
       else if (isNewer(news, state.members[id])) adopt(node, id, news);
     }
     if (kind === 'ping') node.send(from, { kind: 'ack', members: state.members });
@@ -68,7 +68,7 @@ function demote(node, id, from, to) {
 
 /** Refutes an incorrect update about this node by moving to a higher incarnation. */
 function object(node, news) {
-  const own = node.state.members[node.self];
+  const own = node.state.members[node.id];
   const isStale = news.incarnation === own.incarnation && news.meta !== own.meta;
   if (isNewer(news, own) || (isStale && node.settings.bug !== 'same incarnation'))
     own.incarnation = news.incarnation + 1;

@@ -48,7 +48,7 @@ export default {
       return copy(node);
     }
     enter(node, state.term + 1);
-    Object.assign(state, { role: 'candidate', votes: [node.self] });
+    Object.assign(state, { role: 'candidate', votes: [node.id] });
     node.broadcast({ kind: 'vote', term: state.term, store: state.store });
   },
 

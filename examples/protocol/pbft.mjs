@@ -75,7 +75,7 @@ function ask(node, command) {
   if (state.open.includes(command) || state.executed.includes(command)) return;
   state.open.push(command);
   if (state.open.length === 1) node.after(node.settings.patienceMs, 'late');
-  if (node.self === leaderOf(node, state.view) && !state.isChanging) propose(node, command);
+  if (node.id === leaderOf(node, state.view) && !state.isChanging) propose(node, command);
 }
 
 function propose(node, command) {
@@ -87,12 +87,12 @@ function propose(node, command) {
 
 /** Casts at most one vote of each kind per sequence number and view. Doesn't vote during a view change. */
 function vote(node, kind, { view, place, command }) {
-  const { state, self } = node;
+  const { state } = node;
   if (view !== state.view || state.isChanging) return;
-  const { [self]: earlier } = votesFor(node, kind, view, place);
+  const { [node.id]: earlier } = votesFor(node, kind, view, place);
   if (earlier !== undefined) return;
   node.broadcast({ kind, view, place, command });
-  count(node, kind, { view, place, command }, self);
+  count(node, kind, { view, place, command }, node.id);
 }
 
 function votesFor({ state }, kind, view, place) {
@@ -130,12 +130,12 @@ function execute(node) {
 
 /** Starts a view change. Stops following the current leader and broadcasts this node's prepared certificates. */
 function leave(node, view) {
-  const { state, self, settings } = node;
+  const { state, settings } = node;
   Object.assign(state, { view, isChanging: true });
   // Back off exponentially so that a leader eventually gets enough time.
   node.after(settings.patienceMs * 2 ** view, 'late');
   node.broadcast({ kind: 'change', view, certificates: state.certificates });
-  change(node, view, state.certificates, self);
+  change(node, view, state.certificates, node.id);
 }
 
 function change(node, view, certificates, from) {
@@ -145,7 +145,7 @@ function change(node, view, certificates, from) {
   const left = Object.keys(changes).length;
   // Join the view change once more than f nodes have requested it, because at least one of them must be honest.
   if (view > state.view && left > f) return leave(node, view);
-  if (node.self !== leaderOf(node, view) || view !== state.view || !state.isChanging) return;
+  if (node.id !== leaderOf(node, view) || view !== state.view || !state.isChanging) return;
   if (left < quorum(node)) return;
   node.broadcast({ kind: 'new view', view, changes });
   begin(node, view, changes);
@@ -164,7 +164,7 @@ function begin(node, view, changes) {
       .toSorted((a, b) => b.view - a.view);
     vote(node, 'prepare', { view, place, command: newest?.command ?? 'nothing' });
   }
-  if (node.self !== leaderOf(node, view)) return;
+  if (node.id !== leaderOf(node, view)) return;
   const placed = Object.values(state.certificates).map(({ command }) => command);
   for (const command of state.open) if (!placed.includes(command)) propose(node, command);
 }

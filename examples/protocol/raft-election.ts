@@ -22,9 +22,9 @@ export default {
 
   timer(node, name) {
     if (name === 'heartbeat') return sendHeartbeat(node);
-    enter(node, node.state.term + 1, node.self);
+    enter(node, node.state.term + 1, node.id);
     node.state.role = 'candidate';
-    node.state.votes = [node.self];
+    node.state.votes = [node.id];
     node.broadcast({ kind: 'ask', term: node.state.term });
   },
 

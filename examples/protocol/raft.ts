@@ -73,9 +73,9 @@ export default {
     const { state } = node;
     if (name === 'heartbeat') return copyLog(node);
     if (name === 'again') return Object.values(state.waiting).forEach((one) => submit(node, one));
-    enter(node, state.term + 1, node.self);
+    enter(node, state.term + 1, node.id);
     state.role = 'candidate';
-    state.votes = [node.self];
+    state.votes = [node.id];
     const { length } = state.log;
     node.broadcast({ kind: 'vote', term: state.term, length, lastTerm: termAt(state, length) });
   },
@@ -175,18 +175,18 @@ function expectLeader(node: Self): void {
 
 function lead(node: Self): void {
   const { state } = node;
-  Object.assign(state, { role: 'leader', leader: node.self });
+  Object.assign(state, { role: 'leader', leader: node.id });
   state.has = Object.fromEntries(node.peers.map((peer) => [peer, state.log.length]));
   node.cancel('election');
   // Append a no-op. Committing the first entry of this term also commits the entries from earlier terms.
-  add(node, { term: 0, by: node.self, request: null });
+  add(node, { term: 0, by: node.id, request: null });
 }
 
 /** Sends a request to the leader, and retries until it's executed. */
 function submit(node: Self, request: Request): void {
-  const { state, self } = node;
+  const { state } = node;
   node.after(2 * node.settings.heartbeatMs, 'again');
-  const entry = { term: 0, by: self, request };
+  const entry = { term: 0, by: node.id, request };
   if (state.role === 'leader') add(node, entry);
   else if (state.leader !== null)
     node.send(state.leader, { kind: 'forward', term: state.term, entry });
@@ -257,7 +257,7 @@ function execute(node: Self): void {
     if (request === null) continue;
     const { id, name, args } = request;
     if (name === 'write') state.values[args.key] = args.value;
-    if (by !== node.self || state.waiting[id] === undefined) continue;
+    if (by !== node.id || state.waiting[id] === undefined) continue;
     delete state.waiting[id];
     node.answer(request, name === 'write' ? true : (state.values[args.key] ?? null));
   }

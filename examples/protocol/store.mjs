@@ -7,7 +7,7 @@ export default {
   // First, ask a majority for the latest value. Then store that value (for a read) or the new one on a majority.
   request(node, { id, name, args: { key, value } }) {
     const write = name === 'write' ? value : undefined;
-    node.state.open[id] = { id, key, write, newest: lookUp(node, key), replied: [node.self] };
+    node.state.open[id] = { id, key, write, newest: lookUp(node, key), replied: [node.id] };
     node.broadcast({ kind: 'ask', id, key });
   },
 
@@ -43,10 +43,10 @@ function store(node, operation) {
     // Use a timestamp (`turn`) above this node's last one, so that two of its writes never share a timestamp.
     const turn = Math.max(newest.turn, node.state.last) + 1;
     node.state.last = turn;
-    operation.newest = { turn, by: node.self, value: write };
+    operation.newest = { turn, by: node.id, value: write };
   }
   operation.isStoring = true;
-  operation.replied = [node.self];
+  operation.replied = [node.id];
   keep(node, key, operation.newest);
   node.broadcast({ kind: 'store', id, key, entry: operation.newest });
 }

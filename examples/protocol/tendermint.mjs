@@ -72,14 +72,14 @@ function isQuorum({ ids, f }, votes, value) {
 }
 
 function begin(node, round) {
-  const { state, self, input } = node;
+  const { state, input } = node;
   // The paper relays every message to all nodes. We don't, so slower nodes may still need our votes in earlier rounds.
   for (; state.round >= 0 && state.round < round; state.round++)
     for (const kind of ['prevote', 'precommit'])
-      if (!(self in votesFor(node, kind, state.round))) vote(node, kind, null);
+      if (!(node.id in votesFor(node, kind, state.round))) vote(node, kind, null);
   Object.assign(state, { round, step: 'propose' });
   wait(node, 'propose');
-  if (self !== proposerOf(node, round)) return;
+  if (node.id !== proposerOf(node, round)) return;
   // If a value may already have been decided, propose it again, along with the prevotes that justify it.
   const proposal = state.valid ?? { value: input, since: -1, proof: {} };
   state.proposals[round] = proposal;
@@ -97,9 +97,9 @@ function wait(node, step) {
 }
 
 function vote(node, kind, value) {
-  const { state, self } = node;
+  const { state } = node;
   state.step = kind;
-  votesFor(node, kind, state.round)[self] = value;
+  votesFor(node, kind, state.round)[node.id] = value;
   node.broadcast({ kind, round: state.round, value });
 }
 

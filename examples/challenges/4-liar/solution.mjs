@@ -18,7 +18,7 @@ export default {
 function say(node) {
   const { round, value } = node.state;
   node.broadcast({ round, value });
-  hear(node, round, value, node.self);
+  hear(node, round, value, node.id);
 }
 
 /** Stores a value by round, so that a value that arrives early isn't lost. */

@@ -12,7 +12,7 @@ export default {
 
   timer(node) {
     const { beats, heardAt, dead } = node.state;
-    beats[node.self] = (beats[node.self] ?? 0) + 1;
+    beats[node.id] = (beats[node.id] ?? 0) + 1;
     node.broadcast(beats);
     for (const peer of node.peers) {
       if (dead.includes(peer) || node.now - (heardAt[peer] ?? 0) < SILENCE_MS) continue;

@@ -24,6 +24,6 @@ function hear(state, round, value, from) {
 }
 function tell(node) {
   const { round, value } = node.state;
-  hear(node.state, round, value, node.self);
+  hear(node.state, round, value, node.id);
   node.broadcast({ round, value });
 }

@@ -18,7 +18,7 @@ export default {
 function say(node) {
   const { round, value, rounds } = node.state;
   node.broadcast({ round, value, last: round === rounds });
-  hear(node, round, value, node.self);
+  hear(node, round, value, node.id);
 }
 
 function hear(node, round, value, from) {

@@ -39,6 +39,6 @@ export default {
 };
 function tell(node) {
   const { round, value, heard } = node.state;
-  (heard[round] ??= {})[node.self] = value;
+  (heard[round] ??= {})[node.id] = value;
   node.broadcast({ round, value, final: false });
 }
