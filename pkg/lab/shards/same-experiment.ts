@@ -58,12 +58,18 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
 }
 
 /**
- * Updates the defaults that were constants in earlier releases and now grow with other settings, so that the same file
+ * Updates the defaults that were constants in earlier releases and now depend on other settings, so that the same file
  * still counts as the same experiment. Use this only for runs that will be repeated.
  */
 function withGrownDefaults(stored: ExperimentConfig, now: ExperimentConfig): ExperimentConfig {
   if (stored.experiment === 'gossip' && now.experiment === 'gossip' && stored.membership)
     return withDefaultLimit(withoutEstimatedLimit(stored, now), now);
+  if (stored.experiment === 'protocol' && now.experiment === 'protocol')
+    if (stored.protocol.twice === true && now.protocol.twice === undefined)
+      return withGrownDefaults(
+        { ...stored, protocol: { ...stored.protocol, twice: undefined } },
+        now,
+      );
   if (stored.experiment !== 'agreement' || now.experiment !== 'agreement')
     return stored.master.runMs === RUN_MS ? withDefaultLimit(stored, now) : stored;
   const { master, network } = stored;

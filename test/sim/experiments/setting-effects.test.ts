@@ -75,6 +75,7 @@ const NOT_TRIED: Readonly<Record<string, readonly string[]>> = {
     'nodes.hosts',
     'nodes.ports',
   ],
+  'It only shows with nondeterministic code, which mistakes.test.ts covers.': ['protocol.twice'],
   'Small runs never reach these limits.': ['network.frameBytesMax', 'network.queueBytesMax'],
   'They only permit experiments that would otherwise be rejected.': [
     'agreement.outsideModel',

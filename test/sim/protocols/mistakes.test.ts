@@ -54,7 +54,7 @@ const HANGING = ['endless.mjs', 'hangs.py'];
 
 function run(name: string): Promise<readonly { name: string; detail: string }[]> {
   return name.endsWith('.py')
-    ? runWith({ program: ['python3', `${FOLDER}/${name}`] }, 1)
+    ? runWith({ program: ['python3', `${FOLDER}/${name}`], twice: true }, 1)
     : runWith({ file: join(REPO_ROOT, FOLDER, name) }, 3);
 }
 
