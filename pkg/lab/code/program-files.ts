@@ -71,7 +71,8 @@ export function sourceText(file: string): string | undefined {
 /** @param roots Additional folders that the language may search for imports. */
 function importsOf(file: string, roots: readonly string[]): readonly string[] {
   const text = sourceText(file);
-  if (text === undefined) return [];
+  // Our library imports nothing of the user's, but its words could match any file nearby.
+  if (text === undefined || basename(file) === 'murmuration.py') return [];
   const [folder, extension] = [dirname(file), extensionOf(file, text)];
   // Ignore lines that write a file, because they name an output rather than an input.
   const code = text

@@ -1,5 +1,7 @@
 /** Version mismatches between the master and its nodes, and malformed control messages. */
+import { once } from 'node:events';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
@@ -12,6 +14,8 @@ import { REPO_ROOT } from '../../support/repository.ts';
 import { TestNode, closeNodes } from '../../support/network/test-node.ts';
 import { PROGRESS } from '../../support/texts.ts';
 import { freePort } from '../../support/network/ports.ts';
+import { FRAME } from '../../../pkg/net/frames.ts';
+import { HEADER_BYTES, writeHeader } from '../../../pkg/wire/frame.ts';
 
 const SECRET = 'known to the whole run';
 
@@ -104,6 +108,26 @@ describe('the version check between master and nodes', () => {
       expect(master.stdout).to.include(cause);
     });
   }
+
+  it("stops at once for a node whose handshake is another release's, unless it's a stranger", async () => {
+    const port = await freePort();
+    const master = start('master', port, ['--out', 'out']);
+    await master.said(PROGRESS.listening);
+    for (const [from, run] of [
+      ['n1', 'another run'],
+      ['n2', runName(SECRET)],
+    ]) {
+      const hello = Buffer.from(JSON.stringify({ magic: 'murmuration', version: 2, run, from }));
+      const header = Buffer.alloc(HEADER_BYTES);
+      writeHeader(header, 0, { type: FRAME.hello, payloadBytes: hello.length });
+      const socket = connect(port, '127.0.0.1').resume();
+      socket.write(Buffer.concat([header, hello]));
+      await once(socket, 'close');
+    }
+
+    expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
+    expectMentions(readResult(bench.path('out')).cause, 'n2', 'releases');
+  });
 
   it('accepts a node from a separate installation of the same version', async () => {
     const port = await freePort();

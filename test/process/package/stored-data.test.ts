@@ -74,6 +74,12 @@ describe('the current version, given data from the first release,', () => {
     expect(after).to.have.length(lines.length);
   });
 
+  it("rebuilds a finished sweep's missing report", async () => {
+    const command = bench.lab('murmuration', ['report', copied('sweep')]);
+    expect(await command.end(), command.transcript()).to.include({ code: 0 });
+    expect(readFileSync(bench.path(command.stdout.trim()), 'utf8')).to.include('runs passed');
+  });
+
   it('finds the same violation in a shrunk experiment', async () => {
     const file = join(copied('search'), 'shrunk.yaml');
     expect(await run(file)).to.equal(1);

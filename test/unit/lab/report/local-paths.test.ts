@@ -26,6 +26,13 @@ describe('withoutLocalPaths', () => {
     expect(shortened(text)).to.equal('python3 a/b.py ~/c.yaml failed');
   });
 
+  it('hides a path that was cut short', () => {
+    for (let length = homedir().indexOf('/', 1) + 1; length < homedir().length; length++)
+      expect(shortened(`No such file: '${homedir().slice(0, length)}…`)).to.equal(
+        "No such file: '…",
+      );
+  });
+
   it('keeps only the end of any other path', () => {
     const folder = join(temporary(), 'my (first) run');
     mkdirSync(folder);
