@@ -60,10 +60,11 @@ describe('faults that drop the same messages', () => {
   });
 });
 
+const cut = (edges: string[]) =>
+  verdictOf(EXPERIMENTS.agreement, { fault: 'cut', edges, atMs: 0 }, 1);
+
 describe('a permanent cut in agreement', () => {
   it('counts only the ends of its edges toward f', async () => {
-    const cut = (edges: string[]) =>
-      verdictOf(EXPERIMENTS.agreement, { fault: 'cut', edges, atMs: 0 }, 1);
     expect(await cut(['n3 <> n1'])).to.equal('pass');
     const refusal = await cut(['n3 <> n1', 'n3 <> n2']).catch((error: Error) => error.message);
     expect(refusal).to.include('(3)');
