@@ -13,6 +13,7 @@ export type RunEvent =
       readonly of: number;
     }
   | { readonly kind: 'connected'; readonly id: NodeId; readonly count: number; readonly of: number }
+  | { readonly kind: 'refused'; readonly cause: string }
   | { readonly kind: 'running' }
   /** One event per trace record, in arrival order. Each record is timestamped by its writer's clock. */
   | { readonly kind: 'record'; readonly record: TraceRecord }

@@ -4,6 +4,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { SecurityMode } from './security-mode.ts';
 import type { Address } from './sockets.ts';
 import type { MeshLimits } from './limits.ts';
+import type { VersionRefusal } from './handshake.ts';
 
 type MeshLogLevel = 'debug' | 'info' | 'warn' | 'error';
 export type MeshLog = (
@@ -46,8 +47,8 @@ export interface MeshEvents {
   readonly peerStalled?: (id: NodeId, roomBytes: number) => void;
   /** A stalled peer is accepting data again, or its link has closed. */
   readonly peerResumed?: (id: NodeId) => void;
-  /** We refused a process of this run, which gave this ID, because it runs another release. */
-  readonly otherRelease?: (id: string) => void;
+  /** We refused a process because it runs another release. */
+  readonly otherRelease?: (refusal: VersionRefusal) => void;
   /** The link has failed permanently, so any further messages to the peer are lost. */
   readonly peerFailed?: (id: NodeId, error: LabError) => void;
 }

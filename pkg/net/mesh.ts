@@ -114,8 +114,7 @@ export class Mesh {
         const isHarmless =
           error instanceof RepeatedRefusal || HARMLESS_ERRORS.includes(errorCode(error));
         this.#log(isHarmless ? 'debug' : 'warn', 'turned-away', { remote, ...errorFields(error) });
-        if (error instanceof VersionRefusal && error.member !== undefined)
-          this.#events.otherRelease?.(error.member);
+        if (error instanceof VersionRefusal) this.#events.otherRelease?.(error);
       },
     });
   }

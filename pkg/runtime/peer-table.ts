@@ -105,8 +105,8 @@ export class PeerTable {
         this.#peerUnreachable(id, error.message);
         for (const { peerFailed } of observers) peerFailed?.(id, error);
       },
-      otherRelease: (id) => {
-        for (const { otherRelease } of observers) otherRelease?.(id);
+      otherRelease: (refusal) => {
+        for (const { otherRelease } of observers) otherRelease?.(refusal);
       },
       ...(this.#options.supervised
         ? {}

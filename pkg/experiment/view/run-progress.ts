@@ -35,6 +35,7 @@ export abstract class RunProgress {
         this.cause = event.cause;
         break;
       case 'simulating':
+      case 'refused':
       case 'listening':
         break;
     }
@@ -54,6 +55,8 @@ export function phaseLines(event: Exclude<RunEvent, { readonly kind: 'record' }>
           ? []
           : [`${event.id} joined, waiting for ${event.absent}`];
       return [event.of === 1 ? '1 node joined' : `All ${event.of} nodes joined`];
+    case 'refused':
+      return [event.cause];
     case 'connected':
       return [];
     case 'running':

@@ -109,7 +109,7 @@ describe('the version check between master and nodes', () => {
     });
   }
 
-  it("stops at once for a node whose handshake is another release's, unless it's a stranger", async () => {
+  it("names a node whose handshake is another release's, and stops if it has the secret", async () => {
     const port = await freePort();
     const master = start('master', port, ['--out', 'out']);
     await master.said(PROGRESS.listening);
@@ -127,6 +127,7 @@ describe('the version check between master and nodes', () => {
 
     expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
     expectMentions(readResult(bench.path('out')).cause, 'n2', 'releases');
+    expect(master.stdout).to.include("n1 can't join");
   });
 
   it('accepts a node from a separate installation of the same version', async () => {
