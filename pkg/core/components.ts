@@ -6,7 +6,7 @@ const PAUSE_EVERY = 10_000;
 /**
  * Yields each component after all the components that it leads to, in O(size + edges) time. It also yields undefined
  * periodically, so the caller can pause.
- * @param size The nodes are numbered from 0 to size - 1.
+ * @param size The nodes are numbered from 0 to size - 1. Any other target has no edges.
  * @param successor Returns the target of a node's edge, or undefined if the node has no more edges.
  */
 export function* strongComponents(
@@ -40,7 +40,8 @@ export function* strongComponents(
         enter(to);
         if (found % PAUSE_EVERY === 0) yield undefined;
       } else {
-        if (order[to] !== DONE) lowest[node] = Math.min(lowest[node] ?? 0, lowest[to] ?? 0);
+        if ((order[to] ?? DONE) !== DONE)
+          lowest[node] = Math.min(lowest[node] ?? 0, lowest[to] ?? 0);
         nextEdge[node] = edge + 1;
       }
     }

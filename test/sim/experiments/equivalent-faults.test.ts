@@ -31,6 +31,7 @@ const ISOLATIONS = [
   { fault: 'partition', nodes: ['n3'] },
   { fault: 'loss', share: 1, nodes: ['n3'] },
   { fault: 'cut', edges: 1, nodes: ['n3'] },
+  { fault: 'cut', edges: ['n3 <> n1', 'n3 <> n2', 'n3 <> n4', 'n3 <> n5'] },
 ];
 
 async function verdictOf(experiment: object, fault: object, seed: number): Promise<string> {
@@ -64,9 +65,11 @@ const cut = (edges: string[]) =>
   verdictOf(EXPERIMENTS.agreement, { fault: 'cut', edges, atMs: 0 }, 1);
 
 describe('a permanent cut in agreement', () => {
-  it('counts only the ends of its edges toward f', async () => {
+  it('counts one end of each edge toward f', async () => {
     expect(await cut(['n3 <> n1'])).to.equal('pass');
-    const refusal = await cut(['n3 <> n1', 'n3 <> n2']).catch((error: Error) => error.message);
+    const refusal = await cut(['n1 <> n2', 'n3 <> n4', 'n1 <> n5', 'n2 <> n5']).catch(
+      (error: Error) => error.message,
+    );
     expect(refusal).to.include('(3)');
   });
 });
