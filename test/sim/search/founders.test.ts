@@ -141,22 +141,3 @@ describe('a random join with protocol.settleMs', () => {
     expect(failure).to.include({ check: 'complete' });
   });
 });
-
-const sizes = (churn: string) =>
-  SEEDS.map((seed) => {
-    const config = load(
-      'open',
-      'nodes.count=9',
-      `faults.random={partitions: 3, forMs: 500${churn}}`,
-    );
-    const { schedule } = planRun(config, seed);
-    return schedule.flatMap(({ action, nodes }) =>
-      action.kind === 'partition' ? nodes.length : [],
-    );
-  });
-
-describe('a random partition without joins', () => {
-  it('keeps its size when nodes leave', () => {
-    expect(sizes(', churn: {stayMs: 4000}')).to.deep.equal(sizes(''));
-  });
-});

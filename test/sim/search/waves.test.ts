@@ -34,7 +34,10 @@ describe('waves of faults', () => {
 
   for (const [random, kinds] of [
     [{ pauses: 2, restarts: 1 }, ['pause', 'restart']],
-    [{ all: 5, pauses: 0, restarts: 0, crashes: 0, clockJumps: 0 }, ['partition']],
+    [
+      { all: 5, pauses: 0, restarts: 0, crashes: 0, clockJumps: 0, cuts: 0, delays: 0 },
+      ['partition'],
+    ],
   ] as const)
     it(`use only ${kinds.join(' and ')} faults, given ${JSON.stringify(random)}`, async () => {
       const faults = (await schedulesOf({ ...random, waves: true })).flat();

@@ -162,7 +162,7 @@ describe('the examples', () => {
   const folder = temporaryFolders();
 
   for (const [name, idle] of [
-    ['protocol/bracha', ['if (node.self !== node.ids[0]) return;', 'return;']],
+    ['protocol/bracha', ['if (node.id !== node.ids[0]) return;', 'return;']],
     ['model-checking/two-phase', ["finish(node, 'commit')", "finish(node, 'abort')"]],
     ['model-checking/paxos', ["kind === 'put' &&", 'false &&']],
   ] as const)

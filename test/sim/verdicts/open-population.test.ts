@@ -92,10 +92,10 @@ describe('the rumors of an open population', () => {
     expect(summary).to.include('3 other rumors never started');
   });
 
-  it('are counted if a restart skips them in a run without joins', async () => {
+  it('start on another node if their origin is restarting', async () => {
     const schedule = [{ fault: 'restart', nodes: ['n1'], atMs: 100, forMs: 2000 }];
     const { measures } = await simulate('open', { 'nodes.count': 4, faults: { schedule } });
-    expect(measures.rumors).to.include({ rumors: 48, unstarted: 2 });
+    expect(measures.rumors).to.include({ rumors: 50 }).and.not.have.property('unstarted');
     expect(measures.rumors).to.not.have.property('presentCoverage');
   });
 

@@ -60,7 +60,10 @@ const SECTIONS: Readonly<Record<string, Sections>> = {
   'gossip reliable': gossip({ mode: 'reliable' }, { network: DELAYS }),
   'gossip spec': gossip({ mode: 'spec' }),
   'gossip spec for a fixed time': gossip({ mode: 'spec' }, { forMs: 500 }),
-  'gossip spec with random faults': gossip({ mode: 'spec' }, { faults: { random: RANDOM } }),
+  'gossip spec with random faults': gossip(
+    { mode: 'spec', fanOut: 2 },
+    { faults: { random: RANDOM } },
+  ),
   'gossip push': gossip({ mode: 'push', stop: { counter: 2 } }, { network: DELAYS }),
   'gossip pull with a crash': gossip({ mode: 'pull' }, { faults: { schedule: [CRASH] } }),
   'gossip push-pull': gossip({ mode: 'push-pull', roundsMax: 8, stop: { coin: 2 } }),
