@@ -10,9 +10,17 @@ export function hasLabels({ rowLabels, rows: [first] }: Table): boolean {
   return rowLabels ?? (first?.cells[0] === '' && first.cells.length > 2);
 }
 
-/** Throws if splitting on spaces may have split a node's name. */
-export function requireWholeNames(list: EdgeList, table: Table): void {
-  const asEdges = `{file: ..., format: ${list.header === undefined ? 'edges' : 'titled-edges'}}`;
+/** Throws if a column may say which rows are edges, or if splitting on spaces may have split a node's name. */
+export function requirePlainEdges(list: EdgeList, table: Table): void {
+  const { header, rows, ends = [0, 1] } = list;
+  const asEdges = `{file: ..., format: ${header === undefined ? 'edges' : 'titled-edges'}}`;
+  const isFlag = (_: string, i: number): boolean =>
+    !ends.includes(i) && header?.cells[i] !== '' && isYesOrNo(rows, i);
+  const flag = rows[0]?.cells.findIndex(isFlag) ?? -1;
+  if (flag >= 0)
+    throw new AmbiguousFileError(
+      `Column ${header?.cells[flag] ?? flag + 1} has only 0 and 1. If 0 means no edge, remove those rows. If every row is an edge, set ${asEdges}.`,
+    );
   const split = isSpaced(table) ? findSplitName(list, table) : undefined;
   if (split === undefined) return;
   const fix =
@@ -22,6 +30,11 @@ export function requireWholeNames(list: EdgeList, table: Table): void {
   throw new AmbiguousFileError(
     `Line ${split.line} has ${cellText(split.text.trim())}. If a node's name contains a space, ${fix}. If not, set ${asEdges}.`,
   );
+}
+
+function isYesOrNo(rows: readonly Row[], place: number): boolean {
+  const values = new Set(rows.map(({ cells }) => cells[place] ?? ''));
+  return values.size === 2 && /^(?:0\.?0*,1\.?0*|false,true)$/i.test([...values].toSorted().join());
 }
 
 /** Finds a row in which a space may be part of a name, which would move the endpoints to other cells. */

@@ -164,21 +164,13 @@ function shapeOf(name: string): string {
   return name.replaceAll(/\d+|(?<=[ _.-])[A-Za-z]$|(?<=[a-z])[A-Z]$/g, '#');
 }
 
-/**
- * Looks for two neighboring columns that could be the endpoints in place of the ones we would read. Returns the index of
- * the first one.
- */
-export function otherEndpointColumns({ header, rows, ends }: EdgeList): number | undefined {
+/** Returns the index of the first of two neighboring columns that could be the endpoints instead of the first two. */
+export function otherEndpointColumns(rows: readonly Row[]): number | undefined {
   const [first = [], second = [], third = [], fourth = []] = [0, 1, 2, 3].map((place) =>
     rows.map(({ cells }) => cells[place] ?? ''),
   );
   if (rows.length < 2) return undefined;
   const isJoined = overlaps(first, second) && first.every((cell, i) => cell !== second[i]);
-  if (ends !== undefined) {
-    // Columns named `start` and `end` can hold times.
-    const mayBeTimes = ends[0] > 1 && /^start/i.test(header?.cells[ends[0]] ?? '');
-    return mayBeTimes && isJoined ? 0 : undefined;
-  }
   // A table that has its own ID column gets a second one when it's saved with row numbers.
   if (areDistinct(first) && areIds(second) && couldBeEnds(third, fourth) && overlaps(third, fourth))
     return 2;
@@ -204,7 +196,7 @@ function couldBeEnds(from: readonly string[], to: readonly string[]): boolean {
   return areAlike && from.every((cell, i) => cell !== to[i]);
 }
 
-function isName(cell: string): boolean {
+export function isName(cell: string): boolean {
   return !isNumber(cell) && !/^(?:true|false|na|nan|)$/i.test(cell);
 }
 

@@ -1,9 +1,10 @@
 /** A graph as it's described in a file, with named nodes and one-way or two-way edges. */
-import { count } from '../../core/wording.ts';
+import { groupBy } from '../../core/maps.ts';
+import { count, joinWords } from '../../core/wording.ts';
 import { LARGE_SCALE_MAX } from '../../experiment/schema/sections/nodes.ts';
 import type { GRAPH_FORMATS } from '../../experiment/schema/sections/table-reference.ts';
 import { isWholeNumber } from '../tables/numbers.ts';
-import { DataFileError } from '../tables/readings.ts';
+import { DataFileError, cellText } from '../tables/readings.ts';
 import type { FileLayout, Row } from '../tables/rows.ts';
 
 export const FILE_EDGES_MAX = 2_000_000;
@@ -15,6 +16,7 @@ export interface GraphOptions extends FileLayout {
   readonly directed?: boolean | undefined;
   /** Whether the caller will reverse the edges. */
   readonly reversed?: boolean | undefined;
+  readonly caseSensitive?: boolean | undefined;
   readonly format?: GraphFormat | undefined;
   /** The two columns that hold each edge's endpoints, by name or by position starting at 1. */
   readonly endpoints?: readonly (string | number)[] | undefined;
@@ -93,6 +95,17 @@ export class GraphBuilder {
     if (loops > 0) this.remark(`${count(loops, 'self-loop')} ignored`);
     return { names, hasNumbers, edges, remarks: this.#remarks, warnings: this.#warnings };
   }
+}
+
+/** Throws if two names differ only in case. Single letters often do so on purpose. */
+export function requireOneSpelling(names: readonly string[]): void {
+  const words = names.filter((name) => /\p{L}.*\p{L}/u.test(name));
+  const spellings = groupBy(words, (name) => name.toLowerCase());
+  const alike = [...spellings.values()].find(({ length }) => length > 1);
+  if (alike !== undefined)
+    throw new DataFileError(
+      `${joinWords(alike.map(cellText))} differ only in case. Spell each node one way, or set {file: ..., caseSensitive: true}.`,
+    );
 }
 
 export function tooManyEdges(): DataFileError {

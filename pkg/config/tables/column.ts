@@ -355,7 +355,7 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
       ? ' To read one input from each column, set row: 1.'
       : '';
   throw new AmbiguousFileError(
-    `The file has more than one numeric column (${shortList(names, 12)}). Choose one, for example {file: ..., column: ${names.at(-1)}}.${asRow}`,
+    `The file has more than one numeric column (${shortList(names, 12)}). Choose one with {file: ..., column: NAME}, by its name or number.${asRow}`,
   );
 }
 

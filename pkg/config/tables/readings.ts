@@ -13,10 +13,10 @@ export class DataFileError extends Error {}
 /** The file is valid, but the result depends on a setting that the user has to choose. */
 export class AmbiguousFileError extends DataFileError {}
 
-/** Passes a file's text to `read`, with its line endings normalized. */
+/** Passes a file's text to `read`, with its line endings and accents normalized. */
 export function readDataFile<T>(file: string, read: (text: string) => T): T | TableError {
   try {
-    return read(readTextFile(file).replaceAll(/\r\n?/g, '\n'));
+    return read(readTextFile(file).replaceAll(/\r\n?/g, '\n').normalize());
   } catch (error) {
     if (error instanceof DataFileError) return { message: error.message };
     if (error instanceof ConfigError) return { message: error.issues[0]?.message ?? error.message };

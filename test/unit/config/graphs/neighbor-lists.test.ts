@@ -33,26 +33,25 @@ describe('lists of neighbors', () => {
     it(`aren't read from ${JSON.stringify(text)}`, () => expect(edgesIn(text)).to.equal(edges));
   }
 
-  it('get a warning if a comma is missing', () => {
-    expect(graphIn('a: b, c\nb: a c\nc: a, b', 'g.txt', {}).warnings.join()).to.include('"a c"');
+  it('are refused if a comma is missing', () => {
+    expect(() => edgesIn('a: b, c\nb: a c\nc: a, b')).to.throw('"a c"');
   });
 
-  it('get a warning if the first line may be a header', () => {
+  it('are refused if the first line may be a header', () => {
     const text = 'node: neighbors\na: b c\nb: c';
-    expect(graphIn(text, 'g.txt', {}).warnings.join()).to.include('header: true');
+    expect(() => edgesIn(text)).to.throw('header: true');
     expect(edgesIn(text, { header: true })).to.equal('a-b,a-c,b-c');
   });
 
-  it('get a warning if the first line may be a title', () => {
+  it('are refused if the first line may be a title', () => {
     const text = 'Adjacency list:\na: b, c\nb: c';
-    expect(graphIn(text, 'g.txt', {}).warnings.join()).to.include('header: true');
+    expect(() => edgesIn(text)).to.throw('header: true');
     expect(edgesIn(text, { header: true })).to.equal('a-b,a-c,b-c');
     expect(graphIn('c:\na: b, c\nb: c', 'g.txt', {}).warnings).to.deep.equal([]);
   });
 
-  it('get a warning if a prefix hides the colon', () => {
-    const { warnings } = graphIn('Node 0: 1, 2\nNode 1: 0, 2', 'g.txt', {});
-    expect(warnings.join()).to.include('"Node 0: 1"');
+  it('are refused if a prefix hides the colon', () => {
+    expect(() => edgesIn('Node 0: 1, 2\nNode 1: 0, 2')).to.throw('"Node 0: 1"');
     const cities = 'New York: York, Leeds\nYork: New York, Leeds';
     expect(graphIn(cities, 'g.txt', {}).warnings).to.deep.equal([]);
   });

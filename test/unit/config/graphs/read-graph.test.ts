@@ -27,6 +27,12 @@ describe('the graph file loader', () => {
     return config;
   }
 
+  it('treats both Unicode forms of an accent as the same node', () => {
+    expect(load('Bogot\u00e1,Lima\nLima,Quito\nQuito,Bogota\u0301\n').nodes).to.include({
+      count: 3,
+    });
+  });
+
   it('treats 100000 and 1e+05 as the same node, because R writes both', () => {
     const { nodes } = load('"from","to"\n99999,100000\n1e+05,100001\n100001,99999\n');
     expect(nodes).to.include({ count: 3 });
@@ -219,7 +225,7 @@ describe('the graph file loader', () => {
         [
           'columns named "start" and "end" that could be times rather than endpoints',
           'a,b,start,end\nx,y,1,5\ny,z,2,6\n',
-          'endpoints: [1, 2]',
+          'a, b, start, end',
         ],
         [
           'unquoted names with spaces in a NetworkX edge list',

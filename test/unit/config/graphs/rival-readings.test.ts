@@ -21,20 +21,6 @@ describe('an ambiguous edge list', () => {
     ['two weighted edges', '1 2 1|1 3 2', [3, 2], 'edge-index'],
     ['two separate rings', '0,1,4|1,2,4|2,0,9|3,4,9|4,5,9|5,3,9', [6, 6], 'endpoints'],
     [
-      'names with commas',
-      'Porto,+P1 Vigo,+S2 2|Vigo,+S2 Lyon,+F3 9|Lyon,+F3 Porto,+P1 1',
-      [3, 3],
-      'delimiter',
-    ],
-    [
-      'neighbor lists with a self-loop',
-      'a, b, c|b, d|c, d, e, a|d, e|e, a, e',
-      [5, 5],
-      'adjacency',
-    ],
-    ['a leading edge count', '6|0 1 5|0 2 3|0 3 8|1 2 4|1 3 7|2 3 9', [6, 6], 'header'],
-    ['a weighted LGL file', '# 0|1 5|2 7|# 1|2 8', [5, 3], 'LGL'],
-    [
       'a weighted first edge that shares no node with the other edges',
       'A B 2.5|C D 4.6|D E 2.3',
       [5, 3],
@@ -63,11 +49,73 @@ describe('an ambiguous edge list', () => {
       [4, 3],
     ],
     ['separate edges whose names have spaces', 'Room 1,Room 2|Room 3,Room 4', [4, 2]],
+    ['letters that differ only in case', 'a,A|A,b|b,a', [3, 3]],
+    ['named endpoints beside a column of names', 'kind,target,source|fiber,a,b|radio,b,c', [3, 2]],
+    ['a header above weights', 'a,b,weight|x,y,4|y,z,7|z,x,0', [3, 3]],
+    ['weights that are all 1', 'source,target,weight|x,y,1|y,z,1', [3, 2]],
     ['a ring with a leading node count', '4|0 1|1 2|2 3|3 0', [4, 4]],
   ] as const) {
     it(`gets no warning for ${what}`, () => {
       expect(sizeOf(read(lines))).to.deep.equal(size);
       expect(read(lines).warnings).to.deep.equal([]);
+    });
+  }
+
+  for (const [what, lines, advice, answer, size] of [
+    [
+      'names with commas',
+      'Porto,+P1 Vigo,+S2 2|Vigo,+S2 Lyon,+F3 9|Lyon,+F3 Porto,+P1 1',
+      'delimiter: space',
+      { delimiter: 'space' },
+      [3, 3],
+    ],
+    [
+      'neighbor lists with a self-loop',
+      'a, b, c|b, d|c, d, e, a|d, e|e, a, e',
+      'format: adjacency',
+      { format: 'adjacency' },
+      [5, 7],
+    ],
+    [
+      'a leading edge count',
+      '6|0 1 5|0 2 3|0 3 8|1 2 4|1 3 7|2 3 9',
+      'header: true',
+      { header: true },
+      [4, 6],
+    ],
+    ['comments like those of LGL', '# 0|1 5|2 7|# 1|2 8', 'LGL', { format: 'edges' }, [5, 3]],
+    [
+      'later columns of names',
+      'carrier,kind,a_end,z_end,km|AA,fiber,JFK,LAX,12|AA,radio,LAX,SFO,13|UA,fiber,SFO,JFK,14',
+      'carrier, kind, a_end, z_end, km',
+      { endpoints: ['a_end', 'z_end'] },
+      [3, 3],
+    ],
+    [
+      'flights',
+      'flight,airline,origin_code,arrival|1,AA,JFK,LAX|2,AA,LAX,SFO|3,UA,SFO,JFK',
+      'endpoints',
+      { endpoints: ['origin_code', 'arrival'] },
+      [3, 3],
+    ],
+    [
+      'two spellings of a name',
+      'source,target|Lima,Quito|QUITO,Cusco|Cusco,Lima',
+      '"Quito" and "QUITO"',
+      { caseSensitive: true },
+      [4, 3],
+    ],
+    [
+      'a column of 0 and 1',
+      'from,to,connected|a,b,1|a,c,0|b,c,1',
+      'Column connected',
+      { format: 'titled-edges' },
+      [3, 3],
+    ],
+  ] as const) {
+    it(`is read only after the user has chosen, for ${what}`, () => {
+      expect(() => read(lines)).to.throw(advice);
+      expect(sizeOf(read(lines, answer))).to.deep.equal(size);
     });
   }
 

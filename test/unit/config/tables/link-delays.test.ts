@@ -17,11 +17,28 @@ describe('delaysIn', () => {
     });
   }
 
-  it('warns about a 3 by 3 matrix only if it could be three links', () => {
-    expect(delaysIn(LINKS, {}).warnings?.join()).to.include('format: edges');
+  it('asks about a 3 by 3 matrix only if it could be three links', () => {
+    expect(() => delaysIn(LINKS, {})).to.throw('format: edges');
     expect(delaysIn(LINKS, { format: 'matrix' })).not.to.have.property('warnings');
     expect(delaysIn('1,40,90\n40,1,60\n90,60,1', {})).not.to.have.property('warnings');
   });
+
+  it('ignores a last column of remarks in a matrix', () => {
+    const text = 'region,eu,us,Remarks\neu,1,62,checked\nus,63,1,';
+    const { titles, entries } = delaysIn(text, {});
+    expect([titles, entries.flat()]).to.deep.equal([
+      ['eu', 'us'],
+      ['1', '62', '63', '1'],
+    ]);
+    expect(() => delaysIn(text.replace('checked', '7'), {})).to.throw();
+  });
+
+  for (const title of ['ping', 'rtt', 'RTT (ms)', 'ping_ms'])
+    it(`asks whether a column named ${title} holds round trips`, () => {
+      const text = `from,to,${title}\na,b,100`;
+      expect(() => delaysIn(text, {})).to.throw('roundTrip: true');
+      expect(delaysIn(text, { roundTrip: false }).entries[0]).to.deep.equal(['0', '100']);
+    });
 
   it('names the key that would make a file readable', () => {
     expect(() => delaysIn(`${LINKS}\n1,4,20\n2,4,30\n3,4,70`, {})).to.throw('format: edges');

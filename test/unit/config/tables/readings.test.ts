@@ -157,6 +157,6 @@ describe('a file from R, pandas, or NumPy @slow', () => {
       expect(result, file.text).to.deep.equal(pairs(file.edges));
       asked += Number(wasAsked);
     }
-    expect(asked / EXPORTS).to.be.below(0.35);
+    expect(asked / EXPORTS).to.be.below(0.4);
   });
 });
