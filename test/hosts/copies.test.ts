@@ -52,6 +52,14 @@ for (const [how, start] of [
         .and.not.to.match(/starting the run|forMs/);
     });
 
+    onHosts("doesn't start if a host has an old copy of an import", async (bed) => {
+      await install(bed);
+      for (const host of ['alpha', ...WORKERS] as const)
+        await bed.on(host, "sed -i 's/^import json,/import helper, json,/' maximum.py").exits();
+      await bed.on('gamma', 'echo QUORUM = 1 > helper.py').exits();
+      expect(await start(bed).exits(2)).to.match(/helper\.py on gamma differs/);
+    });
+
     onHosts('gets a warning if a file next to it differs', async (bed) => {
       await install(bed);
       await bed.on('gamma', 'echo QUORUM = 1 > helper.py').exits();

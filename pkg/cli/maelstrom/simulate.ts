@@ -3,11 +3,18 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { SILENT_OBSERVER, virtualSession } from '../../maelstrom/virtual-nodes.ts';
+import type { SessionObserver } from '../../maelstrom/workbench/session-events.ts';
 import { checkTest } from '../../maelstrom/workbench/results.ts';
 import type { TestRunOptions, TestOutcome } from '../../maelstrom/workbench/run.ts';
 import { runOnce } from '../../user-code/sandbox/loop-guard.ts';
-import { TimeLimitError, loopText, userCodeTimeouts } from '../../user-code/sandbox/timeouts.ts';
+import {
+  extendedLimit,
+  TimeLimitError,
+  loopText,
+  userCodeTimeouts,
+} from '../../user-code/sandbox/timeouts.ts';
 import type { Sandbox } from './sandbox.ts';
+import { HeldReports } from '../../user-code/sandbox/held-reports.ts';
 
 /** How long to run before yielding to the event loop so that signals can be handled. */
 const SLICE_MS = 100;
@@ -16,11 +23,33 @@ type VirtualRunOptions = Pick<TestRunOptions, 'settings' | 'workload' | 'signal'
   Partial<TestRunOptions>;
 
 /** Like `runTest`, but in virtual time. @throws {LabError} `ERR_BIN` if the program can't run in virtual time. */
-export async function runInVirtualTime(
+export function runInVirtualTime(
   sandbox: Sandbox,
   options: VirtualRunOptions,
 ): Promise<TestOutcome> {
-  const { settings, workload, signal, observer = SILENT_OBSERVER, logs } = options;
+  const reports = new HeldReports();
+  const told = options.observer;
+  const observer: SessionObserver =
+    told === undefined
+      ? SILENT_OBSERVER
+      : {
+          phase: reports.held(told.phase.bind(told)),
+          fault: reports.held(told.fault.bind(told)),
+          oddity: reports.held(told.oddity.bind(told)),
+          message: reports.held(told.message.bind(told)),
+        };
+  return reports.retryIfSuspended((limitMs) =>
+    attempt(sandbox, { ...options, observer }, reports, limitMs),
+  );
+}
+
+async function attempt(
+  sandbox: Sandbox,
+  options: VirtualRunOptions & Pick<TestRunOptions, 'observer'>,
+  reports: HeldReports,
+  limitMs: number,
+): Promise<TestOutcome> {
+  const { settings, workload, signal, observer, logs } = options;
   let running = settings.nodes[0] ?? '';
   const { session, nodes } = virtualSession(settings, workload, {
     observer,
@@ -43,15 +72,17 @@ export async function runInVirtualTime(
   const isOver = (): boolean => session.outcome !== undefined || scheduler.nextAt === Infinity;
   const guarded = (task: () => void): void => {
     try {
-      runOnce(task, SLICE_MS + userCodeTimeouts.stepMs);
+      runOnce(task, SLICE_MS + limitMs);
     } catch (error) {
-      if (!(error instanceof TimeLimitError)) throw error;
+      if (!(error instanceof TimeLimitError) || extendedLimit(error, limitMs) !== undefined)
+        throw error;
       if (error.ranMs < userCodeTimeouts.stepMs / 2)
         session.interrupt(
           'the runner was suspended or starved of CPU time in the middle of a step',
         );
       else session.nodeFailed(running, `hung: ${loopText()}`);
     }
+    reports.release();
     sandbox.assertFit();
   };
   guarded(() => session.start());

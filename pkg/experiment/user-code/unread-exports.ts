@@ -21,15 +21,13 @@ const GUESSES: Readonly<Record<string, string>> = {
 
 const cache = new WeakMap<Realm, readonly string[]>();
 
-/** Returns a warning for each such export. Call `exportsOf` first, which makes sure that the code loads. */
-export function unreadExportWarnings(
-  code: string,
-  { handlers, others }: ExportShape,
-): readonly string[] {
+/** Returns a sentence for each such export. Call `exportsOf` first, which makes sure that the code loads. */
+export function unreadExports(code: string, { handlers, others }: ExportShape): readonly string[] {
   const realm = Realm.of(code);
-  const warnings = cache.get(realm) ?? findUnread(realm, Syntax.of(code), [...handlers, ...others]);
-  cache.set(realm, warnings);
-  return warnings;
+  const sentences =
+    cache.get(realm) ?? findUnread(realm, Syntax.of(code), [...handlers, ...others]);
+  cache.set(realm, sentences);
+  return sentences;
 }
 
 function findUnread(realm: Realm, syntax: Syntax, known: readonly string[]): readonly string[] {

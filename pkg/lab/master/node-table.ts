@@ -1,4 +1,5 @@
 /** The master's view of each node: the state of its current process, and how much of its trace has arrived. */
+import type { Json } from '../../core/json.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { StateMachine, type Transitions } from '../../core/state-machine.ts';
 import type { NodeAddress } from '../control/messages.ts';
@@ -58,6 +59,8 @@ export class NodeEntry extends StateMachine<NodeState, NodeEvent> {
   persisted = 0;
   /** Includes restarts that were overtaken by another crash, because the simulator carries those out too. */
   restarts = 0;
+  /** The node's view before its first step, which is all that checks have if it's killed before it records anything. */
+  initial: Json | undefined;
   #process: Incarnation = { isRestart: false };
 
   constructor(id: NodeId) {

@@ -20,9 +20,9 @@ export class ProgramCopies {
     this.#reports.push(report);
   }
 
-  /** Why the run can't go on, if a script that the command names differs. */
+  /** Why the run can't go on, if the script or one of its imports differs. */
   get problem(): string | undefined {
-    const places = this.#places(({ changed }) => changed.filter((path) => this.#isMain(path)));
+    const places = this.#places(({ changed }) => changed.filter((path) => this.#isUsed(path)));
     return places.length === 0
       ? undefined
       : `${places.join(' and ')} differs from the master's copy. Copy the master's version to every host`;
@@ -30,7 +30,7 @@ export class ProgramCopies {
 
   get warnings(): readonly string[] {
     const { scripts = [] } = this.#options;
-    const others = this.#places(({ changed }) => changed.filter((path) => !this.#isMain(path)));
+    const others = this.#places(({ changed }) => changed.filter((path) => !this.#isUsed(path)));
     const unread = scripts.filter(({ role, digest }) => role === 'main' && digest === undefined);
     const advice = "If the program uses that code, copy the master's version and run again.";
     return [
@@ -45,8 +45,8 @@ export class ProgramCopies {
     ];
   }
 
-  #isMain(file: string): boolean {
-    return this.#options.scripts?.find(({ path }) => path === file)?.role === 'main';
+  #isUsed(file: string): boolean {
+    return this.#options.scripts?.find(({ path }) => path === file)?.role !== 'neighbor';
   }
 
   /** Returns phrases such as `a.py, b.py on beta, gamma`. */

@@ -26,6 +26,7 @@ import {
   customNumbersOf,
   measuresTable,
 } from '../../experiment/view/measure-figures.ts';
+import { withPeriod } from '../../core/wording.ts';
 
 /**
  * @param records The trace, in order for each node. Records from different nodes can be interleaved in any way.
@@ -270,7 +271,7 @@ function aboutOf(result: Result, given?: ExperimentConfig): string[] {
     engine === 'sim'
       ? `The run covered ${time} of simulated time and ended because ${cause}`
       : `The run took ${time} over TCP and ended because ${cause}`,
-  ].map((sentence) => sentence.replace(/\.?$/, '.'));
+  ].map(withPeriod);
 }
 
 function checksOf(result: Result): CheckLine[] {

@@ -23,6 +23,8 @@ export interface SurveyRow extends Omit<SurveyFinding, 'verdict'> {
   readonly sets: readonly string[];
   readonly swarm: boolean;
   readonly verdict: Verdict | 'skipped';
+  /** If the row passed, the `sometimes` conditions that it left to other rows. */
+  readonly unmet?: readonly string[];
   /** If the row failed `termination`, the result of searching it again without that check. */
   readonly otherChecks?: SurveyFinding & {
     /** The checks that were evaluated, apart from bookkeeping checks such as `accounting`. */
@@ -53,7 +55,7 @@ export interface SurveyReport extends Omit<Survey, 'rows'> {
   readonly interrupted: boolean;
   /** A file of the user's that changed during the survey. */
   readonly edited?: string;
-  /** Each `command` repeats the row's `seed`, or else the whole row. It's missing if the row was skipped. */
+  /** Each `command` repeats the row's `seed`, or else the whole row. A row that was skipped or has `unmet` has none. */
   readonly rows: readonly (SurveyRow & {
     readonly command?: string;
     readonly otherChecks?: { readonly command?: string };

@@ -178,7 +178,7 @@ export class StateReviver {
         this.#hide(
           container,
           key,
-          `${place} is nested too deeply to be recorded. Use an array instead.`,
+          `${place} is nested too deeply to be recorded. Use an array, or refer to objects by ID.`,
         );
       } else if (part?.is === 'throws') {
         this.#hide(

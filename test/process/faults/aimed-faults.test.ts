@@ -62,3 +62,31 @@ describe('an aimed fault', () => {
     expect(pausedIn(out)).to.deep.equal(['n1']);
   });
 });
+
+describe('an aimed split', () => {
+  const { javascript } = protocolExperiments();
+  for (const engine of ['sim', 'tcp'] as const)
+    it(`drops only one node's messages if every node emits at once (${engine})`, async () => {
+      const code = `export default {
+        start: (node) => node.after(200, 'go'),
+        timer(node) { node.emit('go'); node.broadcast({}); },
+        message() {},
+      };`;
+      const split = {
+        fault: 'split',
+        nodes: 1,
+        aimed: true,
+        after: 'emit',
+        atMs: 0,
+        latestMs: 900,
+        forMs: 5000,
+      };
+      const fields = {
+        nodes: { count: 4 },
+        network: { delayMs: 100 },
+        faults: { schedule: [split] },
+      };
+      const { traffic } = await run(javascript(code, fields), { engine });
+      expect(traffic).to.include({ sent: 12, droppedByFault: 6 });
+    });
+});

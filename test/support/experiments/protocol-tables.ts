@@ -21,7 +21,6 @@ const PLAN: ProtocolPlan = {
   inputs: {},
   settings: {},
   requests: [],
-  asksRegisters: false,
   f: 1,
   until: 'decided',
   twice: true,

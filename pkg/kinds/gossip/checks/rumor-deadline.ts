@@ -1,4 +1,4 @@
-/** Computes the deadline for a rumor to reach every node and be confirmed by its origin, in `reliable` mode. */
+/** Computes the deadline for a rumor to reach every node and be confirmed by its origin, if the mode is reliable. */
 import { duration } from '../../../core/rounding.ts';
 import { RELIABLE_DEFAULTS } from '../../../algorithms/gossip/reliable/settings.ts';
 import { lackOfTimeExcuse, neededMs } from '../../../checkers/time-left.ts';
@@ -51,7 +51,8 @@ export class RumorDeadline {
         ? `${cutReason}. Set ${this.#history.plan.timing?.hasForMs === true ? `forMs=${1000 * Math.ceil(due / 1000)}` : `gossip.settleMs=${this.#settleMs(due)}`}`
         : cutReason;
     }
-    if (this.#history.endsAt === Infinity) return undefined;
+    if (this.#history.endsAt === Infinity || this.#history.plan.rumors?.mode !== 'reliable')
+      return undefined;
     const { horizonMs } = RELIABLE_DEFAULTS;
     return due > at + horizonMs
       ? `nodes forget a rumor after ${duration(horizonMs)}, which may not have been long enough to deliver it`

@@ -121,6 +121,14 @@ export function checkErrorOutcome(error: unknown, realm: Realm): Outcome {
   };
 }
 
+/** @throws {TypeError} for a value such as an empty list, which JavaScript takes for true, but the user may not. */
+export function conditionResult(found: unknown): boolean {
+  if (found === true || !found) return found === true;
+  throw new TypeError(
+    'It must return a boolean. Use a comparison, or some instead of find or filter.',
+  );
+}
+
 export function conditionError(name: string, error: unknown, realm: Realm): LabError {
   const { text, where } = realm.describe(error);
   const place = where === undefined ? '' : `${where}: `;

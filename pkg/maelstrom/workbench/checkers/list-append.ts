@@ -26,8 +26,7 @@ export function checkListAppend(
 ): CheckResult {
   const transactions = transactionsOf(history);
   const versions = listVersionsIn(transactions);
-  const { cases, garbage } = commonAnomalies(transactions, 'list');
-  cases.set('garbage-read', garbage);
+  const cases = commonAnomalies(transactions, 'list');
   cases.set('internal', internalReads(transactions));
   cases.set('future-read', futureReads(transactions));
   cases.set('duplicate-elements', duplicateElements(transactions));

@@ -106,22 +106,19 @@ export function readCase(
   };
 }
 
-/** Finds the anomalies that lists and registers share. Only lists count garbage reads as one. */
+/** Finds the anomalies that lists and registers share. */
 export function commonAnomalies(
   transactions: readonly Transaction[],
   type: 'list' | 'register',
-): {
-  readonly cases: Map<Anomaly, readonly AnomalyCase[]>;
-  readonly garbage: readonly AnomalyCase[];
-} {
+): Map<Anomaly, readonly AnomalyCase[]> {
   const { aborted, garbage } = abortedAndGarbageReads(transactions, type);
-  const cases = new Map<Anomaly, readonly AnomalyCase[]>([
+  return new Map([
     ['unexpected-steps', unexpectedSteps(transactions)],
     ['G1a', aborted],
     ['G1b', intermediateReads(transactions, type === 'list')],
     ['lost-update', lostUpdates(transactions)],
+    ['garbage-read', garbage],
   ]);
-  return { cases, garbage };
 }
 
 /** Finds reads that observed another transaction's intermediate state (G1b). */

@@ -54,11 +54,6 @@ export function explainAnomaly({ history, results }: BlameContext): Explanation 
   };
 }
 
-/** Reports the checker's warning, if any. A warning flags something unusual that doesn't violate a guarantee. */
-export function explainWarning({ results: { warning } }: BlameContext): Explanation | undefined {
-  return typeof warning === 'string' ? { sentence: warning, evidence: [] } : undefined;
-}
-
 function severityRank(name: string): number {
   const base = name.replace(/-(process|realtime)$/, '');
   const order = name === base ? 0 : name.endsWith('process') ? 1 : 2;

@@ -196,7 +196,7 @@ describe('rumor checks on a graph', () => {
     ],
     ['fail', 'the rumor arrives one round too late', pushed(9000, hears('n2', 1459))],
     [
-      'pass',
+      'skipped',
       "the rumor arrives so late within a round that the theory doesn't apply",
       pushed(9000, hears('n2', 1461)),
     ],
@@ -226,12 +226,12 @@ describe('rumor checks on a graph', () => {
       { ...pushed(9000), network: { delayMs: 24 } },
     ],
     [
-      'pass',
+      'skipped',
       'the rumor stalls but delays are too long for the theory to apply',
       { ...pushed(9000), network: { delayMs: 25 } },
     ],
     [
-      'pass',
+      'skipped',
       "the rumor stalls in a run with a pause, which the theory doesn't cover",
       pushed(9000, ...faultOf('pause', 'n2', 1, 2)),
     ],

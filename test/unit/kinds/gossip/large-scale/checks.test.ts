@@ -113,7 +113,7 @@ describe('large-scale gossip checks', () => {
     ['fail', 'half of the nodes push a rumor and no new node receives it', stalls(949)],
     ['pass', 'a rumor stalls but its senders may have reached roundsMax', stalls(950)],
     [
-      'pass',
+      'skipped',
       'a rumor stalls but the "counter" stop rule may have stopped its senders',
       stalls(0, { counter: 2 }),
     ],

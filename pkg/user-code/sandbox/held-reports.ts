@@ -1,0 +1,40 @@
+import { extendedLimit, userCodeTimeouts } from './timeouts.ts';
+
+/**
+ * Holds a simulation's reports until their slice is over, because a timeout stops JavaScript anywhere, even in the
+ * middle of writing a record or a line of output.
+ */
+export class HeldReports {
+  #held: (() => void)[] = [];
+  #count = 0;
+  #released = 0;
+
+  held<A extends unknown[]>(report: (...args: A) => void): (...args: A) => void {
+    return (...args) => {
+      if (++this.#count > this.#released) this.#held.push(() => report(...args));
+    };
+  }
+
+  release(): void {
+    this.#released += this.#held.length;
+    for (const report of this.#held.splice(0)) report();
+  }
+
+  /**
+   * Runs a simulation, and starts it over if a step only timed out because this process was suspended. A simulation
+   * repeats itself exactly, so we skip as many reports as the earlier attempts released.
+   */
+  async retryIfSuspended<T>(attempt: (limitMs: number) => Promise<T>): Promise<T> {
+    for (let limitMs: number | undefined = userCodeTimeouts.stepMs; ;) {
+      try {
+        return await attempt(limitMs);
+      } catch (error) {
+        limitMs = extendedLimit(error, limitMs);
+        if (limitMs === undefined) throw error;
+        [this.#held, this.#count] = [[], 0];
+      } finally {
+        this.release();
+      }
+    }
+  }
+}
