@@ -29,7 +29,7 @@ function flooding(skipped: number, reliable?: boolean, more = {}): ExperimentInp
     nodes: { count: 5 },
     gossip,
     ...more,
-  } as ExperimentInput<'gossip'>;
+  };
 }
 
 const searched = (experiment: ExperimentInput) =>

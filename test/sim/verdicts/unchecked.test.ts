@@ -25,6 +25,20 @@ async function verdictsOf(code: string) {
   return [(await run(experiment)).verdict, searched.verdict, explore(experiment).verdict];
 }
 
+const voting = (other: string) =>
+  python(`
+from dataclasses import dataclass
+@dataclass(frozen=True)
+class Commit: id: int
+@dataclass(frozen=True)
+class Abort: id: int
+class Voter(Node):
+    def start(self, saved=None): self.vote = Commit(7) if self.input == 1 else ${other}(7)
+def agreement(run):
+    votes = [node["state"]["vote"] for node in run["nodes"]]
+    assert all(vote == votes[0] for vote in votes)
+run(Voter, checks={"agreement": agreement})`);
+
 describe("a check that didn't work", () => {
   for (const [verdict, what, code] of [
     ['fail', 'works', `export default { ${SELFISH}, checks: ${agreement('decision')} };`],
@@ -60,19 +74,6 @@ describe("a check that didn't work", () => {
   });
 
   it('tells Python objects of different classes apart, even if their fields are equal', async () => {
-    const voting = (other: string) =>
-      python(`
-from dataclasses import dataclass
-@dataclass(frozen=True)
-class Commit: id: int
-@dataclass(frozen=True)
-class Abort: id: int
-class Voter(Node):
-    def start(self, saved=None): self.vote = Commit(7) if self.input == 1 else ${other}(7)
-def agreement(run):
-    votes = [node["state"]["vote"] for node in run["nodes"]]
-    assert all(vote == votes[0] for vote in votes)
-run(Voter, checks={"agreement": agreement})`);
     expect((await run(voting('Abort'))).verdict).to.equal('fail');
     expect((await run(voting('Commit'))).verdict).to.equal('pass');
   });
@@ -93,6 +94,19 @@ main()`),
   });
 });
 
+const write = (atMs: number, key: string) => ({
+  atMs,
+  node: 'n1',
+  name: 'write',
+  args: { key, value: 1 },
+});
+const ask = (atMs: number, node: string, name: string, key?: string) => ({
+  atMs,
+  node,
+  name,
+  args: { ...(key && { key }) },
+});
+
 describe('a store that also gets other requests', () => {
   /** Nothing is replicated, so the store is only correct if one node gets every request. */
   const STORE = `export default {
@@ -104,18 +118,6 @@ describe('a store that also gets other requests', () => {
       node.answer(request, name === 'read' ? (node.state.data[args.key] ?? null) : true);
     },
   };`;
-  const write = (atMs: number, key: string) => ({
-    atMs,
-    node: 'n1',
-    name: 'write',
-    args: { key, value: 1 },
-  });
-  const ask = (atMs: number, node: string, name: string, key?: string) => ({
-    atMs,
-    node,
-    name,
-    args: { ...(key && { key }) },
-  });
   const store = (...requests: object[]) => inline(STORE, { protocol: { requests } });
 
   for (const [verdict, what, requests] of [
