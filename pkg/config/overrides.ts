@@ -1,8 +1,9 @@
 /** Applies command-line overrides to an experiment: `--set`, `--seed`, and `--engine`. */
 import { stringify } from 'yaml';
 import type { ConfigIssue } from '../core/errors.ts';
-import { type Path, pathText, valueText, withPeriod } from '../experiment/schema/problem.ts';
+import { type Path, pathText, valueText } from '../experiment/schema/problem.ts';
 import { parseYaml, type YamlSource } from './yaml-source.ts';
+import { withPeriod } from '../core/wording.ts';
 
 /** Command-line options that add or replace settings in the experiment file. */
 export interface Overrides {

@@ -21,7 +21,6 @@ import {
   type Problem,
   valueText,
   valueAt,
-  withPeriod,
 } from '../experiment/schema/problem.ts';
 import { PER_NODE_LISTS } from '../experiment/schema/nodes.ts';
 import {
@@ -37,6 +36,7 @@ import type { Experiment, KindName } from '../experiment/experiment.ts';
 import { isRecord, type UnknownRecord } from '../core/json.ts';
 import { TIME_MS_MAX } from '../experiment/schema/sections/values.ts';
 import { codeNamedIn } from './named-code.ts';
+import { withPeriod } from '../core/wording.ts';
 
 /** `experiment` is present if and only if there are no problems. */
 export interface Validated {

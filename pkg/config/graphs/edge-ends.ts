@@ -34,7 +34,11 @@ export function requirePlainEdges(list: EdgeList, table: Table): void {
 
 function isYesOrNo(rows: readonly Row[], place: number): boolean {
   const values = new Set(rows.map(({ cells }) => cells[place] ?? ''));
-  return values.size === 2 && /^(?:0\.?0*,1\.?0*|false,true)$/i.test([...values].toSorted().join());
+  return (
+    rows.length > 2 &&
+    values.size === 2 &&
+    /^(?:0\.?0*,1\.?0*|false,true)$/i.test([...values].toSorted().join())
+  );
 }
 
 /** Finds a row in which a space may be part of a name, which would move the endpoints to other cells. */

@@ -34,12 +34,21 @@ function findUnread(realm: Realm, syntax: Syntax, known: readonly string[]): rea
   const all = asRecord(realm.loadExports(), 'exports');
   const main = asRecord(all['default'] ?? all, 'export default');
   const inside = fieldNamesOf(main).filter((name) => !known.includes(name));
-  const beside = Object.keys(all).filter((name) => known.includes(name) && !(name in main));
+  const meantBy = (name: string): string | undefined => {
+    const bare = name.replace(/^(?:on|handle)_?/, '').toLowerCase();
+    return known.find((it) => GUESSES[it]?.split(' ').includes(bare));
+  };
+  const beside = Object.keys(all).filter((name) => {
+    const isSimilar = known.some((it) => [it, it.slice(0, -1)].includes(name.toLowerCase()));
+    const isSuspect =
+      known.includes(name) ||
+      (isFunctionGroup(all[name]) && (isSimilar || meantBy(name) !== undefined));
+    return isSuspect && all[name] !== main[name];
+  });
   return [
     ...inside.flatMap((name) => {
       const value = main[name];
-      const bare = name.replace(/^(?:on|handle)_?/, '').toLowerCase();
-      const meant = known.find((it) => GUESSES[it]?.split(' ').includes(bare));
+      const meant = meantBy(name);
       const isGroup = isFunctionGroup(value);
       const isSuspect = isGroup || (meant !== undefined && typeof value === 'function');
       const mayBeDispatched = !(isGroup && meant !== undefined) && hasDynamicDispatch(syntax);

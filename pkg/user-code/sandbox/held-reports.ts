@@ -1,3 +1,4 @@
+/** Lets a simulation start over after a suspension, without losing or repeating any of its reports. */
 import { extendedLimit, userCodeTimeouts } from './timeouts.ts';
 
 /**

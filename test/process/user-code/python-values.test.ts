@@ -150,16 +150,20 @@ describe('a Python check', () => {
     );
   });
 
-  it('warns JavaScript checks about a state that had to be truncated', async () => {
+  it("is inconclusive only if a JavaScript check reads a part that's too deep to record", async () => {
     const checks = join(folder(), 'checks.mjs');
-    writeFileSync(checks, 'export default { checks: { any: ({ nodes }) => nodes.length > 0 } };');
-    for (const depth of [3, 20]) {
+    for (const [depth, check, expected] of [
+      [3, 'JSON.stringify(nodes[0].state)', 'pass'],
+      [20, 'JSON.stringify(nodes[0].state)', 'unknown'],
+      [20, 'nodes', 'pass'],
+    ] as const) {
+      writeFileSync(
+        checks,
+        `export default { checks: { any: ({ nodes }) => ${check}.length > 0 } };`,
+      );
       const experiment = experimentOf(script(`Vertex(${depth})`, 'True'));
-      const { warnings = [] } = await run({
-        ...experiment,
-        protocol: { ...experiment.protocol, checks },
-      });
-      expect(warnings.join().includes('[Truncated]')).to.equal(depth === 20);
+      const result = await run({ ...experiment, protocol: { ...experiment.protocol, checks } });
+      expect(result.checks.find(({ name }) => name === 'any')?.verdict).to.equal(expected);
     }
   });
 

@@ -26,7 +26,7 @@ describe('a table of delays', () => {
   for (const text of ['RTT,a,b\na,0,70\nb,70,0\n', 'from,to,ping\na,b,70\n'])
     it(`is halved only with roundTrip, and says so (${text.split('\n')[0]})`, async () => {
       for (const [keys, ms, note] of [
-        [{}, 70, 'one-way'],
+        [{ roundTrip: false }, 70, 'one-way'],
         [{ roundTrip: true }, 35, 'halved'],
       ] as const) {
         const { config } = await clocksWith(text, keys);

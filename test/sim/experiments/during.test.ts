@@ -8,16 +8,13 @@ import { search, type During, type LabError, type RunOptions } from '../../../pk
 import { quickOrLong } from '../../support/effort.ts';
 import {
   ENGINES,
-  errorOf,
   example,
   expectPass,
   fixture,
-  reportOf,
   runIn,
   TICKS,
 } from '../../support/experiments/during.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
-import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const run = runIn('sim');
@@ -177,7 +174,7 @@ describe('a request that is neither a read nor a write', () => {
 
   it("doesn't let a load's stale reads pass", async () => {
     expect(await linearizable(3, { load }, () => {})).to.include({ verdict: 'fail' });
-    expectMentions(reportOf(await errorOf(linearizable(3, { load }, status))), 'linearizable');
+    expect(await linearizable(3, { load }, status)).to.include({ verdict: 'unknown' });
   });
 
   it('is allowed if the load has custom operations', async () => {
@@ -185,8 +182,8 @@ describe('a request that is neither a read nor a write', () => {
     expect(await linearizable(3, counter, status)).to.equal(undefined);
   });
 
-  it('is named as the reason for skipping the check if there is no load', async () => {
-    expect((await linearizable(3, {}, mixed))?.detail).to.include('"status"');
+  it('skips the key that it names', async () => {
+    expect((await linearizable(3, {}, mixed))?.detail).to.match(/other than read.*x/);
     expect(await linearizable(3, {}, status)).to.equal(undefined);
   });
 });

@@ -56,6 +56,22 @@ describe("a custom gossip protocol's coverage", () => {
     expectMentions((await searched(flooding(1))).gaps.join(), 'gossip.mode.reliable');
   });
 
+  it('fails for a node that was missed, even if it restarted later', async () => {
+    const faults = {
+      schedule: [{ atMs: 500, fault: 'restart', nodes: ['n3', 'n4', 'n5'], forMs: 10 }],
+    };
+    expect((await run(flooding(1, true, { faults }))).verdict).to.equal('fail');
+  });
+
+  it("isn't counted as checked if the rumor died with its origin", async () => {
+    const faults = { schedule: [{ atMs: 2000, fault: 'restart', nodes: ['n2'], forMs: 10 }] };
+    const { checks } = await run(flooding(2, true, { faults }));
+    expect(checks.find(({ name }) => name === 'coverage')).to.include({
+      verdict: 'unknown',
+      vacuous: true,
+    });
+  });
+
   it("doesn't fail for nodes that a crash cut off", async () => {
     const faults = { schedule: [{ atMs: 0, fault: 'crash', nodes: ['n3'] }] };
     expect((await run(flooding(0, true, { faults }))).verdict).not.to.equal('fail');

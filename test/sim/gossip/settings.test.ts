@@ -65,7 +65,7 @@ describe('a gossip experiment', () => {
     (await run(load('gossip: {mode: push, topology: g.txt}', { 'g.txt': file }))).warnings;
 
   it('reports a warning about a data file with its result', async () => {
-    expect((await warningsFor('1 2\n2 3 1\n3 4\n3 1'))?.join()).to.include('g.txt');
+    expect((await warningsFor('1 2 1\n1 3 2'))?.join()).to.include('g.txt');
     expect(await warningsFor('1 2\n2 3')).to.equal(undefined);
   });
 });

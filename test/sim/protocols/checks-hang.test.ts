@@ -28,7 +28,7 @@ describe("a custom protocol's checking code", () => {
 
   it('aborts simulation testing and reports the source line when a "sometimes" condition throws', async () => {
     const refusal = await refusalOfSearch('sometimes: { elected: (run) => run.no.leader }');
-    expectMentions(refusal, 'mine.mjs:1', 'sometimes', 'elected', 'TypeError');
+    expectMentions(refusal, 'mine.mjs:1', 'sometimes', 'elected', 'run.no');
   });
 
   describe('under a time limit', () => {

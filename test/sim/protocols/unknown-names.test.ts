@@ -1,4 +1,4 @@
-/** Tests the warnings about names that the protocol API doesn't have. */
+/** Tests what happens with names that the protocol API doesn't have. */
 import { expect } from 'chai';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
 import { expectMentions } from '../../support/facts.ts';
@@ -8,7 +8,6 @@ const { javascript } = protocolExperiments();
 
 describe("a name that isn't part of the protocol API", () => {
   for (const [parts, ...facts] of [
-    ['start: (node) => node.n', 'node.n', 'node.ids.length'],
     ['start() {}, checks: { a: ({ nodes }) => nodes.every((it) => !it.alive) }', 'alive', 'dead'],
     ['start(node) { node.state.x = 1; }, invariants: { a: ({ nodes }) => !nodes[0].x }', 'state.x'],
     ['start() {}, invariants: { a: ({ time }) => !(time > 5) }', 'moment.at'],
@@ -17,16 +16,28 @@ describe("a name that isn't part of the protocol API", () => {
     ['start(node) { node.leads = true; }, checks: { a: ({ nodes }) => !nodes[0].leads }', 'leads'],
     ['init() {}, message() {}', 'init', 'start'],
   ] as const) {
-    it(`triggers a warning from run(), search(), and explore(): { ${parts} }`, async () => {
+    it(`makes run(), search(), and explore() inconclusive: { ${parts} }`, async () => {
       const experiment = javascript(`export default { ${parts} };`);
-      for (const { warnings = [] } of [
+      for (const found of [
         await run(experiment),
         await search(experiment, { runs: 2 }),
         explore(experiment),
-      ])
-        expectMentions(warnings.join(), ...facts);
+      ]) {
+        expect(found.verdict).to.equal('unknown');
+        expectMentions(JSON.stringify('config' in found ? found.checks : found), ...facts);
+      }
     });
   }
+
+  it('only triggers a warning in a handler', async () => {
+    const experiment = javascript('export default { start: (node) => node.n };');
+    for (const { warnings = [] } of [
+      await run(experiment),
+      await search(experiment, { runs: 2 }),
+      explore(experiment),
+    ])
+      expectMentions(warnings.join(), 'node.n', 'node.ids.length');
+  });
 
   it("triggers no warning if it's a user-defined helper, setting, or field", async () => {
     const { warnings, verdict } = await run(

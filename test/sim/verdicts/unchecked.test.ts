@@ -39,6 +39,9 @@ def agreement(run):
     assert all(vote == votes[0] for vote in votes)
 run(Voter, checks={"agreement": agreement})`);
 
+const reading = (field: string) =>
+  run(python(SELFISH_PY.replace('node["decision"]', `node.get("${field}")`)));
+
 describe("a check that didn't work", () => {
   for (const [verdict, what, code] of [
     ['fail', 'works', `export default { ${SELFISH}, checks: ${agreement('decision')} };`],
@@ -46,6 +49,16 @@ describe("a check that didn't work", () => {
       'unknown',
       'is exported beside the protocol',
       `export default { ${SELFISH} }; export const checks = ${agreement('decision')};`,
+    ],
+    [
+      'unknown',
+      'is exported under a similar name',
+      `export default { ${SELFISH} }; export const invariant = ${agreement('decision')};`,
+    ],
+    [
+      'unknown',
+      'is hidden by the default export',
+      `export default { ${SELFISH}, checks: { a: () => true } }; export const checks = ${agreement('decision')};`,
     ],
     [
       'unknown',
@@ -71,6 +84,19 @@ describe("a check that didn't work", () => {
     expect((await run(experiment, { set: { 'protocol.programChecks': false } })).verdict).to.equal(
       'pass',
     );
+  });
+
+  it('is inconclusive if a Python check gets a field that does not exist', async () => {
+    expect((await reading('decison')).verdict).to.equal('unknown');
+    expect((await reading('decision')).verdict).to.equal('fail');
+  });
+
+  it("doesn't pass if a Python program never passes its checks to run", async () => {
+    const code = SELFISH_PY.replace(
+      /run\(Selfish.*/,
+      'checks = {"agreement": agreement}\nrun(Selfish)',
+    );
+    expectMentions((await run(python(code))).summary!, 'Nothing reads checks');
   });
 
   it('tells Python objects of different classes apart, even if their fields are equal', async () => {

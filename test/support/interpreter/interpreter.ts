@@ -123,7 +123,10 @@ export class Interpreter {
       inputs,
       settings: {},
       f: 1,
-      nodes: kind === 'check' ? all : started,
+      nodes:
+        kind === 'check'
+          ? all.map((it) => ({ ...it, state: it.state ?? this.#handlers.state(it) }))
+          : started,
       living: started.filter(({ dead }) => !dead),
     });
   }

@@ -6,9 +6,9 @@
  * problem by calling `refuse(path, message)`, and it's skipped if any setting in `reads` is invalid. Set `ofModel:
  * true` to let users override the constraint with `outsideModel: label`.
  */
-import { capitalize, joinWords } from '../../../core/wording.ts';
+import { withPeriod, capitalize, joinWords } from '../../../core/wording.ts';
 import type { Experiment } from '../../experiment.ts';
-import { type Path, type Problem, pathText, valueAt, withPeriod } from '../problem.ts';
+import { type Path, type Problem, pathText, valueAt } from '../problem.ts';
 
 /** The name of a setting or section, such as `agreement.f` or `nodes`. */
 export type FieldName = string;

@@ -12,13 +12,20 @@ export interface Miss {
 const CLAIM_ADVICE =
   'Set gossip.mode.reliable to true if every rumor must reach every node, or to false to only measure the coverage.';
 
-/** @param measured The outcome that only reports the coverage. */
+/**
+ * @param measured The outcome that only reports the coverage.
+ * @param misses Undefined if no rumor could have missed a node.
+ */
 export function withClaim(
   measured: Outcome,
   { reliable }: CustomMode,
-  misses: readonly Miss[],
+  misses: readonly Miss[] | undefined,
 ): Outcome {
   if (measured.verdict !== 'pass' || reliable === false) return measured;
+  if (misses === undefined) {
+    const detail = 'Faults left no rumor with a node that it had to reach.';
+    return reliable === true ? { verdict: 'unknown', detail, vacuous: true } : measured;
+  }
   if (reliable === true) {
     const confirmed = 'Every rumor reached every surviving node that it could reach.';
     return conclude({ ...splitByExcuse(misses), confirmed });

@@ -37,27 +37,36 @@ export function missesOf(
   });
 }
 
-export function customMisses(history: GossipHistory): readonly Miss[] {
+/** Returns undefined if faults left no rumor with a node that it had to reach. */
+export function customMisses(history: GossipHistory): readonly Miss[] | undefined {
   const spreads = spreadsOf(history).map((spread) => ({
     ...spread,
     missed: reachableMisses(history, spread),
   }));
+  const isTested = (spread: RumorSpread): boolean =>
+    spread.delivered.size + spread.missed.length > 0 && !hasDiedOut(history, spread);
+  if (!spreads.some(isTested)) return undefined;
   if (history.timeline.end?.quiescent === true) return missesOf(history, spreads, () => undefined);
   const deadline = new RumorDeadline(history);
   const excuse = noDeadlineExcuse(history.plan, history.endsAt);
   return missesOf(history, spreads, (at) => excuse ?? deadline.excuseFor(at));
 }
 
-/** Leaves out the nodes to which no path of running nodes and working edges leads from a node that has the rumor. */
+/**
+ * Lists the running nodes that lack a rumor, although a path of running nodes and working edges leads to them from a
+ * node that has it. That includes a node that has restarted.
+ */
 function reachableMisses(
   history: GossipHistory,
-  { missed, informed }: RumorSpread,
+  { ignorant, informed, origin }: RumorSpread,
 ): readonly NodeId[] {
   const { plan, timeline } = history;
+  const { active } = history;
+  const missed = ignorant.filter((id) => active.includes(id) && !history.isCutOff(origin, id));
   const graph = graphOf(plan.rumors?.topology, plan.ids.length);
   if (missed.length === 0 || (graph === undefined && timeline.links.faults.length === 0))
     return missed;
-  const unreached = new Set(history.active);
+  const unreached = new Set(active);
   const reached = new Set(informed.filter((id) => unreached.delete(id)));
   const numbers = new Map(plan.ids.map((id, i) => [id, i]));
   for (const from of reached) {

@@ -25,11 +25,11 @@ const areForStore = memoizeWeakly((requests: readonly Request[]): boolean => {
 /** Returns the keys that other requests name, and may therefore change. */
 export function skippedKeys({ requests }: Pick<ProtocolPlan, 'requests'>): ReadonlySet<string> {
   const others = requests.filter((it) => !isRegisterRequest(it) && field(it.args, 'key') !== null);
-  return new Set(others.map(keyOf));
+  return new Set(others.map(registerKeyOf));
 }
 
 /** Returns a request's key as JSON. */
-export function keyOf({ args }: Request): string {
+export function registerKeyOf({ args }: Request): string {
   return JSON.stringify(field(args, 'key'));
 }
 

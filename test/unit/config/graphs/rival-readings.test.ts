@@ -7,6 +7,17 @@ const read = (lines: string, options = {}) =>
   graphIn(lines.replaceAll('|', '\n'), 'graph.txt', options);
 const sizeOf = ({ names, edges }: NamedGraph) => [names.length, edges.length];
 
+describe("Gephi's edge list", () => {
+  it('takes the direction of each edge from its Type, unless the user says otherwise', () => {
+    const lines = 'Source,Target,Type,Id|a,b,Directed,0|c,b,Undirected,1';
+    const waysOf = (options = {}) => read(lines, options).edges.map(({ both }) => both);
+    expect([waysOf(), waysOf({ directed: false })]).to.deep.equal([
+      [false, true],
+      [true, true],
+    ]);
+  });
+});
+
 describe('an ambiguous edge list', () => {
   for (const [what, lines, size, advice] of [
     ['a weighted ring', '0,1,4|1,2,7|2,3,5|3,4,9|4,5,2|5,0,6', [6, 6], 'endpoints'],
