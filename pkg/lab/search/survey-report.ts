@@ -25,6 +25,8 @@ export interface SurveyRow extends Omit<SurveyFinding, 'verdict'> {
   readonly verdict: Verdict | 'skipped';
   /** If the row passed, the `sometimes` conditions that it left to other rows. */
   readonly unmet?: readonly string[];
+  /** Set if the row passed without checking `termination`, so that a stall would have gone unnoticed. */
+  readonly mayStall?: true;
   /** If the row failed `termination`, the result of searching it again without that check. */
   readonly otherChecks?: SurveyFinding & {
     /** The checks that were evaluated, apart from bookkeeping checks such as `accounting`. */
@@ -38,7 +40,7 @@ export interface Survey {
   readonly rows: readonly SurveyRow[];
   /** The `sometimes` conditions that no row met. */
   readonly gaps: readonly Gap[];
-  /** The work and the timers that the last row's faults couldn't reach. */
+  /** What no row tested, each with the setting that would. */
   readonly untried: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -55,7 +57,7 @@ export interface SurveyReport extends Omit<Survey, 'rows'> {
   readonly interrupted: boolean;
   /** A file of the user's that changed during the survey. */
   readonly edited?: string;
-  /** Each `command` repeats the row's `seed`, or else the whole row. A row that was skipped or has `unmet` has none. */
+  /** Each `command` repeats the saved run of the row's `seed`, or else the whole row. A row that was skipped or has `unmet` has none. */
   readonly rows: readonly (SurveyRow & {
     readonly command?: string;
     readonly otherChecks?: { readonly command?: string };

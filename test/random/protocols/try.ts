@@ -71,7 +71,10 @@ export async function tryMany(drawn: Drawn, folder: string): Promise<Tried> {
   const file = write(folder, 'drawn.yaml', drawn);
   const singles: Data[] = [];
   for (let seed = drawn.seed; seed < drawn.seed + RUNS; seed++) {
-    const config = experimentOf({ config: loadConfig({ file }), swarm: false }, seed);
+    const config = experimentOf(
+      { config: loadConfig({ file }), swarm: false, isSearch: false },
+      seed,
+    );
     const { result, records } = await simulateAndSave(config, seed, join(folder, `seed-${seed}`));
     singles.push({ ...result, answers: records.filter(({ kind }) => kind === 'answer').length });
   }

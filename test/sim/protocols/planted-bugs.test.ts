@@ -68,7 +68,10 @@ async function failingSeed(
   first = 1,
 ): Promise<number | undefined> {
   for (let seed = first; seed <= seeds; seed++) {
-    const { judgement } = await simRunner(true)(experimentOf({ config, swarm: false }, seed), seed);
+    const { judgement } = await simRunner(true)(
+      experimentOf({ config, swarm: false, isSearch: false }, seed),
+      seed,
+    );
     if (judgement.verdict === 'fail') return seed;
   }
   return undefined;
@@ -89,7 +92,10 @@ for (const [name, planted] of Object.entries(PLANTED)) {
         );
         expect(found).to.be.a('number');
         // Rerun the seed without the bug to confirm that the faults alone don't cause the failure.
-        const right = experimentOf({ config: load(name, sets), swarm: false }, found!);
+        const right = experimentOf(
+          { config: load(name, sets), swarm: false, isSearch: false },
+          found!,
+        );
         expect((await simRunner(true)(right, found!)).judgement.verdict).to.not.equal('fail');
       });
     }

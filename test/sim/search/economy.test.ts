@@ -32,7 +32,10 @@ describe('simulation testing', () => {
   ]) {
     it(`gets the same results with and without the determinism check for ${[name, ...sets].join(', ')}`, async () => {
       for (let seed = 1; seed <= quickOrLong(3, 10); seed++) {
-        const config = experimentOf({ config: example(name!, ...sets), swarm: false }, seed);
+        const config = experimentOf(
+          { config: example(name!, ...sets), swarm: false, isSearch: false },
+          seed,
+        );
         const lean = await simulate(leanOf(config, [])!, seed);
         expect(findings(lean)).to.deep.equal(findings(await simulate(config, seed)));
       }

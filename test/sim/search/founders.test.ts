@@ -56,7 +56,10 @@ describe('swarm testing with joins', () => {
     it(`keeps the founders and f${sets.length > 0 ? ', with Byzantine nodes too' : ''}`, () => {
       const config = load('learners', ...sets);
       for (const seed of SEEDS) {
-        const variant = experimentOf({ config, swarm: true }, seed) as ProtocolConfig;
+        const variant = experimentOf(
+          { config, swarm: true, isSearch: false },
+          seed,
+        ) as ProtocolConfig;
         expect([foundersOf(variant), variant.protocol.f]).to.deep.equal([foundersOf(config), 2]);
       }
     });
@@ -110,7 +113,7 @@ describe('a Byzantine node that each seed picks', () => {
       'faults={liars: {nodes: 1, placement: random}, schedule: [{fault: join, nodes: [n2, n3], atMs: 9}]}',
     );
     const picked = SEEDS.flatMap((seed) =>
-      byzantineIds(experimentOf({ config, swarm: false }, seed)),
+      byzantineIds(experimentOf({ config, swarm: false, isSearch: false }, seed)),
     );
     expect([...new Set(picked)]).to.have.members(['n1', 'n4', 'n5', 'n6', 'n7']);
   });

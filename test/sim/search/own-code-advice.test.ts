@@ -106,7 +106,7 @@ describe('advice for an experiment', () => {
           const [sets, swarm] = [setsIn(line), line.includes('--swarm')];
           if (sets.length === 0 && !swarm) continue;
           const config = loadConfig({ file, overrides: { sets } });
-          const { config: followed } = seedExperiment({ config, swarm, picksAttacks: true }, 1);
+          const { config: followed } = seedExperiment({ config, swarm, isSearch: true }, 1);
           expect(codeNamedIn(followed), line).to.have.length(files);
         }
       }

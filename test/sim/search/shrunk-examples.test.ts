@@ -38,7 +38,7 @@ async function shrunkCase(path: string, bug: string) {
     overrides: { sets, engine: 'sim' },
   });
   for (let seed = 1; seed <= 2000; seed++) {
-    const config = experimentOf({ config: base, swarm: false }, seed);
+    const config = experimentOf({ config: base, swarm: false, isSearch: false }, seed);
     const [failed] = failureOf(await run(config, seed)).checks;
     const shrunk =
       failed && (await minimize({ config, seed, check: failed.name, run, isBrief: true }));

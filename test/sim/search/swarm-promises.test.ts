@@ -18,7 +18,7 @@ function variantsOf(name: string, ...sets: string[]) {
   const config = loadConfig({ file: example(name), overrides: { sets } });
   return Array.from(
     { length: 60 },
-    (_, i) => experimentOf({ config, swarm: true }, i + 1) as ProtocolConfig,
+    (_, i) => experimentOf({ config, swarm: true, isSearch: false }, i + 1) as ProtocolConfig,
   );
 }
 
@@ -82,7 +82,9 @@ describe('swarm testing of a custom protocol', () => {
     const config = loadConfig({ file: 'x.yaml', text: JSON.stringify(inline(code, fields)) });
     const seeds = Array.from({ length: 60 }, (_, i) => i + 1);
     const seed = seeds.find((each) =>
-      JSON.stringify(experimentOf({ config, swarm: true }, each).network).includes('"max":60'),
+      JSON.stringify(experimentOf({ config, swarm: true, isSearch: false }, each).network).includes(
+        '"max":60',
+      ),
     );
     const { failure } = await search(inline(code, fields), { ...OPTIONS, seed, runs: 1 });
     expect(failure?.text).to.be.a('string').that.does.not.include('slower');
