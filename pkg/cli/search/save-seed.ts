@@ -1,3 +1,4 @@
+/** Saves a seed's run in a search's folder. */
 import { join } from 'node:path';
 import { shellWord } from '../../core/shell-word.ts';
 import type { RunFolder } from '../../lab/folder/run-folder.ts';

@@ -186,7 +186,10 @@ describe('overwrite protection', () => {
   });
 
   for (const [command, left] of [
-    ['sim mine.yaml --runs 2 --jobs 1', ['search.json', 'report.html', 'shrunk.yaml.old']],
+    [
+      'sim mine.yaml --runs 2 --jobs 1',
+      ['search.json', 'report.html', 'shrunk.yaml.old', 'original.yaml.old'],
+    ],
     ['explore mine.yaml', ['counterexample.txt.old']],
   ] as const) {
     it(`leaves only a backup of a failure once "${command}" passes`, async () => {

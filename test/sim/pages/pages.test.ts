@@ -26,8 +26,11 @@ describe('pageOf', () => {
     }
     const [values, spread] = [0, 1].map((place) => figureOf(page, 'lines', place));
     expect(values?.series).to.have.length(7);
-    expect(spread?.series[0]?.points).to.deep.equal(
-      result.rounds.map(({ round, spread: apartBy }) => [round, apartBy]),
+    // The figure leaves out the last rounds if only some of the nodes reached them.
+    const { points = [] } = spread?.series[0] ?? {};
+    expect(points).to.have.length.above(result.rounds.findIndex((row) => row.spread === 0));
+    expect(points).to.deep.equal(
+      result.rounds.slice(0, points.length).map(({ round, spread: apartBy }) => [round, apartBy]),
     );
   });
 

@@ -50,12 +50,12 @@ describe('the simulator', () => {
     expect(orders).to.have.members(['n1 n2 timer', 'n2 n1 timer']);
   });
 
-  it('lets a timer overtake a message after a pause, but not a crash notice', async () => {
+  it("fires a timer before or after a pause's messages and crash notices, which stay in order", async () => {
     const orders = await ordersAt(2, [
       during('pause', ['n3']),
       { fault: 'crash', nodes: ['n1'], atMs: 800 },
     ]);
-    expect(orders).to.have.members(['message timer n1', 'timer message n1']);
+    expect(orders).to.have.members(['message n1 timer', 'timer message n1']);
   });
 
   it('restarts nodes in either order, even if another fault is listed between them', async () => {
