@@ -13,4 +13,4 @@ agreement:
   f: 1
   rule: { file: ./middle.mjs, factor: 1/2 }
   stop: rounds # calculates the number of rounds from the factor
-faults: { liars: { nodes: 1 } } # a single run uses split-brain, and sim tries every strategy
+faults: { liars: { nodes: 1 } } # a single run uses split-brain, and sim also finds the worst case

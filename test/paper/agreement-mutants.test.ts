@@ -9,8 +9,8 @@ import { reduce, selectEvery } from '../../pkg/algorithms/agreement/multiset.ts'
 import type { AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
 import { compare } from '../../pkg/core/rational.ts';
 import { selectStepOf, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
-import { worstRound } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
-import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
+import { worstRound } from '../support/worst-round.ts';
+import type { NextValue } from '../support/worst-round.ts';
 import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/experiments/settings.ts';
 import { builtInNextValue } from '../support/built-in-rules.ts';
 

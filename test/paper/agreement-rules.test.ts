@@ -17,12 +17,8 @@ import {
   checkResilience,
 } from '../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { nextValue, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
-import {
-  worstRound,
-  nextValueByView,
-  scenariosOf,
-} from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
-import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
+import { worstRound, nextValueByView, scenariosOf } from '../support/worst-round.ts';
+import type { NextValue } from '../support/worst-round.ts';
 import {
   REPEATING_MODELS,
   STEADY_MODELS,

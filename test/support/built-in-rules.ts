@@ -1,6 +1,6 @@
 /** Adapts the built-in update rules for the code that searches for a rule's worst-case round. */
 import { rational } from '../../pkg/algorithms/agreement/arithmetic.ts';
-import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
+import type { NextValue } from './worst-round.ts';
 import type { AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
 import { nextValue } from '../../pkg/algorithms/agreement/rules.ts';
 import { ONE, ZERO } from '../../pkg/core/rational.ts';

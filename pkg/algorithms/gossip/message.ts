@@ -26,7 +26,7 @@ import { isPayload, parseRumorId, type RumorId } from './rumor.ts';
 const HOPS_MAX = 1_000_000;
 
 export const aRumorId = that((id): id is RumorId => parseRumorId(id) !== undefined, 'a rumor ID');
-const aPayload = that(isPayload, 'a JSON value');
+export const aPayload = that(isPayload, 'a JSON value');
 
 /** The rumor fields that all protocols share. */
 export const rumorFields = { id: aRumorId, hops: integer({ max: HOPS_MAX }), payload: aPayload };

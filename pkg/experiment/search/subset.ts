@@ -4,6 +4,7 @@ import { nodeId, type NodeId } from '../../core/ids.ts';
 import { asRecord, asNodeId } from '../../wire/schema.ts';
 import { valueAt } from '../schema/problem.ts';
 import {
+  isGenerated,
   nodeIds,
   inputsIfAny,
   byzantineIds,
@@ -31,7 +32,7 @@ export function withExplicitNodes(config: CommonExperiment): object {
       id,
       ip,
       port,
-      ...(inputs !== undefined && { input: 'uniform' in inputs ? 0 : itemAt(inputs, index) }),
+      ...(inputs !== undefined && { input: isGenerated(inputs) ? 0 : itemAt(inputs, index) }),
     })),
     network: networkOf(config, (id) => id),
     faults: {
@@ -80,7 +81,7 @@ export function withNodeCount(config: CommonExperiment): object {
   const inputs = inputsIfAny(config);
   if (places.some(({ id, port }, index) => id !== `n${index + 1}` || port !== 0)) return config;
   const [first] = places;
-  if (first === undefined || (inputs !== undefined && 'uniform' in inputs)) return config;
+  if (first === undefined || (inputs !== undefined && isGenerated(inputs))) return config;
   const { length: count } = places;
   return {
     ...config,

@@ -23,6 +23,7 @@ import { type AgreementMessage, isSynchronous } from '../../algorithms/agreement
 import { AGREEMENT_IGNORED } from './ignored-settings.ts';
 import { withDrawnGraph } from './drawn-graph.ts';
 import { withStrategyFile } from '../../experiment/schema/nodes.ts';
+import { withWorstCase } from './search/worst-case.ts';
 
 /** The names under which the user's code is saved in the run folder. */
 const [RULE_FILE, ATTACKER_FILE] = ['rule.js', 'attacker.js'];
@@ -56,6 +57,7 @@ export const agreement: Kind<'agreement'> = {
   inputsField: ['nodes', 'inputs'],
   addDefaults: addAgreementDefaults,
   exactFields,
+  withChoices: withWorstCase,
   rules: AGREEMENT_RULES,
   intolerance: agreementIntolerance,
   outsideModel,

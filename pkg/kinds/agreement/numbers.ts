@@ -12,6 +12,7 @@ import {
   settingOf,
   stopKindOf,
 } from './schema.ts';
+import { isGenerated } from '../../experiment/schema/nodes.ts';
 
 /** Returns the spread of the inputs. For random inputs, this is the largest possible spread. */
 export function inputSpread(experiment: AgreementExperiment): Rational {
@@ -49,7 +50,7 @@ export function listedInputs(
   experiment: AgreementExperiment,
 ): readonly (readonly [ValueJson, Path])[] {
   const inputs = inputsOf(experiment);
-  if ('uniform' in inputs) return [];
+  if (isGenerated(inputs)) return [];
   const isCounted = 'count' in experiment.nodes;
   return inputs.map((input, i) => [
     input,

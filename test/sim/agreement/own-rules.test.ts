@@ -9,7 +9,6 @@ import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts
 import { MODELS } from '../../../pkg/algorithms/agreement/plan.ts';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { SEARCHED_NODES_MAX } from '../../../pkg/kinds/agreement/user-rule-search.ts';
 import { printScripts } from '../../../pkg/lab/launch/scripts.ts';
 import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
@@ -210,7 +209,7 @@ describe('a custom averaging rule', () => {
       const nodes = { nodes: { count: 40, inputs: { uniform: { min: 0, max: 1 } } } };
       const { contraction } = await findings(load(MIDPOINT, claiming(0.5), nodes));
       expect(contraction).to.match(/^pass/);
-      expectMentions(contraction, 0.5, SEARCHED_NODES_MAX);
+      expectMentions(contraction, 0.5);
     });
   });
 

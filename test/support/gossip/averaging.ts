@@ -11,6 +11,7 @@ import {
 import { Host } from '../../../pkg/host/host.ts';
 import { SimNetwork } from '../../../pkg/sim/sim-network.ts';
 import type { AveragingProtocol } from '../../../pkg/algorithms/gossip/plan.ts';
+import type { Process } from '../../../pkg/core/process.ts';
 
 export const AVERAGING_MODES: readonly AveragingProtocol[] = ['push-sum', 'pairwise', 'push-pull'];
 
@@ -100,7 +101,7 @@ export class AveragingRig {
     const machine = this.#network.add(id);
     const crashAfterSends = crashes[index];
     return new Host<AveragingMessage>({
-      process: this.processes[index]!,
+      process: this.processes[index] as Process<AveragingMessage>,
       peers: [],
       transport: machine,
       clock: machine,

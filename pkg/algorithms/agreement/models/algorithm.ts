@@ -86,10 +86,15 @@ export interface Algorithm {
   readonly amplifiesEchoes?: true;
 }
 
-/** Whether the algorithm supports a rule. A custom rule can replace `mean` or the graph rules. */
-export function supportsRule({ rules, specialMean, onGraph }: Algorithm, rule: RuleName): boolean {
+/** Whether the algorithm supports a rule. A custom rule can replace a plain average of the trimmed values. */
+export function supportsRule(
+  { rules, specialMean, onGraph, commonCore }: Algorithm,
+  rule: RuleName,
+): boolean {
   if (rule !== 'own') return rules.includes(rule);
-  return onGraph === true || (rules.includes('mean') && specialMean !== true);
+  return (
+    onGraph === true || commonCore === true || (rules.includes('mean') && specialMean !== true)
+  );
 }
 
 /** Returns the number of messages needed for every node to send its value to every other node. */

@@ -6,7 +6,7 @@
  * 2. Its lens in `kinds/agreement/lens.ts`, which Byzantine strategies use to read and alter its messages.
  * 3. Its entry in `kinds/agreement/models/registry.ts`. Use `PLAIN`, or write its own constraints and bounds.
  * 4. Its cluster size in `test/docs/adversaries/matrix.ts`.
- * 5. If it offers `mean` without `specialMean`, an entry in `SCENARIOS` in `../bounds/worst-round.ts`.
+ * 5. If it offers `mean` without `specialMean`, an entry in `SCENARIOS` in `test/support/worst-round.ts`.
  * 6. Its sources, and any caveats that affect a user's choice, in docs/reference/algorithms.md.
  */
 import type { Model } from '../plan.ts';

@@ -7,7 +7,7 @@
  * - Pairwise: each exchange removes a fraction 1/(n - 1), so 1/e remains after n exchanges (S. Boyd et al. 2006).
  * - Push-sum: 3 - 2 e^(1/4), derived from the protocol in D. Kempe et al. 2003 with nodes sending one at a time.
  */
-import type { AveragingProtocol } from '../plan.ts';
+import type { AveragingPlan, AveragingProtocol } from '../plan.ts';
 
 const FACTORS: Readonly<Record<AveragingProtocol, number>> = {
   'push-pull': 1 / (2 * Math.sqrt(Math.E)),
@@ -26,7 +26,7 @@ export function expectedVarianceFactor(protocol: AveragingProtocol): number {
  */
 export function varianceTailBound(
   square: number,
-  { protocol, cycles }: { readonly protocol: AveragingProtocol; readonly cycles: number },
+  { protocol, cycles }: Pick<AveragingPlan, 'protocol' | 'cycles'>,
 ): number {
-  return Math.min(1, FACTORS[protocol] ** cycles / square);
+  return protocol === 'custom' ? 1 : Math.min(1, FACTORS[protocol] ** cycles / square);
 }

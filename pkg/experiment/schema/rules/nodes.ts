@@ -2,7 +2,7 @@
 import { MASTER, type NodeId } from '../../../core/ids.ts';
 import { isLoopback } from '../../../core/ip.ts';
 import type { Experiment } from '../../experiment.ts';
-import { inputsIfAny, nodeCount, nodeIds, nodeAddresses } from '../nodes.ts';
+import { isGenerated, inputsIfAny, nodeCount, nodeIds, nodeAddresses } from '../nodes.ts';
 import { portsOf } from '../sections/nodes.ts';
 import { checkBounds, type ConfigRule, type RuleViolation } from './rule.ts';
 
@@ -94,7 +94,7 @@ export const inputRules: readonly ConfigRule[] = [
       const n = nodeCount(experiment);
       if (inputs === undefined) return;
       if ('uniform' in inputs) checkBounds('nodes.inputs.uniform', inputs.uniform, refuse);
-      else if (inputs.length !== n) {
+      else if (!isGenerated(inputs) && inputs.length !== n) {
         refuse.withoutValue(
           'nodes.inputs',
           `Expected one input per node (${n} in total), but got ${inputs.length}. Set nodes.count to ${inputs.length}, or use random inputs with --set 'nodes.inputs={uniform: {min: 0, max: 1}}'.`,

@@ -30,13 +30,32 @@ const ip = hostSchema.default('127.0.0.1');
 
 const uniform = z.strictObject({ min: z.number(), max: z.number() });
 
+const normal = z.strictObject({
+  mean: z.number().default(0).meta({ description: 'The mean.' }),
+  deviation: z.number().min(0).default(1).meta({
+    description: 'The standard deviation. Inputs are cut off at six times this from the mean.',
+  }),
+});
+
+const peak = z.strictObject({
+  value: z.number().default(1).meta({ description: "The first node's input." }),
+  others: z.number().default(0).meta({ description: "Every other node's input." }),
+});
+
 const inputsOf = <Value extends z.ZodType>(value: Value) =>
   z
-    .union([z.array(value).min(1).max(NODES_MAX), z.strictObject({ uniform }), ...columnSchemas])
+    .union([
+      z.array(value).min(1).max(NODES_MAX),
+      z.strictObject({ uniform }),
+      z.strictObject({ normal }),
+      z.strictObject({ peak }),
+      ...columnSchemas,
+    ])
     .meta({
-      title: 'a list with one value per node, {uniform: {min, max}}, or a file such as data.csv',
+      title:
+        'a list with one value per node, {uniform: {min, max}}, {normal: {mean, deviation}}, {peak: {value, others}}, or a file such as data.csv',
       summary:
-        "Each node's starting value, as a list, `{uniform: {min, max}}`, or a " +
+        "Each node's starting value, as a list, `{uniform: {min, max}}`, `{normal: {mean, deviation}}`, `{peak: {value, others}}` (the first node differs), or a " +
         '[file](reference/experiment-file.md#inputs). Agreement and averaging default to uniform values from 0 to 1. ' +
         'Custom protocols accept any values, not only numbers.',
       description:

@@ -3,6 +3,7 @@ import { auditEchoes } from '../checks/echoes.ts';
 import { listedInputs } from '../numbers.ts';
 import { inputsOf } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
+import { isGenerated } from '../../../experiment/schema/nodes.ts';
 
 export const asyncBinarySupport: ModelSupport = {
   ...PLAIN,
@@ -14,7 +15,7 @@ export const asyncBinarySupport: ModelSupport = {
       reads: ['nodes'],
       check(experiment, refuse) {
         const demand = `${experiment.agreement.model} requires every input to be 0 or 1.`;
-        if ('uniform' in inputsOf(experiment))
+        if (isGenerated(inputsOf(experiment)))
           refuse('nodes.inputs', `${demand} List the inputs explicitly.`);
         for (const [input, path] of listedInputs(experiment)) {
           if (Number(input) !== 0 && Number(input) !== 1) refuse(path, demand);

@@ -4,11 +4,12 @@
  */
 import type { ValueJson } from '../../../algorithms/agreement/arithmetic.ts';
 import { type Random, pick } from '../../../core/random.ts';
-import { honestIds, nodeIds } from '../../../experiment/schema/nodes.ts';
+import { isGenerated, honestIds, nodeIds } from '../../../experiment/schema/nodes.ts';
 import { drawNodes } from '../../../experiment/single-faults.ts';
 import { MODEL_SUPPORT } from '../models/registry.ts';
 import { type AgreementConfig, inputsOf } from '../schema.ts';
 import { inputNumber, withInputs } from './shrinking.ts';
+import { generateInput } from '../../../core/generated-inputs.ts';
 
 export const OWN_CODE_LIMITS = 'other values of n and f, and inputs outside the range of yours';
 
@@ -32,10 +33,7 @@ function drawInputs(config: AgreementConfig, random: Random): readonly ValueJson
   const { arithmetic, model } = config.agreement;
   const ids = nodeIds(config);
   const given = inputsOf(config);
-  const own =
-    'uniform' in given
-      ? ids.map(() => random.uniform(given.uniform.min, given.uniform.max))
-      : given;
+  const own = isGenerated(given) ? ids.map((_, i) => generateInput(given, i, random)) : given;
   const sorted = own.toSorted((a, b) => inputNumber(a) - inputNumber(b));
   const [low = 0, high = 0] = [sorted[0], sorted.at(-1)];
   const isExact = arithmetic === 'rational' || MODEL_SUPPORT[model].isBinary === true;

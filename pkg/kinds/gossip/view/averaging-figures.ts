@@ -82,7 +82,9 @@ function expectedSharesOf(
   run: AveragingRun,
   { graph, variance }: AveragingReport,
 ): readonly number[] {
-  const factor = expectedVarianceFactor(run.plan.averaging?.protocol ?? 'push-pull');
+  const { protocol = 'push-pull' } = run.plan.averaging ?? {};
+  if (protocol === 'custom') return [];
+  const factor = expectedVarianceFactor(protocol);
   if (graph === undefined) return variance.map((_, cycle) => factor ** cycle);
   const shares = expectedImbalance(run, graph, graph.cycles.at(-1) ?? 0);
   return graph.cycles.flatMap((cycle) => shares[cycle] ?? []);

@@ -13,7 +13,7 @@ export function gossipHeadline(config: GossipConfig, seed: number): string {
   ];
   const how = [
     ...(gossip === undefined ? [] : [modeText(gossip.mode)]),
-    ...(averaging === undefined ? [] : [averaging.protocol]),
+    ...(averaging === undefined ? [] : [modeText(averaging.protocol)]),
     ...graphText(gossip?.topology ?? averaging?.topology),
     `seed ${seed}`,
   ];
@@ -26,7 +26,7 @@ function graphText(topology: TopologyConfig | undefined): readonly string[] {
   return ['kind' in topology ? topology.kind : count(distinctEdges(topology), 'edge')];
 }
 
-function modeText(mode: NonNullable<GossipConfig['gossip']>['mode']): string {
+function modeText(mode: string | { readonly file: string }): string {
   return typeof mode === 'string' ? mode : (mode.file.split(/[\\/]/).at(-1) ?? mode.file);
 }
 

@@ -57,7 +57,9 @@ describe('run --list', () => {
 
   it("shows each model's requirement and rules, and each rule's models, on one line", async () => {
     const models = await listOutput('models');
-    expect(models).to.match(/^async-witness .*requires n > 3f; rules: midpoint \(default\)$/m);
+    expect(models).to.match(
+      /^async-witness .*requires n > 3f; rules: midpoint \(default\), \{file/m,
+    );
     expect(models).to.match(/^async-crash .*n > 2f \(n > 3f with stop: local\).*\{file/m);
     expect(models).to.match(/^sync-omission .*n > 2f \(n > f with rule: mean or midpoint\)/m);
     expect(await listOutput('rules')).to.match(/^iabc .*models: sync-graph$/m);

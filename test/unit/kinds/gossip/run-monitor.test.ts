@@ -79,7 +79,7 @@ describe('GossipMonitor', () => {
     report(master, N2, 'threw');
     report(master, N1, 'publish');
     expect(waitedFor(master)).to.deep.equal([]);
-    expectMentions(master.conclusion.cause, 'gossip.mode', 'n2');
+    expectMentions(master.conclusion.cause, 'custom protocol', 'n2');
   });
 
   it('doesn\'t wait for "complete" records in a gossip mode that never produces them', () => {

@@ -9,6 +9,7 @@ import {
 } from '../../../../../pkg/algorithms/gossip/averaging/message.ts';
 import { Stepper, emittedEventsIn, sendsIn } from '../../../../support/step.ts';
 import type { AveragingProtocol } from '../../../../../pkg/algorithms/gossip/plan.ts';
+import type { Process } from '../../../../../pkg/core/process.ts';
 
 function averaging(mode: AveragingProtocol, self = 'n1', value = 8) {
   const process = new GossipAveraging({
@@ -20,7 +21,7 @@ function averaging(mode: AveragingProtocol, self = 'n1', value = 8) {
     cycleMs: 100,
     cycles: 3,
   });
-  return { process, node: new Stepper<AveragingMessage>(process) };
+  return { process, node: new Stepper(process as Process<AveragingMessage>) };
 }
 
 describe('GossipAveraging', () => {
@@ -87,7 +88,7 @@ describe('GossipAveraging', () => {
       cycleMs: 100,
       cycles: 5000,
     });
-    const node = new Stepper<AveragingMessage>(process);
+    const node = new Stepper(process as Process<AveragingMessage>);
     node.start();
     for (let cycle = 0; cycle < 3000; cycle++) node.fire('cycle');
     expect(process.value).to.equal(8);
@@ -103,7 +104,7 @@ describe('GossipAveraging', () => {
       cycleMs: 100,
       cycles: 1,
     });
-    const node = new Stepper<AveragingMessage>(alone);
+    const node = new Stepper(alone as Process<AveragingMessage>);
     node.start();
     expect(sendsIn(node.fire('cycle'))).to.deep.equal([]);
     expect(alone.value).to.equal(3);

@@ -6,11 +6,11 @@
  * values, each rule is linear in the sorted values, so it commutes with thresholding, and a spread over real values is
  * an average of spreads over thresholded values. A custom rule might do worse on other inputs.
  */
-import { rational } from '../arithmetic.ts';
-import type { FaultMix, Model, AgreementSetting } from '../plan.ts';
-import { ONE, ZERO, compare, sub, type Rational } from '../../../core/rational.ts';
-import { getOrInsert } from '../../../core/maps.ts';
-import { lowestAndHighest } from '../spread.ts';
+import { rational } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import type { FaultMix, Model, AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, compare, sub, type Rational } from '../../pkg/core/rational.ts';
+import { getOrInsert } from '../../pkg/core/maps.ts';
+import { lowestAndHighest } from '../../pkg/algorithms/agreement/spread.ts';
 
 /** A multiset of zeros and ones: the inputs of some nodes, or the values that a node has received. */
 export interface BitCounts {

@@ -1,0 +1,43 @@
+/** Makes a copy of a sweep that can be repeated from its folder alone, because it includes the user's code. */
+import { parse, resolve } from 'node:path';
+import { mapPaths } from '../../config/paths.ts';
+import { experimentDocument } from '../../config/yaml-text.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { bundle } from '../../experiment/user-code/bundle.ts';
+import { asWritten } from '../../config/written-settings.ts';
+
+export const SWEEP_FILE = 'repeat.yaml';
+
+/** A code file's copy, by the absolute path of the original. */
+export type CodeCopies = ReadonlyMap<string, { readonly name: string; readonly code: string }>;
+
+/** Leaves out external programs, as a run's folder does. */
+export function codeCopiesOf(configs: readonly ExperimentConfig[]): CodeCopies {
+  const copies = new Map<string, { readonly name: string; readonly code: string }>();
+  for (const config of configs)
+    mapPaths(config, (path, { field, word }) => {
+      if (word !== undefined || copies.has(path)) return path;
+      const name = `code-${copies.size + 1}-${parse(path).name}.js`;
+      copies.set(path, { name, code: bundle(path, field) });
+      return path;
+    });
+  return copies;
+}
+
+/** @param folder The base folder for relative paths in the swept values. */
+export function portableSweep(
+  config: ExperimentConfig,
+  copies: CodeCopies,
+  folder: string,
+): string {
+  // Leave out the derived defaults, because each combination derives its own.
+  const { fromFiles, ...settings } = config;
+  const local: object = JSON.parse(
+    JSON.stringify(asWritten(settings, fromFiles?.written)),
+    (_, value: unknown) => {
+      const copy = typeof value === 'string' ? copies.get(resolve(folder, value)) : undefined;
+      return copy === undefined ? value : `./${copy.name}`;
+    },
+  );
+  return `# Repeats this sweep with the code that it ran.\n${experimentDocument(local).toString()}`;
+}

@@ -1,0 +1,163 @@
+/** The worst case that Murmuration finds for a rule must be as bad as the theory says that it can be. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
+import { configOf } from '../../../pkg/config/load.ts';
+import { simRunner } from '../../../pkg/lab/search/trial.ts';
+import { quickOrLong } from '../../support/effort.ts';
+import { expectMentions } from '../../support/facts.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const folder = temporaryFolders();
+
+async function worstCaseOf(agreement: object, count: number) {
+  const experiment = {
+    experiment: 'agreement',
+    engine: 'sim',
+    nodes: { count },
+    agreement,
+    faults: { worstCase: true },
+  };
+  const { reader, judgement } = await simRunner(true)(
+    configOf(experiment, { folder: '.', overrides: {} }),
+    1,
+  );
+  return { metrics: reader.metrics(), verdict: judgement.verdict };
+}
+
+/** These models have no bound on a single round, or one that only a lucky message order attains. */
+const NOT_TIGHT = new Set(['sync-graph', 'sync-fca', 'async-binary', 'async-delphi']);
+
+describe("a built-in rule's worst case", () => {
+  for (const { model, rules } of Object.values(ALGORITHMS))
+    for (const rule of NOT_TIGHT.has(model) ? [] : rules.filter((name) => name !== 'median'))
+      it(`attains the proven factor of ${rule} in ${model}`, async () => {
+        for (const f of quickOrLong([1, 2], [1, 2, 3]))
+          for (const more of quickOrLong([1, 4], [1, 2, 3, 4, 7])) {
+            const n = Math.max(2, ALGORITHMS[model].nodesPerFault('master')) * f + more;
+            const { metrics, verdict } = await worstCaseOf({ model, rule, f }, n);
+            expect(verdict).to.equal('pass');
+            expect(metrics['worstFactor'], `n = ${n}, f = ${f}`).to.be.closeTo(
+              Number(metrics['provenFactor']),
+              // Survivors that start within epsilon of each other would be told to stop.
+              model === 'sync-crash' ? 0.001 : 1e-9,
+            );
+          }
+      });
+});
+
+/** Saves an experiment with a custom rule, and returns its path. */
+function withRule(code: string, agreement: object, more: object = {}, rule: object = {}): string {
+  const here = folder();
+  writeFileSync(join(here, 'rule.mjs'), `export default ${code};`);
+  const experiment = {
+    experiment: 'agreement',
+    engine: 'sim',
+    seed: 1,
+    nodes: { count: 7 },
+    agreement: {
+      model: 'sync-byzantine',
+      f: 2,
+      rule: { file: './rule.mjs', ...rule },
+      ...agreement,
+    },
+    faults: { liars: { nodes: 'f' } },
+    ...more,
+  };
+  writeFileSync(join(here, 'x.yaml'), JSON.stringify(experiment));
+  return join(here, 'x.yaml');
+}
+
+async function json(command: 'sim' | 'run', file: string, ...args: string[]) {
+  const out = join(folder(), 'out');
+  const { stdout } = await call(command, [file, '--json', '--out', out, ...args]);
+  return { out, ...JSON.parse(stdout) };
+}
+
+const searched = (file: string, runs = 40) => json('sim', file, '--runs', `${runs}`, '--jobs', '1');
+
+const MIDPOINT = '(values) => (values[0] + values.at(-1)) / 2';
+
+describe("a custom rule's worst case", () => {
+  it('is reported by a search, and reached again in either engine', async () => {
+    const { worst, out } = await searched(withRule(MIDPOINT, {}), 5);
+    expect(worst.factor).to.be.closeTo(1 / 2, 1e-9);
+    for (const engine of ['sim', 'tcp']) {
+      const { checks } = await json('run', join(out, 'worst.yaml'), '--engine', engine);
+      expectMentions(JSON.stringify(checks), 'contraction factor of 0.5');
+    }
+  });
+
+  for (const [model, faults] of [
+    ['sync-byzantine', {}],
+    ['sync-byzantine', { liars: { nodes: 1, strategy: 'silent' } }],
+    ['sync-crash', {}],
+    ['sync-omission', {}],
+    ['async-crash', {}],
+    ['async-witness', {}],
+  ] as const)
+    it(`refutes a wrong claim in ${model} with ${JSON.stringify(faults)}, in a run that shows it`, async () => {
+      const [wrong, right] = ['49/100', '1/2'].map((factor) =>
+        withRule(MIDPOINT, { model }, { faults }, { factor }),
+      );
+      const { failure, out } = await searched(wrong!);
+      expect(failure).to.include({ check: 'contraction' });
+      const { checks } = await json('run', join(out, 'shrunk.yaml'));
+      expect(checks.find(({ name }: { name: string }) => name === 'contraction').detail).to.match(
+        /From round \d+ to/,
+      );
+      expect((await searched(right!, 20)).verdict).to.equal('pass');
+    });
+
+  it('fails with a shrunk case if the rule has no value for the ends of the input range', async () => {
+    const weighted =
+      '(values) => values.reduce((sum, x) => sum + x * x, 0) / values.reduce((sum, x) => sum + x, 0)';
+    const { failure, out } = await searched(withRule(weighted, {}));
+    expectMentions(failure.sentence, 'NaN');
+    expect((await json('run', join(out, 'shrunk.yaml'))).verdict).to.equal('fail');
+  });
+});
+
+describe('a sweep of worst cases', () => {
+  it('gives each rule its own attack, next to its proven bounds', async () => {
+    const sweep = { repeat: 1, 'agreement.rule': [{ file: './rule.mjs' }, 'midpoint', 'select'] };
+    const file = withRule(
+      MIDPOINT,
+      {},
+      { nodes: { count: 16 }, faults: { worstCase: true }, sweep },
+    );
+    const { cells, out } = await json('run', file, '--jobs', '1');
+    const means = (name: string) =>
+      cells.map((cell: Record<string, { mean: number }>) => cell[name]?.mean ?? null);
+    expect(means('rounds')).to.deep.equal([10, 10, 4]);
+    expect(means('provenRounds')).to.deep.equal([null, 10, 4]);
+    expect(means('worstFactor')[2]).to.be.closeTo(1 / 6, 1e-9);
+    expectMentions(readFileSync(join(out, 'sweep.csv'), 'utf8'), 'worstFactor');
+  });
+
+  it("can be repeated from its folder, after the user's code is gone", async () => {
+    const sweep = {
+      repeat: 2,
+      'nodes.count': [4, 7],
+      'agreement.rule': ['mean', { file: './rule.mjs' }],
+    };
+    const file = withRule(MIDPOINT, { f: 'max' }, { seed: undefined, sweep });
+    const { out } = await json('run', file, '--jobs', '1');
+    rmSync(join(file, '../rule.mjs'));
+    const again = await json('run', join(out, 'repeat.yaml'), '--jobs', '1');
+    const [before, after] = [out, again.out].map((path) =>
+      readFileSync(join(path, 'runs.csv'), 'utf8'),
+    );
+    expect(after!.replaceAll('code-1-rule.js', 'rule.mjs')).to.equal(before);
+  });
+
+  it('rejects an attack that it would have to ignore', async () => {
+    const faults = { worstCase: true, liars: { nodes: 1, strategy: 'silent' } };
+    const { code, stderr } = await call('run', [withRule(MIDPOINT, {}, { faults })]);
+    expect(code).to.equal(65);
+    expectMentions(stderr, 'faults.worstCase', 'faults.liars.strategy');
+  });
+});
