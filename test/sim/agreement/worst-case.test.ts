@@ -112,6 +112,23 @@ describe("a custom rule's worst case", () => {
       expect((await searched(right!, 20)).verdict).to.equal('pass');
     });
 
+  it('refutes a claim that only distinct inputs break, at the size that it was made for', async () => {
+    const distinct =
+      '(values) => [...new Set(values)].reduce((sum, x) => sum + x) / new Set(values).size';
+    const more = { nodes: { count: 6 }, faults: {} };
+    const { failure, out } = await searched(
+      withRule(distinct, { model: 'sync-crash' }, more, { factor: 0.4 }),
+    );
+    expect(failure).to.include({ check: 'contraction' });
+    expectMentions(readFileSync(join(out, 'shrunk.yaml'), 'utf8'), 'count: 6', 'f: 2');
+  });
+
+  it('is reported in sync-omission if the file only has crashes', async () => {
+    const faults = { crash: { probability: 0.05 } };
+    const { worst } = await searched(withRule(MIDPOINT, { model: 'sync-omission' }, { faults }), 5);
+    expect(worst.factor).to.be.closeTo(1 / 2, 1e-9);
+  });
+
   it('fails with a shrunk case if the rule has no value for the ends of the input range', async () => {
     const weighted =
       '(values) => values.reduce((sum, x) => sum + x * x, 0) / values.reduce((sum, x) => sum + x, 0)';
