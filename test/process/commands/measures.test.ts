@@ -241,7 +241,7 @@ describe('an agreement experiment from a paper', () => {
     expect((await project.run('--set', 'agreement.maxRounds=900')).verdict).to.equal('pass');
   });
 
-  it('needs its rule to work on 0 and 1 only if it claims a factor', async () => {
+  it('needs its rule to work only in the range of its inputs, even if it claims a factor', async () => {
     const project = projectIn(
       folder(),
       {
@@ -252,6 +252,6 @@ describe('an agreement experiment from a paper', () => {
       { 'r.mjs': 'export default ([a, b]) => (2 * a * b) / (a + b)' },
     );
     expect((await project.run()).nodes[0].decision).to.be.within(99, 101);
-    expect(await project.error('--set', 'agreement.rule.factor=0.9')).to.include('0 and 1');
+    expect((await project.run('--set', 'agreement.rule.factor=0.9')).verdict).to.equal('pass');
   });
 });

@@ -44,25 +44,26 @@ const REFUSED: Readonly<Record<string, readonly [code: string, ...facts: readonl
     'export default',
     'rule',
   ],
-  "doesn't return a number": [
-    '// The first.\nexport default (values) => {\n  return values.first;\n};',
-    'mine.mjs:2',
-    'undefined',
-    '[1, 2, 3]',
-    '{ n: 5, f: 1, own: 0 }',
-  ],
-  'throws on sample values': [
-    'const firstOf = (list) => list.first.value;\nexport default (values) => firstOf(values);',
-    'mine.mjs:1:38',
-    'firstOf',
-    'TypeError',
-    '[1, 2, 3]',
-  ],
-  'returns a promise': ['export default async (values) => values[0];', 'mine.mjs:1', 'Promise'],
   'calls Math.random at the top level': [
     'const x = Math.random(); export default () => x;',
     'mine.mjs:1:16',
   ],
+};
+
+/** Rules that load, but fail when they're first called. */
+const BROKEN: typeof REFUSED = {
+  "doesn't return a number": [
+    '// The first.\nexport default (values) => {\n  return values.first;\n};',
+    'mine.mjs:2',
+    'undefined',
+  ],
+  throws: [
+    'const firstOf = (list) => list.first.value;\nexport default (values) => firstOf(values);',
+    'mine.mjs:1:38',
+    'firstOf',
+    'TypeError',
+  ],
+  'returns a promise': ['export default async (values) => values[0];', 'mine.mjs:1', 'Promise'],
 };
 
 /** A rule that passes the initial validation, but throws on values that come up during the run. */
@@ -178,14 +179,6 @@ describe('a custom averaging rule', () => {
       }
     });
 
-    it('fails the contraction check with a counterexample round when the claim is false', async () => {
-      const { contraction } = await findings(load(MIDPOINT, claiming(0.25)));
-      expect(contraction).to.match(/^fail/);
-      expectMentions(contraction, 0.25, 0.5);
-      // The counterexample lists the honest nodes' values, and then the values that two of those nodes receive.
-      expectMentions(contraction, '0, 0, 0, 1', '0, 0, 0, 0, 1', '0, 0, 0, 1, 1');
-    });
-
     it('fails simulation testing with a reproducible shrunk case when the claim is false', async () => {
       const found = await findShrunkFailure({
         config: load(MIDPOINT, claiming(0.25)),
@@ -216,7 +209,7 @@ describe('a custom averaging rule', () => {
   it('passes with "stop: master" but is rejected with "stop: rounds" if it claims no contraction factor', async () => {
     const { contraction } = await findings(load(MIDPOINT));
     expect(contraction).to.match(/^pass/);
-    expectMentions(contraction, 0.5);
+    expectMentions(contraction, "doesn't claim");
     const counted = () => load(MIDPOINT, { stop: 'rounds' });
     expectThrowsLabError(counted, 'ERR_CONFIG', 'agreement.stop', 'factor');
   });
@@ -234,7 +227,7 @@ describe('a custom averaging rule', () => {
       'agreement.arithmetic',
       'float',
     );
-    for (const model of ['async-witness', 'async-binary', 'sync-fca', 'async-delphi']) {
+    for (const model of ['async-binary', 'sync-fca', 'async-delphi']) {
       expectThrowsLabError(() => load(MIDPOINT, { model }), 'ERR_CONFIG', 'agreement.rule', model);
     }
     expectThrowsLabError(
@@ -266,17 +259,17 @@ describe('a custom averaging rule', () => {
     expectMentions(termination, node);
   }
 
+  for (const [what, [code, ...facts]] of Object.entries(BROKEN))
+    it(`ends the run if it ${what}`, () => expectEnded(code, ...facts));
+
   it('ends the run if it throws mid-run, and the error names the node and source line', () =>
     expectEnded(LATE, 'mine.mjs:2:30', 'Error: too late'));
 
   describe('that never returns', () => {
     useShortUserCodeTimeouts();
 
-    it('is rejected before the run if it hangs on sample values', async () => {
-      const refusal = await findings(load(ENDLESS)).then(() => 'nothing', errorText);
-      expect(refusal).to.match(/\bmine\.mjs:[34]\b/);
-      expectMentions(refusal, userCodeTimeouts.stepMs, '[1, 2, 3]');
-    });
+    it('ends the run if it hangs in the first round', () =>
+      expectEnded(ENDLESS, 'mine.mjs', userCodeTimeouts.stepMs));
 
     it('ends the run if it hangs mid-run, and the error names the node and source line', () =>
       expectEnded(LATE_ENDLESS, 'mine.mjs:3', userCodeTimeouts.stepMs));

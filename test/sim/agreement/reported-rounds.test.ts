@@ -117,9 +117,9 @@ const sizesOf = async (agreement: object) =>
   );
 
 describe('a random graph in an agreement experiment', () => {
-  it('is the same in every run unless the topology has "seed: run"', async () => {
-    expect((await sizesOf(onGraph(0.8))).size).to.equal(1);
-    expect((await sizesOf(onGraph(0.8, { seed: 'run' }))).size).to.be.above(1);
+  it('differs between runs unless the topology has a seed', async () => {
+    expect((await sizesOf(onGraph(0.8, { seed: 1 }))).size).to.equal(1);
+    expect((await sizesOf(onGraph(0.8))).size).to.be.above(1);
   });
 
   it("is rejected or labeled as outside the model if it's disconnected", async () => {
