@@ -11,7 +11,7 @@ export function isRegisterRequest({ name }: Request): boolean {
   return REGISTER_OPERATIONS.includes(name);
 }
 
-/** Whether the requests are for a store. Beside other requests, a `read` alone could be a counter's or a log's. */
+/** Whether the requests are for a store. Alongside other requests, a `read` alone could be a counter's or a log's. */
 export function asksRegisters({ requests }: Pick<ProtocolPlan, 'requests'>): boolean {
   return areForStore(requests);
 }
