@@ -1,20 +1,20 @@
-/** The collapsible data tables below a figure. They're only rendered while they're open. */
+/** A figure's data tables, each with a button that saves all of its rows. */
+import { csvLine } from '../core/csv.ts';
 import { tableHtml, type DataTable } from '../report/draw/data-tables.ts';
-import { element, scrollRegion } from './dom.ts';
+import { button, download, element, fileNameOf, scrollRegion } from './dom.ts';
 
 /** Updates are debounced so that the tables aren't rebuilt during a pan or zoom. */
 const DEBOUNCE_MS = 200;
 
+/** The collapsible tables below a chart. They're only rendered while they're open. */
 export class DataTablesView {
-  readonly #body: HTMLElement;
+  readonly #body = element('div');
   readonly element: HTMLDetailsElement;
   readonly #tables: () => readonly DataTable[];
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** @param name The name of the figure, for screen readers. */
-  constructor(name: string, tables: () => readonly DataTable[]) {
+  constructor(tables: () => readonly DataTable[]) {
     this.#tables = tables;
-    this.#body = scrollRegion(`Data: ${name}`);
     this.element = element('details', {}, element('summary', {}, 'Show data'), this.#body);
     this.element.addEventListener('toggle', () => this.#render());
   }
@@ -26,9 +26,19 @@ export class DataTablesView {
   }
 
   #render(): void {
-    if (this.element.open)
-      this.#body.innerHTML = this.#tables()
-        .map((t) => tableHtml(t))
-        .join('');
+    if (!this.element.open) return;
+    this.#body.replaceChildren(...this.#tables().flatMap((table) => tableView(table, table.name)));
   }
+}
+
+export function tableView(table: DataTable, caption = ''): readonly HTMLElement[] {
+  const region = scrollRegion(table.name);
+  region.innerHTML = tableHtml({ ...table, name: caption });
+  const save = (): void => {
+    const { name, columns, rows } = table.whole?.() ?? table;
+    const lines = [columns, ...rows].map((row) => csvLine(row.map((cell) => cell ?? '')));
+    download(`${fileNameOf(name)}.csv`, lines.join(''), 'text/csv');
+  };
+  const tools = button('Save as CSV', save, `Save as CSV: ${table.name}`);
+  return [region, element('div', { class: 'table-tools' }, tools)];
 }

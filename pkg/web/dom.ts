@@ -22,10 +22,24 @@ export function dropdown(
   texts: readonly string[],
   onChange: (index: number) => void,
 ): { readonly element: HTMLElement; readonly select: HTMLSelectElement } {
-  const options = texts.map((text, i) => element('option', { value: String(i) }, text));
-  const select = element('select', {}, ...options);
+  const select = element('select');
+  setOptions(select, texts, 0);
   select.addEventListener('change', () => onChange(Number(select.value)));
   return { element: element('label', {}, `${name} `, select), select };
+}
+
+/** Sets a dropdown's options and selection. Unchanged options stay, so that a list doesn't close while it's open. */
+export function setOptions(
+  select: HTMLSelectElement,
+  texts: readonly string[],
+  index: number,
+): void {
+  while (select.length > texts.length) select.remove(select.length - 1);
+  for (const [i, text] of texts.entries()) {
+    const option = select.item(i) ?? select.appendChild(element('option', { value: String(i) }));
+    if (option.textContent !== text) option.textContent = text;
+  }
+  if (select.selectedIndex !== index) select.selectedIndex = index;
 }
 
 /** @param name The accessible name and tooltip, for a button whose text isn't self-explanatory. */
@@ -49,4 +63,12 @@ export function download(name: string, text: string, type: string): void {
   const url = URL.createObjectURL(new Blob([text], { type }));
   element('a', { href: url, download: name }).click();
   URL.revokeObjectURL(url);
+}
+
+/** Turns a title into a file name without an extension. */
+export function fileNameOf(title: string): string {
+  return title
+    .replaceAll(/[^\w]+/g, '-')
+    .toLowerCase()
+    .slice(0, 60);
 }

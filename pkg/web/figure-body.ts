@@ -8,6 +8,4 @@ export interface FigureBody<F extends Figure = Figure> {
   show(figure: F): void;
   /** Moves the time cursor, or removes it if `atMs` is undefined. */
   setTime?(atMs: number | undefined): void;
-  /** Highlights the series with this name. */
-  highlight?(name: string): void;
 }

@@ -17,10 +17,10 @@ export class FiguresView {
       return;
     }
     // When the user selects a rumor in one figure, highlight it in every figure.
-    const highlight = (name: string): void => {
-      for (const view of this.#views) view.highlight(name);
+    const onSelect = (name: string): void => {
+      for (const view of this.#views) view.chooseRumor(name);
     };
-    this.#views = withOneOpenDiagram(figures).map((figure) => figureView(figure, highlight));
+    this.#views = withOneOpenDiagram(figures).map((figure) => figureView(figure, onSelect));
     for (const [i, view] of this.#views.entries()) {
       if (isWide(figures, i)) view.element.classList.add('wide');
     }

@@ -13,7 +13,7 @@ import {
   type MessageLayout,
 } from '../report/draw/message-layout.ts';
 import type { MessagesFigure } from '../report/page.ts';
-import { button, dropdown, element } from './dom.ts';
+import { button, dropdown, element, setOptions } from './dom.ts';
 import { DataTablesView } from './data-tables-view.ts';
 import type { FigureBody } from './figure-body.ts';
 import { ResponsiveSvg } from './responsive-svg.ts';
@@ -39,8 +39,15 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
   readonly #messageHelp = element('span', {}, MESSAGE_HELP);
   readonly #tables: DataTablesView;
   readonly #count = element('span', { class: 'soft', role: 'status' });
-  readonly #filters = element('span', { class: 'filters' });
-  #nodeSelect: HTMLSelectElement | undefined;
+  readonly #byNode = dropdown('Node', [], (index) =>
+    this.#setFilter({ node: index === 0 ? undefined : index - 1 }),
+  );
+  readonly #byKind = dropdown('Type', [], (index) =>
+    this.#setFilter({ kind: this.#kinds[index - 1] }),
+  );
+  readonly #onlyLost = element('input', { type: 'checkbox' });
+  readonly #byFate = element('label', {}, this.#onlyLost, ' Lost messages only');
+  #kinds: readonly string[] = [];
 
   constructor(figure: MessagesFigure) {
     this.#figure = figure;
@@ -50,17 +57,24 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#overview = new ResponsiveSvg((width) =>
       svgElement(overviewDrawing(this.#figure, width, this.#viewport), 'Run overview'),
     );
-    this.#tables = new DataTablesView(figure.title, () =>
-      dataTablesOf(this.#figure, this.#viewport),
+    this.#tables = new DataTablesView(() => dataTablesOf(this.#figure, this.#viewport));
+    this.#onlyLost.addEventListener('change', () =>
+      this.#setFilter({ onlyLost: this.#onlyLost.checked }),
     );
-    this.#renderFilters();
+    this.#updateFilters(undefined);
     const bar = element(
       'div',
       { class: 'bar' },
       button('+', () => this.#zoom(ZOOM_FACTOR), 'Zoom in'),
       button('−', () => this.#zoom(1 / ZOOM_FACTOR), 'Zoom out'),
       button('Show all', () => this.#showAll(), 'Show all messages in the run'),
-      this.#filters,
+      element(
+        'span',
+        { class: 'filters' },
+        this.#byNode.element,
+        this.#byKind.element,
+        this.#byFate,
+      ),
       this.#count,
     );
     this.#addListeners();
@@ -76,15 +90,17 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
   }
 
   show(figure: MessagesFigure): void {
+    const chosen = this.#figure.nodes[this.#filter.node ?? -1]?.id;
     this.#figure = figure;
     this.#window.setRunLength(figure.endMs);
-    this.#renderFilters();
+    this.#updateFilters(chosen);
     this.#refresh();
   }
 
   setTime(atMs: number | undefined): void {
     this.#filter = { ...this.#filter, nowMs: atMs };
     this.#diagram.redraw();
+    this.#tables.update();
   }
 
   get #viewport(): MessageViewport {
@@ -99,7 +115,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     const sampleNote = layout.lines.length < layout.inView ? ' (showing a sample)' : '';
     for (const part of [this.#count, this.#messageHelp, this.#overview.element])
       part.hidden = all === 0;
-    this.#count.textContent = `${layout.inView.toLocaleString('en')} of ${all.toLocaleString('en')} messages in view${sampleNote}`;
+    this.#count.textContent = `${layout.inView.toLocaleString('en')} of ${all.toLocaleString('en')} ${this.#figure.areInferred === true ? 'values' : 'messages'} in view${sampleNote}`;
     const drawing = messagesDrawing(this.#figure, width, this.#viewport, layout);
     return svgElement(drawing, this.#figure.title);
   }
@@ -127,35 +143,31 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
   }
 
   #chooseNode(node: number | undefined): void {
-    if (this.#nodeSelect !== undefined) this.#nodeSelect.value = String((node ?? -1) + 1);
+    this.#byNode.select.selectedIndex = (node ?? -1) + 1;
     this.#setFilter({ node });
   }
 
-  /** Renders the filters for node, message type, and lost messages. The last two are hidden if they don't apply. */
-  #renderFilters(): void {
+  /** Fits the filters to the figure. A filter that doesn't apply is hidden, and a choice that's gone is dropped. */
+  #updateFilters(chosenId: string | undefined): void {
     const { nodes, messages } = this.#figure;
+    const ids = nodes.map(({ id }) => id);
     const kinds = [...new Set(messages.texts.map(kindOfMessageText))];
-    const parts: HTMLElement[] = [];
-    const byNode = dropdown('Node', ['All', ...nodes.map(({ id }) => id)], (index) =>
-      this.#setFilter({ node: index === 0 ? undefined : index - 1 }),
-    );
-    byNode.select.value = String((this.#filter.node ?? -1) + 1);
-    this.#nodeSelect = byNode.select;
-    parts.push(byNode.element);
-    if (kinds.length > 1) {
-      const byKind = dropdown('Type', ['All', ...kinds], (index) =>
-        this.#setFilter({ kind: index === 0 ? undefined : kinds[index - 1] }),
-      );
-      byKind.select.value = String(kinds.indexOf(this.#filter.kind ?? '') + 1);
-      parts.push(byKind.element);
-    }
-    if (messages.fate.some((fate) => fate !== 'received')) {
-      const box = element('input', { type: 'checkbox' });
-      box.checked = this.#filter.onlyLost === true;
-      box.addEventListener('change', () => this.#setFilter({ onlyLost: box.checked }));
-      parts.push(element('label', {}, box, ' Lost messages only'));
-    }
-    this.#filters.replaceChildren(...parts);
+    this.#kinds = kinds.length > 1 ? kinds : [];
+    const [node, kind] = [
+      ids.indexOf(chosenId ?? ''),
+      this.#kinds.indexOf(this.#filter.kind ?? ''),
+    ];
+    setOptions(this.#byNode.select, ['All', ...ids], node + 1);
+    setOptions(this.#byKind.select, ['All', ...this.#kinds], kind + 1);
+    this.#byKind.element.hidden = this.#kinds.length === 0;
+    this.#byFate.hidden = messages.fate.every((fate) => fate === 'received');
+    this.#onlyLost.checked &&= !this.#byFate.hidden;
+    this.#filter = {
+      ...this.#filter,
+      node: node < 0 ? undefined : node,
+      kind: this.#kinds[kind],
+      onlyLost: this.#onlyLost.checked,
+    };
   }
 
   #addListeners(): void {

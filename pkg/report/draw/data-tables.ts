@@ -1,37 +1,26 @@
 /** Presents a figure's data as tables, for screen readers and for anyone who needs the exact numbers. */
 import { escape } from '../markup.ts';
-import type {
-  LinesFigure,
-  MessagesFigure,
-  SpansFigure,
-  TableFigure,
-  TreesFigure,
-  Figure,
-} from '../page.ts';
-import { axisTitle } from './axes.ts';
-import type { MessageViewport } from './message-layout.ts';
+import type { Figure, MessagesFigure, NamedCells, SpansFigure, TreesFigure } from '../page.ts';
+import { linesTables } from './lines-tables.ts';
+import { messagesInView, type MessageViewport } from './message-layout.ts';
 
-export type DataTable = Pick<TableFigure, 'columns' | 'rows'> & { readonly name: string };
-
-/** With more series than this, the table has one row per point instead of one column per series. */
-const SERIES_COLUMNS_MAX = 40;
+export interface DataTable extends NamedCells {
+  /** Returns the table to save, if this one has only the reader's selection or a summary. */
+  readonly whole?: () => NamedCells;
+}
 
 /** Longer tables are truncated, because they're slow to open and hard to read. */
 const ROWS_MAX = 500;
 
-/** @param view For a message diagram, restricts the tables of events and messages to this time range. */
+/** @param view For a message diagram, restricts the tables of events and messages to what's in view. */
 export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly DataTable[] {
   switch (figure.kind) {
     case 'lines':
-      return [
-        ...(figure.panels?.map(({ name, series }) => ({
-          ...seriesTable({ ...figure, series }),
-          name,
-        })) ?? [seriesTable(figure)]),
-        ...markTables(figure),
-      ];
+      return linesTables(figure);
     case 'messages':
-      return [trafficTable(figure), ...eventTables(figure, view), messageTable(figure, view)];
+      return [trafficTable(figure), eventTable(figure, view), messageTable(figure, view)].filter(
+        (table) => (table.rows.length || table.whole?.().rows.length) !== 0,
+      );
     case 'sequence': {
       const rows = figure.steps.map(({ when, event, changes, effects }) => [
         when,
@@ -42,7 +31,12 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
       return [{ name: 'Steps', columns: ['When', 'Event', 'Changes', 'Effects'], rows }];
     }
     case 'trees':
-      return [treeTable(figure)];
+      return [
+        {
+          ...treeTable(figure, figure.trees.slice(figure.chosen, figure.chosen + 1)),
+          whole: () => treeTable({ ...figure, title: 'Rumor deliveries' }, figure.trees),
+        },
+      ];
     case 'graph': {
       const { nodes, states, edges } = figure;
       const rows = nodes.map(({ id, state }, node) => [
@@ -57,8 +51,10 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
     }
     case 'spans':
       return [spanTable(figure)];
-    case 'table':
-      return [{ name: figure.title, columns: figure.columns, rows: figure.rows }];
+    case 'table': {
+      const { title: name, columns, rows, data } = figure;
+      return [{ name, columns, rows, ...(data && { whole: () => data }) }];
+    }
   }
 }
 
@@ -80,41 +76,12 @@ export function tableHtml({ name, columns, rows }: DataTable): string {
       ),
     '</tbody></table>',
     more > 0
-      ? `<p>${more.toLocaleString('en')} more ${more === 1 ? "row isn't" : "rows aren't"} shown.</p>`
+      ? `<p>${more.toLocaleString('en')} more ${more === 1 ? "row isn't" : "rows aren't"} shown. The CSV file has every row.</p>`
       : '',
   ].join('');
 }
 
-function seriesTable({ title, x, y, series }: LinesFigure): DataTable {
-  const xs = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
-  const points = series.reduce((sum, one) => sum + one.points.length, 0);
-  // Use one row per point if there are many curves, or if their x values differ so much that most cells would be empty.
-  if (series.length > SERIES_COLUMNS_MAX || xs.length * series.length > 3 * points) {
-    return {
-      name: title,
-      columns: ['Series', axisTitle(x), axisTitle(y)],
-      rows: series.flatMap(({ name, points: own }) =>
-        own.map(([at, value]) => [name, at, value] as const),
-      ),
-    };
-  }
-  const values = series.map((one) => new Map(one.points));
-  return {
-    name: title,
-    columns: [axisTitle(x), ...series.map(({ name }) => name)],
-    rows: xs
-      .toSorted((a, b) => a - b)
-      .map((at) => [at, ...values.map((own) => own.get(at) ?? null)]),
-  };
-}
-
-function markTables({ marks: all = [], x, y }: LinesFigure): readonly DataTable[] {
-  if (all.length === 0) return [];
-  const rows = all.map((mark) => [mark.x, mark.y, mark.text]);
-  return [{ name: 'Markers', columns: [axisTitle(x), axisTitle(y), 'Description'], rows }];
-}
-
-function trafficTable({ nodes, messages: all }: MessagesFigure): DataTable {
+function trafficTable({ nodes, messages: all, areInferred }: MessagesFigure): DataTable {
   const counts = nodes.map(() => ({ sent: 0, received: 0, lost: 0 }));
   for (const [i, from] of all.from.entries()) {
     const sender = counts[from];
@@ -126,79 +93,94 @@ function trafficTable({ nodes, messages: all }: MessagesFigure): DataTable {
     }
     if (receiver !== undefined && arrived) receiver.received += 1;
   }
+  const rows = counts.map(({ sent, received, lost }, i) => [
+    nodes[i]?.id ?? '',
+    sent,
+    received,
+    lost,
+  ]);
+  return areInferred === true
+    ? {
+        name: "Values used per node (messages weren't recorded)",
+        columns: ['Node', 'Its values that others used', "Others' values that it used"],
+        rows: rows.map((row) => row.slice(0, -1)),
+      }
+    : {
+        name: "The diagram's messages per node",
+        columns: ['Node', 'Sent', 'Received', 'Sent but not delivered'],
+        rows: all.from.length === 0 ? [] : rows,
+      };
+}
+
+function eventTable(figure: MessagesFigure, view?: MessageViewport): DataTable {
+  const { fromMs = -Infinity, untilMs = Infinity, node: chosen } = view ?? {};
   return {
-    name: 'Messages per node',
-    columns: ['Node', 'Sent', 'Received', 'Sent but not delivered'],
-    rows: counts.map(({ sent, received, lost }, i) => [nodes[i]?.id ?? '', sent, received, lost]),
+    name: view === undefined ? 'Events' : 'Events in view',
+    columns: ['Time (ms)', 'Node', 'Event'],
+    rows: figure.events
+      .filter(({ atMs, node }) => atMs >= fromMs && atMs <= untilMs && node === (chosen ?? node))
+      .map(({ atMs, node, text }) => [atMs, figure.nodes[node]?.id ?? '', text]),
+    ...(view && { whole: () => eventTable(figure) }),
   };
 }
 
-function eventTables(
-  { nodes, events: all }: MessagesFigure,
-  view?: MessageViewport,
-): readonly DataTable[] {
-  const rows = all
-    .filter(({ atMs }) => isInView(atMs, view))
-    .map(({ atMs, node, text }) => [atMs, nodes[node]?.id ?? '', text]);
-  return rows.length === 0
-    ? []
-    : [{ name: 'Events', columns: ['Time (ms)', 'Node', 'Event'], rows }];
-}
-
-function isInView(atMs: number, view: MessageViewport | undefined): boolean {
-  return view === undefined || (atMs >= view.fromMs && atMs <= view.untilMs);
-}
-
-function messageTable({ nodes, messages: all }: MessagesFigure, view?: MessageViewport): DataTable {
+function messageTable(figure: MessagesFigure, view?: MessageViewport): DataTable {
+  const { nodes, messages: all, areInferred = false } = figure;
+  const columns = areInferred
+    ? ['Ready (ms)', 'From', 'To', 'Value', 'Used (ms)']
+    : ['Sent (ms)', 'From', 'To', 'Message', 'Received (ms)', 'Status'];
   return {
-    name: view === undefined ? 'Messages' : 'Messages in view',
-    columns: ['Sent (ms)', 'From', 'To', 'Message', 'Received (ms)', 'Status'],
-    rows: all.sentMs.flatMap((sent, i) =>
-      isInView(sent, view)
-        ? [
-            [
-              sent,
-              nodes[all.from[i] ?? 0]?.id ?? '',
-              nodes[all.to[i] ?? 0]?.id ?? '',
-              all.texts[all.text[i] ?? 0] ?? '',
-              all.receivedMs[i] ?? null,
-              all.fate[i] ?? '',
-            ],
-          ]
-        : [],
+    name: `${areInferred ? 'Values used' : 'Messages'}${view === undefined ? '' : ' in view'}`,
+    columns,
+    rows: (view === undefined ? [...all.sentMs.keys()] : messagesInView(figure, view)).map((i) =>
+      [
+        all.sentMs[i] ?? null,
+        nodes[all.from[i] ?? 0]?.id ?? '',
+        nodes[all.to[i] ?? 0]?.id ?? '',
+        all.texts[all.text[i] ?? 0] ?? '',
+        all.receivedMs[i] ?? null,
+        all.fate[i] ?? '',
+      ].slice(0, columns.length),
     ),
+    ...(view && { whole: () => messageTable(figure) }),
   };
 }
 
-function treeTable({ title, nodes, trees: all }: TreesFigure): DataTable {
+function treeTable({ title, nodes }: TreesFigure, trees: TreesFigure['trees']): DataTable {
   const nameOf = (node: number): string => nodes[node] ?? '';
   return {
     name: title,
     columns: ['Rumor', 'Node', 'Received from', 'Elapsed (ms)'],
-    rows: all.flatMap(({ name, root, edges }) => [
+    rows: trees.flatMap(({ name, root, edges }) => [
       [name, nameOf(root), null, 0],
       ...edges.map(([node, from, afterMs]) => [name, nameOf(node), nameOf(from), afterMs]),
     ]),
   };
 }
 
-function spanTable({ title, groups }: SpansFigure): DataTable {
+function spanTable({ title, groups, rowName = 'Node' }: SpansFigure): DataTable {
+  const hasObservers = groups.some(({ name }) => name !== '');
+  const rows = groups.flatMap((group) => [
+    ...group.bands.map(({ from, until, text }) => [group.name, 'ground truth', text, from, until]),
+    ...group.rows.flatMap(({ name, bands = [], spans }) => [
+      ...bands.map(({ from, until, text }) => [group.name, name, text, from, until]),
+      ...spans.map(({ state, fromMs, untilMs, isOpen }) => [
+        group.name,
+        name,
+        state,
+        fromMs,
+        isOpen === true ? null : untilMs,
+      ]),
+    ]),
+  ]);
   return {
     name: title,
-    columns: ['Node', 'State', 'Observer', 'Start (ms)', 'End (ms)'],
-    rows: groups.flatMap((group) => [
-      ...group.bands.map(({ from, until, text }) => [
-        group.name,
-        text,
-        'ground truth',
-        from,
-        until,
-      ]),
-      ...group.rows.flatMap((row) =>
-        row.spans.map(({ state, fromMs, untilMs }) => {
-          return [group.name, state, row.name, fromMs, untilMs];
-        }),
-      ),
-    ]),
+    columns: [
+      ...(hasObservers ? ['Node', 'Observer'] : [rowName]),
+      'State',
+      'Start (ms)',
+      'End (ms)',
+    ],
+    rows: hasObservers ? rows : rows.map((row) => row.slice(1)),
   };
 }

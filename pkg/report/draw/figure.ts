@@ -24,7 +24,7 @@ import { treesDrawing } from './trees.ts';
 export type ChartFigure = Exclude<Figure, TableFigure>;
 
 /** The chart state that the user can change interactively. */
-type ChartState = Pick<LinesOptions, 'chosen' | 'now'>;
+type ChartState = Pick<LinesOptions, 'now'>;
 
 function drawingOf(figure: ChartFigure, width: number, state: ChartState = {}): Drawing {
   switch (figure.kind) {

@@ -61,13 +61,7 @@ export function layOutMessages(
   const x = linearScale([view.fromMs, view.untilMs], [box.left, box.right]);
   const y = (node: number): number => rowPx * (node + 0.5);
   const latency = meanLatencyMs(figure);
-  const kinds = kindsOf(messages);
-  const visible: number[] = [];
-  for (const [i, sent] of messages.sentMs.entries()) {
-    if (sent > view.untilMs || sent > (view.nowMs ?? Infinity)) break;
-    if ((messages.receivedMs[i] ?? sent + latency) < view.fromMs) continue;
-    if (matchesFilter(figure, view, kinds, i)) visible.push(i);
-  }
+  const visible = messagesInView(figure, view);
   const strong = visible.filter((i) => isSignificant(figure, i));
   const others = visible.filter((i) => !isSignificant(figure, i));
   const lines = [...downsample(others), ...downsample(strong)].flatMap(
@@ -86,6 +80,19 @@ export function layOutMessages(
     },
   );
   return { box, x, rowPx: nodes.length === 0 ? 0 : rowPx, lines, inView: visible.length };
+}
+
+/** Returns the indices of the messages that are in the view's time range and pass its filters. */
+export function messagesInView(figure: MessagesFigure, view: MessageViewport): readonly number[] {
+  const { messages } = figure;
+  const [latency, kinds] = [meanLatencyMs(figure), kindsOf(messages)];
+  const visible: number[] = [];
+  for (const [i, sent] of messages.sentMs.entries()) {
+    if (sent > view.untilMs || sent > (view.nowMs ?? Infinity)) break;
+    if ((messages.receivedMs[i] ?? sent + latency) < view.fromMs) continue;
+    if (matchesFilter(figure, view, kinds, i)) visible.push(i);
+  }
+  return visible;
 }
 
 /** Returns the plot rectangle and the row height. Neither depends on the viewport. */

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { counterexampleFigures } from '../../../pkg/cli/explore/page.ts';
+import { counterexampleFigures } from '../../../pkg/cli/explore/figures.ts';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
 import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { figureFile } from '../../../pkg/report/draw/figure.ts';

@@ -93,13 +93,14 @@ const TREES: Figure = {
   trees: [
     {
       name: 'n1:1',
+      title: 'Who told whom',
       root: 0,
       edges: [
         [1, 0, 2],
         [2, 1, 3.5],
       ],
     },
-    { name: 'n2:1', root: 1, edges: [[0, 1, 1]] },
+    { name: 'n2:1', title: 'n2 told n1', root: 1, edges: [[0, 1, 1]] },
   ],
 };
 

@@ -318,7 +318,7 @@ function spreadTitle(rows: readonly RoundRow[], bounds: readonly (Rational | und
 /** The maximum number of nodes in the figure of received values. With more rows, the figure is hard to read. */
 const NODES_MAX = 12;
 
-/** Marks for equal values are stacked `STEP` apart, starting at offset `FIRST` from the middle of the row. */
+/** Marks for equal values are stacked up to `STEP` apart, starting at offset `FIRST` from the middle of the row. */
 const FIRST = -0.3;
 const STEP = 0.15;
 
@@ -335,6 +335,10 @@ function heardFigure(history: AgreementHistory): LinesFigure | undefined {
     .toSorted((a, b) => b.held - a.held || compareNodeIds(b.id, a.id));
   const marks = nodes.flatMap(({ heard }, row): readonly Mark[] => {
     const stacked = new Map<number, number>();
+    const tallest = Math.max(
+      ...[...groupBy(heard, ([, json]) => numberOf(json)).values()].map(({ length }) => length),
+    );
+    const step = Math.min(STEP, (-2 * FIRST) / (tallest - 1));
     return heard
       .map(([from, json]) => ({ from, value: numberOf(json), lies: plan.liars.includes(from) }))
       .toSorted((a, b) => Number(a.lies) - Number(b.lies))
@@ -345,7 +349,7 @@ function heardFigure(history: AgreementHistory): LinesFigure | undefined {
         return [
           {
             x: value,
-            y: row + FIRST + below * STEP,
+            y: row + FIRST + below * step,
             shape: lies ? 'diamond' : 'dot',
             name: lies ? 'Byzantine value' : 'honest value',
             role: lies ? 'faulty' : 'correct',

@@ -8,6 +8,11 @@ export function csvLine(values: readonly unknown[]): string {
   return `${values.map(field).join(',')}\r\n`;
 }
 
+/** Returns what a cell shows for a value. */
+export function csvValue(value: unknown): string | number {
+  return typeof value === 'string' || typeof value === 'number' ? value : JSON.stringify(value);
+}
+
 /** Matches what a spreadsheet would evaluate as a formula, except signed numbers and fractions. */
 const FORMULA = /^[=+\-@\t\r\n](?!\d+(?:[./]\d+)?(?:e[+-]?\d+)?$)/i;
 

@@ -1,27 +1,10 @@
-/** The report page for a counterexample. It uses the same sequence diagram and state table as a failed run. */
+/** The figures for a counterexample: the same sequence diagram and state table as a failed run has. */
 import { isSameJson, type Json } from '../../core/json.ts';
 import { compareNodeIds, nodeId } from '../../core/ids.ts';
 import { messageLabel, shortenedLines } from '../../experiment/view/sequence-parts.ts';
-import type { Figure, Page, SequenceStep } from '../../report/page.ts';
+import type { Figure, SequenceStep } from '../../report/page.ts';
 import type { ExploredStep, ExploredViolation } from '../../sim/explore/search.ts';
 import { statesFigures } from '../../experiment/view/state-table.ts';
-
-export function counterexamplePage(
-  name: string,
-  violation: ExploredViolation,
-  repeat: string,
-): Page {
-  return {
-    name,
-    verdict: 'fail',
-    summary: violation.text.replace(/\.$/, ''),
-    verdictLabel: 'The model checker found a violation',
-    about: ['No shorter run fails.'],
-    checks: [],
-    figures: counterexampleFigures(violation),
-    repeat,
-  };
-}
 
 export function counterexampleFigures({
   text,

@@ -1,0 +1,239 @@
+/** Opens the page of every kind of experiment and command, and compares it with the exit code and the JSON. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect } from 'chai';
+import { after, before, describe, it } from 'mocha';
+import type { Browser, Locator } from 'playwright-core';
+import { duration } from '../../pkg/core/rounding.ts';
+import type { Summary } from '../../pkg/lab/sweep/stats.ts';
+import type { CheckLine } from '../../pkg/report/page.ts';
+import { openPage, startBrowser } from '../support/pages/browser.ts';
+import { REPO_ROOT } from '../support/repository.ts';
+import { temporaryFolders } from '../support/temporary.ts';
+
+const VERDICTS = ['pass', 'fail', 'error', 'unknown'];
+
+const set = (...settings: readonly string[]) => settings.flatMap((one) => ['--set', one]);
+const FEW_RUMORS = ['examples/gossip.yaml', ...set('gossip.messages.count=5')];
+const SHORT_LOAD = ['examples/broadcast.yaml', ...set('nodes.count=5', 'broadcast.loadMs=500')];
+
+const RUNS: readonly (readonly [kind: string, verdict: string, args: readonly string[]])[] = [
+  ['agreement', 'pass', ['config.yaml']],
+  ['agreement', 'fail', ['examples/controls/median.yaml']],
+  ['vectors', 'pass', ['examples/vectors-liars.yaml']],
+  ['vectors', 'fail', ['examples/controls/vectors-liar.yaml']],
+  ['clocks', 'pass', ['examples/clocks.yaml']],
+  ['clocks', 'fail', ['examples/controls/clocks-third.yaml']],
+  ['rumors', 'pass', FEW_RUMORS],
+  ['large-scale gossip', 'pass', ['examples/million.yaml', ...set('nodes.count=2000')]],
+  ['averaging', 'pass', ['examples/averaging.yaml']],
+  ['membership', 'pass', ['examples/failure-detection.yaml']],
+  ['membership', 'fail', ['examples/failure-detection.yaml', ...set('membership.detectMs=10')]],
+  ['broadcast', 'pass', SHORT_LOAD],
+  ['broadcast', 'fail', [...SHORT_LOAD, ...set('broadcast.variant=flood', 'network.loss=0.9')]],
+  ['custom protocol', 'pass', ['examples/average/average-fixed.yaml']],
+  ['custom protocol', 'fail', ['examples/average/average.yaml']],
+];
+
+describe('a page', () => {
+  const temporaryFolder = temporaryFolders();
+  let browser: Browser;
+
+  before(async function () {
+    browser = await startBrowser(this);
+  });
+  after(async () => browser?.close());
+
+  /** Runs a command, opens its page, and checks the page's verdict against the exit code. */
+  async function visit(verdict: string, ...args: readonly string[]) {
+    const folder = join(temporaryFolder(), 'out');
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      ['cmd/murmuration.js', ...args, '--out', folder],
+      { cwd: REPO_ROOT, encoding: 'utf8' },
+    );
+    expect(VERDICTS[status!], stdout + stderr).to.equal(verdict);
+    const { page, complaints } = await openPage(
+      browser,
+      pathToFileURL(join(folder, 'report.html')).href,
+    );
+    expect(await page.locator('header .verdict').getAttribute('class')).to.equal(
+      `verdict ${verdict}`,
+    );
+    await page.evaluate("for (const it of document.querySelectorAll('details')) it.open = true");
+    const text = (name: string) => readFileSync(join(folder, name), 'utf8');
+    return {
+      page,
+      complaints,
+      stdout,
+      text,
+      json: (name: string) => JSON.parse(text(name)),
+      main: async () => (await page.locator('main').textContent())!,
+      figure: (title: string | RegExp) =>
+        page.locator('.figure', { has: page.locator('h2', { hasText: title }) }).first(),
+    };
+  }
+
+  const run = (verdict: string, ...args: readonly string[]) =>
+    visit(verdict, 'run', ...args, '--engine', 'sim', '--seed', '7');
+
+  for (const [kind, verdict, args] of RUNS) {
+    it(`shows what result.json says about ${kind} (${verdict}), and saves every figure's data`, async () => {
+      const { page, json, main, complaints } = await run(verdict, ...args);
+      const { summary, checks } = json('result.json');
+      expect(await page.locator('h1').textContent()).to.equal(summary);
+      const failed = checks.filter((check: CheckLine) => check.verdict === 'fail');
+      expect(await page.locator('.check.fail').count()).to.equal(failed.length);
+      for (const { detail } of checks) expect(await main()).to.include(detail);
+      for (const figure of await page.locator('.figure').all()) {
+        const [shown, file] = [await rowsOf(figure), await saved(figure, 'CSV')];
+        expect(file.split('\r\n').length - 1).to.be.at.least(shown.length);
+        expect(shown.length).to.be.above(1);
+        expect(file).to.not.match(/undefined|NaN/);
+      }
+      expect(complaints).to.deep.equal([]);
+    });
+  }
+
+  it("lists an agreement run's spreads, and doesn't call the values that were used messages", async () => {
+    const { json, figure } = await run('pass', 'config.yaml');
+    const rows = await rowsOf(figure(/proven bound/));
+    const column = rows[0]!.indexOf('measured');
+    expect(rows.slice(1).map((row) => Number(row[column]))).to.deep.equal(
+      json('result.json')
+        .rounds.map(({ spread }: { spread: unknown }) => Number(spread))
+        .slice(0, rows.length - 1),
+    );
+    const [head] = await rowsOf(figure(/values used/));
+    expect(head!.join()).to.match(/used/).and.not.match(/sent/i);
+  });
+
+  it('counts the messages that result.json does, if they were recorded', async () => {
+    const { json, figure } = await run('pass', ...FEW_RUMORS, ...set('trace.level=full'));
+    const rows = await rowsOf(figure(/messages/));
+    expect(rows.slice(1).reduce((sum, row) => sum + Number(row[1]), 0)).to.equal(
+      json('result.json').traffic.sent,
+    );
+  });
+
+  it("gives the rumors' times as the terminal does, and follows the chosen rumor", async () => {
+    const { page, json, figure } = await run('pass', 'examples/gossip.yaml');
+    const { p50, max } = json('result.json').measures.rumors.lastDeliveryMs;
+    const [lines, trees] = [figure(/rumors reached/), page.locator('.figure.trees')];
+    expect(await lines.locator('h2').textContent())
+      .to.include(duration(p50))
+      .and.include(duration(max));
+    const rows = await rowsOf(lines);
+    expect(rows[19 + 1]!.slice(1).map(Number)).to.deep.equal([Number(max.toFixed(2)), 20]);
+    expect((await saved(lines, 'CSV')).split('\r\n')).to.have.length(200 * 20 + 2);
+
+    await trees.locator('select').selectOption({ label: 'n1:1 (20 of 20)' });
+    expect(await trees.locator('h2').textContent()).to.include('n1:1');
+    expect(await saved(trees, 'SVG'))
+      .to.include('n1:1')
+      .and.include('n1 started the rumor');
+    await lines.locator('tbody tr:first-child', { hasText: 'n1:1' }).first().waitFor();
+    expect((await saved(trees, 'CSV')).split('\r\n')).to.have.length(200 * 20 + 2);
+  });
+
+  it("shows a passing search's counts and worst case", async () => {
+    const { json, main, figure } = await visit(
+      'pass',
+      'sim',
+      'examples/own-rule/middle.yaml',
+      '--runs',
+      '6',
+      '--seed',
+      '1',
+    );
+    const { tally, worst } = json('search.json');
+    expect(await rowsOf(figure('Verdicts'))).to.deep.include(['pass', `${tally.pass}`]);
+    expect(await main()).to.include(`at least ${worst.factor}`);
+  });
+
+  it("names a failing search's operations and message types, and filters the table with the diagram", async () => {
+    const { page, json, main, figure } = await visit(
+      'fail',
+      'sim',
+      'examples/protocol/primary-backup.yaml',
+      '--seed',
+      '20',
+      ...set('faults.random.partitions=1'),
+    );
+    expect(await main()).to.include(`seed ${json('search.json').failure.seed}`);
+    const operations = await rowsOf(figure(/operations/));
+    expect(operations.map(([name]) => name).join()).to.match(/^Operation,n\d: .*,n\d: /);
+    const diagram = page.locator('.figure.messages');
+    const messages = diagram.getByRole('region', { name: 'Messages in view' });
+    expect((await rowsOf(messages)).some((row) => row[3]!.startsWith('copy view'))).to.equal(true);
+    await diagram.getByLabel('Lost messages only').check();
+    await messages
+      .locator('td', { hasText: /^received$/ })
+      .first()
+      .waitFor({ state: 'detached' });
+    expect((await rowsOf(messages)).length).to.be.above(1);
+  });
+
+  for (const [verdict, models] of [
+    ['pass', '[async-crash, sync-crash]'],
+    ['fail', undefined],
+  ] as const) {
+    it(`lists a sweep's means and intervals by name, and saves sweep.csv (${verdict})`, async () => {
+      const args =
+        models === undefined
+          ? [
+              'examples/controls/median.yaml',
+              ...set('sweep={repeat: 3, faults.liars.strategy: [split-brain, constant]}'),
+            ]
+          : ['config.yaml', ...set(`sweep={repeat: 3, agreement.model: ${models}}`)];
+      const { json, text, figure } = await run(verdict, ...args);
+      const rows = await rowsOf(figure(/^Total messages/));
+      expect(rows.slice(1).map((row) => row.slice(1))).to.deep.equal(
+        json('sweep.json').cells.map(({ values, sent }: { values: object; sent: Summary }) =>
+          [...Object.values(values), sent.mean, sent.low ?? '', sent.high ?? ''].map(String),
+        ),
+      );
+      expect(await saved(figure('All combinations'), 'CSV')).to.equal(text('sweep.csv'));
+    });
+  }
+
+  it('calls a counterexample the shortest only if the terminal does', async () => {
+    for (const [count, isShortest] of [
+      [3, true],
+      [9, false],
+    ] as const) {
+      const { main, stdout } = await visit(
+        'fail',
+        'explore',
+        'examples/model-checking/two-phase.yaml',
+        ...set(`nodes.count=${count}`, 'protocol.settings.bug=impatient'),
+      );
+      expect(/shortest/i.test(stdout)).to.equal(isShortest);
+      expect(/shortest|shorter/i.test(await main())).to.equal(isShortest);
+      expect(await main()).to.include(`Size: ${count} nodes`);
+    }
+  });
+});
+
+/** Returns the cells of the first table, including its head. */
+async function rowsOf(parent: Locator): Promise<string[][]> {
+  return await parent
+    .locator('table')
+    .first()
+    .evaluate((table) =>
+      [...table.rows].map((row) => [...row.cells].map((cell) => cell.textContent)),
+    );
+}
+
+async function saved(figure: Locator, format: string): Promise<string> {
+  const [download] = await Promise.all([
+    figure.page().waitForEvent('download'),
+    figure
+      .getByRole('button', { name: `Save as ${format}` })
+      .first()
+      .click(),
+  ]);
+  return readFileSync(await download.path(), 'utf8');
+}
