@@ -4,6 +4,8 @@ import type { Json } from '../../core/json.ts';
 import type { KindName } from '../../experiment/experiment.ts';
 import type { ExperimentMessage, NodeStatus } from '../../experiment/node-program.ts';
 import type { Host } from '../../host/host.ts';
+import { fromStoredState } from '../../user-code/states/recorded-state.ts';
+import { withReferencesResolved } from '../../user-code/states/references.ts';
 
 export function statusFieldsOf(
   experiment: KindName,
@@ -18,7 +20,8 @@ export function statusFieldsOf(
 }
 
 function stateOf(host: Host<ExperimentMessage>): Json {
-  const { state = null, unstarted } = host.view();
-  if (unstarted === true) throw new LabError('ERR_NOT_STARTED', "A node hasn't started yet.");
-  return state;
+  const view = host.view();
+  if (view['unstarted'] === true)
+    throw new LabError('ERR_NOT_STARTED', "A node hasn't started yet.");
+  return withReferencesResolved(fromStoredState(view));
 }

@@ -61,7 +61,13 @@ export class StateReviver {
     if (access === 'frozen' && this.#roots.has(recorded)) return this.#roots.get(recorded);
     const revival: Revival = { access, aliases: [], containers: [], unfrozen: 0 };
     const root = this.#revive(state, types, 'state', revival);
-    for (const { parent, key, path } of revival.aliases) parent[key] = path.reduce(partOf, root);
+    for (const { parent, key, path } of revival.aliases) {
+      const [field] = path;
+      // An external program can refer to a field that `protocol.watch` leaves out.
+      if (isRecord(state) && field !== undefined && !(field in state))
+        this.#hide(parent, key, `state.${field} wasn't recorded. Add ${field} to protocol.watch.`);
+      else parent[key] = path.reduce(partOf, root);
+    }
     if (access !== 'frozen') return root;
     for (const container of revival.containers) Object.freeze(container);
     if (revival.unfrozen === 0) this.#roots.set(recorded, root);

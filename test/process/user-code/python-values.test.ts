@@ -154,8 +154,9 @@ describe('a Python check', () => {
     const checks = join(folder(), 'checks.mjs');
     for (const [depth, check, expected] of [
       [3, 'JSON.stringify(nodes[0].state)', 'pass'],
-      [20, 'JSON.stringify(nodes[0].state)', 'unknown'],
-      [20, 'nodes', 'pass'],
+      [20, `nodes[0].state.x${'.edges[3]'.repeat(19)}.edges`, 'pass'],
+      [60, `nodes[0].state.x${'.edges[3]'.repeat(59)}.edges`, 'unknown'],
+      [60, 'nodes', 'pass'],
     ] as const) {
       writeFileSync(
         checks,
