@@ -128,7 +128,7 @@ function carriesValues(messages: unknown): boolean {
 function missingValuesFigure(history: BroadcastHistory): LinesFigure {
   const nodes = [...history.nodes.values()];
   const broadcastTimes = nodes
-    .flatMap(({ operations }) => operations.flatMap(({ f, at }) => (f === 'broadcast' ? [at] : [])))
+    .flatMap(({ broadcasts }) => broadcasts.map(({ at }) => at))
     .toSorted((a, b) => a - b);
   const missingByNode = new Map(nodes.map((node) => [node, missingPerRead(node, broadcastTimes)]));
   const answers = [...missingByNode.values()].flat().toSorted(([a], [b]) => a - b);
@@ -159,14 +159,13 @@ function missingValuesFigure(history: BroadcastHistory): LinesFigure {
  * @param broadcastTimes When the values were acknowledged, in ascending order.
  */
 function missingPerRead(
-  { operations }: BroadcastNodeHistory,
+  { reads }: BroadcastNodeHistory,
   broadcastTimes: readonly number[],
 ): readonly (readonly [atMs: number, missing: number])[] {
   let known = 0;
-  return operations.flatMap(({ f, value, at }) => {
-    if (f !== 'read' || !Array.isArray(value)) return [];
+  return reads.map(({ length, at }) => {
     while ((broadcastTimes[known] ?? Infinity) < at) known += 1;
-    return [[roundPageMs(at), Math.max(0, known - value.length)] as const];
+    return [roundPageMs(at), Math.max(0, known - length)] as const;
   });
 }
 

@@ -129,7 +129,9 @@ const EVIDENCE: Readonly<Record<string, (run: Judged, finding: Finding) => boole
     const reads = records.filter(
       ({ kind, f, node }) => kind === 'operation' && f === 'read' && !dead.has(node),
     );
-    const last = new Map(reads.map(({ node, value }) => [node, (value as number[]).length]));
+    const last = new Map<string, number>();
+    for (const { node, value, isAddition } of reads)
+      last.set(node, (isAddition === true ? last.get(node)! : 0) + (value as number[]).length);
     return last.size > 1 && new Set(last.values()).size === 1;
   },
 };

@@ -15,7 +15,7 @@ import { isPayload } from '../../../algorithms/gossip/rumor.ts';
 import { GLOMERS } from '../registry.ts';
 import type { BroadcastPlan, ClientOperation } from './plan.ts';
 import { type FactOf, anyJson, declareFacts } from '../../../wire/facts.ts';
-import { oneOf } from '../../../wire/schema.ts';
+import { asBoolean, oneOf, optional } from '../../../wire/schema.ts';
 
 interface LoadedNodeOptions {
   readonly self: NodeId;
@@ -27,13 +27,27 @@ const CLIENT = nodeId('c0');
 const OPERATION_TIMER = 'operation';
 
 export const CLIENT_FACTS = declareFacts({
-  /** The node responded to a client. `value` holds the broadcast value, or all the values that a read returned. */
-  operation: { f: oneOf('broadcast', 'read'), value: anyJson },
+  /**
+   * The node responded to a client. `value` holds the broadcast value, or the values that a read returned. With
+   * `isAddition`, the read also returned all that the node's previous read did.
+   */
+  operation: { f: oneOf('broadcast', 'read'), value: anyJson, isAddition: optional(asBoolean) },
 });
+
+/** Returns the rest of `values` if they start with `earlier`. */
+export function valuesAfter<T>(
+  earlier: readonly unknown[],
+  values: readonly T[],
+): readonly T[] | undefined {
+  for (let i = 0; i < earlier.length; i++) if (earlier[i] !== values[i]) return undefined;
+  return values.slice(earlier.length);
+}
 
 export class LoadedNode implements Process<Envelope> {
   readonly #options: LoadedNodeOptions;
-  #operations: readonly ClientOperation[];
+  /** The operations that are still to come, with the next one last. */
+  #operations: ClientOperation[];
+  #lastRead: readonly unknown[] | undefined;
   #node: Node | undefined;
   /** Messages that arrived before the node started. */
   #beforeStart: Event<Envelope>[] = [];
@@ -41,7 +55,7 @@ export class LoadedNode implements Process<Envelope> {
   constructor(options: LoadedNodeOptions) {
     this.#options = options;
     const { self, plan } = options;
-    this.#operations = plan.operations.filter(({ node }) => node === self);
+    this.#operations = plan.operations.filter(({ node }) => node === self).toReversed();
   }
 
   step(event: Event<Envelope>, now: Millis): readonly Effect<Envelope>[] {
@@ -74,10 +88,9 @@ export class LoadedNode implements Process<Envelope> {
 
   #performDueOperations(now: Millis): Effect<Envelope>[] {
     const effects: Effect<Envelope>[] = [];
-    for (let [next] = this.#operations; next !== undefined && next.atMs <= now;) {
+    for (let next; (next = this.#operations.at(-1)) !== undefined && next.atMs <= now;) {
+      this.#operations.pop();
       effects.push(...this.#perform(next, now));
-      this.#operations = this.#operations.slice(1);
-      [next] = this.#operations;
     }
     return [...effects, ...this.#scheduleNextOperation(now)];
   }
@@ -86,15 +99,19 @@ export class LoadedNode implements Process<Envelope> {
     const f = value === null ? 'read' : 'broadcast';
     const body: Body = value === null ? { type: f } : { type: f, message: value };
     const { reply, effects } = this.#request(body, now);
-    const outcome = value ?? reply?.['messages'];
-    const result: Json = isPayload(outcome) ? outcome : null;
-    if (reply?.type === `${f}_ok`) {
-      effects.push({
-        kind: 'emit',
-        fact: { kind: 'operation', f, value: result } satisfies FactOf<typeof CLIENT_FACTS>,
-      });
-    }
-    return effects;
+    if (reply?.type !== `${f}_ok`) return effects;
+    const outcome = value === null ? this.#noteRead(reply['messages']) : { value };
+    const fact = { kind: 'operation', f, ...outcome } satisfies FactOf<typeof CLIENT_FACTS>;
+    return [...effects, { kind: 'emit', fact }];
+  }
+
+  /** Listing every value of every read would make the trace quadratic. */
+  #noteRead(values: unknown): { readonly value: Json; readonly isAddition?: true } {
+    const list: readonly unknown[] = Array.isArray(values) ? values : [];
+    const added = this.#lastRead && valuesAfter(this.#lastRead, list);
+    const value = added ?? list;
+    this.#lastRead = list;
+    return { value: isPayload(value) ? value : null, ...(added && { isAddition: true }) };
   }
 
   /** Sends a client request to the node and separates the response from the node's other effects. */
@@ -111,7 +128,7 @@ export class LoadedNode implements Process<Envelope> {
   }
 
   #scheduleNextOperation(now: Millis): Effect<Envelope>[] {
-    const [next] = this.#operations;
+    const next = this.#operations.at(-1);
     if (next === undefined) return [];
     const afterMs = millis(Math.max(0, next.atMs - now));
     return [{ kind: 'setTimer', timer: OPERATION_TIMER, afterMs }];
