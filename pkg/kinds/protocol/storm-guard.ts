@@ -40,13 +40,13 @@ export class ProtocolStormGuard implements StormGuard {
   readonly #heap = new HeapGrowth();
   #nextJudgement: number;
 
-  constructor(plan: ProtocolPlan) {
+  constructor(plan: ProtocolPlan, isEarly: boolean) {
     const expected = PENDING_PER_LINK * plan.ids.length ** 2 + plan.requests.length;
     this.#plan = plan;
     this.threshold =
       Math.max(PENDING_AT_FIRST_READING, 10 * plan.ids.length ** 2) + plan.requests.length;
     this.#nextJudgement = SUSPICIOUS + expected;
-    this.#limit = PENDING_MAX + expected;
+    this.#limit = (isEarly ? 2 * SUSPICIOUS : PENDING_MAX) + expected;
   }
 
   observe(record: TraceRecord): void {

@@ -30,7 +30,7 @@ import { faultsOf } from '../../experiment/schema/nodes.ts';
 import { waitsForTest, scheduleEntryOf } from '../../experiment/schema/schedule-entry.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { MASTER_FACTS } from '../../trace/facts.ts';
-import { ACTION_KINDS, effectOf } from '../../faults/traits.ts';
+import { isKilling, ACTION_KINDS, effectOf } from '../../faults/traits.ts';
 
 /** The faults that the live view can inject. `restart` keeps nodes down until the fault is healed. */
 const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
@@ -140,7 +140,14 @@ function withoutTimes(message: string): string {
  * @throws {RangeError}
  */
 export function assertInjectable(plan: RunPlan, injected: readonly ScheduledFault[]): void {
-  const healed = injected.map((fault) =>
+  // The earlier faults were valid when they came. They only affect the last one through which nodes are running.
+  const relevant = injected.filter(
+    ({ action: { kind } }, i) => i === injected.length - 1 || isInstant(kind) || isKilling(kind),
+  );
+  const distinct = new Map(
+    relevant.map((fault) => [`${fault.action.kind} ${fault.nodes.join()}`, fault]),
+  );
+  const healed = [...distinct.values()].map((fault) =>
     isInstant(fault.action.kind) ? fault : { forMs: 1, ...fault },
   );
   const data = withEntries(configSparing(plan, plan.setup.plan.ids), healed);
