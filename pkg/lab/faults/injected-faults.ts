@@ -242,10 +242,13 @@ function scheduleSparing(
   });
 }
 
-/** Returns a function that renumbers the schedule entries in a record, because `planAsRun` can drop entries. */
-export function entryRenumberer(
+/**
+ * Returns a function that makes a record match the schedule of `planAsRun`, which can drop entries and turn restarts
+ * into crashes.
+ */
+export function recordReviser(
   plan: RunPlan,
-  spared: readonly NodeId[],
+  { spared = [], injected = [] }: RunOutcome,
 ): (record: TraceRecord) => TraceRecord {
   const dropped = scheduleSparing(plan, spared).flatMap((fault, i) =>
     fault === undefined || fault.when.kind === 'test' ? i : [],
@@ -257,7 +260,10 @@ export function entryRenumberer(
       return { ...record, idleFaults: fact.idleFaults.map(moved) };
     if (fact?.kind !== 'fault' || fact.entry === undefined) return record;
     const { entry: _, ...rest } = record;
-    return dropped.includes(fact.entry) ? rest : { ...record, entry: moved(fact.entry) };
+    if (dropped.includes(fact.entry)) return rest;
+    const added = injected[fact.entry - plan.schedule.length];
+    const isCrash = added !== undefined && isUnhealedRestart(added);
+    return { ...record, entry: moved(fact.entry), ...(isCrash && { action: { kind: 'crash' } }) };
   };
 }
 
@@ -307,11 +313,15 @@ function asScheduled(fault: ScheduledFault, { master }: ExperimentConfig): Sched
   // A `hold` needs an end, but a test that failed never healed it.
   const forMs = fault.forMs ?? (action.kind === 'hold' ? master.runMs : undefined);
   return {
-    action: action.kind === 'restart' && forMs === undefined ? { kind: 'crash' } : action,
+    action: isUnhealedRestart(fault) ? { kind: 'crash' } : action,
     nodes,
     when: { kind: 'time', ms: roundToTenth(startMs(fault)) },
     ...(forMs !== undefined && { forMs: Math.max(0.1, roundToTenth(forMs)) }),
   };
+}
+
+function isUnhealedRestart({ action, forMs }: ScheduledFault): boolean {
+  return action.kind === 'restart' && forMs === undefined;
 }
 
 const roundToTenth = (ms: number): number => Math.round(ms * 10) / 10;

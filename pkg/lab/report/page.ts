@@ -3,6 +3,7 @@ import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { CheckLine, Figure, MessagesFigure, NodeEvent, Page } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
+import { Timeline } from '../../trace/timeline.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import { summaryOf } from '../result.ts';
 import { summarizeFaults } from '../../experiment/view/fault-text.ts';
@@ -48,7 +49,7 @@ export function pageOf(
     verdict: result.verdict,
     summary: summaryOf(result),
     ...('why' in result && result.why !== undefined ? { why: result.why } : {}),
-    about: aboutOf(result),
+    about: aboutOf(result, records),
     checks: checksOf(result),
     figures: [
       ...withViolations(explained ?? figures(plan, records), marks),
@@ -68,7 +69,7 @@ export async function explainedPageOf(
   hurried?: ReadonlyMap<number, number>,
 ): Promise<Page> {
   const { plan } = run.setup;
-  const about = aboutOf(result, run.config);
+  const about = aboutOf(result, records, run.config);
   if (!canExplain(result) || result.engine !== 'sim')
     return { ...pageOf(result, plan, records), about };
   const violation = firstViolation(result, violationsOf(result, plan, records));
@@ -249,7 +250,11 @@ function windowAround(
 }
 
 /** @param given The experiment as the user wrote it, if it's known. */
-function aboutOf(result: Result, given?: ExperimentConfig): string[] {
+function aboutOf(
+  result: Result,
+  records: readonly TraceRecord[],
+  given?: ExperimentConfig,
+): string[] {
   const { config, seed, faults, engine, timing, cause } = result;
   const outside = 'outsideModel' in result ? result.outsideModel : undefined;
   const time = duration(timing.runMs);
@@ -260,7 +265,7 @@ function aboutOf(result: Result, given?: ExperimentConfig): string[] {
     ...(warningsField(config.fromFiles?.warnings, result.warnings).warnings ?? []).map(
       (text) => `Warning: ${text}`,
     ),
-    ...summarizeFaults(faults),
+    ...summarizeFaults(faults, Timeline.of(records)),
     ...(tested === undefined ? [] : [tested]),
     ...(outside === undefined
       ? []

@@ -107,6 +107,40 @@ describe('clicks in the live view', () => {
       expect(await runWith(plain, 1, inOrder(clicks))).to.deep.include({ fates, refusals: [] });
     });
 
+  for (const [clicks, refusal] of Object.entries({
+    'crash:n1 pause:n1': 'n1 already crashed.',
+    'crash:n1 pause:n1,n2': 'n1 already crashed.',
+    'restart:n1 pause:n1 heal': 'n1 already crashed.',
+    'crash:n1 partition:n1': 'n1 already crashed permanently. Select another node.',
+  }))
+    it(`are refused for a node that's down, as in ${clicks}`, async () => {
+      const { refusals, injected } = await runWith(plain, 1, inOrder(clicks));
+      expect(refusals).to.deep.equal([refusal]);
+      expect(injected).to.have.lengthOf(1);
+    });
+
+  it('can partition a node that will restart', async () => {
+    const { refusals } = await runWith(plain, 1, inOrder('restart:n1 partition:n1 heal'));
+    expect(refusals).to.deep.equal([]);
+  });
+
+  it('count as a crash everywhere if a restart is never healed', async () => {
+    const schedule = [{ fault: 'crash', nodes: ['n5'], atMs: 10 }];
+    const watching = { experiment: 'gossip', nodes: { count: 7 }, membership: {} };
+    const { result } = await runWith({ ...watching, faults: { schedule } }, 1, [
+      [100, 'restart:n1'],
+    ]);
+    expect(result.verdict).to.equal('pass');
+    expect(result.config.faults.schedule.map(({ fault }) => fault)).to.deep.equal([
+      'crash',
+      'crash',
+    ]);
+    expect(result.faults.map(({ kind }) => kind)).to.deep.equal(['crash', 'crash']);
+    expect(result.exercised!.faults).to.deep.equal({
+      crash: { planned: 2, began: 2, effective: 2 },
+    });
+  });
+
   it('can still exceed f, or leave the model if the experiment allows that', async () => {
     expect((await runWith(plain, 1, inOrder('crash:n1,n2,n3,n4'))).cause).to.include('quorum');
     const pause = (settings: object) =>
