@@ -69,13 +69,13 @@ async function runInLockedFolder(options: RunAndReportOptions): Promise<number> 
     if (traceLost !== undefined) {
       process.stderr.write(`${traceLost.code}: ${traceLost.message}\n`);
     }
-    await live?.end(result);
     const withCommand = async (): Promise<Page> => ({
       ...(await madePage()),
       repeat: repeatCommandText(path, launch),
     });
     const report =
       unwritten === undefined ? await tryWriteReport(folder.path, withCommand) : undefined;
+    await live?.end(result, unwritten === undefined ? withCommand : madePage, report);
     if (!quiet) out.write(runFooter(result, path, screen, report));
     if (unwritten !== undefined) throw unwritten;
     // Don't open the report if the live view is already open in a browser.
