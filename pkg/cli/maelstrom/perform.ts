@@ -8,6 +8,7 @@ import { lowRateWarning } from '../../maelstrom/workbench/report/rate-warning.ts
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { createStoreFolder } from '../../maelstrom/workbench/store.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
+import type { Page } from '../../report/page.ts';
 import { SessionProgress } from './progress.ts';
 
 export interface StoredTestOptions extends Pick<
@@ -22,6 +23,8 @@ export interface StoredTestOptions extends Pick<
   readonly logNetRecv?: boolean;
   /** Runs the test. The default uses real processes and real time. */
   readonly run?: typeof runTest;
+  /** Adapts the report to a command that has its own criteria. */
+  readonly revisePage?: (page: Page, results: CheckResult) => Page;
   /** The stream for progress output. */
   readonly screen: NodeJS.WriteStream;
 }
@@ -74,15 +77,18 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
       import('../browser/publish-report.ts'),
       import('../../maelstrom/workbench/report/page.ts'),
     ]);
-    const report = await tryWriteReport(folder.path, () =>
-      pageOfRun({ run: finished, problems, nodes: settings.nodes.length, seed: settings.seed }),
-    );
+    const rateWarning = lowRateWarning(history, settings);
+    const report = await tryWriteReport(folder.path, () => {
+      const { nodes, seed } = settings;
+      const page = pageOfRun({ run: finished, problems, rateWarning, nodes: nodes.length, seed });
+      return options.revisePage?.(page, results) ?? page;
+    });
     return {
       results,
       folder: folder.path,
       report,
       problems: explanationLines(problems),
-      rateWarning: lowRateWarning(history, settings),
+      rateWarning,
     };
   } finally {
     progress.end();

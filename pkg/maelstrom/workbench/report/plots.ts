@@ -9,7 +9,12 @@ const ROLES = { ok: 'correct', info: 'goal', fail: 'faulty' } as const satisfies
   Record<string, Role>
 >;
 
-const QUANTILES = [0.5, 0.95, 0.99, 1] as const;
+const QUANTILES = [
+  [0.5, 'median'],
+  [0.95, '95th percentile'],
+  [0.99, '99th percentile'],
+  [1, 'maximum'],
+] as const;
 
 const TYPES = ['ok', 'info', 'fail'] as const;
 
@@ -43,13 +48,25 @@ export function plotsOf(history: OperationHistory): ReadonlyMap<string, string> 
 export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
   const points = callsOf(history).flatMap(pointOf);
   const seconds = (history.at(-1)?.time ?? 0) / 1e9;
-  const windowS = Math.min(WINDOW_MAX_S, Math.max(WINDOW_MIN_S, seconds / WINDOWS));
+  const windowS = Math.min(
+    WINDOW_MAX_S,
+    Math.max(WINDOW_MIN_S, Math.round((10 * seconds) / WINDOWS) / 10),
+  );
   const windows = `in ${windowS.toFixed(1)} s windows`;
   const frame = {
     kind: 'lines',
     x: { name: 'time', unit: 's' },
     bands: faultPhasesOf(history).map(bandOf),
   } as const;
+  const panelsOf = (
+    seriesOf: (some: readonly Point[]) => readonly Series[],
+  ): Pick<LinesFigure, 'series' | 'panels'> => {
+    const panels = groupByFunction(points).map(([name, some]) => ({
+      name,
+      series: seriesOf(some),
+    }));
+    return { series: [], ...(panels.length > 0 && { panels }) };
+  };
   const latency = { name: 'latency', unit: 'ms', logarithmic: true } as const;
   return [
     {
@@ -58,15 +75,14 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
       caption:
         'Each point shows when a request was sent and how long it took. Shaded areas mark active faults.',
       y: latency,
-      series: seriesByResult(points, scatter, Math.ceil(points.length / POINTS_MAX)),
+      series: scatterSeries(points),
     },
     {
       ...frame,
       title: `Latency ${windows}`,
-      caption:
-        'The curve for quantile 0.5 shows the median latency, and the curve for quantile 1 shows the maximum.',
+      caption: 'Each panel shows one type of request. A window without requests leaves a gap.',
       y: latency,
-      series: quantileSeries(points, windowS),
+      ...panelsOf((some) => quantileSeries(some, windowS)),
     },
     {
       ...frame,
@@ -74,7 +90,7 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
       caption:
         'Requests are counted when they complete. They either succeed (ok), definitely fail (fail), or have an unknown outcome (info).',
       y: { name: 'operations/s', fromZero: true },
-      series: seriesByResult(points, (some) => ({ points: ratesOf(some, windowS) })),
+      ...panelsOf((some) => rateSeries(some, windowS)),
     },
   ];
 }
@@ -105,45 +121,54 @@ function groupByFunction(
 }
 
 /** Builds one series per operation name and result. Color shows the result, and marker shape shows the name. */
-function seriesByResult(
-  points: readonly Point[],
-  draw: (some: readonly Point[]) => Pick<Series, 'points' | 'scattered'>,
-  step = 1,
-): readonly Series[] {
+function scatterSeries(points: readonly Point[]): readonly Series[] {
+  const step = Math.ceil(points.length / POINTS_MAX);
   return groupByFunction(points).flatMap(([f, all], variant) =>
     TYPES.flatMap((type): readonly Series[] => {
       const some = all.filter((point, i) => point.type === type && i % step === 0);
       if (some.length === 0) return [];
-      return [{ name: `${f} ${type}`, role: ROLES[type], variant, ...draw(some) }];
+      const latencies = some.map(({ began, latencyMs }) => [began, latencyMs] as const);
+      return [
+        { name: `${f} ${type}`, role: ROLES[type], variant, scattered: true, points: latencies },
+      ];
     }),
   );
 }
 
-function scatter(points: readonly Point[]): Pick<Series, 'points' | 'scattered'> {
-  return { scattered: true, points: points.map(({ began, latencyMs }) => [began, latencyMs]) };
-}
-
 function quantileSeries(points: readonly Point[], windowS: number): readonly Series[] {
-  return groupByFunction(points).flatMap(([f, all], group) => {
-    const windows = groupBy(all, ({ began }) => Math.floor(began / windowS));
-    const last = Math.max(-1, ...windows.keys());
-    return QUANTILES.map((q, i): Series => {
-      // A window with no operations leaves a gap in the curve.
-      const heights = Array.from({ length: last + 1 }, (_, window) => {
-        const inside = windows.get(window) ?? [];
-        const sorted = inside.map(({ latencyMs }) => latencyMs).toSorted((a, b) => a - b);
-        const at = Math.min(sorted.length - 1, Math.floor(q * sorted.length));
-        return [(window + 0.5) * windowS, sorted[at] ?? null] as const;
-      });
-      const variant = group * QUANTILES.length + i;
-      return { name: `${f} ${q}`, role: 'compared', variant, points: heights };
-    });
-  });
+  const windows = windowsOf(points, 'began', windowS);
+  return QUANTILES.map(([q, name], variant) => ({
+    name,
+    role: 'compared',
+    variant,
+    points: windows.map(([middle, inside]) => {
+      const sorted = inside.map(({ latencyMs }) => latencyMs).toSorted((a, b) => a - b);
+      return [middle, sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? null];
+    }),
+  }));
 }
 
-function ratesOf(points: readonly Point[], windowS: number): Series['points'] {
-  const windows = groupBy(points, ({ ended }) => Math.floor(ended / windowS));
-  const rate = (i: number): number => (windows.get(i)?.length ?? 0) / windowS;
-  const length = Math.max(...windows.keys()) + 1;
-  return Array.from({ length }, (_, i) => [(i + 0.5) * windowS, rate(i)]);
+function rateSeries(points: readonly Point[], windowS: number): readonly Series[] {
+  return TYPES.map((type, variant): Series => {
+    const windows = windowsOf(
+      points.filter((point) => point.type === type),
+      'ended',
+      windowS,
+    );
+    const rates = windows.map(([middle, { length }]) => [middle, length / windowS] as const);
+    return { name: type, role: ROLES[type], variant, points: rates };
+  }).filter((series) => series.points.length > 0);
+}
+
+/** Returns the middle of each window up to the last point's, along with the points in that window. */
+function windowsOf(
+  points: readonly Point[],
+  time: 'began' | 'ended',
+  windowS: number,
+): readonly (readonly [middle: number, inside: readonly Point[]])[] {
+  const windows = groupBy(points, (point) => Math.floor(point[time] / windowS));
+  return Array.from({ length: Math.max(-1, ...windows.keys()) + 1 }, (_, i) => [
+    Number(((i + 0.5) * windowS).toFixed(2)),
+    windows.get(i) ?? [],
+  ]);
 }

@@ -2,6 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { checkSetFull } from '../../../../../pkg/maelstrom/workbench/checkers/set-full.ts';
 import { pageOfRun } from '../../../../../pkg/maelstrom/workbench/report/page.ts';
+import { figureSvg } from '../../../../../pkg/report/draw/figure.ts';
+import { roleStyleOf } from '../../../../../pkg/report/draw/styles.ts';
 import { historyOf, sequence } from '../../../../support/maelstrom/histories.ts';
 import { journalOf, message } from '../../../../support/maelstrom/journals.ts';
 
@@ -53,6 +55,29 @@ describe('the HTML report for a Maelstrom run', () => {
       .to.have.nested.property('nodes')
       .that.deep.equals(['c10', 'n0', 'n1', 'seq-kv'].map((id) => ({ id, role: 'correct' })));
     expect(figure).to.have.nested.property('bands[0].nodes').that.deep.equals([1, 2]);
+  });
+
+  it('draws no two curves of a chart in the same style, or with a number in their labels', () => {
+    const charts = page.figures.filter((figure) => figure.kind === 'lines').slice(1);
+    for (const { series } of charts.flatMap((chart) => chart.panels ?? [{ name: '', ...chart }])) {
+      const styles = series.map(({ role, variant }) => JSON.stringify(roleStyleOf(role, variant)));
+      expect(new Set(styles).size).to.equal(series.length);
+    }
+    for (const chart of charts) expect(figureSvg(chart, 1200)).to.not.match(/ok +\d/);
+  });
+
+  it("shows the terminal's warnings about a valid run", () => {
+    const { about } = pageOfRun({
+      run: { ...run, results: { 'valid?': true } },
+      problems: [{ sentence: 'n0 printed a line that is not JSON:', evidence: ['hello'] }],
+      rateWarning: 'The run was slow.',
+      nodes: 2,
+      seed: 5,
+    });
+    expect(about.slice(2)).to.deep.equal([
+      'Warning: n0 printed a line that is not JSON.',
+      'Warning: The run was slow.',
+    ]);
   });
 
   it('gives the stable latency and the messages per operation', () => {
