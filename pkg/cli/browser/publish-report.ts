@@ -1,4 +1,5 @@
 /** Writes `report.html` and prints its path. Building the page can be slow, so commands print the verdict first. */
+import { resolve } from 'node:path';
 import { errorText } from '../../core/errors.ts';
 import { writeReport } from '../../lab/report/report-file.ts';
 import type { Page } from '../../report/page.ts';
@@ -28,7 +29,7 @@ export async function publishReport(
 
 /** Opens a report in the browser, or prints why it couldn't. */
 export async function openReport(path: string): Promise<void> {
-  const failure = await openInBrowser(path);
+  const failure = await openInBrowser(resolve(path));
   if (failure !== undefined) {
     process.stderr.write(
       `Couldn't open a browser (${failure}). Open this file manually: ${path}\n`,

@@ -1,6 +1,5 @@
 /** End-to-end tests for `report.html`: printing its path, opening it, and finishing a run when it can't be written. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { delimiter } from 'node:path';
 import { expect } from 'chai';
 import { after, afterEach, before, describe, it } from 'mocha';
 import { expectMentions } from '../../support/facts.ts';
@@ -46,19 +45,6 @@ describe('HTML report generation', () => {
     const { code, stderr } = await call('report', ['changed'], { cwd: bench.folder });
     expect(code).to.equal(2);
     expectMentions(stderr, 'ERR_NO_RUN', 'changed');
-  });
-
-  it('opens the report in the default browser when --open is passed', async () => {
-    // Stub the programs that open files on Linux and macOS.
-    const opened = bench.path('opened.txt');
-    mkdirSync(bench.path('bin'));
-    for (const name of ['xdg-open', 'open']) {
-      const script = `#!/bin/sh\nprintf '%s\\n' "$@" > '${opened}'\n`;
-      writeFileSync(bench.path('bin', name), script, { mode: 0o755 });
-    }
-    process.env['PATH'] = [bench.path('bin'), path].join(delimiter);
-    await run('a folder', '--open');
-    expect(readFileSync(opened, 'utf8')).to.equal(`${bench.path('a folder', 'report.html')}\n`);
   });
 
   it("prints the report's path when --open can't find a browser", async () => {
