@@ -7,24 +7,29 @@ export class FiguresView {
   readonly element = element('div', { class: 'figures' });
   #views: readonly FigureView[] = [];
 
-  /** Shows new figures. If their kinds haven't changed, the user's selections and open tables are preserved. */
+  /** Shows new figures. Each takes over the view of its kind, which keeps the user's selections and open tables. */
   show(figures: readonly Figure[]): void {
-    const isSame =
-      figures.length === this.#views.length &&
-      figures.every(({ kind }, i) => kind === this.#views[i]?.kind);
-    if (isSame) {
-      for (const [i, figure] of figures.entries()) this.#views[i]?.show(figure);
-      return;
-    }
-    // When the user selects a rumor in one figure, highlight it in every figure.
-    const onSelect = (name: string): void => {
-      for (const view of this.#views) view.chooseRumor(name);
-    };
-    this.#views = withOneOpenDiagram(figures).map((figure) => figureView(figure, onSelect));
+    const unused = [...this.#views];
+    this.#views = withOneOpenDiagram(figures).map((figure, i) => {
+      const index = unused.findIndex(
+        ({ kind, isDetailed }) => kind === figure.kind && isDetailed === figure.isDetailed,
+      );
+      const [known] = index < 0 ? [] : unused.splice(index, 1);
+      known?.show(figure);
+      const view = known ?? figureView(figure, (name) => this.#chooseRumor(name));
+      view.element.classList.toggle('wide', isWide(figures, i));
+      return view;
+    });
+    for (const view of unused) view.element.remove();
+    // Moving an element would close its open list, so leave those that are already in place.
     for (const [i, view] of this.#views.entries()) {
-      if (isWide(figures, i)) view.element.classList.add('wide');
+      const there = this.element.children.item(i);
+      if (there !== view.element) this.element.insertBefore(view.element, there);
     }
-    this.element.replaceChildren(...this.#views.map((view) => view.element));
+  }
+
+  #chooseRumor(name: string): void {
+    for (const view of this.#views) view.chooseRumor(name);
   }
 
   /** Moves the time cursor in every figure, or removes it if `atMs` is undefined. */
