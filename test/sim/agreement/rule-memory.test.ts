@@ -207,7 +207,7 @@ describe('a rule that averages over a sliding window', () => {
       seed: 1,
       set: { 'agreement.stop': { after: 5 } },
     });
-    expectMentions(validityOf(result).detail, 'range of values in round 2');
+    expectMentions(validityOf(result).detail, 'range of honest values in round 2');
     expect(validityOf(result)).to.not.have.property('advice');
   });
 });

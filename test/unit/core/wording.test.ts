@@ -26,4 +26,12 @@ describe('interval()', () => {
     if (low === undefined || high === undefined) throw new Error('no numbers');
     expectMentions(interval({ low, high }), '1700000000.101', '1700000000.133');
   });
+
+  it('prints enough digits to show that a value is outside', () => {
+    const range = { low: fromText('0.1')!, high: fromText('0.96880604321987')! };
+    expect(interval(range, fromText('0.96880605'))).to.equal('[0.1, 0.9688060432]');
+    const third = { low: fromText('0.1')!, high: fromText('1000000000000/3000000000001')! };
+    const above = fromText('1000000000000000000000001/3000000000001000000000000');
+    expect(interval(third, above)).to.include('/3000000000001]');
+  });
 });

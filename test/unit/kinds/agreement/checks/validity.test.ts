@@ -81,7 +81,7 @@ describe('the validity check', () => {
           { node: 'n3', kind: 'round', round: 2 },
           { value: `9${'0'.repeat(40)}1/1${'0'.repeat(42)}` },
         ),
-      tells: ['n3', 2, 0.1, 0.9],
+      tells: ['n3', 2, 0.1, '9/10'],
     },
     {
       name: 'a node holds an out-of-range value before it crashes',
