@@ -135,7 +135,7 @@ for (const level of ['facts', 'sums']) {
       expect(early.verdict).to.equal('unknown');
       expect(largest).to.be.above(0.01);
       expect(decided + undecided!).to.equal(30);
-      expectMentions(said(early), decided, undecided!);
+      expect(said(early)).to.include('too far from').and.include('averaging.stop');
       expect((await run(nodes(16), pushSum('topology: grid, stop: {}'))).verdict).to.equal('pass');
     });
 
