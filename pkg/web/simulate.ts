@@ -50,7 +50,7 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
   });
 }
 
-function hasSweep(data: object): boolean {
+export function hasSweep(data: object): boolean {
   return (
     'value' in data &&
     typeof data.value === 'object' &&

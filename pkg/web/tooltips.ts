@@ -40,11 +40,16 @@ export function tooltipOf(target: EventTarget | null): string | undefined {
 
 /** Shows the SVG titles of all drawings inside an element as tooltips. */
 export function enableTooltips(root: HTMLElement): void {
-  root.addEventListener('pointermove', (event) => {
-    const text = tooltipOf(event.target);
+  const update = (event: MouseEvent): void => {
+    // A diagram that can be dragged captures the pointer, so the event's target may not be the marker.
+    const text = tooltipOf(document.elementFromPoint(event.clientX, event.clientY));
     if (text === undefined) hideTooltip();
     else showTooltip(text, event);
-  });
+  };
+  root.addEventListener('pointermove', update);
+  // A finger can't hover, so a tap shows the tooltip.
+  root.addEventListener('click', update);
+  addEventListener('scroll', hideTooltip);
   root.addEventListener('pointerleave', hideTooltip);
   addEventListener('keydown', ({ key }) => {
     if (key === 'Escape') hideTooltip();

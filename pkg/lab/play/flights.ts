@@ -5,7 +5,7 @@ import { formatFields, formatInline } from './inline-format.ts';
 import type { Steps } from './steps.ts';
 
 export interface Flight {
-  /** The ID to pass in `SimNetworkOptions.hurried` to deliver the message early. */
+  /** The message's ID in `network.deliveries`. */
   readonly id: number;
   readonly from: string;
   readonly to: string;

@@ -1,12 +1,14 @@
 /** Simulates one run for the playground, and collects its result, report, animation, and debugger steps. */
 import { explainedPageOf } from '../report/page.ts';
 import { buildResult } from '../result.ts';
-import type { Page } from '../../report/page.ts';
+import type { MessagesFigure, Page } from '../../report/page.ts';
 import { sortRecords, type TraceRecord, recordFilter } from '../../trace/record.ts';
 import { simEngine } from '../sim/simulate.ts';
 import { flightsOf, type Flight } from './flights.ts';
 import { stageOf, type Stage } from './stage.ts';
 import { StepLog, type Steps } from './steps.ts';
+import { withStepTimes } from './timed-messages.ts';
+import { violationStepOf, type ViolationStep } from './violation-step.ts';
 import type { ExperimentConfig, Result } from '../../experiment/experiment.ts';
 import { resolvedOf } from '../planner.ts';
 import { resolveRun } from '../resolve.ts';
@@ -18,20 +20,23 @@ export interface PlayOptions {
   readonly seed: number;
   /** The index of the first step to retain. */
   readonly fromStep?: number;
-  /** The IDs and new arrival times of messages to deliver early. */
-  readonly hurried?: readonly (readonly [id: number, atMs: number])[];
   readonly signal?: AbortSignal;
 }
 
 export interface PlayedRun {
   /** The trace, in order. Message records are omitted if there are more than `MESSAGES_MAX`. */
   readonly records: readonly TraceRecord[];
+  /** The same records, with the times of the steps that they belong to. */
+  readonly timed: readonly TraceRecord[];
   readonly result: Result;
   readonly page: Page;
   readonly stage: Stage;
   readonly steps: Steps;
   /** The messages in flight during `steps`. */
   readonly flights: readonly Flight[];
+  /** The messages to animate. */
+  readonly messages: MessagesFigure | undefined;
+  readonly violation: ViolationStep | undefined;
   /** True if there were too many messages to show. */
   readonly crowded: boolean;
 }
@@ -41,40 +46,58 @@ const MESSAGES_MAX = 400_000;
 
 export async function play(
   config: ExperimentConfig,
-  { seed, fromStep, hurried = [], signal = new AbortController().signal }: PlayOptions,
+  { seed, fromStep, signal = new AbortController().signal }: PlayOptions,
 ): Promise<PlayedRun> {
   const plan = await resolveRun({ ...config, trace: { level: 'full' } }, seed);
   const steps = new StepLog(fromStep);
   const kept: TraceRecord[] = [];
+  const keptTimed: TraceRecord[] = [];
   let messages = 0;
   const filter = recordFilter(({ kind }) => MESSAGE_FACTS.has(kind) && ++messages > MESSAGES_MAX);
-  const ending = await simEngine({ fast: false, watch: steps.watch, hurried: new Map(hurried) })(
-    plan,
-    {
-      observe: (event) => {
-        if (event.kind !== 'record') return;
-        const { record } = event;
-        steps.observe(record);
-        kept.push(...filter(record));
-      },
-      signal,
-      log: () => undefined,
+  const ending = await simEngine({ fast: false, watch: steps.watch })(plan, {
+    observe: (event) => {
+      if (event.kind !== 'record') return;
+      const { record } = event;
+      const at = steps.observe(record);
+      for (const one of filter(record)) {
+        kept.push(one);
+        keptTimed.push(at === one.at ? one : { ...one, at });
+      }
     },
-  );
+    signal,
+    log: () => undefined,
+  });
   const crowded = messages > MESSAGES_MAX;
   // If over the limit, drop all message records, or some messages would look lost. The checks don't use them.
-  const records = sortRecords(crowded ? withoutMessages(kept) : kept);
+  const [records = [], timed = []] = [kept, keptTimed].map((all) =>
+    sortRecords(crowded ? withoutMessages(all) : all),
+  );
   const resolved = withTrace(resolvedOf(plan), config.trace.level === 'full' ? 'full' : 'facts');
   const result = buildResult({ plan, resolved, records, ending });
-  const { ids } = plan.setup.plan;
-  const liars = result.faults.filter(({ kind }) => kind === 'liar').map(({ node }) => node);
+  const page = await explainedPageOf(result, plan, records);
+  const figure = page.figures.find((one) => one.kind === 'messages');
+  const faulty = result.faults.filter(({ kind }) => kind === 'liar').map(({ node }) => node);
+  const omitters = new Set(
+    result.experiment === 'agreement'
+      ? result.nodes.flatMap(({ id, omits }) => (omits ? id : []))
+      : [],
+  );
+  const liars = new Set(faulty.filter((id) => !omitters.has(id)));
+  const { times, labels } = steps;
   return {
     records,
+    timed,
     result,
-    page: await explainedPageOf(result, plan, records, new Map(hurried)),
-    stage: stageOf(ids, new Set(liars), records),
+    page,
+    stage: stageOf(
+      { ids: plan.setup.plan.ids, liars, omitters },
+      [...timed, ...labels],
+      times.at(-1) ?? 0,
+    ),
     steps: steps.steps,
-    flights: flightsOf(records, steps.steps),
+    flights: flightsOf(timed, steps.steps),
+    messages: figure && withStepTimes(figure, timed),
+    violation: violationStepOf(result, plan.setup.plan, { records, timed, times }),
     crowded,
   };
 }

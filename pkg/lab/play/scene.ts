@@ -15,20 +15,28 @@ import { nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 
 /** Everything that the page shows about a run. */
-export interface PlayScene extends Omit<PlayedRun, 'records' | 'result'> {
+export interface PlayScene extends Omit<PlayedRun, 'records' | 'timed' | 'result'> {
+  /** The flags that make `run` repeat this run. */
+  readonly flags: string;
+  /** The number of entries in `network.deliveries`. */
+  readonly delivered: number;
   /** Sentences that say which nodes fail and which guarantees still hold. */
   readonly proven: readonly string[];
   /** Why the experiment can't run over TCP. Absent if it can. */
   readonly onlySimulated?: string;
 }
 
+/** @param hasSweep Whether the experiment's file has a sweep, which the playground ignores. */
 export function playSceneOf(
   config: ExperimentConfig,
-  { records: _records, result: _result, ...shown }: PlayedRun,
+  { records: _records, timed: _timed, result, ...shown }: PlayedRun,
+  hasSweep = false,
 ): PlayScene {
   const [problem] = validate({ ...config, engine: 'tcp' }).problems;
   return {
     ...shown,
+    flags: `--engine sim --seed ${result.seed}${hasSweep ? ' --set sweep=null' : ''}`,
+    delivered: config.network.deliveries?.length ?? 0,
     proven: describeGuarantees(config, faultyNodesOf(shown.stage)),
     ...(problem === undefined ? {} : { onlySimulated: problem.message }),
   };
@@ -62,31 +70,37 @@ function describeGuarantees(config: ExperimentConfig, faulty: FaultyNodes): read
   ];
 }
 
-type FaultyNodes = Readonly<Record<'lie' | 'crash', readonly NodeId[]>>;
+type FaultyNodes = Readonly<Record<'lie' | 'omit' | 'crash', readonly NodeId[]>>;
 
 /** Lists the nodes that actually failed. We don't use the plan, because a run can end before a planned crash. */
 function faultyNodesOf({ nodes }: Stage): FaultyNodes {
   return {
     lie: nodes.filter(({ lies }) => lies).map(({ id }) => nodeId(id)),
-    crash: nodes.filter(({ lies, dead }) => !lies && dead.length > 0).map(({ id }) => nodeId(id)),
+    omit: nodes.filter(({ omits }) => omits).map(({ id }) => nodeId(id)),
+    crash: nodes
+      .filter(({ lies, omits, dead }) => !lies && !omits && dead.length > 0)
+      .map(({ id }) => nodeId(id)),
   };
 }
 
-function describeFailures({ lie, crash }: FaultyNodes, f: number | undefined): readonly string[] {
-  if (f === undefined || lie.length + crash.length === 0) return [];
+function describeFailures(
+  { lie, omit, crash }: FaultyNodes,
+  f: number | undefined,
+): readonly string[] {
+  const failures = lie.length + omit.length + crash.length;
+  if (f === undefined || failures === 0) return [];
   const clauses = [
     ...(lie.length === 0 ? [] : [`${names(lie)} ${lie.length === 1 ? 'is' : 'are'} Byzantine`]),
+    ...(omit.length === 0 ? [] : [`${names(omit)} can omit messages`]),
     ...(crash.length === 0 ? [] : [`${names(crash)} ${crash.length === 1 ? 'crashes' : 'crash'}`]),
   ];
   const set =
-    lie.length + crash.length > f
-      ? ` The algorithm is configured to tolerate ${counted(f, 'faulty node')}.`
-      : '';
+    failures > f ? ` The algorithm is configured to tolerate ${counted(f, 'faulty node')}.` : '';
   return [`${clauses.join(', and ')}.${set}`];
 }
 
 /** Says how many faults the cluster tolerates, such as `7 nodes can tolerate at most 2 faulty nodes (n > 3f).` */
-function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes): string {
+function describeTolerance(config: AgreementConfig, faulty: FaultyNodes): string {
   const setting = settingOf(config);
   const { model } = config.agreement;
   const stop = stopKindOf(config.agreement);
@@ -95,7 +109,7 @@ function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes)
   const n = nodeCount(config);
   const most = maxTolerableFaults(model, n, stop);
   const factor = algorithm.nodesPerFault(stop);
-  const failures = lie.length + crash.length;
+  const failures = Object.values(faulty).flat().length;
   if (failures > setting.f && failures <= most) {
     return `With f set to ${failures}, the same ${n} nodes would tolerate these faults.`;
   }

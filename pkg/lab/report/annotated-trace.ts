@@ -15,14 +15,12 @@ const REPEAT_MS_MAX = 10_000;
 
 /**
  * @param records The original run's records, which the replay must match.
- * @param hurried The messages that the original run delivered early, if any.
  * @returns undefined if the run is too long or the replay diverges.
  */
 export async function replayWithDetails(
   plan: RunPlan,
   records: readonly TraceRecord[],
   untilMs: number,
-  hurried?: ReadonlyMap<number, number>,
 ): Promise<AnnotatedTrace | undefined> {
   const items: AnnotatedTrace[number][] = [];
   const repeated: TraceRecord[] = [];
@@ -41,7 +39,7 @@ export async function replayWithDetails(
     items.push({ node, at: recordedMs(atMs), event, timers, state });
     return effects;
   };
-  await simEngine({ fast: false, watch, untilMs: untilMs + 1, ...(hurried && { hurried }) })(
+  await simEngine({ fast: false, watch, untilMs: untilMs + 1 })(
     { ...plan, setup: { ...plan.setup, trace: 'full' } },
     {
       observe: (event) => {

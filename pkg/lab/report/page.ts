@@ -66,7 +66,6 @@ export async function explainedPageOf(
   result: Result,
   run: RunPlan,
   records: readonly TraceRecord[],
-  hurried?: ReadonlyMap<number, number>,
 ): Promise<Page> {
   const { plan } = run.setup;
   const about = aboutOf(result, records, run.config);
@@ -76,7 +75,7 @@ export async function explainedPageOf(
   // A liveness violation is dated at its request but only becomes visible later, so replay the whole run.
   const untilMs = violation?.check === LIVENESS ? result.timing.runMs + 1 : (violation?.atMs ?? 0);
   const replay = (safe: RunPlan): Promise<AnnotatedTrace | undefined> =>
-    replayWithDetails(safe, records, untilMs, hurried);
+    replayWithDetails(safe, records, untilMs);
   // If a replay could repeat an external program's side effects, the page shows only what the trace recorded.
   const { value: details } = await simulateAgain(run, replay);
   return { ...pageOf(result, plan, records, details), about };

@@ -11,9 +11,9 @@ export class ControlBar {
   });
   readonly #rejection = element('p', { class: 'declined', role: 'status' });
   #controls: readonly Control[] = [];
-  readonly #onChange: (field: string, value: string) => void;
+  readonly #onChange: (control: Control, value: string) => void;
 
-  constructor(onChange: (field: string, value: string) => void) {
+  constructor(onChange: (control: Control, value: string) => void) {
     this.#onChange = onChange;
   }
 
@@ -48,16 +48,17 @@ export class ControlBar {
     }
     select.value = value;
     select.title = choices.find((choice) => choice.value === value)?.doc ?? '';
-    select.addEventListener('change', () => this.#onChange(field, select.value));
+    select.addEventListener('change', () => this.#onChange(control, select.value));
     return element('label', {}, element('span', {}, name), select);
   }
 
   /** Shows a fault count with add and remove buttons, so that users can try one more faulty node at a time. */
-  #counter({ field, name, value, choices }: Control, noun: string): HTMLElement {
+  #counter(control: Control, noun: string): HTMLElement {
+    const { field, name, value, choices } = control;
     const count = Number(value);
     const most = Number(choices.at(-1)?.value ?? 0);
     const change = (by: 1 | -1, text: string, id: string): HTMLButtonElement => {
-      const created = button(text, () => this.#onChange(field, `${count + by}`));
+      const created = button(text, () => this.#onChange(control, `${count + by}`));
       created.setAttribute('data-field', `${field} ${id}`);
       created.disabled = count + by < 0 || count + by > most;
       return created;

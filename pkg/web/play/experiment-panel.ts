@@ -1,6 +1,6 @@
 /** The experiment panel. It has a YAML editor, the command to run the file, and buttons to open, save, and share. */
 import { describeIssue, type ConfigIssue } from '../../core/errors.ts';
-import type { PlayLaunch } from '../../lab/play/scene.ts';
+import type { PlayLaunch, PlayScene } from '../../lab/play/scene.ts';
 import { button, element, download } from '../dom.ts';
 import { encodeFragment } from './share-link.ts';
 
@@ -17,6 +17,8 @@ export class ExperimentPanel {
   readonly #command = element('div', { class: 'command' });
   readonly #warnings = element('div', { class: 'warnings', 'aria-live': 'polite' });
   readonly #status = element('span', { role: 'status' });
+  /** The text of the run that's shown, and the same text with its seed. */
+  #shown = { text: '', seeded: '' };
 
   /** @param onChange Called when the text changes. */
   constructor(opened: PlayLaunch, onChange: () => void) {
@@ -55,37 +57,58 @@ export class ExperimentPanel {
     );
   }
 
-  /** Stores the experiment in the page's URL. */
-  async updateAddress(): Promise<void> {
-    history.replaceState(null, '', `#${await encodeFragment(this.text)}`);
+  /** Stores the experiment in the page's URL. An unedited file stays out of it, so that a reload reads the file again. */
+  async updateAddress(isForced = false): Promise<void> {
+    const isOpened = this.text === this.#opened.text && !isForced;
+    history.replaceState(
+      null,
+      '',
+      isOpened ? location.pathname : `#${await encodeFragment(this.text)}`,
+    );
   }
 
-  /** Shows the command that runs the same experiment on the user's machine. */
-  showCommand(isForTcp: boolean): void {
+  /**
+   * Shows the command that repeats a run on the user's machine.
+   * @param seeded The text to save, which includes the run's seed.
+   */
+  showRun({ flags, onlySimulated }: PlayScene, seeded = this.text): void {
+    this.#shown = { text: this.text, seeded };
     const { run = DEFAULT_RUN_COMMAND, file, text } = this.#opened;
     const isOpened = file !== undefined && text === this.text;
-    const command = `${run} ${isOpened ? file : SAVED_FILE} --engine ${isForTcp ? 'tcp' : 'sim'}`;
-    const how = isForTcp
-      ? 'To run this with real processes over TCP'
-      : 'To run this on your machine';
     this.#command.replaceChildren(
-      element('p', {}, isOpened ? `${how}, use:` : `${how}, save the file and use:`),
-      element('code', {}, command),
+      element('p', {}, `To repeat this run, ${isOpened ? '' : 'save the file and '}use:`),
+      element('code', {}, `${run} ${isOpened ? file : SAVED_FILE} ${flags}`),
+      ...(onlySimulated === undefined
+        ? [element('p', { class: 'soft' }, 'For real processes, use --engine tcp instead.')]
+        : []),
     );
+  }
+
+  clearStatus(): void {
+    this.#status.textContent = '';
   }
 
   #tools(): HTMLElement {
     const file = element('input', { type: 'file', accept: '.yaml,.yml', hidden: '' });
-    file.addEventListener('change', () => void this.#loadFile(file.files?.[0]));
+    file.addEventListener('change', () => {
+      void this.#loadFile(file.files?.[0]);
+      // Otherwise, choosing the same file again wouldn't count as a change.
+      file.value = '';
+    });
     return element(
       'div',
       { class: 'bar' },
       button('Open file', () => file.click()),
       file,
-      button('Save', () => download(SAVED_FILE, this.text, 'text/yaml')),
+      button('Save', () => this.#save()),
       button('Copy link', () => void this.#copyLink()),
       this.#status,
     );
+  }
+
+  #save(): void {
+    const { text, seeded } = this.#shown;
+    download(SAVED_FILE, text === this.text ? seeded : this.text, 'text/yaml');
   }
 
   async #loadFile(file: File | undefined): Promise<void> {
@@ -95,7 +118,7 @@ export class ExperimentPanel {
   }
 
   async #copyLink(): Promise<void> {
-    await this.updateAddress();
+    await this.updateAddress(true);
     try {
       await navigator.clipboard.writeText(location.href);
       this.#status.textContent = 'Link copied';

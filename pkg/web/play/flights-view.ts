@@ -1,12 +1,12 @@
 /** Lists the messages in flight at a given time, and lets the user choose which one to deliver next. */
 import type { Flight } from '../../lab/play/flights.ts';
+import type { PlayScene } from '../../lab/play/scene.ts';
+import type { StageNode } from '../../lab/play/stage.ts';
 import { button, element } from '../dom.ts';
+import { isDeadAt } from './frame.ts';
 
 /** The maximum number of messages to list. Users can filter by recipient to see more. */
 const LISTED_MAX = 40;
-
-/** Receive times are rounded to microseconds, so a message due within this many ms counts as already delivered. */
-const ROUNDING_MS = 0.001;
 
 interface InFlightEvents {
   readonly onChoose: (flight: Flight) => void;
@@ -18,6 +18,7 @@ export class InFlightView {
   readonly element = element('div', { class: 'flights' });
   readonly #events: InFlightEvents;
   #flights: readonly Flight[] = [];
+  #nodes: readonly StageNode[] = [];
   /** How many messages the user has delivered manually. */
   #chosenCount = 0;
 
@@ -25,15 +26,17 @@ export class InFlightView {
     this.#events = events;
   }
 
-  load(flights: readonly Flight[], chosenCount: number): void {
+  load({ flights, delivered, stage }: PlayScene): void {
     this.#flights = flights;
-    this.#chosenCount = chosenCount;
+    this.#chosenCount = delivered;
+    this.#nodes = stage.nodes;
   }
 
   /** @param to If set, only messages to this node are listed. */
   show(atMs: number, to: string | undefined): void {
+    const crashed = new Set(this.#nodes.filter((node) => isDeadAt(node, atMs)).map(({ id }) => id));
     const waiting = this.#deliverableAt(atMs).filter(
-      (flight) => to === undefined || flight.to === to,
+      (flight) => (to === undefined || flight.to === to) && !crashed.has(flight.to),
     );
     const more = waiting.length - LISTED_MAX;
     this.element.replaceChildren(
@@ -62,8 +65,7 @@ export class InFlightView {
       const { from, to, sentMs, receivedMs } = flight;
       if (sentMs > atMs) continue;
       const link = `${from} ${to}`;
-      if ((receivedMs ?? Infinity) > atMs + ROUNDING_MS && !links.has(link))
-        links.set(link, flight);
+      if ((receivedMs ?? Infinity) > atMs && !links.has(link)) links.set(link, flight);
     }
     return [...links.values()].toSorted(
       (a, b) => (a.receivedMs ?? Infinity) - (b.receivedMs ?? Infinity),

@@ -1,4 +1,5 @@
 /** Helpers shared by the ring and graph views for drawing one frame: in-flight messages, faults, and circles. */
+import { roundPageMs } from '../../experiment/view/time-axis.ts';
 import { formatValueLabel } from '../../lab/play/value-label.ts';
 import type { StageNode } from '../../lab/play/stage.ts';
 import { labelSvg, withTooltip } from '../../report/draw/drawing.ts';
@@ -13,6 +14,8 @@ export interface PlayerFrame {
   readonly atMs: number;
   /** The minimum time that a message stays on screen, in simulated ms. This keeps fast messages visible. */
   readonly minVisibleMs: number;
+  /** Set if playback is paused. A message then disappears as soon as it's received. */
+  readonly isStill?: boolean;
   /** Set if the run fails, so that the nodes' decisions aren't drawn in the success color. */
   readonly hasFailed?: boolean;
   /** The node to highlight because it's taking the current step. */
@@ -37,13 +40,13 @@ const LABEL_FROM_SHARE = 0.25;
 export function inFlightSvg(
   { nodes, messages }: MessagesFigure,
   positions: readonly ScreenPoint[],
-  { atMs, minVisibleMs }: PlayerFrame,
+  { atMs, minVisibleMs, isStill = false }: PlayerFrame,
   spread: number,
   { dotPx = 4, clearPx = 0 } = {},
 ): readonly string[] {
   const inFlight: number[] = [];
   for (const [i, sentMs] of messages.sentMs.entries()) {
-    if (sentMs > atMs) break;
+    if (sentMs > atMs || (isStill && (messages.receivedMs[i] ?? Infinity) <= atMs)) continue;
     const end = Math.max(messages.receivedMs[i] ?? 0, sentMs + minVisibleMs);
     if (atMs <= end) inFlight.push(i);
   }
@@ -101,7 +104,8 @@ export function faultHalosSvg(
   radius: number,
   atMs: number,
 ): readonly string[] {
-  if (role === 'dead' || atMs < from || atMs > until) return [];
+  const shownMs = roundPageMs(atMs);
+  if (role === 'dead' || shownMs < from || shownMs > until) return [];
   return nodes.map((node) => {
     const [x, y] = positions[node] ?? [0, 0];
     const disc = `<circle cx="${px(x)}" cy="${px(y)}" r="${px(radius + 12)}" fill="${paint(role)}"/>`;

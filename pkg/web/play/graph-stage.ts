@@ -15,7 +15,7 @@ export interface GraphStage extends Layout {
 export function graphStageOf(
   config: ExperimentConfig,
   seed: number,
-  { records, stage }: PlayedRun,
+  { timed, stage }: PlayedRun,
 ): GraphStage | undefined {
   if (config.experiment !== 'gossip') return undefined;
   // Random graphs are generated as part of the plan.
@@ -25,7 +25,7 @@ export function graphStageOf(
   if (topology === undefined || ids.length === 0) return undefined;
   const layout = layoutOf(topology, ids.length);
   if (layout === undefined) return undefined;
-  const stops = records.filter(
+  const stops = timed.filter(
     ({ kind }) => kind === (averaging === undefined ? 'stopped' : 'decided'),
   );
   const stopsMs = ids.map((id) => stops.filter(({ node }) => node === id).map(({ at }) => at));

@@ -136,8 +136,7 @@ export class GuidedTour {
   /** Requests one run at a time, because a new request makes the simulator abort the current one. */
   #simulateNext(): void {
     const next = STORY[this.#runs.indexOf(undefined)];
-    if (next !== undefined)
-      this.#simulator.send({ kind: 'play', text: next.text, fromStep: 0, hurried: [] });
+    if (next !== undefined) this.#simulator.send({ kind: 'play', text: next.text, fromStep: 0 });
   }
 
   #go(by: 1 | -1): void {
@@ -179,9 +178,8 @@ export class GuidedTour {
   #draw(started: number): void {
     const run = this.#runs[this.#index];
     if (run === undefined || started !== this.#startedAt || !this.#dialog.open) return;
-    const { stage, page } = run;
+    const { stage, messages: found } = run;
     const share = Math.min(1, (performance.now() - started) / PLAY_MS);
-    const found = page.figures.find((figure) => figure.kind === 'messages');
     // Hide the messages in the final frame, so that only the node values remain.
     const messages = share === 1 || found === undefined ? undefined : messagesToFirstNode(found);
     const frame = {

@@ -65,7 +65,8 @@ function nodeSvg(
   const dead = isDeadAt(node, atMs);
   const held = node.holds.findLast((one) => one.atMs <= atMs);
   const isAbsent = atMs < (node.joinedMs ?? -Infinity);
-  const colour: Colour = dead || isAbsent ? 'crashed' : node.lies ? 'faulty' : 'correct';
+  const colour: Colour =
+    dead || isAbsent ? 'crashed' : node.lies || node.omits ? 'faulty' : 'correct';
   const decided = !dead && !node.lies && node.decidedMs !== undefined && node.decidedMs <= atMs;
   // A node that doesn't have a value yet is drawn hollow.
   const isFull = dead || node.lies || held !== undefined;

@@ -1,7 +1,7 @@
 /** Starts the embedded simulator (`worker.ts`) in a web worker, and defines the messages exchanged with it. */
 import type { ConfigIssue } from '../../core/errors.ts';
-import type { PlayOptions } from '../../lab/play/play.ts';
 import type { PlayScene } from '../../lab/play/scene.ts';
+import type { Delivery } from '../../sim/deliveries.ts';
 import type { Control } from './controls.ts';
 import type { GraphStage } from './graph-stage.ts';
 
@@ -19,12 +19,7 @@ export function startSimulator(onReply: (reply: WorkerReply) => void): Simulator
 }
 
 export type WorkerRequest =
-  | {
-      readonly kind: 'play';
-      readonly text: string;
-      readonly fromStep: number;
-      readonly hurried: NonNullable<PlayOptions['hurried']>;
-    }
+  | { readonly kind: 'play'; readonly text: string; readonly fromStep: number }
   /** Updates the YAML with a control's new value. */
   | {
       readonly kind: 'choose';
@@ -32,6 +27,8 @@ export type WorkerRequest =
       readonly field: string;
       readonly value: string;
     }
+  /** Adds a delivery to the YAML, and drops those that come after it. Without a delivery, it drops them all. */
+  | { readonly kind: 'deliver'; readonly text: string; readonly delivery: Delivery | undefined }
   /** Increments the seed in the YAML. */
   | { readonly kind: 'reseed'; readonly text: string };
 
@@ -39,6 +36,8 @@ export type WorkerReply =
   | {
       readonly kind: 'played';
       readonly scene: PlayScene;
+      /** The YAML with the seed that was used. */
+      readonly seeded: string;
       readonly warnings: readonly string[];
       readonly controls: readonly Control[];
       readonly graph: GraphStage | undefined;

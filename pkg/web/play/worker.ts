@@ -1,10 +1,12 @@
 /** The web worker that simulates runs for the playground, so that the page stays responsive. */
 import * as z from 'zod';
 import { settingNotes } from '../../config/setting-notes.ts';
+import { parseYaml } from '../../config/yaml-source.ts';
+import type { Delivery } from '../../sim/deliveries.ts';
 import { ConfigError, errorText, LabError } from '../../core/errors.ts';
 import { play } from '../../lab/play/play.ts';
 import { playSceneOf } from '../../lab/play/scene.ts';
-import { playgroundConfigOf, PLAYGROUND_SEED } from '../simulate.ts';
+import { hasSweep, playgroundConfigOf, PLAYGROUND_SEED } from '../simulate.ts';
 import { applyChoice, controlsOf } from './controls.ts';
 import { setYamlValue } from './yaml-edit.ts';
 import { graphStageOf } from './graph-stage.ts';
@@ -40,11 +42,26 @@ async function replyTo(
     switch (request.kind) {
       case 'play':
         return await playReply(config, request, control);
-      case 'choose':
-        return { kind: 'edited', text: applyChoice(request.text, request.field, request.value) };
+      case 'choose': {
+        const text = applyChoice(request.text, request.field, request.value);
+        return { kind: 'edited', text: withDeliveries(text, []) };
+      }
+      case 'deliver': {
+        const { text, delivery } = request;
+        // A delivery changes the rest of the run, so later deliveries no longer fit.
+        const { deliveries = [] } = config.network;
+        const all = delivery && [
+          ...deliveries.filter(({ atMs }) => atMs < delivery.atMs),
+          delivery,
+        ];
+        return { kind: 'edited', text: withDeliveries(text, all ?? []) };
+      }
       case 'reseed': {
         const seed = (config.seed ?? PLAYGROUND_SEED) + 1;
-        return { kind: 'edited', text: setYamlValue(request.text, ['seed'], seed) };
+        return {
+          kind: 'edited',
+          text: setYamlValue(withDeliveries(request.text, []), ['seed'], seed),
+        };
       }
     }
   } catch (error) {
@@ -59,9 +76,14 @@ async function replyTo(
   }
 }
 
+function withDeliveries(text: string, deliveries: readonly Delivery[]): string {
+  const value = deliveries.length === 0 ? undefined : deliveries;
+  return setYamlValue(text, ['network', 'deliveries'], value);
+}
+
 async function playReply(
   config: ExperimentConfig,
-  { fromStep, hurried }: Extract<WorkerRequest, { readonly kind: 'play' }>,
+  { text, fromStep }: Extract<WorkerRequest, { readonly kind: 'play' }>,
   control: AbortController,
 ): Promise<WorkerReply | undefined> {
   const { signal } = control;
@@ -73,7 +95,7 @@ async function playReply(
     RUN_MS_MAX,
   );
   const seed = config.seed ?? PLAYGROUND_SEED;
-  const run = await play(config, { seed, fromStep, hurried, signal });
+  const run = await play(config, { seed, fromStep, signal });
   clearTimeout(timer);
   // Discard the result if a newer request has superseded this one.
   if (control !== current) return undefined;
@@ -81,7 +103,8 @@ async function playReply(
     kind: 'played',
     warnings: [...(config.fromFiles?.warnings ?? []), ...settingNotes(config)],
     controls: controlsOf(config, run.records.filter(({ kind }) => kind === 'crash').length),
-    scene: playSceneOf(config, run),
+    scene: playSceneOf(config, run, hasSweep(parseYaml(text))),
+    seeded: config.seed === undefined ? setYamlValue(text, ['seed'], seed) : text,
     graph: graphStageOf(config, seed, run),
   };
 }

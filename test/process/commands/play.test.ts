@@ -19,6 +19,8 @@ function dataOf(page: string): PlayLaunch {
   return JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
 }
 
+const stateOf = ({ recorded }: PlayLaunch): unknown => recorded?.stage.nodes[0]?.holds[0]?.text;
+
 async function fetched(url: string): Promise<PlayLaunch> {
   const page = await (await fetch(url)).text();
   const [, action] = /<form method="post" action="([^"]+)"/.exec(page) ?? [];
@@ -76,6 +78,34 @@ describe('murmuration play', () => {
     expect(recorded?.page.verdict).to.equal('pass');
     expect(recorded?.steps.kept.length).to.be.above(10);
     expect(recorded?.steps.kept.some(({ state = '' }) => state.includes('state'))).to.equal(true);
+  });
+
+  it('reads the file again on each load, and asks again if it names other code', async () => {
+    const base = folder();
+    const [file, code] = [join(base, 'mine.yaml'), join(base, 'a.mjs')];
+    const write = (name: string): void =>
+      writeFileSync(
+        file,
+        `experiment: protocol\nprotocol: { file: ./${name}, forMs: 9 }\nnodes: { count: 2 }\n`,
+      );
+    writeFileSync(file, 'experiment: gossip\r\n');
+    const child = spawn(process.execPath, ['cmd/murmuration.js', 'play', file], { cwd: REPO_ROOT });
+    try {
+      const [url = ''] = String(await once(child.stdout, 'data')).split('\n');
+      const load = async (): Promise<string> => (await fetch(url)).text();
+      expect(dataOf(await load()).text).to.equal('experiment: gossip\n');
+      write('a.mjs');
+      writeFileSync(code, 'export default { state: () => ({ value: 1 }), message() {} };');
+      expect(await load()).to.include('Run this code?');
+      expect(stateOf(await fetched(url))).to.equal('1');
+      writeFileSync(code, 'export default { state: () => ({ value: 2 }), message() {} };');
+      expect(stateOf(dataOf(await load()))).to.equal('2');
+      write('b.mjs');
+      expect(await load()).to.include('Run this code?');
+    } finally {
+      child.kill('SIGINT');
+      await once(child, 'exit');
+    }
   });
 
   it("shows which program an experiment would run, and doesn't run it without confirmation", async () => {

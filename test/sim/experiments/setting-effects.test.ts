@@ -27,6 +27,7 @@ const VALUES: Readonly<Record<string, readonly unknown[]>> = {
   'nodes.inputs': [{ uniform: { min: 5, max: 9 } }],
   'network.delayMs.min': [19],
   'network.latencyMs': [3000, 50],
+  'network.deliveries': [1, 2].map((message) => [{ message, from: 'n1', to: 'n2', atMs: 50 }]),
   'faults.plan': [[{ node: 'n2', afterSends: 1 }]],
   'faults.schedule': [[{ fault: 'crash', nodes: 1, atMs: 0 }]],
   'faults.crash.ladder': [[1], [0, 1]],

@@ -73,6 +73,6 @@ describe("a custom protocol's steps", () => {
     expect(ofNodes.map((steps) => [steps[0]?.event, steps.length])).to.deep.equal(
       ofNodes.map(() => ['start', 8]),
     );
-    expect(ofNodes.some(([first, second]) => first?.atMs === second?.atMs)).to.equal(true);
+    expect(ofNodes.some(([first, second]) => second!.atMs - first!.atMs < 1e-6)).to.equal(true);
   });
 });

@@ -71,6 +71,23 @@ const links = z.strictObject({
     description: `In the simulator, each link adds a random latency between 0 and this value to every message. Default: ${LATENCY_MS}.`,
     unit: 'ms',
   }),
+  deliveries: z
+    .array(
+      z.strictObject({
+        message: z.int().min(1),
+        from: nodeIdSchema,
+        to: nodeIdSchema,
+        atMs: millisSchema,
+      }),
+    )
+    .optional()
+    .meta({
+      title: 'a list such as [{message: 12, from: n1, to: n2, atMs: 3.5}]',
+      summary: 'Simulated arrival times, which `play` writes.',
+      description:
+        'In the simulator, the arrival times of individual messages. The playground adds an entry when you deliver a ' +
+        "message by hand. `message` is the message's `id` in a full trace, so it only fits one experiment and seed.",
+    }),
   loss: z
     .number()
     .min(0)

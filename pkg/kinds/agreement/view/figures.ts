@@ -20,6 +20,7 @@ import { numberOf, formatShort } from '../../../core/rounding.ts';
 import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
 import { roundEventsOf, wasValueUsedIn } from '../../../experiment/view/round-events.ts';
 import { AgreementHistory, type NodeHistory } from '../checks/history.ts';
+import { byzantineNodesOf } from '../../../algorithms/agreement/bounds/resilience.ts';
 import { rangeContains, exactRangeOf, widenRange, type ExactRange } from '../checks/range.ts';
 import {
   roundsToAgreement,
@@ -54,7 +55,7 @@ export function agreementFigures(
   );
   const messages = messagesFigure(records, {
     ids: plan.ids,
-    liars: plan.liars,
+    liars: byzantineNodesOf(plan),
     events: roundEventsOf(plan.ids, records, apart),
     matters: wasValueUsedIn(records),
     inferred: (max) => inferMessages(records, max),

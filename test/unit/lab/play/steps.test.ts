@@ -32,6 +32,7 @@ describe('playback steps', () => {
     const crash = records.find(({ kind }) => kind === 'gone');
     const said = JSON.stringify({ id: 'n2', planned: true, cause: crash?.['cause'] });
     const death = steps.kept.find((step) => step.said === said);
-    expect(death).to.deep.include({ atMs: crash?.at, node: 'n2', did: [] });
+    expect(death).to.deep.include({ node: 'n2', did: [] });
+    expect(death?.atMs).to.be.closeTo(crash!.at, 1e-6);
   });
 });
