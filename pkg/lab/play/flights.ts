@@ -4,6 +4,8 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { formatFields, formatInline } from './inline-format.ts';
 import type { Steps } from './steps.ts';
 
+export type { Delivery } from '../../sim/deliveries.ts';
+
 export interface Flight {
   /** The message's ID in `network.deliveries`. */
   readonly id: number;

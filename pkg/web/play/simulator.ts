@@ -1,7 +1,7 @@
 /** Starts the embedded simulator (`worker.ts`) in a web worker, and defines the messages exchanged with it. */
 import type { ConfigIssue } from '../../core/errors.ts';
 import type { PlayScene } from '../../lab/play/scene.ts';
-import type { Delivery } from '../../sim/deliveries.ts';
+import type { Delivery } from '../../lab/play/flights.ts';
 import type { Control } from './controls.ts';
 import type { GraphStage } from './graph-stage.ts';
 

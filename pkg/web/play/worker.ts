@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { settingNotes } from '../../config/setting-notes.ts';
 import { parseYaml } from '../../config/yaml-source.ts';
-import type { Delivery } from '../../sim/deliveries.ts';
+import type { Delivery } from '../../lab/play/flights.ts';
 import { ConfigError, errorText, LabError } from '../../core/errors.ts';
 import { play } from '../../lab/play/play.ts';
 import { playSceneOf } from '../../lab/play/scene.ts';

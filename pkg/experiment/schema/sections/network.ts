@@ -74,19 +74,19 @@ const links = z.strictObject({
   deliveries: z
     .array(
       z.strictObject({
-        message: z.int().min(1),
-        from: nodeIdSchema,
-        to: nodeIdSchema,
-        atMs: millisSchema,
+        message: z.int().min(1).meta({ description: "The message's `id` in a full trace." }),
+        from: nodeIdSchema.meta({ description: 'The sender.' }),
+        to: nodeIdSchema.meta({ description: 'The receiver.' }),
+        atMs: millisSchema.meta({ description: 'When the message arrives.', unit: 'ms' }),
       }),
     )
     .optional()
     .meta({
-      title: 'a list such as [{message: 12, from: n1, to: n2, atMs: 3.5}]',
-      summary: 'Simulated arrival times, which `play` writes.',
+      summary:
+        'Simulated arrival times, which `play` writes: `[{message: 5, from: n1, to: n2, atMs: 3}]`.',
       description:
         'In the simulator, the arrival times of individual messages. The playground adds an entry when you deliver a ' +
-        "message by hand. `message` is the message's `id` in a full trace, so it only fits one experiment and seed.",
+        'message by hand. An entry fits only one experiment and seed.',
     }),
   loss: z
     .number()
