@@ -7,13 +7,20 @@ import { extendedLimit, userCodeTimeouts } from './timeouts.ts';
  */
 export class HeldReports {
   #held: (() => void)[] = [];
+  #isHolding = true;
   #count = 0;
   #released = 0;
 
   held<A extends unknown[]>(report: (...args: A) => void): (...args: A) => void {
     return (...args) => {
-      if (++this.#count > this.#released) this.#held.push(() => report(...args));
+      if (!this.#isHolding) report(...args);
+      else if (++this.#count > this.#released) this.#held.push(() => report(...args));
     };
+  }
+
+  /** Passes reports straight on from now, for a simulation that has no timeout. */
+  stopHolding(): void {
+    this.#isHolding = false;
   }
 
   release(): void {
