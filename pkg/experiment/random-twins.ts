@@ -3,7 +3,7 @@ import type { Random } from '../core/random.ts';
 import type { ScheduledFault } from '../faults/schedule.ts';
 import { delayBounds, usedDelays } from './delays.ts';
 import type { Experiment } from './experiment.ts';
-import { honestIds } from './schema/nodes.ts';
+import { rosterOf } from './schema/nodes.ts';
 
 const SPLITS_MAX = 24;
 
@@ -40,7 +40,7 @@ export function drawTwinSplits(experiment: Experiment, random: Random): readonly
   );
   const spareMs = Math.max(0, Math.min(busyMs, endMs) - (SPLITS_MAX * meanMs) / 2);
   let ms = stream.chance(1 / 2) ? 0 : Math.floor(stream.float() * spareMs);
-  const honest = honestIds(experiment);
+  const honest = rosterOf(experiment).honest;
   const splits: ScheduledFault[] = [];
   for (let turns = 0; turns < SPLITS_MAX && ms < endMs && honest.length > 0;) {
     const nodes = honest.filter(() => stream.chance(1 / 2));

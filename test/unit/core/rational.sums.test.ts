@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { exactMean, exactSum } from '../../../pkg/core/rational.ts';
+import { add, exactMean, exactSum, fromNumber, toNumber } from '../../../pkg/core/rational.ts';
 
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
 
@@ -29,6 +29,24 @@ describe('exact sums', () => {
         expect(exactSum([...values, ...values.map((value) => -value)])).to.equal(0);
       }),
       { seed: 7 },
+    );
+  });
+
+  it('are the doubles nearest to the exact fractions', () => {
+    // Small multiples of a few powers of two often land exactly between two doubles.
+    const coarse = fc
+      .tuple(fc.integer({ min: -9, max: 9 }), fc.constantFrom(0, -52, -53, -54, -106))
+      .map(([n, e]) => n * 2 ** e);
+    const value = fc.oneof(coarse, fc.double({ min: -1e9, max: 1e9, noNaN: true }));
+    fc.assert(
+      fc.property(fc.array(value, { minLength: 1, maxLength: 9 }), (values) => {
+        const sum = values.map((one) => fromNumber(one)).reduce(add);
+        expect(exactSum(values)).to.equal(toNumber(sum));
+        expect(exactMean(values)).to.equal(
+          toNumber({ n: sum.n, d: sum.d * BigInt(values.length) }),
+        );
+      }),
+      { seed: 7, numRuns: 3000 },
     );
   });
 

@@ -4,7 +4,7 @@
  */
 import type { ValueJson } from '../../../algorithms/agreement/arithmetic.ts';
 import { type Random, pick } from '../../../core/random.ts';
-import { isGenerated, honestIds, nodeIds } from '../../../experiment/schema/nodes.ts';
+import { isGenerated, rosterOf, nodeIds } from '../../../experiment/schema/nodes.ts';
 import { drawNodes } from '../../../experiment/single-faults.ts';
 import { MODEL_SUPPORT } from '../models/registry.ts';
 import { type AgreementConfig, inputsOf } from '../schema.ts';
@@ -41,7 +41,7 @@ function drawInputs(config: AgreementConfig, random: Random): readonly ValueJson
     [own, [low, high], [pick([low, high], random)], ...(isExact ? [] : ['uniform' as const])],
     random,
   );
-  const [lowest, highest] = random.shuffle(honestIds(config));
+  const [lowest, highest] = random.shuffle(rosterOf(config).honest);
   return ids.map((id) => {
     if (id === lowest || id === highest) return id === lowest ? low : high;
     return pattern === 'uniform'
