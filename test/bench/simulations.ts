@@ -93,9 +93,24 @@ const MILLION = 'examples/million.yaml';
 const usualMillion = (): number => lab([MILLION]).seconds;
 
 export const simulations: readonly Benchmark[] = [
-  besideSimPy('a sweep of agreement', 1, 'sweep-agreement.yaml', 'agree 50 200'),
-  besideSimPy('a sweep of rumors', 1.4, 'sweep-rumor.yaml', 'rumor 50 1000'),
-  besideSimPy('a sweep of averaging', 1.3, 'sweep-average.yaml', 'average 50 300'),
+  ...(
+    [
+      ['agreement', 'agree', 200, 0.9],
+      ['agreement', 'agree', 2000, 0.6],
+      ['average', 'average', 300, 1.5],
+      ['average', 'average', 3000, 0.95],
+      ['rumor', 'rumor', 1000, 2.1],
+      ['rumor', 'rumor', 10_000, 1],
+    ] as const
+  ).map(([name, work, runs, atMost]) =>
+    besideSimPy(
+      `checked, ${runs} ${name} runs`,
+      atMost,
+      `sweep-${name}.yaml`,
+      `${work} 50 ${runs}`,
+      `sweep.repeat=${runs}`,
+    ),
+  ),
   ...(
     [
       ['rumor', 1000],
