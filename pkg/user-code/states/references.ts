@@ -3,8 +3,7 @@
  * space for a DAG, so once a state has repeated enough, a reference becomes a string that says where the object is.
  * `_Shown` in `murmuration.py` does the same.
  */
-import { isArray, ownField, type Json } from '../../core/json.ts';
-import { getOrInsert, mapValues } from '../../core/maps.ts';
+import { isArray, type Json } from '../../core/json.ts';
 import { memoizeWeakly } from '../../core/memoize.ts';
 import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 
@@ -25,9 +24,13 @@ const sizeOfObject = memoizeWeakly((json: object): number =>
   Object.values(json).reduce((sum: number, part: Json) => sum + sizeOf(part), 1),
 );
 
-/** Returns the JSON for another reference to the object at `path`. The path is written as a JSON Pointer. */
+/** Returns the JSON for another reference to the object at `path`. */
 export function repeatOf(json: Json, path: StatePath, room: number): Json {
-  if (sizeOf(json) <= Math.max(room, SMALL_MAX)) return json;
+  return sizeOf(json) <= Math.max(room, SMALL_MAX) ? json : referenceTo(path);
+}
+
+/** The path is written as a JSON Pointer. */
+export function referenceTo(path: StatePath): string {
   const keys = path.map((key) => `/${String(key).replaceAll('~', '~0').replaceAll('/', '~1')}`);
   return `${REFERENCE_PREFIX}${keys.join('')}]`;
 }
@@ -37,26 +40,25 @@ export function pathIn(reference: string): StatePath {
   return keys.map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
-/** Returns a state's JSON with each reference replaced by its object, which is shared rather than copied. */
-export function withReferencesResolved(root: RecordedState): Json {
-  const resolved = new Map<object, Json>();
-  const resolve = ({ state, types }: RecordedState): Json => {
-    if (types?.is === 'alias' && state !== '[Circular]') {
-      const target = (types.path ?? []).reduce(recordedPart, root);
-      return target.state === null ? state : resolve(target);
-    }
-    if (types?.parts === undefined || typeof state !== 'object' || state === null) return state;
-    const part = (_: unknown, key: string | number): Json =>
-      resolve(recordedPart({ state, types }, key));
-    return getOrInsert(resolved, state, () =>
-      isArray(state) ? state.map(part) : mapValues(state, part),
-    );
-  };
-  return resolve(root);
-}
+type Container = Record<string | number, Json | undefined>;
 
-function recordedPart({ state, types }: RecordedState, key: string | number): RecordedState {
-  const parts: Readonly<Record<string, Json>> = Object(state);
-  const type: StateType | undefined = ownField(types?.parts ?? {}, String(key));
-  return { state: ownField(parts, String(key)) ?? null, types: type };
+/** Returns a state's JSON with each reference replaced by its object, which is shared. The result can have cycles. */
+export function withReferencesResolved({ state, types }: RecordedState): Json {
+  const aliases: (readonly [parent: Container, key: string, path: StatePath])[] = [];
+  const copyOf = (json: Json, { parts }: StateType = {}): Json => {
+    if (parts === undefined || typeof json !== 'object' || json === null) return json;
+    const copy = isArray(json) ? [...json] : { ...json };
+    const fields: Container = Object(copy);
+    for (const [key, type] of Object.entries(parts)) {
+      if (!Object.hasOwn(copy, key)) continue;
+      if (type.is === 'alias') aliases.push([fields, key, type.path ?? []]);
+      else fields[key] = copyOf(fields[key] ?? null, type);
+    }
+    return copy;
+  };
+  const root = copyOf(state, types);
+  for (const [parent, key, path] of aliases)
+    parent[key] =
+      path.reduce((part: Json | undefined, step) => Object(part)[step], root) ?? parent[key];
+  return root;
 }

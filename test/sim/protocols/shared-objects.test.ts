@@ -47,6 +47,12 @@ interface Vertex {
   readonly parents: readonly Vertex[];
 }
 
+interface Block {
+  readonly height: number;
+  readonly parent: Block | null;
+  readonly children: readonly Block[];
+}
+
 function depthOf(vertex: Vertex | null | undefined): number {
   return vertex ? 1 + depthOf(vertex.parents[1]) : 0;
 }
@@ -87,6 +93,67 @@ describe('a state with a DAG', () => {
         });
         expect(result.checks.filter(({ verdict }) => verdict !== 'pass')).to.deep.equal([]);
         expect(JSON.stringify(result).length).to.be.below(300_000);
+      });
+    }
+  }
+
+  const CHAIN = {
+    JavaScript: (add: string) => `export default {
+      state: () => ({ tip: null, blocks: [] }),
+      start(node) {
+        const { state } = node;
+        for (let height = 0; height < 300; height++) {
+          const block = { height, parent: state.tip, children: [] };
+          state.tip?.children.push(block);
+          state.blocks.${add}(state.tip = block);
+        }
+        node.decide(1);
+      },
+    };`,
+    Python: (add: string) => `from types import SimpleNamespace
+from murmuration import Node, run
+class Chain(Node):
+    def start(self, saved=None):
+        self.tip, self.blocks = None, []
+        for height in range(300):
+            block = SimpleNamespace(height=height, parent=self.tip, children=[])
+            if self.tip: self.tip.children.append(block)
+            self.blocks.${add === 'push' ? 'append(' : 'insert(0, '}block)
+            self.tip = block
+        self.decide(1)
+run(Chain)`,
+  };
+
+  function isWholeChain({ tip, blocks }: { tip: Block; blocks: Block[] }): boolean {
+    let block = tip;
+    for (; block.parent; block = block.parent)
+      if (block.parent.children[0] !== block || block.parent.height !== block.height - 1)
+        return false;
+    return block.height === 0 && blocks.length === 300 && blocks.includes(block);
+  }
+
+  for (const [language, sourceOf] of Object.entries(CHAIN)) {
+    for (const [add, engine] of [
+      ['push', 'sim'],
+      ['unshift', 'sim'],
+      ['unshift', 'tcp'],
+    ] as const) {
+      it(`follows parent and child pointers in a long ${language} chain (${add}, ${engine}) @slow`, async () => {
+        const experiment = experimentOf(sourceOf(add), { forMs: 500 });
+        writeFileSync(
+          experiment.protocol.checks,
+          `export default { checks: { whole: ({ nodes }) => (${isWholeChain})(nodes[0].state) } };`,
+        );
+        const result = await run(experiment, {
+          engine,
+          during: async ({ until }) => {
+            await until('state', ({ n1 }) => isWholeChain(Object(n1)));
+          },
+        });
+        expect(
+          result.checks.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name),
+        ).to.include('whole');
+        expect(JSON.stringify(result).length).to.be.below(100_000);
       });
     }
   }
