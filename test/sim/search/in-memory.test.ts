@@ -18,6 +18,9 @@ describe('a run that stays in memory', () => {
       for (const seed of seeds) {
         const [one, other] = [await inMemory(config, seed), await observed(config, seed)];
         expect(measure(one), `seed ${seed}`).to.deep.equal(measure(other));
+        expect(measure(one).measured['traffic.bytes']).to.satisfy(
+          (bytes: unknown) => bytes !== 0 || name.includes('sums'),
+        );
         expect(one.judgement, `seed ${seed}`).to.deep.equal(other.judgement);
       }
     });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { LabError, errorCode } from '../../../pkg/core/errors.ts';
-import { decode, encode } from '../../../pkg/wire/codec.ts';
+import { decode, encode, sizeIfJson } from '../../../pkg/wire/codec.ts';
 
 /** Encodes a value, surrounds it with other bytes as in a chunk that holds many frames, and decodes it. */
 function roundTrip(value: unknown, before = 3): unknown {
@@ -23,6 +23,24 @@ const tryDecode = (bytes: Uint8Array): unknown => {
 };
 
 describe('codec', () => {
+  it('knows the size of any JSON value without encoding all of it', () => {
+    const key = fc.oneof(fc.string({ maxLength: 40 }), fc.constantFrom('toJSON', 'é', '\uD800'));
+    const json = fc.oneof(fc.jsonValue(), fc.integer({ min: -300, max: 300 }), fc.constant(-0));
+    const sized = { size: 'max', maxKeys: 20, maxLength: 20 } as const;
+    fc.assert(
+      fc.property(
+        fc.oneof(json, fc.array(json, sized), fc.dictionary(key, json, sized)),
+        (value) => {
+          const { start, end } = encode(value);
+          expect(sizeIfJson(value)).to.equal(end - start);
+        },
+      ),
+      { seed: 1, numRuns: 500 },
+    );
+    for (const other of [undefined, Infinity, 1n, new Uint8Array(1)])
+      expect(sizeIfJson({ é: [other] })).to.deep.equal(Number.NaN);
+  });
+
   it('round-trips numbers exactly, including -0, NaN, and infinities', () => {
     const numbers = [
       [0, -0, 1, -1, 0.1, -0.1, 127, 128, 255, 256, 65535, 65536, -32, -33, -128, -129, -32769],
