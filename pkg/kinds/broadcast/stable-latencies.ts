@@ -8,6 +8,8 @@ import type { BroadcastHistory, CompletedBroadcast, CompletedRead } from './hist
 
 const NS_PER_MS = 1e6;
 
+const ns = (ms = 0): number => Math.round(ms * NS_PER_MS);
+
 /** For each value that the last read returned, the whole milliseconds from its broadcast until a read last missed it. */
 export function stableLatencies(
   { nodes }: BroadcastHistory,
@@ -31,7 +33,6 @@ export function stableLatencies(
     for (const [i, { value }] of stable.entries())
       missedAt[i] = Math.max(missedAt[i] ?? 0, lastMisses.get(value) ?? end);
   }
-  const ns = (ms = 0): number => Math.round(ms * NS_PER_MS);
   return stable.map(({ at }, i) => Math.floor((ns(missedAt[i]) + 1 - ns(at)) / NS_PER_MS));
 }
 

@@ -18,10 +18,10 @@ function simulate(loadMs: number, seed: number, more: object = {}) {
   return simulateResult(configOf(fields, { folder: '.' }), seed);
 }
 
+const sizeOf = async (loadMs: number) => JSON.stringify((await simulate(loadMs, 1)).records).length;
+
 describe('the reads of a broadcast run', () => {
   it('take space in proportion to the load', async () => {
-    const sizeOf = async (loadMs: number) =>
-      JSON.stringify((await simulate(loadMs, 1)).records).length;
     expect((await sizeOf(16_000)) / (await sizeOf(4000))).to.be.below(4.5);
   });
 

@@ -57,7 +57,15 @@ function depthOf(vertex: Vertex | null | undefined): number {
   return vertex ? 1 + depthOf(vertex.parents[1]) : 0;
 }
 
-const CHECKS = `const depthOf = ${depthOf};
+function isWholeChain({ tip, blocks }: { tip: Block; blocks: Block[] }): boolean {
+  let block = tip;
+  for (; block.parent; block = block.parent)
+    if (block.parent.children[0] !== block || block.parent.height !== block.height - 1)
+      return false;
+  return block.height === 0 && blocks.length === 300 && blocks.includes(block);
+}
+
+const CHECKS = `const depthOf = ${String(depthOf)};
 export default {
   invariants: { deep: ({ nodes }) => nodes.every(({ state: { top } }) => depthOf(top) === (top?.round ?? -1) + 1) },
   checks: { deepest: ({ nodes }) => depthOf(nodes[0].state.top) === ${ROUNDS} },
@@ -124,14 +132,6 @@ class Chain(Node):
 run(Chain)`,
   };
 
-  function isWholeChain({ tip, blocks }: { tip: Block; blocks: Block[] }): boolean {
-    let block = tip;
-    for (; block.parent; block = block.parent)
-      if (block.parent.children[0] !== block || block.parent.height !== block.height - 1)
-        return false;
-    return block.height === 0 && blocks.length === 300 && blocks.includes(block);
-  }
-
   for (const [language, sourceOf] of Object.entries(CHAIN)) {
     for (const [add, engine] of [
       ['push', 'sim'],
@@ -142,7 +142,7 @@ run(Chain)`,
         const experiment = experimentOf(sourceOf(add), { forMs: 500 });
         writeFileSync(
           experiment.protocol.checks,
-          `export default { checks: { whole: ({ nodes }) => (${isWholeChain})(nodes[0].state) } };`,
+          `export default { checks: { whole: ({ nodes }) => (${String(isWholeChain)})(nodes[0].state) } };`,
         );
         const result = await run(experiment, {
           engine,
