@@ -60,7 +60,8 @@ export class MessageComposer {
       const member = members.get(id);
       if (member !== undefined && id !== members.self) updates.push(this.#updateOf(id, member));
     }
-    effects.send(to, { ...header, me: statusOf(members.own), updates });
+    // V8 is several times slower if an object starts with a spread and then gains fields.
+    effects.send(to, { me: statusOf(members.own), updates, ...header });
   }
 
   #updateOf(id: NodeId, member: Member): MemberUpdate {
@@ -68,7 +69,8 @@ export class MessageComposer {
     const gone = member.state === 'dead' || member.state === 'left';
     const by = member.state === 'suspect' ? (suspicions.get(id)?.accusers ?? []) : [];
     const ageMs = gone ? Math.max(0, effects.now - member.since) : 0;
-    return { id, ...statusOf(member), ageMs, by };
+    const { state, incarnation, info } = member;
+    return { id, state, incarnation, info, ageMs, by };
   }
 }
 
