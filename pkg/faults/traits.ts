@@ -121,3 +121,8 @@ export function qualityUnder(action: ScheduledAction): LinkQuality {
 export function dropsEverything(action: ScheduledAction): action is LinkAction {
   return qualityUnder(action).loss === 1;
 }
+
+/** Whether a fault happens once and for all, so that there's nothing to heal. */
+export function isInstant(fault: unknown): boolean {
+  return fault === 'crash' || fault === 'join';
+}

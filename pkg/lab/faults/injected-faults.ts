@@ -30,7 +30,7 @@ import { faultsOf } from '../../experiment/schema/nodes.ts';
 import { waitsForTest, scheduleEntryOf } from '../../experiment/schema/schedule-entry.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { MASTER_FACTS } from '../../trace/facts.ts';
-import { isKilling, ACTION_KINDS, effectOf } from '../../faults/traits.ts';
+import { isInstant, ACTION_KINDS, effectOf } from '../../faults/traits.ts';
 
 /** The faults that the live view can inject. `restart` keeps nodes down until the fault is healed. */
 const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
@@ -70,11 +70,6 @@ export async function applyFaultRequest(request: FaultRequest, control: RunContr
 
 /** The faults that can start at any moment. A node plans for the others before the run. */
 const INJECTABLE = ACTION_KINDS.filter((kind) => effectOf(kind) !== 'planned');
-
-/** Whether a fault happens once and for all, so that there's nothing to heal. */
-export function isInstant(fault: unknown): boolean {
-  return fault === 'crash' || fault === 'join';
-}
 
 /** The keys of a schedule entry that say when it applies, and those that tie it to what the nodes do. */
 const TIMES = ['atMs', 'atRound', 'whenDecided', 'forMs'];
@@ -140,14 +135,7 @@ function withoutTimes(message: string): string {
  * @throws {RangeError}
  */
 export function assertInjectable(plan: RunPlan, injected: readonly ScheduledFault[]): void {
-  // The earlier faults were valid when they came. They only affect the last one through which nodes are running.
-  const relevant = injected.filter(
-    ({ action: { kind } }, i) => i === injected.length - 1 || isInstant(kind) || isKilling(kind),
-  );
-  const distinct = new Map(
-    relevant.map((fault) => [`${fault.action.kind} ${fault.nodes.join()}`, fault]),
-  );
-  const healed = [...distinct.values()].map((fault) =>
+  const healed = injected.map((fault) =>
     isInstant(fault.action.kind) ? fault : { forMs: 1, ...fault },
   );
   const data = withEntries(configSparing(plan, plan.setup.plan.ids), healed);
