@@ -16,6 +16,7 @@ const REPORTER = `data:text/javascript,import fs from 'node:fs';
   process.on('exit', () => fs.writeSync(3, JSON.stringify(process.resourceUsage())));`;
 
 interface Usage {
+  /** The CPU time. */
   readonly seconds: number;
   readonly mib: number;
   readonly stdout: string;

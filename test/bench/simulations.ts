@@ -2,7 +2,8 @@
  * Compares sweeps with equivalent SimPy programs, and measures what delays and a custom protocol cost a million nodes.
  *
  * Murmuration and SimPy use the same stop rule, and both are timed including startup. Our times also include writing
- * the report. Sweeps use one core. On Debian, the SimPy scripts need `python3-simpy3` and `python3-networkx`.
+ * the report. Times are CPU times with one job, except in the wall-time rows, which use the default jobs.
+ * On Debian, the SimPy scripts need `python3-simpy3` and `python3-networkx`.
  */
 import { spawnSync } from 'node:child_process';
 import { REPO_ROOT } from '../support/repository.ts';
@@ -57,11 +58,31 @@ function pair(
   };
 }
 
-/** Finds a Python with SimPy. Debian's packages are for the system Python, which may not be first on the PATH. */
-const python = (): string | undefined =>
-  ['python3', '/usr/bin/python3'].find(
-    (program) => spawnSync(program, ['-c', 'import simpy, networkx']).status === 0,
-  );
+let python: string | undefined;
+
+function ifSimPy(name: string, run: Benchmark['run']): Benchmark {
+  return {
+    name,
+    run: async () => {
+      // Debian's packages are for the system Python, which may not be first on the PATH.
+      python ??= ['python3', '/usr/bin/python3'].find(
+        (program) => spawnSync(program, ['-c', 'import simpy, networkx']).status === 0,
+      );
+      return python === undefined ? [{ name, ours: 'skipped: needs SimPy and NetworkX' }] : run();
+    },
+  };
+}
+
+/** Runs the SimPy script, and returns its CPU time. */
+function simpy(work: string): number {
+  const args = ['-c', TIMED, `${FOLDER}/with_simpy.py`, ...work.split(' ')];
+  const { status, stdout, stderr } = spawnSync(python ?? '', args, {
+    cwd: REPO_ROOT,
+    encoding: 'utf8',
+  });
+  if (status !== 0) throw new Error(stderr);
+  return Number(stdout.trim().split('\n').at(-1));
+}
 
 function besideSimPy(
   what: string,
@@ -71,38 +92,46 @@ function besideSimPy(
   ...sets: string[]
 ): Benchmark {
   const name = `SimPy: ${what}`;
-  const simpy = (): number => {
-    const args = ['-c', TIMED, `${FOLDER}/with_simpy.py`, ...work.split(' ')];
-    const { status, stdout, stderr } = spawnSync(python() ?? '', args, {
-      cwd: REPO_ROOT,
-      encoding: 'utf8',
-    });
-    if (status !== 0) throw new Error(stderr);
-    return Number(stdout.trim().split('\n').at(-1));
-  };
   const isLarge = Number(work.split(' ')[2]) > 1000;
-  const { run } = pair(name, atMost, [`${FOLDER}/${file}`, ...sets], simpy, isLarge ? 3 : PAIRS);
-  return {
-    name,
-    run: async () =>
-      python() === undefined ? [{ name, ours: 'skipped: needs SimPy and NetworkX' }] : run(),
-  };
+  const ours = [`${FOLDER}/${file}`, ...sets];
+  return ifSimPy(name, pair(name, atMost, ours, () => simpy(work), isLarge ? 3 : PAIRS).run);
 }
+
+/** Compares the time that a user waits. */
+function wallBesideSimPy(name: string, work: string, runs: number): Benchmark {
+  const title = `SimPy: wall time, ${runs} ${name} runs`;
+  const sweep = ['cmd/run.js', `${FOLDER}/sweep-${name}.yaml`, '--set', `sweep.repeat=${runs}`];
+  return ifSimPy(title, async () => {
+    const pairs = await alternate(
+      runs > 1000 ? 3 : PAIRS,
+      async () => wallSeconds(() => measureLab(sweep)),
+      async () => wallSeconds(() => simpy(`${work} 50 ${runs}`)),
+    );
+    return [comparison(title, pairs, { show })];
+  });
+}
+
+function wallSeconds(job: () => unknown): number {
+  const start = performance.now();
+  job();
+  return (performance.now() - start) / 1000;
+}
+
+/** Each checked sweep's name, its name in the SimPy script, its runs, and the target ratio of CPU times. */
+const CHECKED = [
+  ['agreement', 'agree', 200, 0.9],
+  ['agreement', 'agree', 2000, 0.6],
+  ['average', 'average', 300, 1.5],
+  ['average', 'average', 3000, 0.95],
+  ['rumor', 'rumor', 1000, 2.1],
+  ['rumor', 'rumor', 10_000, 1],
+] as const;
 
 const MILLION = 'examples/million.yaml';
 const usualMillion = (): number => lab([MILLION]).seconds;
 
 export const simulations: readonly Benchmark[] = [
-  ...(
-    [
-      ['agreement', 'agree', 200, 0.9],
-      ['agreement', 'agree', 2000, 0.6],
-      ['average', 'average', 300, 1.5],
-      ['average', 'average', 3000, 0.95],
-      ['rumor', 'rumor', 1000, 2.1],
-      ['rumor', 'rumor', 10_000, 1],
-    ] as const
-  ).map(([name, work, runs, atMost]) =>
+  ...CHECKED.map(([name, work, runs, atMost]) =>
     besideSimPy(
       `checked, ${runs} ${name} runs`,
       atMost,
@@ -111,6 +140,7 @@ export const simulations: readonly Benchmark[] = [
       `sweep.repeat=${runs}`,
     ),
   ),
+  ...CHECKED.map(([name, work, runs]) => wallBesideSimPy(name, work, runs)),
   ...(
     [
       ['rumor', 1000],
