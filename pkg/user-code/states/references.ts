@@ -62,3 +62,17 @@ export function withReferencesResolved({ state, types }: RecordedState): Json {
       path.reduce((part: Json | undefined, step) => Object(part)[step], root) ?? parent[key];
   return root;
 }
+
+/** Returns some of a state's fields, and the others that their references lead into. */
+export function withReferencedFields(
+  fields: readonly string[],
+  types: StateType | undefined,
+): readonly string[] {
+  const all = new Set(fields);
+  const visit = ({ is, path: [field] = [], parts = {} }: StateType = {}): void => {
+    if (is === 'alias' && field !== undefined) all.add(String(field));
+    for (const part of Object.values(parts)) visit(part);
+  };
+  for (const field of all) visit(types?.parts?.[field]);
+  return [...all];
+}

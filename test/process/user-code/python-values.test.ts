@@ -154,9 +154,9 @@ describe('a Python check', () => {
     const checks = join(folder(), 'checks.mjs');
     for (const [depth, check, expected] of [
       [3, 'JSON.stringify(nodes[0].state)', 'pass'],
-      [20, `nodes[0].state.x${'.edges[3]'.repeat(19)}.edges`, 'pass'],
-      [60, `nodes[0].state.x${'.edges[3]'.repeat(59)}.edges`, 'unknown'],
-      [60, 'nodes', 'pass'],
+      [60, `nodes[0].state.x${'.edges[3]'.repeat(59)}.edges`, 'pass'],
+      [260, `nodes[0].state.x${'.edges[3]'.repeat(259)}.edges`, 'unknown'],
+      [260, 'nodes', 'pass'],
     ] as const) {
       writeFileSync(
         checks,

@@ -6,6 +6,7 @@ import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { expectMentions } from '../../support/facts.ts';
 
 const ROUNDS = 30;
 
@@ -70,6 +71,35 @@ export default {
   invariants: { deep: ({ nodes }) => nodes.every(({ state: { top } }) => depthOf(top) === (top?.round ?? -1) + 1) },
   checks: { deepest: ({ nodes }) => depthOf(nodes[0].state.top) === ${ROUNDS} },
 };`;
+
+/** A Python node that does all of its work in `start`. */
+const starting = (body: string, checks = '') => `from murmuration import Node, run
+class Block:
+    def __init__(self, parent=None): self.parent, self.children = parent, []
+GENESIS = Block()
+def chain(length, pad=0):
+    tip = None
+    for height in range(length): tip = {"height": height, "hash": "x" * pad, "parent": tip}
+    return tip
+def dag(size):
+    blocks = []
+    for _ in range(size): blocks.append({"parents": blocks[-2:]})
+    return blocks
+class Once(Node):
+    def start(self, saved=None):
+        ${body}
+run(Once, {${checks}})`;
+
+const saving = (call: string) => `export default {
+    start(node) {
+      const blocks = [];
+      for (let i = 0; i < 60; i++) blocks.push({ parents: blocks.slice(-2) });
+      node.${call};
+    },
+  };`;
+
+const pythonCheck = (name: string, test: string) =>
+  `"${name}": lambda run: [it["id"] for it in run["nodes"] for s in [it["state"]] if not (${test})]`;
 
 describe('a state with a DAG', () => {
   const folder = temporaryFolders();
@@ -158,10 +188,85 @@ run(Chain)`,
     }
   }
 
-  it("is inconclusive if a Python reference leads to a field that isn't watched @slow", async () => {
-    const { checks } = await run(experimentOf(python('dict'), { watch: ['top'] }), {
-      engine: 'sim',
+  const verdictsOf = async (experiment: ReturnType<typeof experimentOf>, checks?: string) => {
+    if (checks !== undefined)
+      writeFileSync(experiment.protocol.checks, `export default { checks: { ${checks} } };`);
+    const result = await run(experiment, { engine: 'sim' });
+    return Object.fromEntries(result.checks.map(({ name, verdict }) => [name, verdict]));
+  };
+
+  const LENGTH = 'function length(block) { return block ? 1 + length(block.parent) : 0; }';
+
+  it("follows a Python reference into a field that isn't watched @slow", async () => {
+    const verdicts = await verdictsOf(experimentOf(python('dict'), { watch: ['top'] }));
+    expect(verdicts).to.include({ deep: 'pass' });
+  });
+
+  for (const [what, body, value, length] of [
+    ['decision', 'tip = chain(150); self.decide([tip, tip])', 'decision[1]', 150],
+    ['large state', 'self.tip = chain(400, 128); self.decide(1)', 'state.tip', 400],
+    ['state with a set', 'self.tip, self.s = chain(400), {(1,)}; self.decide(1)', 'state.tip', 400],
+  ] as const)
+    it(`gives a JavaScript check the whole chain in a Python ${what} @slow`, async () => {
+      const check = `whole: ({ nodes }) => (${LENGTH})(nodes[0].${value}) === ${length}`;
+      expect(await verdictsOf(experimentOf(starting(body)), check)).to.include({ whole: 'pass' });
     });
-    expect(checks.find(({ name }) => name === 'deep')).to.include({ verdict: 'unknown' });
+
+  it('records a Python DAG that appears in one step @slow', async () => {
+    const experiment = experimentOf(starting('self.blocks = dag(200); self.decide(1)'));
+    const check = `shared: ({ nodes: [{ state }] }) => state.blocks[199].parents[1] === state.blocks[198]`;
+    expect(await verdictsOf(experiment, check)).to.include({ shared: 'pass' });
+  });
+
+  for (const root of ['Block()', 'GENESIS'])
+    it(`keeps the cycles below ${root} for Python's own checks @slow`, async () => {
+      const body = `self.root, self.loop, self.ring = ${root}, Block(), {}
+        self.root.children.append(Block(self.root))
+        self.loop.parent, self.ring["next"] = self.loop, [self.ring]
+        self.decide(1)`;
+
+      const checks = [
+        pythonCheck('linked', 's["root"].children[0].parent is s["root"]'),
+        pythonCheck('acyclic', 's["loop"].parent is not s["loop"]'),
+        pythonCheck('ring', 's["ring"]["next"][0] is s["ring"]'),
+      ];
+      const verdicts = await verdictsOf(
+        experimentOf(starting(body, checks.join())),
+        'any: () => true',
+      );
+      expect(verdicts).to.include({ linked: 'pass', acyclic: 'fail', ring: 'pass' });
+    });
+
+  it("is inconclusive if a Python check compares a part that's too deep @slow", async () => {
+    const body = `self.tip = last = Block()
+        for _ in range(101): self.tip = Block(self.tip)
+        last.parent = last
+        self.decide(1)`;
+    const check = `"end": lambda run: [] if eval("run['nodes'][0]['state']['tip']" + ".parent" * 100) is not run["nodes"][0]["state"]["tip"].parent else ["same"]`;
+    const verdicts = await verdictsOf(experimentOf(starting(body, check)), 'any: () => true');
+    expect(verdicts).to.include({ end: 'unknown' });
+  });
+
+  for (const [name, source] of [
+    ['saves in JavaScript', saving('save(blocks)')],
+    ['emits in JavaScript', saving('emit("commit", blocks.at(-1))')],
+    ['saves in Python', starting('self.save(dag(60))')],
+    ['decides in Python', starting('self.decide(dag(60))')],
+  ] as const)
+    it(`names the cause if JSON can't hold what a node ${name} @slow`, async () => {
+      const { checks } = await run(experimentOf(source), { engine: 'sim' });
+      expectMentions(
+        checks.find((each) => each.name === 'no-errors')?.detail ?? '',
+        'shared',
+        'IDs',
+      );
+    });
+
+  it('still saves a large value that shares one small object @slow', async () => {
+    const source =
+      'export default { start(node) { node.save(Array(120_000).fill({})); node.decide(1); } };';
+    expect(await verdictsOf(experimentOf(source), 'any: () => true')).to.include({
+      'no-errors': 'pass',
+    });
   });
 });
