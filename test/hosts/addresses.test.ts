@@ -73,7 +73,7 @@ describe('traffic between hosts', () => {
       await bed.on('alpha', `${RUN} ${THREE} --out first`).exits();
       await overSsh(bed, 'first/config.yaml --out second').exits();
       await bed.on('alpha', 'grep "mode: tls" second/config.yaml').exits();
-      const refusal = await overSsh(bed, 'first/config.yaml --set security.mode=auth').exits(64);
+      const refusal = await overSsh(bed, 'first/config.yaml --set security.mode=auth').exits(65);
       expect(refusal).to.include('security.mode=tls');
     },
   );
@@ -84,7 +84,10 @@ describe('traffic between hosts', () => {
       `node -e "net.createServer((it) => it.on('data', () => console.log('data')).on('close', () => process.exit())).listen(7400, () => console.log('ready'))"`,
     );
     await listener.prints(/ready/);
-    const caller = bed.on('alpha', `node /opt/fixtures/member.mjs '{"ip": "127.0.0.1"}'`);
+    const caller = bed.on(
+      'alpha',
+      `cp /opt/fixtures/member.mjs .; node member.mjs '{"ip": "127.0.0.1"}'`,
+    );
     caller.child.stdin!.write('send beta hello\n');
     expect(await caller.exits(1)).to.include('security.mode to tls');
     expect(await listener.exits()).to.not.include('data');
