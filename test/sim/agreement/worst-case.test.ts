@@ -40,13 +40,22 @@ describe("a built-in rule's worst case", () => {
             const n = Math.max(2, ALGORITHMS[model].nodesPerFault('master')) * f + more;
             const { metrics, verdict } = await worstCaseOf({ model, rule, f }, n);
             expect(verdict).to.equal('pass');
+            // With c = 3 and r = 1 in the formula in exact-fractions.yaml, the bound needs two nodes that each hear a
+            // crashing node that the other misses. Broadcasts go out in ID order, so only 1/q is within reach.
+            const isOutOfReach =
+              model === 'sync-crash' && rule === 'select' && f === 3 && n % 3 === 2;
             expect(metrics['worstFactor'], `n = ${n}, f = ${f}`).to.be.closeTo(
-              Number(metrics['provenFactor']),
+              isOutOfReach ? 1 / Math.ceil((n - f) / f) : Number(metrics['provenFactor']),
               // Survivors that start within epsilon of each other would be told to stop.
               model === 'sync-crash' ? 0.001 : 1e-9,
             );
           }
       });
+
+  it('is found in sync-gradecast if only one honest node needs the high input', async () => {
+    const { metrics } = await worstCaseOf({ model: 'sync-gradecast', rule: 'mean', f: 1 }, 5);
+    expect(metrics['worstFactor']).to.be.closeTo(1 / 3, 1e-9);
+  });
 });
 
 /** Saves an experiment with a custom rule, and returns its path. */
