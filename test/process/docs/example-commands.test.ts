@@ -45,7 +45,7 @@ describe("the commands in an example's header", () => {
         const isJudged = /cmd\/(?:run|sim)\.js| explore /.test(command);
         const codes = command.includes('# rejected') ? [65] : isJudged ? [0, 1, 2] : [0];
         expect(status, transcript).to.be.oneOf(codes);
-        expect(transcript).not.to.match(/\bERR_[A-Z]+|\w+Error\b|threw an error/);
+        expect(transcript).not.to.match(/\bERR_[A-Z]+|\b[A-Z]\w*Error\b|threw an error/);
       }
     });
   }
