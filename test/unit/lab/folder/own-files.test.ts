@@ -19,7 +19,7 @@ describe('detection of generated files', () => {
     ['report', /report\.html$/],
     ['script', /\.sh$/],
     ['scriptConfig', /scripts\/config\.yaml$/],
-    ['search', /(?:search|checkpoint)\.json$/],
+    ['search', /(?:search|survey|checkpoint)\.json$/],
     ['shrunk', /shrunk\.yaml$/],
     ['storage', /memory\.jsonl$/],
     ['sweep', /sweep\.json$/],
