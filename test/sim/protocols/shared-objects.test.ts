@@ -262,6 +262,12 @@ run(Chain)`,
       );
     });
 
+  it('still saves and decides a Python matrix whose rows are one list @slow', async () => {
+    const source = starting('rows = [[0] * 1500] * 1500; self.save(rows); self.decide(rows)');
+    const verdicts = await verdictsOf(experimentOf(source), 'any: () => true');
+    expect(verdicts).to.include({ 'no-errors': 'pass' });
+  });
+
   it('still saves a large value that shares one small object @slow', async () => {
     const source =
       'export default { start(node) { node.save(Array(120_000).fill({})); node.decide(1); } };';
