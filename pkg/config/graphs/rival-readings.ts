@@ -104,8 +104,12 @@ export function rivalLayoutWarning({ rows }: EdgeList, { comments }: Table): str
   const further = new Set(longer.flatMap(({ cells }) => cells.slice(2)));
   const hasOwnRows = new Set(rows.map(({ cells }) => cells[0])).size === rows.length;
   const mayBeNodes = further.size > 0 && hasOwnRows && [...further].every((it) => nodes.has(it));
-  const advice =
-    "If each line lists a node's neighbors, set {file: ..., format: adjacency}, and add rowLabels: false if the lines don't start with their node. If not, set format: edges.";
+  // `format: edges` takes the first two columns, even if the first one holds row numbers.
+  const asEdges =
+    otherEndpointColumns(rows) === undefined
+      ? 'format: edges'
+      : "endpoints: [FROM, TO] to the positions of each edge's two nodes";
+  const advice = `If each line lists a node's neighbors, set {file: ..., format: adjacency}, and add rowLabels: false if the lines don't start with their node. If not, set ${asEdges}.`;
   if (rows.every(({ cells }) => cells.length === rows[0]?.cells.length))
     return mayBeNodes && further.size > 1
       ? `Only the first two cells of each line were read. ${advice}`

@@ -88,6 +88,13 @@ describe('an ambiguous edge list', () => {
       [5, 7],
     ],
     [
+      'row numbers, no header, and a missing weight',
+      '0,13,6,|1,6,10,9|2,10,3,|3,3,13,8|4,13,10,|5,3,6,7',
+      'endpoints',
+      { endpoints: [2, 3] },
+      [4, 6],
+    ],
+    [
       'a leading edge count',
       '6|0 1 5|0 2 3|0 3 8|1 2 4|1 3 7|2 3 9',
       'header: true',
