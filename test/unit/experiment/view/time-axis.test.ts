@@ -95,3 +95,18 @@ describe('a crash in the report', () => {
     expect(drawn(...before)).to.deep.equal([500, 500]);
   });
 });
+
+describe("an event's tooltip", () => {
+  it('shows only the start of a long value, so that the page needs much less memory than the trace', () => {
+    const texts = ['n1 emits "tick" 1', `n1 emits "tick" ${'1'.repeat(5000)}`];
+    const figure = messagesFigure([END], {
+      ids: [n1, n2],
+      events: texts.map((text) => ({ node: 0, atMs: 1, label: '', role: 'other', text })),
+      matters: () => false,
+      meaning: '',
+    });
+    const [short, long] = figure!.events.map(({ text }) => text);
+    expect(short).to.equal(texts[0]);
+    expect(long).to.match(/^n1 emits "tick" 1{200,400}…$/);
+  });
+});
