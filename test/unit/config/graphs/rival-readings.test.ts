@@ -89,10 +89,10 @@ describe('an ambiguous edge list', () => {
     ],
     [
       'row numbers, no header, and a missing weight',
-      '0,13,6,|1,6,10,9|2,10,3,|3,3,13,8|4,13,10,|5,3,6,7',
-      'endpoints',
+      '0,3,6,|1,6,4,9|2,4,5,|3,5,3,8|4,3,7,|5,7,6,2|6,4,7,',
+      'If not, set endpoints',
       { endpoints: [2, 3] },
-      [4, 6],
+      [5, 7],
     ],
     [
       'a leading edge count',
