@@ -14,7 +14,7 @@ export interface Action {
   readonly node: string;
   /** A handler's name and arguments. If omitted, the node crashes between two steps. */
   readonly call?: readonly [handler: string, ...args: unknown[]];
-  /** The node crashes just after this many effects. Each send, save, or decision counts as one. */
+  /** The node crashes just after this many sends, saves, and decisions, or for 0, just before the first. */
   readonly crashAfter?: number;
 }
 
@@ -74,6 +74,7 @@ export class Interpreter {
     const effect =
       <Args extends unknown[]>(act: (...args: Args) => unknown) =>
       (...args: Args) => {
+        if (crashAfter === 0) throw CRASH;
         act(...structuredClone(args));
         if (++points === crashAfter) throw CRASH;
       };
