@@ -97,8 +97,9 @@ class JudgedRun {
       const entries = this.#begun.filter(
         ({ entry }) => config.faults.schedule[entry].fault === kind,
       );
+      // A crash of a node that hasn't joined begins, but lists no nodes.
       const began = ['crash', 'restart'].includes(kind)
-        ? entries.flatMap((entry) => entry.nodes).length +
+        ? entries.reduce((sum, { nodes }) => sum + Math.max(1, nodes.length), 0) +
           (kind === 'crash' ? this.#of('crash').length : 0)
         : entries.length;
       if (began !== (exercised.faults[kind]?.began ?? 0)) yield `sentence: how often ${kind} began`;
@@ -106,17 +107,21 @@ class JudgedRun {
     if ((exercised.faults.restart?.effective ?? 0) !== this.#of('back').length)
       yield 'sentence: how many restarts brought a node back';
     const drops = this.#of('drop');
-    const isCut = ({ node, to, at }: Data): boolean =>
-      this.#partitions.some(
-        (it) => it.from <= at && at <= it.to && it.nodes.includes(node) !== it.nodes.includes(to),
+    const isInside = (kind: string, { node, to, at }: Data): boolean =>
+      this.#outages.some(
+        (it) => it.kind === kind && it.from <= at && at <= it.to && it.separates(node, to),
       );
     const effective = (...kinds: string[]): boolean =>
       kinds.some((kind) => exercised.faults[kind]?.effective > 0);
-    if (effective('partition', 'split') && !drops.some(isCut))
+    if (effective('partition', 'split') && !drops.some((it) => isInside('partition', it)))
       yield 'sentence: a partition had an effect';
-    if (!this.#drawn.network.loss && drops.length > 0 && !effective('partition', 'split'))
+    if (effective('cut') && !drops.some((it) => isInside('cut', it)))
+      yield 'sentence: a cut had an effect';
+    if (!this.#drawn.network.loss && drops.length > 0 && !effective('partition', 'split', 'cut'))
       yield 'sentence: no partition had an effect';
-    if (effective('loss') ? drops.length === 0 : !drops.every(isCut))
+    const isExplained = (drop: Data): boolean =>
+      isInside('partition', drop) || isInside('cut', drop);
+    if (effective('loss') ? drops.length === 0 : !drops.every(isExplained))
       yield 'sentence: lost messages';
   }
 
@@ -144,7 +149,10 @@ class JudgedRun {
       const isSpent =
         kind === 'crash' &&
         (faults.plan?.length ?? 0) + countOf(faults.schedule ?? [], kind) >= protocol.f;
-      if (field in faults.random && !isSpent && drawn !== faults.random[field])
+      const named = Number(faults.random[field]);
+      // A restart is left out if its node is about to crash permanently.
+      const isCutShort = kind === 'restart' && 'crashes' in faults.random && drawn < named;
+      if (field in faults.random && !isSpent && !isCutShort && drawn !== named)
         yield `promise: as many ${field} as named`;
     }
     const isFitted = !('forMs' in faults.random) && faults.schedule === undefined;
@@ -177,14 +185,19 @@ class JudgedRun {
     return this.#of('fault').filter(({ turn }) => turn === 'begin');
   }
 
-  get #partitions(): readonly { from: number; to: number; nodes: string[] }[] {
+  /** The partitions and the cut links. */
+  get #outages() {
     const heals = this.#of('fault').filter(({ turn }) => turn === 'heal');
     return this.#begun
-      .filter(({ action }) => action.kind === 'partition')
-      .map(({ at, entry, nodes }) => ({
+      .filter(({ action }) => ['partition', 'cut'].includes(action.kind))
+      .map(({ at, entry, nodes, action: { kind, edges } }) => ({
+        kind,
         from: at,
         to: heals.find((it) => it.entry === entry)?.at ?? Infinity,
-        nodes,
+        separates: (sender: string, receiver: string): boolean =>
+          kind === 'cut'
+            ? edges.some(([from, to]: Data) => from === sender && to === receiver)
+            : nodes.includes(sender) !== nodes.includes(receiver),
       }));
   }
 
@@ -234,10 +247,11 @@ function isLinearizable(operations: readonly Operation[]): boolean {
   });
 }
 
-/** Whether a result is inconclusive only because no fault started or no Byzantine node misbehaved. */
-export function testedNothing({ verdict, checks }: Data): boolean {
+/** Whether a result is inconclusive only because no fault started, no Byzantine node misbehaved, or no node responded. */
+function testedNothing({ verdict, checks, answers }: Data): boolean {
+  const idle = ['faults', 'lies', ...(answers === 0 ? ['termination', 'linearizable'] : [])];
   const open = checks.filter((it: Data) => it.verdict !== 'pass');
-  return verdict === 'unknown' && open.every(({ name }: Data) => ['faults', 'lies'].includes(name));
+  return verdict === 'unknown' && open.every(({ name }: Data) => idle.includes(name));
 }
 
 /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { experimentOf } from '../../../pkg/lab/search/seed-experiment.ts';
+import { aimedExperiment } from '../../../pkg/lab/search/seed-experiment.ts';
 import { simulateAndSave } from '../../support/experiments/kept-runs.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import type { Drawn } from './draw.ts';
@@ -63,21 +63,33 @@ export async function tryRun(drawn: Drawn, folder: string): Promise<Tried> {
 
 const RUNS = 6;
 
+/** Runs each seed's experiment on its own. Only a search aims its faults. */
+async function runSeparately(
+  drawn: Drawn,
+  file: string,
+  folder: string,
+  isSearch: boolean,
+): Promise<readonly Data[]> {
+  const results: Data[] = [];
+  for (let seed = drawn.seed; seed < drawn.seed + RUNS; seed++) {
+    const { config } = await aimedExperiment(
+      { config: loadConfig({ file }), swarm: false, isSearch },
+      seed,
+    );
+    const out = join(folder, `${isSearch ? 'search' : 'sweep'}-${seed}`);
+    const { result, records } = await simulateAndSave(config, seed, out);
+    results.push({ ...result, answers: records.filter(({ kind }) => kind === 'answer').length });
+  }
+  return results;
+}
+
 /**
  * Compares a simulation test, the same test in two shards, and a sweep against individual runs with the same seeds.
  * @param folder An empty folder.
  */
 export async function tryMany(drawn: Drawn, folder: string): Promise<Tried> {
   const file = write(folder, 'drawn.yaml', drawn);
-  const singles: Data[] = [];
-  for (let seed = drawn.seed; seed < drawn.seed + RUNS; seed++) {
-    const config = experimentOf(
-      { config: loadConfig({ file }), swarm: false, isSearch: false },
-      seed,
-    );
-    const { result, records } = await simulateAndSave(config, seed, join(folder, `seed-${seed}`));
-    singles.push({ ...result, answers: records.filter(({ kind }) => kind === 'answer').length });
-  }
+  const swept = await runSeparately(drawn, file, folder, false);
   const lab = (name: 'run' | 'sim', out: string, ...args: string[]) =>
     call(name, [...args, '--out', out, '--quiet', '--jobs', '1'], { cwd: folder });
   const found: string[] = [];
@@ -87,7 +99,7 @@ export async function tryMany(drawn: Drawn, folder: string): Promise<Tried> {
   });
   await lab('run', 'sweep', '--config', sweepFile);
   const { verdict, totals, cells } = readJson(folder, 'sweep/sweep.json');
-  found.push(...judgeMany(drawn, { verdict, ...totals }, singles).map((text) => `${text} (sweep)`));
+  found.push(...judgeMany(drawn, { verdict, ...totals }, swept).map((text) => `${text} (sweep)`));
   if (cells[0].replay !== undefined) {
     const { code } = await call(
       'run',
@@ -100,6 +112,7 @@ export async function tryMany(drawn: Drawn, folder: string): Promise<Tried> {
   const search = ['--config', file, '--runs', `${RUNS}`];
   await lab('sim', 'search', ...search);
   const whole = readJson(folder, 'search/search.json');
+  const singles = await runSeparately(drawn, file, folder, true);
   const failing = singles.findIndex((single) => single.verdict === 'fail');
   const counted = failing < 0 ? singles : singles.slice(0, failing + 1);
   found.push(...judgeMany(drawn, whole, counted).map((text) => `${text} (search)`));
