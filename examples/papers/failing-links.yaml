@@ -4,8 +4,8 @@
 # (after Xiao, Boyd, and Lall 2005). Metropolis weights adapt to the links that work, so they converge much faster than
 # the paper's maximum-degree weights, which are a step of 1/n.
 #
-#   node cmd/run.js --config examples/papers/failing-links.yaml --out runs/links
-#   node cmd/murmuration.js report runs/links --to svg --y meanSquaredError --x-label round --out links.svg
+#   node cmd/run.js --config examples/papers/failing-links.yaml --out runs/failing-links
+#   node cmd/murmuration.js report runs/failing-links --to svg --y meanSquaredError --x-label round --out failing-links.svg
 #
 # With `edgeProbability`, both directions of a link fail together. `network.loss` is a different model, in which each
 # direction fails separately and the weights don't adapt.

@@ -4,8 +4,8 @@
 # with mixed-mode faults"). The paper needs n > 3a + 2s + b = 6, so seven nodes converge and six often don't. We can't
 # verify which role a custom attacker plays, so the runs are labeled as outside the model.
 #
-#   node cmd/run.js --config examples/papers/mixed-faults.yaml --out runs/mixed
-#   node cmd/murmuration.js report runs/mixed --to svg --y finalSpread --out mixed.svg
+#   node cmd/run.js --config examples/papers/mixed-faults.yaml --out runs/mixed-faults
+#   node cmd/murmuration.js report runs/mixed-faults --to svg --y finalSpread --out mixed-faults.svg
 #
 # To combine kinds of faults in your own experiment, set `outsideModel: label`, and write an attacker that acts
 # according to `self`, as mixed-faults.mjs does.

@@ -4,8 +4,8 @@
 # large dynamic networks"). Forty nodes join twenty in the first six seconds, and twenty leave after nine. Each epoch's
 # estimate is the size at its start.
 #
-#   node cmd/run.js --config examples/papers/network-size.yaml --out runs/size
-#   node cmd/murmuration.js report runs/size --to svg --y estimate --x-label epoch --out size.svg
+#   node cmd/run.js --config examples/papers/network-size.yaml --out runs/network-size
+#   node cmd/murmuration.js report runs/network-size --to svg --y estimate --x-label epoch --out network-size.svg
 
 experiment: protocol
 engine: sim

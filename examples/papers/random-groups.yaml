@@ -3,8 +3,8 @@
 # Averaging in random groups (after Ryabinin et al. 2021, "Moshpit SGD"). All nodes draw the same groups in each round,
 # with the rule's `shared` function. Agreement takes about 8 rounds, or 13 if a fifth of the nodes sit out each round.
 #
-#   node cmd/run.js --config examples/papers/random-groups.yaml --out runs/groups
-#   node cmd/murmuration.js report runs/groups --to svg --y rounds --out groups.svg
+#   node cmd/run.js --config examples/papers/random-groups.yaml --out runs/random-groups
+#   node cmd/murmuration.js report runs/random-groups --to svg --y rounds --out random-groups.svg
 
 experiment: agreement
 engine: sim
