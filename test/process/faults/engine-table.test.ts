@@ -99,11 +99,13 @@ const DIFFERENCES: Record<string, string> = Object.fromEntries(
       'plan afterSends',
       'crash.probability',
     ],
+    'a newcomer can crash before its connections are open': ['join, then crash after send'],
     'only the simulator adds latency': ['network.latencyMs'],
     'the waiting events can come in any order': [
       'pause: order of a message and a later timer',
       'pause: order of a timer and a later message',
       'pause: order across senders',
+      'pause: sender crashes after send',
       'pause: message, then a request',
       'hold and pause',
     ],
