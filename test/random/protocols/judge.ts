@@ -99,7 +99,7 @@ class JudgedRun {
       );
       // A crash of a node that hasn't joined begins, but lists no nodes.
       const began = ['crash', 'restart'].includes(kind)
-        ? entries.reduce((sum, { nodes }) => sum + Math.max(1, nodes.length), 0) +
+        ? entries.reduce((sum, entry) => sum + Math.max(1, entry.nodes.length), 0) +
           (kind === 'crash' ? this.#of('crash').length : 0)
         : entries.length;
       if (began !== (exercised.faults[kind]?.began ?? 0)) yield `sentence: how often ${kind} began`;
