@@ -82,4 +82,8 @@ describe('truncate()', () => {
     expect(truncate('a\n  b\nc', 80)).to.equal('a b c');
     expect(truncate('abc', 0)).to.equal('…');
   });
+
+  it('keeps spaces that are not next to a line break, however many there are', () => {
+    expect(truncate(`a \r\n\n b${' '.repeat(2_000_000)}c`, 6)).to.equal('a b  …');
+  });
 });
