@@ -33,10 +33,17 @@ export function rivalColumnsWarning(list: EdgeList, table: Table): string | unde
     rows.map(({ cells }) => [cells[i] ?? '', cells[i + 1] ?? '']);
   // Positions count the column of row labels, which may have been removed from the list.
   const first = 1 + Number(hasLabels(table));
-  const [usual, rival] = [first, first + place].map((i) => `endpoints: [${i}, ${i + 1}]`);
+  const [usual, ...others] = Array.from(
+    { length: place + 1 },
+    (_, i) => `endpoints: [${first + i}, ${first + i + 1}]`,
+  );
   if (!looksBroken(pairsAt(0), pairsAt(place)))
-    return `The endpoints were read from columns ${first} and ${first + 1}. Set {file: ..., ${usual}} to confirm that, or ${rival} to use those columns instead.`;
-  throw new AmbiguousFileError(`${question}, such as {file: ..., ${usual}} or ${rival}.`);
+    return `The endpoints were read from columns ${first} and ${first + 1}. Set {file: ..., ${usual}} to confirm that, or ${others.join(' or ')} to use those columns instead.`;
+  // The usual columns look broken, so they come last.
+  const [likeliest, ...rest] = [usual, ...others].toReversed();
+  throw new AmbiguousFileError(
+    `${question}, such as {file: ..., ${likeliest}} or ${rest.join(' or ')}.`,
+  );
 }
 
 /** Whether each row is an edge and its weight, and the edges form a connected graph without self-loops. */

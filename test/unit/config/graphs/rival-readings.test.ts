@@ -39,6 +39,12 @@ describe('an ambiguous edge list', () => {
     ],
     ["pandas' numbered header", '0,1,2|2,1,5|3,1,3|4,1,9|5,1,5', [6, 5], 'header'],
     [
+      'row numbers before a weighted ring',
+      'No.,V1,V2,V3|1,0,1,8|2,1,2,8|3,2,3,8|4,3,4,8|5,4,5,1|6,5,0,8',
+      [7, 6],
+      'endpoints: [2, 3]',
+    ],
+    [
       "pandas' export of a star",
       ',sensor,gateway,ms|0,1,0,7|1,2,0,8|2,3,0,5|3,4,0,5|4,5,0,8',
       [6, 5],
@@ -143,7 +149,7 @@ describe('an ambiguous edge list', () => {
     '901,1,2|907,2,3|911,3,1|915,3,4',
   ]) {
     it(`is rejected when the first two columns don't look like endpoints, as in "${lines}"`, () => {
-      expect(() => read(lines)).to.throw('endpoints: [2, 3]');
+      expect(() => read(lines)).to.throw('such as {file: ..., endpoints: [2, 3]}');
       expect(read(lines, { endpoints: [2, 3] }).warnings).to.deep.equal([]);
     });
   }
