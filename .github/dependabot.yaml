@@ -8,10 +8,6 @@ updates:
         patterns: ['*']
         # Updates of these change results: one at a time.
         exclude-patterns: [typescript, oxlint*, esbuild]
-    ignore:
-      # CONTRIBUTING.md says why.
-      - dependency-name: zod
-        update-types: ['version-update:semver-major', 'version-update:semver-minor']
   - package-ecosystem: github-actions
     directory: /
     schedule: { interval: monthly }

@@ -18,10 +18,10 @@ function receive(): void {
   const count = counter();
   const decoder = new FrameDecoder(CHUNK_BYTES);
   const server = createServer((socket) => {
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer<ArrayBuffer>) => {
       decoder.push(chunk, (_type, buffer, start, end) => count(decode(buffer, start, end)));
     });
-    socket.on('end', () => process.disconnect());
+    socket.on('end', () => process.disconnect?.());
     server.close();
   });
   server.listen(0, '127.0.0.1', () => {
@@ -42,7 +42,7 @@ function send(to: number): void {
       for (; at < CHUNK_BYTES - 128 && next < MESSAGES; next++) at = write(chunk, at, next);
       open = socket.write(chunk.subarray(0, at));
     }
-    if (next === MESSAGES) socket.end(() => process.disconnect());
+    if (next === MESSAGES) socket.end(() => process.disconnect?.());
   };
   socket.on('connect', fill);
   socket.on('drain', fill);

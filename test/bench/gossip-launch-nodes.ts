@@ -59,7 +59,7 @@ const times: LaunchTimes = {
   reached: `${Math.min(...reached)} to ${Math.max(...reached)} of ${count}`,
 };
 await new Promise((done) => process.send?.(times, done));
-server.close(() => process.disconnect());
+server.close(() => process.disconnect?.());
 
 /** Waits until every node has discovered all the others through the node that spawned it. */
 async function sight(): Promise<number> {

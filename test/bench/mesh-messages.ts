@@ -17,7 +17,7 @@ async function receive(): Promise<void> {
   const mesh = await Mesh.listen({
     ...IDENTITY,
     id: RECEIVER,
-    events: { peerDown: () => void mesh.close().then(() => process.disconnect()) },
+    events: { peerDown: () => void mesh.close().then(() => process.disconnect?.()) },
   });
   mesh.addPeer({ id: SENDER, dial: false });
   const count = counter();
@@ -44,7 +44,7 @@ async function send(to: number): Promise<void> {
     void mesh
       .flushed(60_000)
       .then(() => mesh.close())
-      .then(() => process.disconnect());
+      .then(() => process.disconnect?.());
   };
   transport.bind({ message: () => undefined, drained: fill });
   mesh.addPeer({ id: RECEIVER, dial: true, ip: '127.0.0.1', port: to });

@@ -55,7 +55,7 @@ await measureSpawns(async () => {
   });
   if (error instanceof Error) throw error;
 });
-process.disconnect();
+process.disconnect?.();
 process.exit();
 
 /** Finds free ports, because the library doesn't support port 0. Holding them all open at once prevents duplicates. */

@@ -6,4 +6,4 @@ const ip = '127.0.0.1';
 const distribution = createDistribution({ ip, port: 0 });
 const server = await distribution.node.start();
 await measureSpawns(() => distribution.local.status.spawn({ ip, port: 0 }));
-server.close(() => process.disconnect());
+server.close(() => process.disconnect?.());

@@ -104,7 +104,7 @@ describe('a process that restarts on the same port', () => {
       how: fc.constantFrom('kill' as const, 'stop' as const),
       callers: fc.subarray([0, 1, 2], { minLength: 1 }),
     });
-    for (const { restarted, how, callers } of fc.sample(step, {
+    for (const { restarted, how, callers } of await fc.sample(step, {
       seed: 1,
       numRuns: quickOrLong(5, 300),
     })) {

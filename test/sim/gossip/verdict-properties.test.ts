@@ -146,7 +146,7 @@ describe('checks on randomly generated runs', () => {
   for (const [kind, experiments] of Object.entries(KINDS)) {
     it(`never fail for a correct protocol, and pass only with supporting evidence: ${kind}`, async () => {
       await fc.assert(
-        fc.asyncProperty(experiments, fc.integer({ min: 1, max: 1e6 }), async (fields, seed) => {
+        fc.property(experiments, fc.integer({ min: 1, max: 1e6 }), async (fields, seed) => {
           const text = JSON.stringify({ engine: 'sim', ...fields });
           const run = await simulateResult(loadConfig({ file: 'drawn.yaml', text }), seed);
           for (const finding of run.result.checks) {

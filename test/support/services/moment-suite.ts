@@ -105,7 +105,7 @@ export function copyOnSendSuite(current: CurrentClusterGetter): void {
     for (const [name, way] of Object.entries(WAYS)) {
       it(`doesn't affect what's received through ${name}`, async () => {
         const rig = await rigOf(current());
-        const property = fc.asyncProperty(VALUES, async ({ list, rich, plain }) => {
+        const property = fc.property(VALUES, async ({ list, rich, plain }) => {
           const value: Record<string, unknown> = plain ? { list } : { list, rich };
           const expected = structuredClone(value);
           const arrived: unknown[] = [];

@@ -41,10 +41,10 @@ const histories = array(
 );
 
 describe('searchRegister', () => {
-  it('agrees with a brute-force linearizability check on small histories', () => {
+  it('agrees with a brute-force linearizability check on small histories', async () => {
     let possible = 0;
     let impossible = 0;
-    assert(
+    await assert(
       property(histories, (calls) => {
         const expected = linearizable(calls, 0);
         if (expected) possible += 1;

@@ -67,12 +67,12 @@ vectors: {f: 1, epsilon: ${long}, inputs: [[${long}, 0], [1, 0], [1, 1]]}
     expect(points).to.have.nested.property('vectors.inputs[0][0]', long);
   });
 
-  it('are converted to strings, while values that fit in a double stay numbers', () => {
+  it('are converted to strings, while values that fit in a double stay numbers', async () => {
     const doubles = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
       minLength: 3,
       maxLength: 3,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(doubles, (values) => {
         const text = agreement(`[${values.map(String).join(', ')}]`, 'rational');
         // String(-0) is "0", so we add 0 to normalize the expected value.

@@ -64,25 +64,25 @@ const junk = fc.oneof(
 );
 
 describe('loadConfig with random input @slow', () => {
-  it('throws only ConfigError for arbitrary data', () => {
-    fc.assert(fc.property(fc.jsonValue(), (data) => attempt(stringify(data))));
+  it('throws only ConfigError for arbitrary data', async () => {
+    await fc.assert(fc.property(fc.jsonValue(), (data) => attempt(stringify(data))));
   });
 
-  it('throws only ConfigError for arbitrary text', () => {
+  it('throws only ConfigError for arbitrary text', async () => {
     const yamlish = fc.string({
       unit: fc.constantFrom(...'ab:-[]{}&*!|>\'"%@`#,?~ \n\t<=1.'.split('')),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string({ unit: 'binary' }), yamlish), (text) => attempt(text)),
     );
-    fc.assert(fc.property(yamlish, (text) => attempt(SMALL + text)));
+    await fc.assert(fc.property(yamlish, (text) => attempt(SMALL + text)));
   });
 
-  it('throws only ConfigError when settings are replaced with junk values', () => {
+  it('throws only ConfigError when settings are replaced with junk values', async () => {
     const set = fc.tuple(fc.constantFrom(...paths(FULL, '')), junk);
     const text = stringify(FULL);
     attempt(text);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(set, { minLength: 1, maxLength: 4 }), (changes) => {
         attempt(text, { sets: changes.map(([path, value]) => `${path}=${JSON.stringify(value)}`) });
       }),
@@ -90,12 +90,12 @@ describe('loadConfig with random input @slow', () => {
     );
   });
 
-  it('throws only ConfigError for arbitrary command-line overrides', () => {
+  it('throws only ConfigError for arbitrary command-line overrides', async () => {
     const option = fc.oneof(
       fc.string(),
       fc.tuple(fc.string(), fc.string()).map((s) => s.join('=')),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(option), fc.double(), fc.string(), (sets, seed, engine) =>
         attempt(SMALL, { sets, seed, engine }),
       ),

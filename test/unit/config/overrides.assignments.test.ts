@@ -10,7 +10,7 @@ describe('a printed --set argument', () => {
     );
   });
 
-  it('is read back as the same value', () => {
+  it('is read back as the same value', async () => {
     const tricky = fc.constantFrom(
       'true',
       'a b',
@@ -37,7 +37,7 @@ describe('a printed --set argument', () => {
       fc.array(scalar),
       scalar.map((key) => ({ key })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(values, (value) => {
         const sets = [assignmentText({ name: 'a', value })];
         expect(applyOverrides({}, { sets }).value, sets[0]).to.deep.equal({ a: value });

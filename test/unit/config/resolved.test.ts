@@ -81,12 +81,12 @@ describe('toYaml', () => {
     expect(yaml).to.contain('plan: []').and.not.contain('probability');
   });
 
-  it('preserves doubles and fractions exactly @slow', () => {
+  it('preserves doubles and fractions exactly @slow', async () => {
     const config = load(DRAWN_INPUTS);
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
     const fraction = fc.tuple(fc.bigInt(), fc.bigInt({ min: 1n })).map(([n, d]) => `${n}/${d}`);
     const inputs = fc.array(fc.oneof(number, fraction), { minLength: 4, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, fc.maxSafeNat(), (values, seed) => {
         const yaml = toYaml(config, { seed, inputs: values, crashes: [], schedule: [] });
         expect(inputsOf(load(yaml))).to.deep.equal(values);

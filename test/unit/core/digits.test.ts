@@ -4,9 +4,9 @@ import { describe, it } from 'mocha';
 import { smallestDistance, decimalsFor, digitsFor } from '../../../pkg/core/digits.ts';
 
 describe('display precision', () => {
-  it('uses enough digits to distinguish two numbers a given distance apart', () => {
+  it('uses enough digits to distinguish two numbers a given distance apart', async () => {
     const power = fc.integer({ min: -6, max: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         power,
         fc.double({ min: 1, max: 9.99, noNaN: true }),

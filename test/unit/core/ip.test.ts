@@ -35,11 +35,11 @@ describe('isIp', () => {
     });
   }
 
-  it('agrees with net.isIP on random address-like strings', () => {
+  it('agrees with net.isIP on random address-like strings', async () => {
     const part = fc.constantFrom('0', '1', '12', '255', '256', 'f', 'ffff', '.', ':', '::');
     const texts = fc.array(part, { maxLength: 17 }).map((parts) => parts.join(''));
     const addresses = fc.oneof(texts, fc.ipV4(), fc.ipV6(), fc.ipV4Extended());
-    fc.assert(
+    await fc.assert(
       fc.property(addresses, (text) => isIp(text) === (isIP(text) !== 0)),
       {
         numRuns: 5000,

@@ -9,8 +9,8 @@ const mapping = fc
   .map((keys) => ({ map: Object.fromEntries(keys.map((key) => [key, 1])) }));
 
 describe('object key order', () => {
-  it('survives a snapshot and a patch', () => {
-    fc.assert(
+  it('survives a snapshot and a patch', async () => {
+    await fc.assert(
       fc.property(mapping, mapping, (before, after) => {
         const snapshot = sharingParts(after, before);
         expect(JSON.stringify(snapshot)).to.equal(JSON.stringify(after));

@@ -4,9 +4,9 @@ import { describe, it } from 'mocha';
 import { LineSplitter } from '../../../pkg/core/line-splitter.ts';
 
 describe('a line splitter', () => {
-  it('produces the same lines regardless of chunk boundaries', () => {
+  it('produces the same lines regardless of chunk boundaries', async () => {
     const chunk = fc.array(fc.constantFrom('a', ' ', '\r', '\n')).map((each) => each.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(chunk), (chunks) => {
         const lines: string[] = [];
         const splitter = new LineSplitter((line) => lines.push(line));

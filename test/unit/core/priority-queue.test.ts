@@ -4,8 +4,8 @@ import { describe, it } from 'mocha';
 import { PriorityQueue } from '../../../pkg/core/priority-queue.ts';
 
 describe('a priority queue', () => {
-  it('pops items in priority order, and breaks ties by insertion order', () => {
-    fc.assert(
+  it('pops items in priority order, and breaks ties by insertion order', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.nat(9), fc.nat(999)), { maxLength: 200, size: 'max' }),
         (numbers) => {

@@ -22,8 +22,8 @@ describe('exact sums', () => {
     expect(exactSum([1, Infinity])).to.deep.equal(Number.NaN);
   });
 
-  it("don't depend on order, and are exactly 0 when the values cancel", () => {
-    fc.assert(
+  it("don't depend on order, and are exactly 0 when the values cancel", async () => {
+    await fc.assert(
       fc.property(fc.array(finite, { minLength: 1, maxLength: 12 }), (values) => {
         expect(exactSum(values)).to.equal(exactSum(values.toReversed()));
         expect(exactSum([...values, ...values.map((value) => -value)])).to.equal(0);
@@ -32,13 +32,13 @@ describe('exact sums', () => {
     );
   });
 
-  it('are the doubles nearest to the exact fractions', () => {
+  it('are the doubles nearest to the exact fractions', async () => {
     // Small multiples of a few powers of two often land exactly between two doubles.
     const coarse = fc
       .tuple(fc.integer({ min: -9, max: 9 }), fc.constantFrom(0, -52, -53, -54, -106))
       .map(([n, e]) => n * 2 ** e);
     const value = fc.oneof(coarse, fc.double({ min: -1e9, max: 1e9, noNaN: true }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(value, { minLength: 1, maxLength: 9 }), (values) => {
         const sum = values.map((one) => fromNumber(one)).reduce(add);
         expect(exactSum(values)).to.equal(toNumber(sum));
@@ -50,8 +50,8 @@ describe('exact sums', () => {
     );
   });
 
-  it('give a mean that lies between the smallest and the largest value', () => {
-    fc.assert(
+  it('give a mean that lies between the smallest and the largest value', async () => {
+    await fc.assert(
       fc.property(fc.array(finite, { minLength: 1, maxLength: 12 }), (values) => {
         expect(exactMean(values)).within(Math.min(...values), Math.max(...values));
         expect(exactMean(values.map(() => values[0]!))).to.equal(values[0]! + 0);

@@ -29,8 +29,8 @@ describe('fraction()', () => {
 });
 
 describe('rational arithmetic', () => {
-  it('obeys the field axioms and keeps results in lowest terms', () => {
-    fc.assert(
+  it('obeys the field axioms and keeps results in lowest terms', async () => {
+    await fc.assert(
       fc.property(anyRational, anyRational, anyRational, (a, b, c) => {
         expect(q.add(a, b)).to.deep.equal(q.add(b, a));
         expect(q.add(q.add(a, b), c)).to.deep.equal(q.add(a, q.add(b, c)));
@@ -108,8 +108,8 @@ describe('fromText', () => {
     expect(q.fromText(halves)).to.not.equal(undefined);
   });
 
-  it('reads back what toText wrote', () => {
-    fc.assert(
+  it('reads back what toText wrote', async () => {
+    await fc.assert(
       fc.property(anyRational, (value) => {
         expect(q.fromText(q.toText(value))).to.deep.equal(value);
       }),
@@ -138,8 +138,8 @@ describe('normalizeNumberText', () => {
 });
 
 describe('toNumber', () => {
-  it('round-trips any finite double', () => {
-    fc.assert(
+  it('round-trips any finite double', async () => {
+    await fc.assert(
       fc.property(finite, (value) => {
         expect(q.toNumber(q.fromNumber(value))).to.equal(value === 0 ? 0 : value);
       }),
@@ -147,9 +147,9 @@ describe('toNumber', () => {
     );
   });
 
-  it('rounds the same way as floating-point division', () => {
+  it('rounds the same way as floating-point division', async () => {
     const integer = fc.maxSafeInteger();
-    fc.assert(
+    await fc.assert(
       fc.property(integer, integer, (n, d) => {
         fc.pre(d !== 0);
         expect(q.toNumber(q.fraction(BigInt(n), BigInt(d)))).to.equal(n / d === 0 ? 0 : n / d);
@@ -158,9 +158,9 @@ describe('toNumber', () => {
     );
   });
 
-  it('rounds decimals the same way as Number() across the whole range of doubles', () => {
+  it('rounds decimals the same way as Number() across the whole range of doubles', async () => {
     const digits = fc.bigInt(1n, 10n ** 40n);
-    fc.assert(
+    await fc.assert(
       fc.property(digits, fc.integer({ min: -370, max: 280 }), (mantissa, exponent) => {
         const text = `${mantissa}e${exponent}`;
         expect(q.toNumber(read(text))).to.equal(Number(text));

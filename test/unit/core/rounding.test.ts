@@ -19,11 +19,11 @@ describe('number formatting', () => {
     ).to.deep.equal(['0.4432', '1235', '0', '-0.5', '0.00014', '1e9', '1e-12']);
   });
 
-  it('rounds distances up, so that it never understates them', () => {
+  it('rounds distances up, so that it never understates them', async () => {
     expect(
       [0.000131, 0.00013, 0.96, 0.995, 99.1, 0].map((value) => formatRoundedUp(value)),
     ).to.deep.equal(['0.00014', '0.00013', '0.96', '1', '100', '0']);
-    fc.assert(
+    await fc.assert(
       fc.property(positive, (value) => {
         expect(Number(formatRoundedUp(value))).to.be.at.least(value * (1 - 1e-9));
         expect(Number(formatRoundedUp(value))).to.be.at.most(value * 1.11);
@@ -31,11 +31,11 @@ describe('number formatting', () => {
     );
   });
 
-  it('summarizes a range with a short number that lies within it', () => {
+  it('summarizes a range with a short number that lies within it', async () => {
     expect(shortestBetween(0.44312, 0.44326)).to.equal('0.4432');
     expect(shortestBetween(0.5, 0.5)).to.equal('0.5');
     expect(shortestBetween(-1, 2)).to.equal('0.5');
-    fc.assert(
+    await fc.assert(
       fc.property(any, any, (a, b) => {
         const [low, high] = [Math.min(a, b), Math.max(a, b)];
         const named = Number(shortestBetween(low, high));

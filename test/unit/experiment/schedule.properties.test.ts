@@ -62,18 +62,21 @@ const experiments = fc
   }));
 
 /** Calls `hold` with many valid experiments. */
-function forValid(runs: number, hold: (config: AgreementConfig, seed: number) => void): void {
+async function forValid(
+  runs: number,
+  hold: (config: AgreementConfig, seed: number) => void,
+): Promise<void> {
   const property = fc.property(experiments, fc.nat(), (data, seed) => {
     const { experiment } = validate(data);
     fc.pre(experiment?.experiment === 'agreement');
     hold({ ...experiment, name: 'drawn' }, seed);
   });
-  fc.assert(property, { numRuns: runs });
+  await fc.assert(property, { numRuns: runs });
 }
 
 describe('every valid experiment with a schedule', () => {
-  it('has at most f permanently faulty nodes, each with only one kind of fault @slow', () => {
-    forValid(200, (config, seed) => {
+  it('has at most f permanently faulty nodes, each with only one kind of fault @slow', async () => {
+    await forValid(200, (config, seed) => {
       const { setup, schedule } = planRun(config, seed);
       // The schedule may crash the same node more than once, so deduplicate the crashed nodes before counting them.
       const killed = schedule.filter(({ action }) => action.kind === 'crash');
@@ -91,8 +94,8 @@ describe('every valid experiment with a schedule', () => {
     });
   });
 
-  it('produces the same plan after its resolved configuration is saved and reloaded @slow', () => {
-    forValid(50, (config, seed) => {
+  it('produces the same plan after its resolved configuration is saved and reloaded @slow', async () => {
+    await forValid(50, (config, seed) => {
       const plan = planRun(config, seed);
       const drawn = drawsOf(plan);
       const again = agreementConfig({ file: 'other.yaml', text: toYaml(config, drawn) });

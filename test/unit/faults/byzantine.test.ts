@@ -145,7 +145,7 @@ describe('a Byzantine node', () => {
     expect(new Set(claims(1).map((line) => line.split(' ')[2])).size).to.equal(3);
   });
 
-  it('preserves the recipient, kind, round, and order of messages when it forges values', () => {
+  it('preserves the recipient, kind, round, and order of messages when it forges values', async () => {
     const event: fc.Arbitrary<Event<Message>> = fc.oneof(
       fc.constant(START),
       fc.constant({ kind: 'timer', timer: 'round' } as const),
@@ -162,7 +162,7 @@ describe('a Byzantine node', () => {
           body: { kind, round, value: number },
         })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(event, { maxLength: 30 }),
         fc.constantFrom(...ONE_FOR_ONE),

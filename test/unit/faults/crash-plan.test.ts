@@ -71,8 +71,8 @@ describe('randomCrashPlan', () => {
     }
   });
 
-  it('sets afterSends to a positive integer for any probability', () => {
-    fc.assert(
+  it('sets afterSends to a positive integer for any probability', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(),
         fc.double({ min: 0, max: 1, noNaN: true }),

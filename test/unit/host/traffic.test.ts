@@ -45,13 +45,13 @@ describe('TrafficCounter', () => {
 });
 
 describe('a host with link faults', () => {
-  it('counts each sent message as either transmitted or dropped, in total and per peer', () => {
+  it('counts each sent message as either transmitted or dropped, in total and per peer', async () => {
     const share = fc.double({ min: 0, max: 1, noNaN: true });
     const sends = fc.array(
       fc.record({ to: fc.constantFrom(...PEERS), kind: fc.constantFrom('value', 'again') }),
       { maxLength: 60 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sends, share, share, share, fc.nat(), (plan, loss, duplicate, reorder, seed) => {
         const transport = new FakeTransport<{ kind: string }>();
         const delay = { kind: 'uniform', min: 0, max: 5 } as const;

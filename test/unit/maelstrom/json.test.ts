@@ -61,8 +61,8 @@ describe('the Maelstrom JSON codec', () => {
     expect(parseJson(JSON.stringify(value))).to.deep.equal(value);
   });
 
-  it('round-trips arbitrary values', () => {
-    fc.assert(
+  it('round-trips arbitrary values', async () => {
+    await fc.assert(
       fc.property(values, fc.constantFrom(undefined, 2), (value, indent) => {
         expect(parseJson(jsonText(value, indent))).to.deep.equal(value);
         expect(jsonText(parseWithDoubles(jsonText(value)))).to.equal(jsonText(value));

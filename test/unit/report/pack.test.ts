@@ -26,8 +26,8 @@ const message = fc.record({
 });
 
 describe('a packed report page', () => {
-  it('unpacks to the original page for arbitrary messages', () => {
-    fc.assert(
+  it('unpacks to the original page for arbitrary messages', async () => {
+    await fc.assert(
       fc.property(fc.array(message), (all) => {
         let now = 0;
         const sent = all.map(({ pause }) => (now += pause));

@@ -23,11 +23,11 @@ const tryDecode = (bytes: Uint8Array): unknown => {
 };
 
 describe('codec', () => {
-  it('knows the size of any JSON value without encoding all of it', () => {
+  it('knows the size of any JSON value without encoding all of it', async () => {
     const key = fc.oneof(fc.string({ maxLength: 40 }), fc.constantFrom('toJSON', 'é', '\uD800'));
     const json = fc.oneof(fc.jsonValue(), fc.integer({ min: -300, max: 300 }), fc.constant(-0));
     const sized = { size: 'max', maxKeys: 20, maxLength: 20 } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(json, fc.array(json, sized), fc.dictionary(key, json, sized)),
         (value) => {
@@ -41,7 +41,7 @@ describe('codec', () => {
       expect(sizeIfJson({ é: [other] })).to.deep.equal(Number.NaN);
   });
 
-  it('round-trips numbers exactly, including -0, NaN, and infinities', () => {
+  it('round-trips numbers exactly, including -0, NaN, and infinities', async () => {
     const numbers = [
       [0, -0, 1, -1, 0.1, -0.1, 127, 128, 255, 256, 65535, 65536, -32, -33, -128, -129, -32769],
       [2 ** 31, -(2 ** 31), 2 ** 32, 2 ** 32 - 1, 2 ** 53, -(2 ** 53), 2 ** 64, 1e300],
@@ -52,15 +52,15 @@ describe('codec', () => {
       expect(Object.is(roundTrip(number), number), String(number)).to.equal(true);
       expect(roundTrip({ a: [{ b: number }] })).to.deep.equal({ a: [{ b: number }] });
     }
-    fc.assert(fc.property(fc.double(), (number) => Object.is(roundTrip(number), number)));
+    await fc.assert(fc.property(fc.double(), (number) => Object.is(roundTrip(number), number)));
   });
 
-  it('round-trips BigInts of any size', () => {
+  it('round-trips BigInts of any size', async () => {
     const bigs = [0n, 2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), 2n ** 64n];
     const huge = [-(2n ** 63n) - 1n, 10n ** 400n, -(10n ** 400n), 7n ** 9000n];
     for (const big of [...bigs, ...huge]) expect(roundTrip(big)).to.equal(big);
-    fc.assert(fc.property(fc.bigInt(), (big) => roundTrip([big, { big }]) !== undefined));
-    fc.assert(fc.property(fc.bigInt(), (big) => roundTrip(big) === big));
+    await fc.assert(fc.property(fc.bigInt(), (big) => roundTrip([big, { big }]) !== undefined));
+    await fc.assert(fc.property(fc.bigInt(), (big) => roundTrip(big) === big));
   });
 
   it('preserves U+FEFF at the start or end of a string', () => {
@@ -72,7 +72,7 @@ describe('codec', () => {
     }
   });
 
-  it('round-trips arbitrary plain values at any buffer offset', () => {
+  it('round-trips arbitrary plain values at any buffer offset', async () => {
     const value = fc.letrec((tie) => ({
       tree: fc.oneof(
         { depthSize: 'small' },
@@ -88,7 +88,7 @@ describe('codec', () => {
         ),
       ),
     })).tree;
-    fc.assert(
+    await fc.assert(
       fc.property(value, fc.nat(500), (body, before) => {
         expect(roundTrip(body, before)).to.deep.equal(body);
       }),
@@ -186,8 +186,8 @@ describe('codec', () => {
     expect('polluted' in decoded).to.equal(false);
   });
 
-  it('throws only ERR_BAD_PAYLOAD on random bytes and still works afterward', () => {
-    fc.assert(
+  it('throws only ERR_BAD_PAYLOAD on random bytes and still works afterward', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), (garbage) => {
         const result = tryDecode(garbage);
         if (result instanceof Error) expect(errorCode(result)).to.equal('ERR_BAD_PAYLOAD');

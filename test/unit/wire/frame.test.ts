@@ -53,7 +53,7 @@ function cut(bytes: Uint8Array, lengths: readonly number[]): Uint8Array[] {
 }
 
 describe('FrameDecoder', () => {
-  it('decodes arbitrary frames regardless of chunk boundaries', () => {
+  it('decodes arbitrary frames regardless of chunk boundaries', async () => {
     const property = fc.property(
       fc.array(arbitraryFrame, { maxLength: 20 }),
       fc.array(fc.integer({ min: 0, max: 400 }), { maxLength: 40 }),
@@ -61,7 +61,7 @@ describe('FrameDecoder', () => {
         expect(read(cut(written(frames), lengths))).to.deep.equal(frames);
       },
     );
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it('decodes frames that are split at any byte', () => {

@@ -83,10 +83,10 @@ describe('a schema', () => {
 });
 
 describe('tryParse', () => {
-  it('returns the parsed value for valid data and undefined for malformed data', () => {
+  it('returns the parsed value for valid data and undefined for malformed data', async () => {
     const parse = tryParse(message);
     expect(parse(PUT)).to.deep.equal(PUT);
-    fc.assert(fc.property(fc.anything(), (value) => parse(value) === undefined));
+    await fc.assert(fc.property(fc.anything(), (value) => parse(value) === undefined));
   });
 
   it("rethrows errors that aren't validation errors", () => {

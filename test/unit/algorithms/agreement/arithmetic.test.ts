@@ -15,18 +15,18 @@ const sortedDoubles = fc
   .map((values) => values.toSorted(float.compare));
 
 describe('floating-point arithmetic', () => {
-  it('returns the exact mean of equal values, unlike a naive mean', () => {
+  it('returns the exact mean of equal values, unlike a naive mean', async () => {
     expect((0.1 + 0.1 + 0.1) / 3).to.be.above(0.1);
     expect(float.mean([0.1, 0.1, 0.1])).to.equal(0.1);
-    fc.assert(
+    await fc.assert(
       fc.property(finite, fc.integer({ min: 1, max: 50 }), (value, count) => {
         expect(float.mean(Array.from({ length: count }, () => value)) === value).to.equal(true);
       }),
     );
   });
 
-  it('keeps the mean and midpoint within the input range, even near the largest double', () => {
-    fc.assert(
+  it('keeps the mean and midpoint within the input range, even near the largest double', async () => {
+    await fc.assert(
       fc.property(sortedDoubles, (values) => {
         const [low, high] = [values[0]!, values.at(-1)!];
         for (const result of [float.mean(values), float.midpoint(low, high)]) {
@@ -53,12 +53,12 @@ describe('floating-point arithmetic', () => {
     expect(float.midpoint(1, 1 + Number.EPSILON)).to.be.within(1, 1 + Number.EPSILON);
   });
 
-  it('computes the mean to within the rounding error bound', () => {
+  it('computes the mean to within the rounding error bound', async () => {
     const unit = fc.array(fc.double({ min: 1, max: 2, noNaN: true }), {
       minLength: 1,
       maxLength: 16,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(unit, (values) => {
         const sorted = values.toSorted(float.compare);
         const exact = rational.mean(sorted.map(fromNumber));

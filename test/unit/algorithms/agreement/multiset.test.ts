@@ -52,8 +52,8 @@ describe('selectEvery', () => {
     expect([selectedCount(5, 0), selectedCount(0, 2)]).to.deep.equal([5, 0]);
   });
 
-  it('returns as many values as selectedCount() predicts', () => {
-    fc.assert(
+  it('returns as many values as selectedCount() predicts', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: 60 }), fc.nat({ max: 20 }), (m, k) => {
         const values = Array.from({ length: m }, (_, index) => index);
         expect(selectEvery(values, k)).to.have.length(selectedCount(m, k));

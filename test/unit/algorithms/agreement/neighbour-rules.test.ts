@@ -57,7 +57,7 @@ describe('neighbor rules', () => {
     }
   });
 
-  it('stay within the honest range despite f Byzantine neighbors, and ignore arrival order', () => {
+  it('stay within the honest range despite f Byzantine neighbors, and ignore arrival order', async () => {
     const value = fc.integer({ min: -5, max: 5 });
     const anything = fc.record({
       rule: fc.constantFrom<NeighbourRuleName>('w-msr', 'iabc'),
@@ -66,7 +66,7 @@ describe('neighbor rules', () => {
       lies: fc.array(fc.constantFrom(-1e9, -1, 0, 1, 1e9), { maxLength: 3 }),
       more: fc.nat({ max: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anything, ({ rule, own, honest, lies, more }) => {
         const others = [...honest, ...lies];
         const f = lies.length + more;

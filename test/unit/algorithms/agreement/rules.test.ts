@@ -139,8 +139,8 @@ describe('nextValue', () => {
     expect(() => nextValue(float, given, [], false)).to.throw(InvariantError);
   });
 
-  it('stays within the range of the values that survive trimming (rational arithmetic)', () => {
-    fc.assert(
+  it('stays within the range of the values that survive trimming (rational arithmetic)', async () => {
+    await fc.assert(
       fc.property(anySetting, values, fc.boolean(), (given, received, estimating) => {
         const result = next(given, received, estimating);
         const sorted = received.toSorted(compare);
@@ -153,12 +153,12 @@ describe('nextValue', () => {
     );
   });
 
-  it('stays within the range of the values that survive trimming (floating-point arithmetic)', () => {
+  it('stays within the range of the values that survive trimming (floating-point arithmetic)', async () => {
     const doubles = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
       minLength: 1,
       maxLength: 14,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anySetting, doubles, (given, received) => {
         const result = nextValue(float, given, received, false);
         const sorted = received.toSorted(float.compare);
@@ -170,8 +170,8 @@ describe('nextValue', () => {
     );
   });
 
-  it('never decreases when an input value increases', () => {
-    fc.assert(
+  it('never decreases when an input value increases', async () => {
+    await fc.assert(
       fc.property(anySetting, values, value, fc.nat(), (given, received, rise, where) => {
         const index = where % received.length;
         const higher = max(received[index]!, rise);
@@ -182,8 +182,8 @@ describe('nextValue', () => {
     );
   });
 
-  it('commutes with translation and positive scaling', () => {
-    fc.assert(
+  it('commutes with translation and positive scaling', async () => {
+    await fc.assert(
       fc.property(anySetting, values, value, value, (given, received, shift, factor) => {
         fc.pre(factor.n > 0n);
         const map = (x: Rational): Rational => add(mul(x, factor), shift);
@@ -193,28 +193,33 @@ describe('nextValue', () => {
     );
   });
 
-  it('returns a bit-identical result for any order of the values', () => {
+  it('returns a bit-identical result for any order of the values', async () => {
     const doubles = fc.array(
       fc.oneof(fc.double({ noNaN: true, noDefaultInfinity: true }), fc.constantFrom(0, -0)),
       { minLength: 1, maxLength: 10 },
     );
-    fc.assert(
-      fc.property(anySetting, doubles, fc.infiniteStream(fc.nat()), (given, received, keys) => {
-        const shuffled = received
-          .map((item) => ({ item, key: keys.next().value }))
-          .toSorted((a, b) => a.key - b.key)
-          .map(({ item }) => item);
-        const [one, other] = [received, shuffled].map((list) =>
-          nextValue(float, given, list, false),
-        );
-        expect(Object.is(one, other)).to.equal(true);
-      }),
+    await fc.assert(
+      fc.property(
+        anySetting,
+        doubles,
+        fc.iterator(fc.nat(), { minLength: 10 }),
+        (given, received, keys) => {
+          const shuffled = received
+            .map((item) => ({ item, key: keys.next().value! }))
+            .toSorted((a, b) => a.key - b.key)
+            .map(({ item }) => item);
+          const [one, other] = [received, shuffled].map((list) =>
+            nextValue(float, given, list, false),
+          );
+          expect(Object.is(one, other)).to.equal(true);
+        },
+      ),
       { numRuns: 500 },
     );
   });
 
-  it('changes by at most spread / selectedCount() when k inputs change and the rule is "select" with step k', () => {
-    fc.assert(
+  it('changes by at most spread / selectedCount() when k inputs change and the rule is "select" with step k', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom<readonly [Model, number]>(
           ['async-crash', 2],

@@ -73,8 +73,8 @@ describe('faultTolerantMidpoint', () => {
     );
   });
 
-  it('stays in the honest range and halves the spread, apart from clock reading errors', () => {
-    fc.assert(
+  it('stays in the honest range and halves the spread, apart from clock reading errors', async () => {
+    await fc.assert(
       fc.property(scene, ({ f, truth, views }) => {
         const [low, high] = [Math.min(...truth), Math.max(...truth)];
         const [a, b] = views.map(({ errors, lies }) =>

@@ -8,8 +8,8 @@ import { samplePeers } from '../../../../pkg/algorithms/gossip/fan-out.ts';
 const idsOf = (n: number) => Array.from({ length: n }, (_, index) => nodeId(`n${index + 1}`));
 
 describe('samplePeers', () => {
-  it('returns the requested number of distinct peers (or all that are available), never including the caller', () => {
-    fc.assert(
+  it('returns the requested number of distinct peers (or all that are available), never including the caller', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 40 }),
         fc.integer({ min: 0, max: 45 }),

@@ -28,8 +28,8 @@ describe('fanOutOf', () => {
     });
   }
 
-  it('keeps the theoretical probability of missing a node within the requested limit', () => {
-    fc.assert(
+  it('keeps the theoretical probability of missing a node within the requested limit', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 50, max: 100_000 }),
         fc.double({ min: 1e-6, max: 0.5, noNaN: true }),

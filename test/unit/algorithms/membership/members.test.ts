@@ -21,8 +21,8 @@ const record = fc.tuple(
 );
 
 describe('MemberTable', () => {
-  it('computes its checksum only from live members and their incarnations', () => {
-    fc.assert(
+  it('computes its checksum only from live members and their incarnations', async () => {
+    await fc.assert(
       fc.property(fc.array(record, { maxLength: 30 }), (records) => {
         const members = new MemberTable(idOf(0), member('alive'));
         for (const [index, state, incarnation] of records) {

@@ -78,7 +78,7 @@ describe('parseMembershipMessage', () => {
     });
   }
 
-  it("doesn't throw on arbitrary input", () => {
+  it("doesn't throw on arbitrary input", async () => {
     const anything = fc.anything();
     const almost = fc.record({
       kind: fc.constantFrom(...MESSAGES.map(({ kind }) => kind)),
@@ -88,7 +88,7 @@ describe('parseMembershipMessage', () => {
       me: fc.oneof(fc.constant(ME), anything),
       updates: fc.oneof(fc.array(fc.oneof(fc.constant(UPDATE), anything)), anything),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(anything, almost), (body) => {
         parseMembershipMessage(body);
       }),

@@ -75,13 +75,13 @@ describe('the topology builder', () => {
     }
   });
 
-  it('builds random graphs that are undirected, simple, and reproducible from the seed', () => {
+  it('builds random graphs that are undirected, simple, and reproducible from the seed', async () => {
     const sizes = fc.record({
       n: fc.integer({ min: 4, max: 14 }),
       degree: fc.integer({ min: 1, max: 6 }),
       seed: fc.nat(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, ({ n, degree, seed }) => {
         const specs: readonly TopologySpec[] = [
           { kind: 'random-regular', degree, seed },

@@ -27,9 +27,9 @@ const anyGraph: fc.Arbitrary<Graph> = fc
   );
 
 describe('cutAtAnySize', () => {
-  it('agrees with an exhaustive search for a cut whenever it gives a definite answer', () => {
+  it('agrees with an exhaustive search for a cut whenever it gives a definite answer', async () => {
     const said = { none: 0, cut: 0, nothing: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(anyGraph, fc.integer({ min: 0, max: 2 }), (graph, f) => {
         const found = cutAtAnySize(graph, f);
         if (found === undefined) {

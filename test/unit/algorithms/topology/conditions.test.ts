@@ -66,8 +66,8 @@ describe('robustness', () => {
     expect(robustness(buildTopology({ kind: 'edges', edges: [] }, 3)), 'no edges').to.equal(0);
   });
 
-  it('matches a brute-force check of the definition on every pair of sets @slow', () => {
-    fc.assert(
+  it('matches a brute-force check of the definition on every pair of sets @slow', async () => {
+    await fc.assert(
       fc.property(anyGraph(6), fc.integer({ min: 1, max: 4 }), (graph, r) => {
         for (let s = 1; s <= graph.length; s++) {
           expect(robustnessCut(graph, r, s) === undefined).to.equal(isRobust(graph, r, s));
@@ -121,8 +121,8 @@ describe('the IABC graph condition', () => {
     }
   });
 
-  it("matches a brute-force check of the paper's definition on every partition", () => {
-    fc.assert(
+  it("matches a brute-force check of the paper's definition on every partition", async () => {
+    await fc.assert(
       fc.property(anyGraph(6), fc.constantFrom(0, 1, 1, 2), fc.boolean(), (graph, f, sync) => {
         const threshold = sync ? f + 1 : 2 * f + 1;
         const cut = iabcCut(graph, f, threshold);

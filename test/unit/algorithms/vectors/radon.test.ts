@@ -41,8 +41,8 @@ describe('radonPoint', () => {
     expect(text(radonPoint([ints(0, 0), ints(9, 0), ints(0, 9), ints(2, 3)]))).to.equal('2,3');
   });
 
-  it('returns a point that stays in the convex hull when any one of the d + 2 input points is removed', () => {
-    fc.assert(fc.property(pointsOf(2), (points) => isSafe(radonPoint(points), points)));
+  it('returns a point that stays in the convex hull when any one of the d + 2 input points is removed', async () => {
+    await fc.assert(fc.property(pointsOf(2), (points) => isSafe(radonPoint(points), points)));
   });
 });
 
@@ -52,8 +52,8 @@ describe('safePoints', () => {
     expect(safePoints([ints(0, 0), ints(1, 1), ints(2, 2)])).to.deep.equal([]);
   });
 
-  it('returns the same distinct, safe points regardless of input order @slow', () => {
-    fc.assert(
+  it('returns the same distinct, safe points regardless of input order @slow', async () => {
+    await fc.assert(
       fc.property(pointsOf(4), (points) => {
         const found = safePoints(points);
         expect(safePoints(points.toReversed()).map(text)).to.deep.equal(found.map(text));
@@ -64,8 +64,8 @@ describe('safePoints', () => {
     );
   });
 
-  it('returns overlapping results for two sets that share d + 2 points', () => {
-    fc.assert(
+  it('returns overlapping results for two sets that share d + 2 points', async () => {
+    await fc.assert(
       fc.property(pointsOf(4), (points) => {
         // Build two sets from the same d + 2 shared points, adding a different extra point to each.
         const [left, right, ...shared] = points;
@@ -79,8 +79,8 @@ describe('safePoints', () => {
 });
 
 describe('Byzantine-tolerant vector rules', () => {
-  it("stay in the honest points' convex hull (safe-area) or bounding box (trimmed-midpoint) @slow", () => {
-    fc.assert(
+  it("stay in the honest points' convex hull (safe-area) or bounding box (trimmed-midpoint) @slow", async () => {
+    await fc.assert(
       fc.property(pointsOf(4), fc.integer({ min: -999, max: 999 }), ([own = [], ...rest], lie) => {
         const honest = [own, ...rest];
         const heard = [...honest, own.map(() => fraction(BigInt(lie)))];
@@ -105,11 +105,11 @@ describe('Byzantine-tolerant vector rules', () => {
 });
 
 describe('the safe-area grid', () => {
-  it('snaps a coordinate to the nearest multiple of its step', () => {
+  it('snaps a coordinate to the nearest multiple of its step', async () => {
     const step = fraction(1n, 4n);
     const moved = snapToGrid([fraction(3n, 8n), fraction(-3n, 8n), fraction(-1n, 9n), ZERO], step);
     expect(moved.map(toText)).to.deep.equal(['1/2', '-1/4', '0', '0']);
-    fc.assert(
+    await fc.assert(
       fc.property(coordinate, (value) => {
         const [near = ZERO] = snapToGrid([value], step);
         const apart = sub(near, value);

@@ -60,8 +60,8 @@ describe('wrap()', () => {
     });
   }
 
-  it('keeps all non-whitespace characters and stays within the width', () => {
-    fc.assert(
+  it('keeps all non-whitespace characters and stays within the width', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ maxLength: 200 }),
         fc.integer({ min: 10, max: 50 }),

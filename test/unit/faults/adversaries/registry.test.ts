@@ -43,11 +43,11 @@ describe('the split-brain strategy', () => {
     expect(claims).to.deep.equal([[value(10)], [value(10)], [value(0)], [value(0)]]);
   });
 
-  it('compares fractions exactly when it assigns nodes to sides', () => {
+  it('compares fractions exactly when it assigns nodes to sides', async () => {
     const number = fc
       .tuple(fc.bigInt(-50n, 50n), fc.bigInt(1n, 9n))
       .map(([top, bottom]) => fraction(top, bottom));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(number, { minLength: 1, maxLength: 8 }), (values) => {
         const sorted = values.toSorted(compare);
         const [min, max] = [sorted[0]!, sorted.at(-1)!];
@@ -113,9 +113,9 @@ describe('a Byzantine node that forges its value', () => {
     }
   });
 
-  it('always sends a finite number, even when the honest values are huge (random)', () => {
+  it('always sends a finite number, even when the honest values are huge (random)', async () => {
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(number, { maxLength: 5 }), fc.nat(), (values, seed) =>
         Number.isFinite(forgedValueFor('random', values, n(1), seed)),
       ),

@@ -79,17 +79,17 @@ function within(a: Point, b: Point, x: Point): boolean {
 }
 
 describe('hullProof', () => {
-  it('returns a valid proof in one to four dimensions', () => {
+  it('returns a valid proof in one to four dimensions', async () => {
     const question = fc.integer({ min: 1, max: 4 }).chain((d) => questionOf(d, 16));
-    fc.assert(
+    await fc.assert(
       fc.property(question, ([points, x]) => demandProof(points, x, hullProof(points, x))),
       { numRuns: 400 },
     );
   });
 
-  it('agrees with a brute-force triangle test in two dimensions', () => {
+  it('agrees with a brute-force triangle test in two dimensions', async () => {
     const tally = { inside: 0, outside: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(questionOf(2, 6), ([points, x]) => {
         const { inside } = hullProof(points, x);
         tally[inside ? 'inside' : 'outside'] += 1;
@@ -100,7 +100,7 @@ describe('hullProof', () => {
     expect(Math.min(tally.inside, tally.outside)).to.be.above(50);
   });
 
-  it('places every convex combination inside the hull, even with flat hulls or duplicate points', () => {
+  it('places every convex combination inside the hull, even with flat hulls or duplicate points', async () => {
     const combined = fc.integer({ min: 2, max: 4 }).chain((d) =>
       fc
         .tuple(fc.array(pointOf(d), { minLength: 1, maxLength: 4 }), fc.integer({ min: 1, max: 4 }))
@@ -114,7 +114,7 @@ describe('hullProof', () => {
           ),
         ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(combined, ([points, parts]) => {
         const total = BigInt(parts.reduce((all, part) => all + part, 0));
         const x = (points[0] ?? []).map((_, i) =>

@@ -26,18 +26,14 @@ describe('surveyClocks', () => {
     const way = fc.double({ min: 0.01, max: 50, noNaN: true });
     const trips = fc.array(fc.tuple(way, way), { minLength: 1, maxLength: 5 });
     await fc.assert(
-      fc.asyncProperty(
-        fc.double({ min: -1e4, max: 1e4, noNaN: true }),
-        trips,
-        async (ahead, ways) => {
-          const found = (await surveyClocks([N1], master(ahead, ways))).get(N1)!;
-          expect(Math.abs(found.offsetMs - ahead)).at.most(found.errorMs + 1e-6);
-          const shortest = Math.min(...ways.map(([there, back]) => there + back));
-          // The survey stops early once the error is within 0.5 ms, so allow that much even if a later round trip would
-          // be shorter.
-          expect(found.errorMs).at.most(Math.max(0.5, shortest) + 1e-6);
-        },
-      ),
+      fc.property(fc.double({ min: -1e4, max: 1e4, noNaN: true }), trips, async (ahead, ways) => {
+        const found = (await surveyClocks([N1], master(ahead, ways))).get(N1)!;
+        expect(Math.abs(found.offsetMs - ahead)).at.most(found.errorMs + 1e-6);
+        const shortest = Math.min(...ways.map(([there, back]) => there + back));
+        // The survey stops early once the error is within 0.5 ms, so allow that much even if a later round trip would
+        // be shorter.
+        expect(found.errorMs).at.most(Math.max(0.5, shortest) + 1e-6);
+      }),
       { seed: 7 },
     );
   });

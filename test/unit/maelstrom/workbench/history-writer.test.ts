@@ -14,7 +14,7 @@ function heapUsed(): number {
 }
 
 describe('HistoryWriter', () => {
-  it('preserves each list that was read, whether or not it extends the previous read', () => {
+  it('preserves each list that was read, whether or not it extends the previous read', async () => {
     const element = fc.oneof(
       fc.integer({ min: 0, max: 9 }),
       fc.constant(2 ** 32),
@@ -28,7 +28,7 @@ describe('HistoryWriter', () => {
       fresh: fc.boolean(),
       more: fc.array(element, { minLength: 20, maxLength: 40 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(read, { maxLength: 12 }), (reads) => {
         const writer = new HistoryWriter();
         let last: (string | number | null)[] = [];

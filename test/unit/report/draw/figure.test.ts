@@ -69,8 +69,8 @@ const axis = fc.constantFrom<Axis>({ name: 'value' }, { name: 'value', logarithm
 describe('a line chart', () => {
   const figure = exampleFigure('lines');
 
-  it('renders arbitrary values without NaN or Infinity in the SVG @slow', () => {
-    fc.assert(
+  it('renders arbitrary values without NaN or Infinity in the SVG @slow', async () => {
+    await fc.assert(
       fc.property(fc.array(points, { maxLength: 4 }), axis, axis, (all, x, y) => {
         const series = all.map((own, variant): Series => {
           const intervals = own.map(
@@ -119,9 +119,9 @@ describe('a line chart', () => {
     }
   });
 
-  it("spaces labels so that they don't overlap", () => {
+  it("spaces labels so that they don't overlap", async () => {
     const wanted = fc.array(fc.double({ noNaN: true, min: 0, max: 300 }), { maxLength: 15 });
-    fc.assert(
+    await fc.assert(
       fc.property(wanted, (places) => {
         const placed = separateLabels(places, 16, [0, 300]).toSorted((a, b) => a - b);
         for (const [i, place] of placed.entries()) {

@@ -8,7 +8,7 @@ const WINDOW = 1024;
 const PEER = nodeId('n1');
 
 describe('duplicate call filtering', () => {
-  it('accepts each ID exactly once despite reordering and duplicates within the window', () => {
+  it('accepts each ID exactly once despite reordering and duplicates within the window', async () => {
     const arrivals = fc.integer({ min: 1, max: 300 }).chain((count) => {
       const ids = Array.from({ length: count }, (_, i) => i + 1);
       const more = fc.array(fc.constantFrom(...ids), { maxLength: 300 });
@@ -16,7 +16,7 @@ describe('duplicate call filtering', () => {
         fc.shuffledSubarray([...ids, ...extra], { minLength: count + extra.length }),
       );
     });
-    fc.assert(
+    await fc.assert(
       fc.property(arrivals, (ids) => {
         const served = new CallWindow();
         const taken = ids.filter((id) => served.accept(id));
@@ -25,8 +25,8 @@ describe('duplicate call filtering', () => {
     );
   });
 
-  it('accepts each ID at most once for any sequence of IDs', () => {
-    fc.assert(
+  it('accepts each ID at most once for any sequence of IDs', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(5000), { maxLength: 500 }), (ids) => {
         const served = new CallWindow();
         const taken = ids.filter((id) => served.accept(id));
@@ -48,11 +48,11 @@ describe('duplicate call filtering', () => {
     }
   });
 
-  it('behaves like an unbounded set when all IDs are within the window', () => {
+  it('behaves like an unbounded set when all IDs are within the window', async () => {
     const hops = fc.array(fc.record({ ahead: fc.nat(40), back: fc.nat(WINDOW - 1) }), {
       maxLength: 400,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(hops, (list) => {
         const served = new CallWindow();
         const seen = new Set<number>();

@@ -4,11 +4,11 @@ import { describe, it } from 'mocha';
 import { StateGraph } from '../../../../pkg/sim/explore/traps.ts';
 
 describe('StateGraph', () => {
-  it('finds the cyclic strongly connected components that have no outgoing edges', () => {
+  it('finds the cyclic strongly connected components that have no outgoing edges', async () => {
     // Generate outgoing edges for states 0 to 6. An edge can also lead to state 7, which represents an unexplored
     // state.
     const graphs = fc.array(fc.array(fc.nat(7), { maxLength: 2 }), { minLength: 7, maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, (edges) => {
         const reach = (from: number): readonly number[] => {
           const found = new Set(edges[from]);

@@ -43,8 +43,8 @@ describe('isBuiltInPrototype', () => {
 });
 
 describe('StateRecorder', () => {
-  it('gives the same record as a new recorder after any series of changes @slow', () => {
-    fc.assert(
+  it('gives the same record as a new recorder after any series of changes @slow', async () => {
+    await fc.assert(
       fc.property(fc.array(edit, { maxLength: 30, size: 'max' }), (edits) => {
         const [state, recorder] = [containers(), new StateRecorder()];
         for (const each of edits) {

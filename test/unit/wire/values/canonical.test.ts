@@ -95,7 +95,7 @@ describe('canonicalText', () => {
     expect(codeOf(() => canonicalText({ f: () => 1 }))).to.equal('ERR_CODE_REFUSED');
   });
 
-  it('is stable across serialization and agrees with isDeepStrictEqual @slow', () => {
+  it('is stable across serialization and agrees with isDeepStrictEqual @slow', async () => {
     const anything = fc.anything({
       values: [fc.nat(2), fc.constantFrom('a', '$', null, undefined, -0, 1n)],
       key: fc.constantFrom('a', 'b', '$'),
@@ -104,7 +104,7 @@ describe('canonicalText', () => {
       withSet: true,
       withNullPrototype: true,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anything, anything, (left, right) => {
         expect(canonicalText(deserialize(serialize(left)))).to.equal(canonicalText(left));
         expect(canonicalText(left) === canonicalText(right)).to.equal(

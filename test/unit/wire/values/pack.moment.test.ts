@@ -11,7 +11,7 @@ import { roundTripThroughFrame } from '../../../support/values.ts';
 const ANYTHING = fc.anything({ withDate: true, withMap: true, withSet: true, withBigInt: true });
 
 describe('packCopy', () => {
-  it('shares no objects with the original value', () => {
+  it('shares no objects with the original value', async () => {
     const property = fc.property(fc.array(ANYTHING), (items) => {
       const value = { items, again: items };
       const objects = new Set(objectsIn(value));
@@ -19,7 +19,7 @@ describe('packCopy', () => {
         for (const object of objectsIn(packed)) expect(objects.has(object)).to.equal(false);
       }
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('invokes a getter exactly once, regardless of the surrounding values', () => {

@@ -86,10 +86,10 @@ describe('object graph serialization', () => {
     }
   });
 
-  it('preserves the structure of arbitrary graphs @slow', () => {
+  it('preserves the structure of arbitrary graphs @slow', async () => {
     const edges = fc.array(fc.tuple(fc.nat(9), fc.nat(9)), { maxLength: 30 });
     const kinds = fc.array(fc.nat(4), { minLength: 10, maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(kinds, edges, (chosen, links) => {
         const value = graphOf(chosen, links);
         assertSameGraph(roundTripThroughString(value), value);

@@ -256,7 +256,7 @@ describe('value serialization', () => {
     withNullPrototype: true,
   });
 
-  it('round-trips arbitrary values through both JSON text and binary frames @slow', () => {
-    fc.assert(fc.property(anything, survives), { numRuns: 1000 });
+  it('round-trips arbitrary values through both JSON text and binary frames @slow', async () => {
+    await fc.assert(fc.property(anything, survives), { numRuns: 1000 });
   });
 });

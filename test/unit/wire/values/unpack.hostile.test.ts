@@ -176,7 +176,7 @@ describe('deserialization of untrusted input', () => {
   }));
   const table = fc.record({ $: fc.constant('graph'), v: fc.array(tree, { minLength: 1 }) });
 
-  it('either throws a LabError or returns a serializable value for random input @slow', () => {
+  it('either throws a LabError or returns a serializable value for random input @slow', async () => {
     let accepted = 0;
     const property = fc.property(fc.oneof(tree, table), (input) => {
       const text = JSON.stringify(input);
@@ -191,11 +191,11 @@ describe('deserialization of untrusted input', () => {
       expect(error?.code ?? 'ERR_BAD_VALUE').to.equal('ERR_BAD_VALUE');
     });
     const numRuns = quickOrLong(600, 2000);
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
     expect(accepted).to.be.within(numRuns / 10, 0.9 * numRuns);
   });
 
-  it('throws nothing but LabError when one value in a valid payload is replaced with random data', () => {
+  it('throws nothing but LabError when one value in a valid payload is replaced with random data', async () => {
     const shared = { x: [1] };
     const honest = {
       list: [shared, shared, undefined, -0, 7n, new Date(5), /a/g, Buffer.from('abcd')],
@@ -206,7 +206,7 @@ describe('deserialization of untrusted input', () => {
     const text = JSON.stringify(pack(honest));
     const spots = [...text.matchAll(/"(?:[^"\\]|\\.)*"(?!:)|-?\d+/g)];
     const spot = fc.nat(spots.length - 1);
-    fc.assert(
+    await fc.assert(
       fc.property(spot, tree, (at, replacement) => {
         const { index = 0, 0: old = '' } = spots[at] ?? {};
         const changed = `${text.slice(0, index)}${JSON.stringify(replacement)}${text.slice(index + old.length)}`;

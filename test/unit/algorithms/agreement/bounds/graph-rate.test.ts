@@ -37,14 +37,14 @@ describe('the proven convergence rate on a graph', () => {
     expect(provenGraphRate({ ...plan, rule: 'iabc' })).to.equal(undefined);
   });
 
-  it('gives the rounds needed to reach epsilon, rounded up to whole blocks, or undefined if over maxRounds @slow', () => {
+  it('gives the rounds needed to reach epsilon, rounded up to whole blocks, or undefined if over maxRounds @slow', async () => {
     const cases = fc.record({
       rounds: fc.integer({ min: 1, max: 4 }),
       factor: fc.constantFrom(fraction(1n, 2n), fraction(7n, 8n), fraction(99n, 100n)),
       epsilon: fc.constantFrom(fraction(1n), fraction(1n, 10n), fraction(1n, 1000n)),
       maxRounds: fc.integer({ min: 1, max: 800 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ({ rounds, factor, epsilon, maxRounds }) => {
         let [blocks, apart] = [0, ONE];
         while (compare(apart, epsilon) > 0 && (blocks + 1) * rounds <= maxRounds) {

@@ -78,9 +78,9 @@ const HALVES = ['0', '0.5', '0,0.5', '0.5,1', '1'];
 
 describe('EchoRound', () => {
   for (const { n, t } of SIZES) {
-    it(`terminates, halves the spread, and preserves validity with n = ${n} and t = ${t}`, () => {
+    it(`terminates, halves the spread, and preserves validity with n = ${n} and t = ${t}`, async () => {
       const seen = new Set<string>();
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.nat(),
           fc.array(fc.constantFrom(0, 1), { minLength: n - t, maxLength: n - t }),

@@ -78,8 +78,8 @@ describe('DelphiGrid', () => {
     expect(grid.weightsOf(ZERO).size).to.equal(18);
   });
 
-  it('keeps outputs within max(spread, rho_0) of the input range for any agreed weights @slow', () => {
-    fc.assert(
+  it('keeps outputs within max(spread, rho_0) of the input range for any agreed weights @slow', async () => {
+    await fc.assert(
       fc.property(fc.array(quarters, { minLength: 1, maxLength: 6 }), fc.nat(), (inputs, seed) => {
         const sorted = inputs.toSorted(compare);
         const [low, high] = [sorted[0] ?? ZERO, sorted.at(-1) ?? ZERO];
@@ -98,12 +98,12 @@ describe('DelphiGrid', () => {
     );
   });
 
-  it('keeps outputs within epsilon of each other when weights agree to within 2^-R after R rounds @slow', () => {
+  it('keeps outputs within epsilon of each other when weights agree to within 2^-R after R rounds @slow', async () => {
     const epsilon = fraction(1n, 16n);
     const rounds = grid.rounds(6, epsilon);
     const slack = fraction(1n, 1n << BigInt(rounds));
     let worst = ZERO;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(quarters, { minLength: 1, maxLength: 6 }), fc.nat(), (inputs, seed) => {
         const all = inputs.map((input) => grid.weightsOf(input));
         const [one, other] = agreed(all, Random.fromSeed(seed), slack).map((w) => grid.output(w));

@@ -88,8 +88,8 @@ const setting = fc.integer({ min: 1, max: 3 }).chain((t) =>
 );
 
 describe('ReliableBroadcast', () => {
-  it("delivers an honest origin's value to every honest node despite up to t Byzantine nodes", () => {
-    fc.assert(
+  it("delivers an honest origin's value to every honest node despite up to t Byzantine nodes", async () => {
+    await fc.assert(
       fc.property(setting, ({ n, t, lying, seed }) => {
         const rig = new Rig(n, t, lying, seed);
         rig.begin(idOf(0), 7);
@@ -99,9 +99,9 @@ describe('ReliableBroadcast', () => {
     );
   });
 
-  it('delivers the same value to every honest node, or to none, when the origin is Byzantine', () => {
+  it('delivers the same value to every honest node, or to none, when the origin is Byzantine', async () => {
     let both = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(setting, ({ n, t, seed }) => {
         const rig = new Rig(n, t, t, seed);
         rig.begin(idOf(n - 1), 0);

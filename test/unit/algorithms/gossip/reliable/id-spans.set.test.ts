@@ -23,8 +23,8 @@ function setOf(some: readonly ParsedRumorId[]): SpanSet {
 }
 
 describe('SpanSet', () => {
-  it('uses as few ranges as possible after any additions and deletions', () => {
-    fc.assert(
+  it('uses as few ranges as possible after any additions and deletions', async () => {
+    await fc.assert(
       fc.property(names, names, (put, taken) => {
         const set = setOf(put);
         for (const one of taken) set.delete(one);
@@ -35,8 +35,8 @@ describe('SpanSet', () => {
     );
   });
 
-  it('computes the set difference in both directions', () => {
-    fc.assert(
+  it('computes the set difference in both directions', async () => {
+    await fc.assert(
       fc.property(names, names, (mine, theirs) => {
         const set = setOf(mine);
         const [own, other] = [idsOf(mine), idsOf(theirs)];

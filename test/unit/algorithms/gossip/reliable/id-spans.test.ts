@@ -18,8 +18,8 @@ const names = fc.array(
 );
 
 describe('spansOf', () => {
-  it('covers exactly the given IDs, without duplicates', () => {
-    fc.assert(
+  it('covers exactly the given IDs, without duplicates', async () => {
+    await fc.assert(
       fc.property(names, (some) => {
         const wanted = [...new Set(some.map(rumorId))].toSorted();
         expect(Array.from(namesIn(spansOf(some)), rumorId).toSorted()).to.deep.equal(wanted);
@@ -35,9 +35,9 @@ describe('spansOf', () => {
 });
 
 describe('spansCover', () => {
-  it('returns whether one list of spans contains every ID in another', () => {
+  it('returns whether one list of spans contains every ID in another', async () => {
     const counts = { yes: 0, no: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(names, names, fc.boolean(), (some, others, added) => {
         const whole = added ? [...some, ...others] : some;
         const ids = new Set(whole.map(rumorId));
@@ -52,8 +52,8 @@ describe('spansCover', () => {
 });
 
 describe('asIdSpans', () => {
-  it('accepts the output of spansOf() unchanged', () => {
-    fc.assert(
+  it('accepts the output of spansOf() unchanged', async () => {
+    await fc.assert(
       fc.property(names, (some) => {
         expect(asIdSpans(spansOf(some), 'ids')).to.deep.equal(spansOf(some));
       }),

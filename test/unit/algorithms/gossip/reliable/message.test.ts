@@ -45,8 +45,8 @@ describe('parseReliableMessage', () => {
         expect(parseReliableMessage(Object.fromEntries(rest))).to.equal(undefined);
       });
 
-      it(`doesn't throw on \`${message.kind}\` messages with an arbitrary \`${field}\` field`, () => {
-        fc.assert(
+      it(`doesn't throw on \`${message.kind}\` messages with an arbitrary \`${field}\` field`, async () => {
+        await fc.assert(
           fc.property(fc.anything({ withBigInt: true, withTypedArray: true }), (value) => {
             const parsed = parseReliableMessage({ ...message, [field]: value });
             if (parsed !== undefined) expect(parseReliableMessage(parsed)).to.deep.equal(parsed);
@@ -56,8 +56,8 @@ describe('parseReliableMessage', () => {
     }
   }
 
-  it("doesn't throw on arbitrary or deeply nested input", () => {
-    fc.assert(
+  it("doesn't throw on arbitrary or deeply nested input", async () => {
+    await fc.assert(
       fc.property(fc.anything({ withBigInt: true, withTypedArray: true }), (body) => {
         parseReliableMessage(body);
       }),

@@ -151,7 +151,7 @@ describe('ReliableGossip', () => {
     expect(formatGossipEffects(bench.timer('of another'))).to.deep.equal([]);
   });
 
-  it('never throws, sends to itself, or delivers a rumor twice under random event sequences', () => {
+  it('never throws, sends to itself, or delivers a rumor twice under random event sequences', async () => {
     const counters = fc.tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 3 }));
     const spans = fc.array(
       fc.record({
@@ -186,7 +186,7 @@ describe('ReliableGossip', () => {
         weight: 3,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const bench = new ReliableGossipDriver();
         const delivered: unknown[] = [];

@@ -6,8 +6,8 @@ import { SeenIds, CounterSet } from '../../../../../pkg/algorithms/gossip/reliab
 const name = (counter: number, origin = 'n1') => ({ origin, counter });
 
 describe('CounterSet', () => {
-  it('behaves like a Set for any insertion order', () => {
-    fc.assert(
+  it('behaves like a Set for any insertion order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 120 }), (counters) => {
         const [set, naive] = [new CounterSet(), new Set<number>()];
         for (const counter of counters) {
@@ -33,8 +33,8 @@ describe('CounterSet', () => {
     expect(set.has(7)).to.equal(false);
   });
 
-  it('keeps the number of ranges within the limit without forgetting any added counter', () => {
-    fc.assert(
+  it('keeps the number of ranges within the limit without forgetting any added counter', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 500 }), { maxLength: 200 }),
         fc.integer({ min: 1, max: 5 }),

@@ -59,9 +59,9 @@ describe('RumorStore', () => {
     expect(held(store)).to.deep.equal([3]);
   });
 
-  it('has the same checksum as another store exactly when they hold the same rumors', () => {
+  it('has the same checksum as another store exactly when they hold the same rumors', async () => {
     const counters = fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(counters, counters, (some, others) => {
         const [a, b] = [some, others].map((ids) => {
           const store = new RumorStore({ ...settings, storeMax: 6, storeBytesMax: 1e9 });

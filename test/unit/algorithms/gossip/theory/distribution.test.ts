@@ -25,9 +25,9 @@ function tail(sums: readonly number[], mean: number, sum: number): number {
 }
 
 describe('tailBound', () => {
-  it('is at least the exact tail probability and at most 100 times that probability', () => {
+  it('is at least the exact tail probability and at most 100 times that probability', async () => {
     const weights = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 2, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(weights, fc.integer({ min: 1, max: 12 }), (parts, times) => {
         const whole = parts.reduce((total, part) => total + part, 0);
         fc.pre(whole > 0);

@@ -109,7 +109,7 @@ describe('GossipPicture', () => {
     expect(named).to.deep.equal(['n3', 'n4', 'n5', 'n6', 'n7', 'n8', 'n9', 'n10']);
   });
 
-  it('fits any terminal width from 20 to 120 columns', () => {
+  it('fits any terminal width from 20 to 120 columns', async () => {
     const events = [
       ...begun,
       ...saw('dead', 'n3', 'n1', 'n2'),
@@ -120,7 +120,7 @@ describe('GossipPicture', () => {
       }),
       ending('a cause that takes more than a line of a small terminal to tell'),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 20, max: 120 }), (columns) => {
         const shown = picture(`${RUMORS}\nmembership: {}`, events, { columns });
         for (const line of shown) expect(line.length, line).to.be.below(columns);

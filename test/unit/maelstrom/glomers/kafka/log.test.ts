@@ -43,8 +43,8 @@ describe('Kafka-style logs @slow', () => {
 });
 
 describe('a Kafka-style log', () => {
-  it('returns entries up to the first gap, regardless of insertion order', () => {
-    fc.assert(
+  it('returns entries up to the first gap, regardless of insertion order', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6, 7]), (offsets) => {
         const log = new KafkaLog();
         for (const offset of offsets) log.put(offset, `m${offset}`);

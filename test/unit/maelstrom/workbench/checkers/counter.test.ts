@@ -80,12 +80,12 @@ describe('checkCounter', () => {
     });
   }
 
-  it('accepts a final read if and only if it sums all acknowledged additions and a subset of indeterminate ones', () => {
+  it('accepts a final read if and only if it sums all acknowledged additions and a subset of indeterminate ones', async () => {
     const adds = array(
       record({ delta: integer({ min: -5, max: 4 }), type: constantFrom('ok', 'info', 'fail') }),
       { maxLength: 8 },
     );
-    assert(
+    await assert(
       property(adds, integer({ min: -30, max: 30 }), (drawn, read) => {
         let sums = new Set([0]);
         for (const { delta, type } of drawn) {

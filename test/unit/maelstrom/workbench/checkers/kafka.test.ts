@@ -162,8 +162,8 @@ describe('checkKafka', () => {
     });
   });
 
-  it('accepts random valid histories and rejects them when polled entries are dropped or swapped @slow', () => {
-    assert(
+  it('accepts random valid histories and rejects them when polled entries are dropped or swapped @slow', async () => {
+    await assert(
       property(integer(), (seed) => {
         const random = Random.fromSeed(seed);
         expect(checkKafka(historyOf(rightLog(random)))['error-types']).to.deep.equal([]);

@@ -168,8 +168,8 @@ describe('checkListAppend', () => {
     ['read-committed', 'read-committed'],
   ];
   for (const [isolation, model] of promises) {
-    it(`finds no ${model} violations in histories from a store with that isolation level`, () => {
-      assert(
+    it(`finds no ${model} violations in histories from a store with that isolation level`, async () => {
+      await assert(
         property(integer(), (seed) => {
           const history = simulate(isolation, Random.fromSeed(seed), {
             write: 'append',

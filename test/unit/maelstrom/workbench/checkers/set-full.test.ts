@@ -127,8 +127,8 @@ describe('checkSetFull', () => {
     expect(elements).to.deep.equal([0, 1, 2, 3, 4, 5, 6, 7]);
   });
 
-  it('agrees with a reference implementation on random concurrent histories with failures', () => {
-    assert(
+  it('agrees with a reference implementation on random concurrent histories with failures', async () => {
+    await assert(
       property(randomHistories(), (history) => {
         const slow = setFullByDefinition(history, 'broadcast');
         const fast = checkSetFull(history, BROADCAST);

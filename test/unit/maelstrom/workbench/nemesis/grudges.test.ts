@@ -41,8 +41,8 @@ describe('a nemesis partition', () => {
     });
   }
 
-  it('cuts links between components in both directions', () => {
-    fc.assert(
+  it('cuts links between components in both directions', async () => {
+    await fc.assert(
       fc.property(
         fc.record(anyCluster),
         fc.constantFrom('one', 'minority-third', 'majority'),
@@ -57,8 +57,8 @@ describe('a nemesis partition', () => {
     );
   });
 
-  it('gives every node two-way links to a majority when its kind is "majorities-ring" @slow', () => {
-    fc.assert(
+  it('gives every node two-way links to a majority when its kind is "majorities-ring" @slow', async () => {
+    await fc.assert(
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 6, max: 30 }) }),
         ({ n, seed }) => {
@@ -74,8 +74,8 @@ describe('a nemesis partition', () => {
     );
   });
 
-  it("cuts links in only one direction when it's a one-way partition", () => {
-    fc.assert(
+  it("cuts links in only one direction when it's a one-way partition", async () => {
+    await fc.assert(
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 2, max: 30 }) }),
         ({ n, seed }) => {

@@ -189,11 +189,11 @@ describe('MessageRecorder', () => {
     });
   });
 
-  it('returns every event unchanged and in order', () => {
+  it('returns every event unchanged and in order', async () => {
     const text = fc.string({ unit: 'binary', maxLength: 20 });
     const body = fc.record({ type: text, value: fc.jsonValue() });
     const message = fc.record({ src: text, dest: text, body });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 30 }), (messages) => {
         const seen: JournalEvent[] = [];
         const limits = { pageBytes: 1000, first: 100, last: 100 };

@@ -57,9 +57,9 @@ const graphs = array(tuple(nat({ max: NODES - 1 }), nat({ max: NODES - 1 }), rel
 }).map((edges) => edges.filter(([from, to]) => from !== to));
 
 describe('dependency cycle search', () => {
-  it('finds a cycle exactly when one exists and classifies it correctly', () => {
+  it('finds a cycle exactly when one exists and classifies it correctly', async () => {
     const seen = new Map<string, number>();
-    assert(
+    await assert(
       property(graphs, (edges) => {
         const { cycles } = findCycles(graphOf(edges), () => true);
         const expected = kindsByDefinition(edges);
@@ -81,8 +81,8 @@ describe('dependency cycle search', () => {
   });
 
   for (const kind of ['G0', 'G1c', 'G-single', 'G-single-realtime'] as const) {
-    it(`finds the shortest ${kind} cycle`, () => {
-      assert(
+    it(`finds the shortest ${kind} cycle`, async () => {
+      await assert(
         property(graphs, (edges) => {
           const { cycles } = findCycles(graphOf(edges), (type) => type === kind);
           const expected = kindsByDefinition(edges).get(kind);
