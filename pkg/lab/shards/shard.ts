@@ -34,5 +34,6 @@ export const shardSchema = z
     const shard = parseShard(text);
     if (shard !== undefined) return shard;
     context.addIssue('must be a shard, such as 3/8');
+    // oxlint-disable-next-line typescript/no-unsafe-never
     return z.NEVER;
   });

@@ -8,5 +8,5 @@ export async function simulated<K extends KindName>(
   seed = 2,
 ): Promise<Result<K>> {
   const fresh = JSON.parse(JSON.stringify({ experiment, ...fields }));
-  return (await run(fresh, { engine: 'sim', seed })) as Result<K>;
+  return run<K>(fresh, { engine: 'sim', seed });
 }

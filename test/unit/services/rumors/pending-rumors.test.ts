@@ -22,7 +22,7 @@ function answersOf(from: readonly NodeId[], deadline = 100): Collected {
     deadline,
     timeoutMs: 50,
     reply: (errors, values) => {
-      const failed = Object.entries(Object(errors)) as [string, { code: string }][];
+      const failed = Object.entries<{ code: string }>(Object(errors));
       replies.push([Object.fromEntries(failed.map(([sid, { code }]) => [sid, code])), values]);
     },
   });
