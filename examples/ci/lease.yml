@@ -14,7 +14,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - run: npm ci
       - run: npx mocha --timeout 60000 test/lease/lease.test.mjs
       - if: github.event_name == 'schedule'

@@ -1,21 +1,15 @@
-/** Helpers for maps. Node 20 lacks `Map.groupBy` and `Map.prototype.getOrInsertComputed`. */
+/** Helpers for maps. */
 
-/** Groups items by key, preserving the order of both keys and items. */
+/** Like `Map.groupBy`, but its type says that no group is empty. */
 export function groupBy<T, Key>(
   items: Iterable<T>,
   keyOf: (item: T) => Key,
 ): Map<Key, [T, ...T[]]> {
-  const groups = new Map<Key, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<Key, [T, ...T[]]>;
 }
 
-/** Returns the value for a key, creating and inserting it first if it's missing. */
+/** Like `Map.prototype.getOrInsertComputed`, which some of the browsers that show our pages lack. */
 export function getOrInsert<Key, Value>(
   map: Map<Key, Value>,
   key: Key,

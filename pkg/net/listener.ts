@@ -52,7 +52,7 @@ export async function openServer({
 /** Returns the host to listen on. Most nodes use an IP address, so we load the DNS and OS modules only if needed. */
 async function resolveListenHost(ip: string): Promise<string> {
   if (isIp(ip) || ip === 'localhost') return resolveLocalhost(ip);
-  // Avoid `import()`, which fails on Node.js 20 in a script that was loaded from the code cache.
+  // Avoid `import()`, which fails in a script that was loaded from the code cache.
   const { lookup } = process.getBuiltinModule('node:dns/promises');
   const { hostname } = process.getBuiltinModule('node:os');
   // Ignore a failed lookup, because `server.listen` will report the unknown hostname.

@@ -32,7 +32,6 @@ interface Node {
 const TOPIC = 'rumor';
 
 export const enter: Enter = async (heard) => {
-  lendWithResolvers();
   const make = await maker();
   const node = await make();
   const { pubsub } = node.services;
@@ -115,16 +114,4 @@ async function part(name: string): Promise<(options?: object) => unknown> {
   const found = parts[name];
   if (found === undefined) throw new Error(`@libp2p/${name} has no ${name}`);
   return found;
-}
-
-/** Polyfills `Promise.withResolvers`, because libp2p 3 assumes Node.js 22. */
-function lendWithResolvers(): void {
-  const constructor = Promise as unknown as Record<string, unknown>;
-  constructor['withResolvers'] ??= () => {
-    let settle = {};
-    const promise = new Promise((resolve, reject) => {
-      settle = { resolve, reject };
-    });
-    return { promise, ...settle };
-  };
 }

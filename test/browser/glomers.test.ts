@@ -67,7 +67,7 @@ describe("a Gossip Glomers challenge's page", () => {
     expectMentions(await page.locator(`.verdict.${VERDICTS[code]}`).innerText(), title);
     for (const { criterion, wanted, measured, holds } of JSON.parse(run.stdout) as CriterionRow[]) {
       const check = page.locator('.check', {
-        hasText: new RegExp(`^.${criterion.replace(/[()]/g, '\\$&')}`),
+        hasText: new RegExp(`^.${RegExp.escape(criterion)}`),
       });
       expect(await check.textContent()).to.include(
         `Measured: ${JSON.stringify(measured)}. Target: ${wanted}.`,

@@ -24,7 +24,7 @@ export function withoutLocalPaths(page: unknown, folder: string): unknown {
     .map(([root = '', short = '']) => [root.replaceAll(sep, '/'), short] as const);
   // The known folders come first, because their names may have spaces.
   const starts = roots
-    .map(([root]) => root.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+    .map(([root]) => RegExp.escape(root))
     .toSorted()
     .toReversed();
   const pattern = new RegExp(

@@ -17,11 +17,7 @@ const SOURCES = 'cmd pkg examples config.yaml package.json package-lock.json tsc
 
 const IMITATION = `process.env.TEMP = require('node:os').tmpdir();
 Object.defineProperty(process, 'platform', { value: 'win32' });
-const fs = require('node:fs'), { renameSync, rmSync } = fs;
-fs.rmSync = (path, options) => {
-  if (!options?.recursive && fs.existsSync(path + '/.')) throw new Error('Node.js 24.13.0 follows the link.');
-  rmSync(path, options);
-};
+const fs = require('node:fs'), { renameSync } = fs;
 fs.renameSync = (from, to) => {
   if (fs.existsSync(to + '/.')) throw new Error("On Windows, a rename can't replace a folder.");
   renameSync(from, to);

@@ -50,7 +50,7 @@ describe('a run with a small heap', () => {
     });
   }
 
-  it('knows its limit if V8 reserves more space for young objects, as it does in Node.js 24', async () => {
+  it('knows its limit if V8 reserves more space for young objects', async () => {
     const { code, cause } = await emit(EVENTS.strings, 100_000, '--max-semi-space-size=64');
     expect(code).to.equal(EXIT.unknown);
     expect(cause).to.include('--max-old-space-size=256');

@@ -2,7 +2,6 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { expectMentions } from '../../support/facts.ts';
@@ -129,27 +128,16 @@ function start(version: string): SpawnSyncReturns<string> {
 }
 
 describe('the Node.js version check', () => {
-  const [old, fine] = [
-    ['20.18.3', '16.20.2', '18.20.8', '21.7.3', '22.11.0'],
-    ['20.19.0', '22.12.0', '23.0.0', '24.1.0', '26.0.0'],
-  ];
-
-  it('distinguishes supported versions from unsupported ones', async () => {
-    const launch = new URL('cmd/launch.js', pathToFileURL(`${REPO_ROOT}/`)).href;
-    const { isSupported }: { isSupported: (version: string) => boolean } = await import(launch);
-    expect(old.filter(isSupported)).to.deep.equal([]);
-    expect(fine.filter(isSupported)).to.deep.equal(fine);
-  });
-
-  it('exits with 70 and names the required versions when Node.js is too old', () => {
-    const { status, stdout, stderr } = start(old[0]!);
-    expect([status, stdout]).to.deep.equal([70, '']);
-    expectMentions(stderr, '20.19', '22.12', '20.18.3');
-    expect(stderr).to.match(/^.*\n$/);
-  });
+  for (const version of ['20.19.0', '25.9.0'])
+    it(`exits with 70 and names the required version on Node.js ${version}`, () => {
+      const { status, stdout, stderr } = start(version);
+      expect([status, stdout]).to.deep.equal([70, '']);
+      expectMentions(stderr, '26 or later', version);
+      expect(stderr).to.match(/^.*\n$/);
+    });
 
   it('lets the program start on a supported version', () => {
-    const { status, stdout } = start(fine[0]!);
+    const { status, stdout } = start('26.0.0');
     expect(status).to.equal(0);
     expect(stdout).to.include('Usage: node');
   });

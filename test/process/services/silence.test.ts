@@ -177,13 +177,16 @@ describe('nodes in real processes', () => {
 
   it('fail to spawn on a host whose Node.js is too old, and the error names the host and the required version', async () => {
     const old = join(folder(), 'old.cjs');
-    writeFileSync(old, 'delete process.getBuiltinModule;');
+    writeFileSync(
+      old,
+      "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '24.1.0' } });",
+    );
     const here = await start({ launch: `env HOST={host} NODE_OPTIONS=--require=${old}` });
     expectMentions(
       await spawn(here, { host: 'beta' }).then(String, String),
       'beta',
-      process.versions.node,
-      '20.19',
+      '24.1.0',
+      '26 or later',
     );
   });
 });

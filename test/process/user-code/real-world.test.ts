@@ -45,11 +45,9 @@ describe('a simulation', () => {
     );
     const file = join(folder(), 'temporal.yaml');
     writeFileSync(file, JSON.stringify(experiment));
-    const flags = 'Temporal' in globalThis ? [] : ['--harmony-temporal'];
-    const args = [...flags, join(REPO_ROOT, 'cmd/run.js'), file, '--out', join(folder(), 'out')];
+    const args = [join(REPO_ROOT, 'cmd/run.js'), file, '--out', join(folder(), 'out')];
     const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
     expect(status).to.equal(1);
-    // Some builds of Node.js have no Temporal even with the flag.
-    expect(stdout).to.match(/Temporal.Now is not available|Temporal is not defined/);
+    expect(stdout).to.include('Temporal.Now is not available');
   });
 });
