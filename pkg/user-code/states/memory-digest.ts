@@ -15,7 +15,10 @@ import { THIS_KEY } from '../sandbox/module-rewriter.ts';
 import { SourcePositions } from '../sandbox/source-positions.ts';
 
 /** The object types whose contents can't be read. */
-const OPAQUE = /^(?:WeakMap|WeakSet|Promise|(?:Async)?Generator|.*Iterator.*)$/;
+const OPAQUE = /^(?:WeakMap|WeakSet|Promise|(?:Async)?(?:Generator|DisposableStack)|.*Iterator.*)$/;
+
+/** A duration's text adds these up, so it's the same for one second and for 1,000 milliseconds. */
+const SMALL_UNITS = ['seconds', 'milliseconds', 'microseconds', 'nanoseconds'];
 
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
@@ -157,6 +160,11 @@ export class MemoryDigest {
     else if (types.isMap(object)) this.#writeAll([...Map.prototype.entries.call(object)].flat());
     else if (types.isSet(object)) this.#writeAll(Set.prototype.values.call(object));
     else if (types.isDate(object)) this.#write(Date.prototype.getTime.call(object));
+    else if (kind.startsWith('Temporal.'))
+      this.#writeAll([
+        JSON.stringify(object),
+        ...SMALL_UNITS.map((unit) => Reflect.get(object, unit)),
+      ]);
     else if (types.isBoxedPrimitive(object)) this.#write(object.valueOf());
     else if (types.isRegExp(object)) this.#write(`${object.source}/${object.flags}`);
     else if (types.isArrayBuffer(object)) this.#writeAll(new Uint8Array(object));

@@ -85,6 +85,16 @@ describe("a protocol's sandbox", () => {
     expect(decision).to.deep.equal([1, true, true, 5, 7, true, true, 'TypeError']);
   });
 
+  it('refuses to clone a Temporal value, as Node.js does, instead of emptying it', async () => {
+    const code = `export default {
+      start(node) {
+        try { node.decide(structuredClone(new Temporal.Instant(0n))); } catch (error) { node.decide(error.message); }
+      },
+    };`;
+    const [decision] = decisionsOf(await simulate(code, { nodes: { count: 1 } }));
+    expect(decision).to.include('Temporal.Instant');
+  });
+
   it("keeps one check's changes to node state from affecting another check", async () => {
     const code = `export default {
       state: () => ({ list: [2, 1] }),

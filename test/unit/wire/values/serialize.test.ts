@@ -1,3 +1,4 @@
+/// <reference lib="esnext.temporal" />
 import assert from 'node:assert/strict';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
@@ -209,6 +210,8 @@ describe('value serialization', () => {
       [new WeakMap(), 'value', 'WeakMap'],
       [{ n: Object(1) }, 'value.n', 'Number'],
       [[1][Symbol.iterator](), 'value', 'Array Iterator'],
+      [[1].values().map(String), 'value', 'Iterator Helper'],
+      [{ at: new Temporal.Instant(0n) }, 'value.at', 'Temporal.Instant'],
       [new SharedArrayBuffer(1), 'value', 'SharedArrayBuffer'],
     ];
     for (const [value, ...facts] of refused) {
