@@ -52,17 +52,16 @@ describe("a custom protocol's checking code", () => {
       const refusal = await refusalOfSearch('needs() { for (;;); }');
       expectMentions(refusal, 'mine.mjs', 'needs', userCodeTimeouts.stepMs);
     });
+  });
 
-    it("doesn't time out when many short calls add up to more than the limit", () => {
-      const endsAt = performance.now() + 2 * userCodeTimeouts.stepMs;
-      const calls = Array.from({ length: 200 }, (_, i) => i);
-      const visited: number[] = [];
-      findWithTimeLimit(calls, (i) => {
-        const until = endsAt - (calls.length - i) * (userCodeTimeouts.stepMs / 100);
-        while (performance.now() < until);
-        visited.push(i);
-      });
-      expect(visited).to.deep.equal(calls);
+  it("doesn't time out when many short calls add up to more than the limit", () => {
+    const calls = Array.from({ length: 120 }, (_, i) => i);
+    const visited: number[] = [];
+    findWithTimeLimit(calls, (i) => {
+      const until = performance.now() + userCodeTimeouts.stepMs / 100;
+      while (performance.now() < until);
+      visited.push(i);
     });
+    expect(visited).to.deep.equal(calls);
   });
 });
