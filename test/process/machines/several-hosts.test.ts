@@ -73,10 +73,12 @@ describe('--launch', () => {
     return bench.lab('run', [file, '--launch', launch, '--out', 'out'], { env });
   };
 
-  /** Waits until the run has no processes or temporary files left. */
+  /** Waits until the run has no processes or temporary files left. Node.js keeps its own cache. */
   const expectNothingLeft = async (run: Command): Promise<void> => {
     await until('all processes have ended', () => running(run).length === 0);
-    await until('no folder is left', () => readdirSync(bench.path('tmp')).length === 0);
+    await until('no folder is left', () =>
+      readdirSync(bench.path('tmp')).every((name) => name === 'node-compile-cache'),
+    );
   };
 
   it("assigns nodes to hosts round-robin, injects faults remotely, and collects the nodes' logs", async () => {
