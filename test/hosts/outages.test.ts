@@ -23,7 +23,7 @@ describe('config.yaml over SSH', () => {
     await overSsh(bed, CONFIG).exits(0);
     expect(await bed.asRoot('beta', 'nft list ruleset')).to.match(/packets [1-9]/);
     for (const host of WORKERS)
-      await bed.waitFor(host, '! pgrep -x node && [ -z "$(ls -A /tmp)" ]');
+      await bed.waitFor(host, '! pgrep ^node && [ -z "$(ls -A /tmp)" ]');
   });
 
   onHosts('loses no node to a partition that heals', async (bed) => {

@@ -84,13 +84,13 @@ describe('a member that lost power', () => {
 describe('a paused member', () => {
   onHosts('keeps its ID and its messages while a real duplicate tries to connect', async (bed) => {
     const [alpha, , gamma] = await startGroup(bed);
-    await bed.on('gamma', 'pkill -STOP -x node').exits();
+    await bed.on('gamma', 'pkill -STOP ^node').exits();
     const calls = [1, 2, 3].map((i) => tell(alpha, `send gamma ${i}`));
     const duplicate = await startMember(bed, 'delta', { ip: 'gamma', listen: '0.0.0.0' });
     duplicate.child.stdin!.write('reach alpha\n');
     await alpha.prints(/ERR_DUPLICATE_ID/);
     await bed.waitFor('alpha', "ss --tcp --info dst gamma | grep -qE 'lastrcv:[7-9][0-9]{3}'");
-    await bed.on('gamma', 'pkill -CONT -x node').exits();
+    await bed.on('gamma', 'pkill -CONT ^node').exits();
     await Promise.all(calls);
     expect(gamma.output.match(/got \d/g)).to.deep.equal(['got 1', 'got 2', 'got 3']);
     expect(alpha.output).not.to.include('got delta');
