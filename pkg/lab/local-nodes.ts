@@ -5,7 +5,7 @@ import { nodeAddresses } from '../experiment/schema/nodes.ts';
 import { assertStartable } from '../user-code/programs/startable.ts';
 
 /**
- * A lower bound on the private memory of a node's process. In a 4-node run on Node.js 20, each process has 14.8 MB of
+ * A lower bound on the private memory of a node's process. In a 4-node run on Node.js 26, each process has 20 MB of
  * anonymous memory. The rest of its resident set is shared with the other nodes.
  */
 const NODE_BYTES_MIN = 14e6;
