@@ -22,8 +22,7 @@ describe('config.yaml over SSH', () => {
     for (const host of WORKERS) await bed.lose(host, 5);
     await overSsh(bed, CONFIG).exits(0);
     expect(await bed.asRoot('beta', 'nft list ruleset')).to.match(/packets [1-9]/);
-    for (const host of WORKERS)
-      await bed.waitFor(host, '! pgrep ^node && [ -z "$(ls -A /tmp)" ]');
+    for (const host of WORKERS) await bed.waitFor(host, '! pgrep ^node && [ -z "$(ls -A /tmp)" ]');
   });
 
   onHosts('loses no node to a partition that heals', async (bed) => {
