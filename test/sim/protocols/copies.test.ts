@@ -95,6 +95,15 @@ describe("a protocol's sandbox", () => {
     expect(decision).to.include('Temporal.Instant');
   });
 
+  it('disposes of a top-level "using" resource after loading, and of a local one after its block', async () => {
+    const code = `const closed = [];
+      const resource = (name) => ({ [Symbol.dispose]: () => closed.push(name) });
+      using top = resource('top');
+      export default { start(node) { { using local = resource('local'); } node.decide(closed); } };`;
+    const [decision] = decisionsOf(await simulate(code, { nodes: { count: 1 } }));
+    expect(decision).to.deep.equal(['top', 'local']);
+  });
+
   it("keeps one check's changes to node state from affecting another check", async () => {
     const code = `export default {
       state: () => ({ list: [2, 1] }),
