@@ -4,7 +4,7 @@
  * over TCP.
  */
 
-import { appendFileSync, createWriteStream } from 'node:fs';
+import { appendFileSync, createWriteStream, rmSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import {
   exists,
@@ -152,6 +152,11 @@ export class RunFolder extends OutputFolder {
     } catch {
       // Ignore the error. Disk problems are reported when the trace is written.
     }
+  }
+
+  /** Removes what `log` has written. */
+  clearLogs(): void {
+    for (const node of this.#logged) rmSync(join(this.logs, `${node}.log`), { force: true });
   }
 
   /** Moves an interrupted run out of the way, and marks the new run as unfinished. */
