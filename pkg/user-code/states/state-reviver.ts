@@ -1,6 +1,7 @@
 /** Rebuilds a node's state from its trace record. Reading a part that wasn't recorded throws an error. */
 import { types as is } from 'node:util';
 import { copyJson, isArray, isRecord, type Json, propertiesOf } from '../../core/json.ts';
+import { itemAt } from '../../core/item-at.ts';
 import { lockCollection, viewPrototype, type CollectionClass } from './collection-views.ts';
 import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 import { isIdentical, takeSnapshot } from './state-recorder.ts';
@@ -168,31 +169,39 @@ export class StateReviver {
   #reviveParts(
     container: Container,
     json: Readonly<Container>,
-    { parts = {} }: StateType,
+    { parts = {}, fields = {} }: StateType,
     path: string,
     revival: Revival,
   ): void {
-    for (const key of Object.keys(json)) {
+    // Listing an array's keys would turn every index into a string.
+    const length = isArray(json) ? json.length : 0;
+    const names = Object.keys(isArray(json) ? fields : json);
+    for (let i = 0; i < length + names.length; i++) {
+      const key = i < length ? i : itemAt(names, i - length);
       const part = Object.hasOwn(parts, key) ? parts[key] : undefined;
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion
       const item = json[key] as Json;
-      if (part === undefined && typeof item !== 'object') continue;
-      const place = isArray(json) && INDEX.test(key) ? `${path}[${key}]` : `${path}.${key}`;
-      if (part?.is === 'hole') {
+      if (part === undefined) {
+        if (revival.access === 'frozen') freezeJson(item);
+        else if (typeof item === 'object') container[key] = copyJson(item);
+        continue;
+      }
+      const place = i < length ? `${path}[${key}]` : `${path}.${key}`;
+      if (part.is === 'hole') {
         Reflect.deleteProperty(container, key);
-      } else if (part?.is === 'too-deep') {
+      } else if (part.is === 'too-deep') {
         this.#hide(
           container,
           key,
           `${place} is nested too deeply to be recorded. Use an array, or refer to objects by ID.`,
         );
-      } else if (part?.is === 'throws') {
+      } else if (part.is === 'throws') {
         this.#hide(
           container,
           key,
           `${place} is a getter that throws an error in this state, or reads the clock. To read the clock, define it in a class.`,
         );
-      } else if (part?.is === 'alias') {
+      } else if (part.is === 'alias') {
         revival.aliases.push({ parent: container, key, path: part.path ?? [] });
       } else {
         container[key] = this.#revive(item, part, place, revival);
@@ -254,7 +263,8 @@ export class StateReviver {
 
 /** Follows one key in an alias path. Paths refer to Set and Map items by position, so we convert those to arrays. */
 function partOf(value: unknown, key: string | number): unknown {
-  const isCollection = typeof key === 'number' && (is.isSet(value) || is.isMap(value));
+  const isCollection =
+    typeof key === 'number' && !isArray(value) && (is.isSet(value) || is.isMap(value));
   return Reflect.get(isCollection ? [...value] : propertiesOf(value), key);
 }
 

@@ -94,14 +94,14 @@ export function experimentFor(
 }
 
 /** Records the argument passed to each invariant and check while `task` runs, skipping consecutive duplicates. */
-export async function spyOnChecks(task: () => unknown): Promise<SeenArguments> {
+export async function spyOnChecks(task: () => unknown, show = textOf): Promise<SeenArguments> {
   const seen: SeenArguments = { moments: [], ends: [] };
   const original = Reflect.get(CheckModule.prototype, 'call');
   CheckModule.prototype.call = function (judge, ...rest) {
     const list = judge.name === 'ends' ? seen.ends : seen.moments;
     const spy = (argument: unknown) => {
       const { ids, inputs, settings, f, nodes, living } = argument as Record<string, unknown>;
-      const text = textOf({ ids, inputs, settings, f, nodes, living });
+      const text = show({ ids, inputs, settings, f, nodes, living });
       if (text !== list.at(-1)) list.push(text);
     };
     return original.call(this, spy, ...rest);
@@ -118,19 +118,26 @@ export async function spyOnChecks(task: () => unknown): Promise<SeenArguments> {
  * Runs an experiment and returns the arguments that its checks received, along with the schedule of handler calls and
  * crashes. The schedule is rebuilt from the trace without using any recorded node state.
  */
-export async function observeRun(config: ExperimentConfig, seed: number, logFolder?: string) {
+export async function observeRun(
+  config: ExperimentConfig,
+  seed: number,
+  logFolder?: string,
+  show = textOf,
+) {
   const records: TraceRecord[] = [];
   const engine = await engineFor(config, logFolder, undefined);
   const { signal } = new AbortController();
-  const seen = await spyOnChecks(() =>
-    runExperiment({
-      config,
-      seed,
-      engine,
-      signal,
-      log: () => {},
-      observe: (event) => void (event.kind === 'record' && records.push(event.record)),
-    }),
+  const seen = await spyOnChecks(
+    () =>
+      runExperiment({
+        config,
+        seed,
+        engine,
+        signal,
+        log: () => {},
+        observe: (event) => void (event.kind === 'record' && records.push(event.record)),
+      }),
+    show,
   );
   const schedule: Action[] = [];
   const latest = new Map<unknown, { action: Action; at: number; points: number }>();

@@ -8,6 +8,8 @@ export interface Scenario {
   /** JavaScript source for an object literal that contains the protocol's handlers. */
   readonly source: string;
   readonly inputs: Readonly<Record<string, number>>;
+  /** Returns more members for a node's `node` object, or replacements. */
+  readonly membersOf?: (id: string) => object;
 }
 
 export interface Action {
@@ -48,8 +50,10 @@ export const textOf = (value: unknown): string =>
 export class Interpreter {
   readonly #handlers;
   readonly #inputs;
+  readonly #membersOf;
 
-  constructor({ source, inputs }: Scenario) {
+  constructor({ source, inputs, membersOf }: Scenario) {
+    this.#membersOf = membersOf;
     this.#handlers = runInThisContext(`(${source})`);
     this.#inputs = inputs;
   }
@@ -101,6 +105,7 @@ export class Interpreter {
       ),
       log: () => {},
     };
+    Object.defineProperties(node, Object.getOwnPropertyDescriptors(this.#membersOf?.(id) ?? {}));
     try {
       if (call === undefined) throw CRASH;
       const [handler, ...args] = call;
