@@ -3,11 +3,16 @@
  * checks, or a report.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { sum } from 'd3-array';
+import { loadConfig } from '../../pkg/config/load.ts';
+import { runnerOn } from '../../pkg/lab/search/trial.ts';
+import { simEngine } from '../../pkg/lab/sim/simulate.ts';
+import { readResult } from '../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../support/repository.ts';
-import { alternate, comparison, type Benchmark } from './measure.ts';
+import { alternate, assertSameWork, comparison, type Benchmark } from './measure.ts';
 
 const PAIRS = 3;
 
@@ -38,63 +43,99 @@ export function measure(args: readonly string[]): Usage {
   return { seconds: (userCPUTime + systemCPUTime) / 1e6, mib: maxRSS / 1024, stdout };
 }
 
-export function measureLab(args: readonly string[]): Usage {
+/** A measurement, and how many messages it covers. */
+export interface Work {
+  readonly seconds: number;
+  readonly messages: number;
+}
+
+/** Runs an experiment, a sweep, or a search. A search doesn't count its messages. */
+export function measureLab(args: readonly string[]): Usage & Work {
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-bench-'));
+  const out = join(folder, 'run');
+  const lines = (name: string) =>
+    existsSync(join(out, name)) ? readFileSync(join(out, name), 'utf8').trim().split('\n') : [];
   try {
-    return measure([...args, '--seed', '1', '--quiet', '--out', join(folder, 'run')]);
+    const usage = measure([...args, '--seed', '1', '--quiet', '--out', out]);
+    const [header = '', ...rows] = lines('runs.csv');
+    const column = header.split(',').indexOf('sent');
+    const messages = existsSync(join(out, 'result.json'))
+      ? readResult(out).traffic.sent
+      : sum(rows, (row) => Number(row.split(',')[column]));
+    return { ...usage, messages };
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-/**
- * Builds a benchmark that compares `ours` with the baseline, `bare`. Both return CPU time in seconds, and the results
- * are displayed in `unit`.
- */
-function beside(
+/** Compares the CPU times of `ours` and a baseline, and checks that both handled as many messages. */
+export function beside(
   name: string,
-  unit: string,
   atMost: number,
-  ours: () => Omit<Usage, 'stdout'>,
-  bare: () => number,
+  ours: () => Promise<Work & { readonly mib: number }>,
+  rival: () => Promise<Work>,
+  count = PAIRS,
 ): Benchmark {
-  const show = (seconds: number) =>
-    `${(unit === 'ms' ? 1000 * seconds : seconds).toPrecision(3)} ${unit}`;
   return {
     name,
     run: async () => {
-      let mib = 0;
-      const lab = async () => {
-        const usage = ours();
-        mib = Math.max(mib, usage.mib);
-        return usage.seconds;
-      };
-      const pairs = await alternate(PAIRS, lab, async () => bare());
+      let [mib, messages, rivalMessages] = [0, 0, 0];
+      const pairs = await alternate(
+        count,
+        async () => {
+          const work = await ours();
+          [mib, messages] = [Math.max(mib, work.mib), work.messages];
+          return work.seconds;
+        },
+        async () => {
+          const work = await rival();
+          rivalMessages = work.messages;
+          return work.seconds;
+        },
+      );
+      assertSameWork('messages', messages, rivalMessages);
       return [
-        comparison(name, pairs, { show, target: { atMost } }),
+        comparison(name, pairs, { show: showSeconds, target: { atMost } }),
         { name: `${name}: peak memory`, ours: `${Math.round(mib)} MiB` },
       ];
     },
   };
 }
 
-function search(protocol: string, seeds: number, atMost: number): Benchmark {
-  const command = [
-    'cmd/sim.js',
-    '--config',
-    `examples/protocol/${protocol}.yaml`,
-    '--jobs',
-    '1',
-    '--runs',
-  ];
-  const ours = () => {
+export const showSeconds = (seconds: number): string =>
+  seconds < 0.1 ? `${(1000 * seconds).toPrecision(3)} ms` : `${seconds.toPrecision(3)} s`;
+
+/** Simulates the seeds without timing them, to learn when each run ends and how many messages the nodes handle. */
+async function rehearse(file: string, seeds: number) {
+  const config = loadConfig({ file: join(REPO_ROOT, file), overrides: { engine: 'sim' } });
+  let messages = 0;
+  const run = runnerOn(
+    simEngine({
+      fast: true,
+      watch: ({ event, take }) => {
+        if (event.kind === 'message') messages += 1;
+        return take();
+      },
+    }),
+  );
+  const ends = [];
+  for (let seed = 1; seed <= seeds; seed++) ends.push((await run(config, seed)).outcome.runMs);
+  return { ends, messages };
+}
+
+function search(what: string, file: string, seeds: number, atMost: number): Benchmark {
+  const command = ['cmd/sim.js', file, '--jobs', '1', '--runs'];
+  let rehearsal: ReturnType<typeof rehearse> | undefined;
+  const ours = async () => {
+    const { messages } = await (rehearsal ??= rehearse(file, seeds));
     const [start, whole] = [measureLab([...command, '1']), measureLab([...command, `${seeds}`])];
-    return { seconds: (whole.seconds - start.seconds) / (seeds - 1), mib: whole.mib };
+    return { seconds: (whole.seconds - start.seconds) / (seeds - 1), mib: whole.mib, messages };
   };
-  const bare = () =>
-    JSON.parse(measure(['test/bench/bare-search.mjs', protocol, `${seeds}`]).stdout).coldMsPerSeed /
-    1000;
-  return beside(`baseline: a seed of ${protocol}`, 'ms', atMost, ours, bare);
+  const bare = async (): Promise<Work> => {
+    const { ends } = await (rehearsal ??= rehearse(file, seeds));
+    return JSON.parse(measure(['test/bench/bare-search.mjs', file, ends.join()]).stdout);
+  };
+  return beside(`baseline: a seed of ${what}`, atMost, ours, bare);
 }
 
 function large(
@@ -112,12 +153,17 @@ function large(
     config,
     ...sets.flatMap((set) => ['--set', set]),
   ];
-  const baseline = () => measure(['test/bench/bare-large.mjs', ...bare.split(' ')]).seconds;
-  return beside(`baseline: ${name}`, 's', atMost, () => measureLab(command), baseline);
+  const baseline = async () => {
+    const { seconds, stdout } = measure(['test/bench/bare-large.mjs', ...bare.split(' ')]);
+    return { seconds, messages: JSON.parse(stdout).sent };
+  };
+  return beside(`baseline: ${name}`, atMost, async () => measureLab(command), baseline);
 }
 
 export const baselines: readonly Benchmark[] = [
-  search('raft', 200, 8),
+  search('Raft', 'examples/protocol/raft.yaml', 200, 6),
+  search('PBFT', 'examples/protocol/pbft.yaml', 200, 3),
+  search('a large state', 'test/bench/simulations/ledger.yaml', 60, 6),
   large('agreement, 500 nodes', 40, 'agreement 500 1', 'config.yaml', [
     'nodes.count=500',
     'faults={}',

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { alternate, comparison, median, meets } from './measure.ts';
+import { alternate, assertSameWork, comparison, median, meets } from './measure.ts';
 import { table } from './table.ts';
 
 describe('median', () => {
@@ -14,6 +14,14 @@ describe('median', () => {
       expect(median(values)).to.equal(want);
     });
   }
+});
+
+describe('assertSameWork', () => {
+  it('accepts amounts within 5% of each other, and nothing else', () => {
+    expect(() => assertSameWork('messages', 104, 100)).not.to.throw();
+    for (const rival of [75, 130, 0, Number.NaN])
+      expect(() => assertSameWork('messages', 100, rival)).to.throw(`baseline handled ${rival}`);
+  });
 });
 
 describe('alternate', () => {

@@ -49,6 +49,15 @@ export async function alternate(
   return pairs;
 }
 
+/**
+ * Rejects a comparison whose sides did different amounts of work. They draw different random numbers, so the amounts
+ * can differ a little.
+ */
+export function assertSameWork(unit: string, ours: number, rival: number): void {
+  if (!(Math.abs(ours / rival - 1) <= 0.05))
+    throw new Error(`Murmuration handled ${ours} ${unit}, but the baseline handled ${rival}`);
+}
+
 /** Builds a comparison row from the median for each side and the pairwise ratios. */
 export function comparison(
   name: string,

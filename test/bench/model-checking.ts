@@ -21,17 +21,19 @@ interface Figures {
 }
 
 /** Runs the model checker, and subtracts the time and peak memory of a run that stops after one state. */
-function explore(name: string, ...sets: string[]): Figures {
+function explore(file: string, ...sets: string[]): Figures {
   const args = [
     'cmd/murmuration.js',
     'explore',
     '--json',
     '--config',
-    `examples/model-checking/${name}.yaml`,
+    file,
     ...sets.flatMap((set) => ['--set', set]),
   ];
   const [empty, full] = [measure([...args, '--states', '1']), measure(args)];
-  const { states } = JSON.parse(full.stdout);
+  const { states, verdict } = JSON.parse(full.stdout);
+  // Each checker has its own reductions, so equal work means that both finish, and not that they store as many states.
+  if (verdict !== 'pass') throw new Error(`The check of ${file} didn't finish`);
   return { states, seconds: full.seconds - empty.seconds, bytes: (full.mib - empty.mib) * 2 ** 20 };
 }
 
@@ -50,7 +52,8 @@ function spinIn(folder: string): (() => Figures) | undefined {
     const start = performance.now();
     const { stdout } = call('./pan', '-w22');
     const seconds = (performance.now() - start) / 1000;
-    if (!stdout.includes('errors: 0')) throw new Error(stdout);
+    if (!stdout.includes('errors: 0') || /not completed|depth too small/.test(stdout))
+      throw new Error(stdout);
     const read = (pattern: RegExp): number => Number(pattern.exec(stdout)?.[1]);
     return {
       states: read(/(\S+) states, stored/),
@@ -77,7 +80,8 @@ const rowsOf = (name: string, figures: Figures, rival?: string): Row[] =>
 
 async function twoPhaseRows(folder: string): Promise<readonly Row[]> {
   const name = `model checking, two-phase commit of ${NODES}`;
-  const lab = (): Figures => explore('two-phase', `nodes.count=${NODES}`);
+  const lab = (): Figures =>
+    explore('examples/model-checking/two-phase.yaml', `nodes.count=${NODES}`);
   const spin = spinIn(folder);
   if (spin === undefined) return rowsOf(name, lab(), 'skipped');
   const all: Figures[] = [];
@@ -97,10 +101,12 @@ export const modelChecking: Benchmark = {
   async run() {
     const folder = mkdtempSync(join(tmpdir(), 'murmuration-bench-'));
     try {
-      const paxos = explore('paxos', 'nodes.count=6');
+      const paxos = explore('examples/model-checking/paxos.yaml', 'nodes.count=6');
+      const agreement = explore('test/bench/simulations/explore-agreement.yaml');
       return [
         ...(await twoPhaseRows(folder)),
         ...rowsOf('model checking, Paxos with 3 clients', paxos),
+        ...rowsOf('model checking, agreement with 4 nodes and 2 rounds', agreement),
       ];
     } finally {
       rmSync(folder, { recursive: true });

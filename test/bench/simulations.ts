@@ -7,10 +7,11 @@
  */
 import { spawnSync } from 'node:child_process';
 import { REPO_ROOT } from '../support/repository.ts';
-import { measureLab } from './baselines.ts';
+import { type Work, beside, measureLab, showSeconds as show } from './baselines.ts';
 import { alternate, comparison, type Benchmark } from './measure.ts';
 
 const FOLDER = 'test/bench/simulations';
+const MILLION = 'examples/million.yaml';
 const PAIRS = 5;
 
 /** Python code that runs a script and then prints the CPU time used. */
@@ -18,8 +19,6 @@ const TIMED = `import runpy, sys, time
 sys.argv = sys.argv[1:]
 runpy.run_path(sys.argv[0])
 print(time.process_time())`;
-
-const show = (seconds: number): string => `${seconds.toPrecision(3)} s`;
 
 /** Runs an experiment. The first item is its file, and the rest are passed as `--set` options. */
 function lab([file = '', ...sets]: readonly string[]): ReturnType<typeof measureLab> {
@@ -33,13 +32,8 @@ function lab([file = '', ...sets]: readonly string[]): ReturnType<typeof measure
   ]);
 }
 
-function pair(
-  name: string,
-  atMost: number,
-  ours: readonly string[],
-  rival: () => number,
-  count = PAIRS,
-): Benchmark {
+/** Compares a variant of an experiment with the usual one, so the two may send different numbers of messages. */
+function variant(name: string, atMost: number, ours: readonly string[]): Benchmark {
   return {
     name,
     run: async () => {
@@ -49,7 +43,7 @@ function pair(
         mib = Math.max(mib, usage.mib);
         return usage.seconds;
       };
-      const pairs = await alternate(count, measured, async () => rival());
+      const pairs = await alternate(3, measured, async () => lab([MILLION]).seconds);
       return [
         comparison(name, pairs, { show, target: { atMost } }),
         { name: `${name}: peak memory`, ours: `${Math.round(mib)} MiB` },
@@ -73,15 +67,15 @@ function ifSimPy(name: string, run: Benchmark['run']): Benchmark {
   };
 }
 
-/** Runs the SimPy script, and returns its CPU time. */
-function simpy(work: string): number {
+function simpy(work: string): Work {
   const args = ['-c', TIMED, `${FOLDER}/with_simpy.py`, ...work.split(' ')];
   const { status, stdout, stderr } = spawnSync(python ?? '', args, {
     cwd: REPO_ROOT,
     encoding: 'utf8',
   });
   if (status !== 0) throw new Error(stderr);
-  return Number(stdout.trim().split('\n').at(-1));
+  const [messages = NaN, seconds = NaN] = stdout.trim().split('\n').slice(-2).map(Number);
+  return { messages, seconds };
 }
 
 function besideSimPy(
@@ -94,7 +88,16 @@ function besideSimPy(
   const name = `SimPy: ${what}`;
   const isLarge = Number(work.split(' ')[2]) > 1000;
   const ours = [`${FOLDER}/${file}`, ...sets];
-  return ifSimPy(name, pair(name, atMost, ours, () => simpy(work), isLarge ? 3 : PAIRS).run);
+  return ifSimPy(
+    name,
+    beside(
+      name,
+      atMost,
+      async () => lab(ours),
+      async () => simpy(work),
+      isLarge ? 3 : PAIRS,
+    ).run,
+  );
 }
 
 /** Compares the time that a user waits. */
@@ -127,9 +130,6 @@ const CHECKED = [
   ['rumor', 'rumor', 10_000, 1],
 ] as const;
 
-const MILLION = 'examples/million.yaml';
-const usualMillion = (): number => lab([MILLION]).seconds;
-
 export const simulations: readonly Benchmark[] = [
   ...CHECKED.map(([name, work, runs, atMost]) =>
     besideSimPy(
@@ -139,6 +139,15 @@ export const simulations: readonly Benchmark[] = [
       `${work} 50 ${runs}`,
       `sweep.repeat=${runs}`,
     ),
+  ),
+  besideSimPy(
+    'checked, 1,000 nodes',
+    1.4,
+    'sweep-rumor.yaml',
+    'rumor 1000 40',
+    'nodes.count=1000',
+    'gossip.topology.probability=0.02',
+    'sweep.repeat=40',
   ),
   ...CHECKED.map(([name, work, runs]) => wallBesideSimPy(name, work, runs)),
   ...(
@@ -158,11 +167,6 @@ export const simulations: readonly Benchmark[] = [
       `sweep.repeat=${runs}`,
     ),
   ),
-  pair('a million: delays', 3, [MILLION, 'network.delayMs={min: 10, max: 50}'], usualMillion),
-  pair(
-    'a million: an own mode',
-    4.5,
-    [`${FOLDER}/twice.yaml`, 'nodes.count=1000000'],
-    usualMillion,
-  ),
+  variant('a million: delays', 3, [MILLION, 'network.delayMs={min: 10, max: 50}']),
+  variant('a million: an own mode', 4.5, [`${FOLDER}/twice.yaml`, 'nodes.count=1000000']),
 ];

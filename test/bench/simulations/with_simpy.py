@@ -10,6 +10,7 @@ import networkx
 import simpy
 
 DEGREE, TOLERANCE, F, ROUNDS = 20, 1e-6, 3, 3
+sent = 0
 
 
 def neighbours(n):
@@ -18,6 +19,8 @@ def neighbours(n):
 
 
 def send(env, delay, handler, *args):
+    global sent
+    sent += 1
     env.timeout(delay).callbacks.append(lambda _: handler(*args))
 
 
@@ -45,6 +48,8 @@ def average(n):
     # Murmuration's stopping rule: after a cycle, every estimate is within the tolerance of the mean.
     while max(abs(value - mean) for value in values) > allowed:
         env.run(env.now + 1)
+    # Its nodes take two more cycles to learn that they can stop.
+    env.run(env.now + 2)
     return (statistics.pvariance(values) / first) ** (1 / env.now)
 
 
@@ -93,3 +98,4 @@ def agree(n):
 random.seed(1)
 work = {'average': average, 'rumor': rumor, 'agree': agree}[sys.argv[1]]
 print(statistics.mean(work(int(sys.argv[2])) for _ in range(int((sys.argv[3:] or [1])[0]))))
+print(sent)
