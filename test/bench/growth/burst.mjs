@@ -1,5 +1,4 @@
 // n1 sends `settings.count` messages in one step, and the check fails so that the report draws that step.
-// oxlint-disable-next-line import/no-default-export -- A protocol must be the default export.
 export default {
   start(node) {
     if (node.id === 'n1') for (let i = 0; i < node.settings.count; i++) node.send('n2', { i });

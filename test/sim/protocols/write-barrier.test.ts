@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../pkg/core/random.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { resolveRun } from '../../../pkg/lab/resolve.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
@@ -29,7 +30,8 @@ const chaos = (plain: boolean, fields = {}) =>
 
 /** Describes a graph of objects, including their classes and which of them are the same object. */
 function graphOf(value: unknown, seen = new Map<unknown, number>()): string {
-  if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : `${value}`;
+  if (typeof value !== 'object' || value === null)
+    return Object.is(value, -0) ? '-0' : String(value);
   if (seen.has(value)) return `#${seen.get(value)}`;
   seen.set(value, seen.size);
   const { name } = value.constructor;
@@ -37,11 +39,16 @@ function graphOf(value: unknown, seen = new Map<unknown, number>()): string {
   const isCollection = name === 'Map' || name === 'Set';
   const parts = isCollection ? (value as Set<unknown>).entries() : Object.entries(value);
   const texts = [...parts].map((pair) => pair.map((part) => graphOf(part, seen)).join(':'));
-  return `${name}${Array.isArray(value) && !isCollection ? value.length : ''}(${texts})`;
+  return `${name}${Array.isArray(value) && !isCollection ? value.length : ''}(${texts.join()})`;
 }
 
 const statesOf = (nodes: readonly { state: unknown }[]) =>
   nodes.flatMap(({ state }) => (state === null ? [] : graphOf(state))).join('\n');
+
+async function hasBarrier(config: ExperimentConfig) {
+  const { plan } = (await resolveRun(config, 1)).setup;
+  return Realm.of((plan as { code: string }).code).trackWrites() !== undefined;
+}
 
 describe('a protocol that changes its state at random', () => {
   it(`shows invariants the states of the reference interpreter in ${SEEDS} runs`, async () => {
@@ -78,8 +85,7 @@ describe('a protocol that changes its state at random', () => {
         expect(seen.moments[i], `seed ${seed}, change ${i}`).to.equal(text);
       expect(seen.moments.length).to.equal(changes.length).and.be.above(50);
     }
-    const { setup } = await resolveRun(chaos(true), 1);
-    expect(Realm.of((setup.plan as { code: string }).code).trackWrites()).to.be.an('object');
+    expect(await hasBarrier(chaos(true))).to.equal(true);
   });
 
   it('records the same states, saves, and messages with and without the barrier', async () => {
@@ -101,6 +107,11 @@ describe('a protocol that changes its state at random', () => {
   });
 });
 
+const failedChecks = async (config: Parameters<typeof run>[0]) =>
+  (await run(config, { seed: 1 })).checks.flatMap(({ verdict, name }) =>
+    verdict === 'fail' ? name : [],
+  );
+
 describe('a write that breaks an invariant', () => {
   const newFolder = temporaryFolders();
   let count = 0;
@@ -108,7 +119,11 @@ describe('a write that breaks an invariant', () => {
   /** The second timer makes the write. If `isUndone`, the third one hides it. */
   function experiment(
     write: string,
-    { isUndone = false, extra = '', ...fields }: Record<string, unknown> = {},
+    {
+      isUndone = false,
+      extra = '',
+      ...fields
+    }: { isUndone?: boolean; extra?: string; twice?: boolean; watch?: readonly string[] } = {},
   ) {
     const file = join(newFolder(), 'protocol.mjs');
     writeFileSync(
@@ -131,9 +146,6 @@ describe('a write that breaks an invariant', () => {
     const protocol = { file, forMs: 200, f: 1, twice: false, ...fields };
     return { experiment: 'protocol', engine: 'sim', protocol, nodes: { count: 2 } } as const;
   }
-
-  const failedChecks = async (config: Parameters<typeof run>[0]) =>
-    (await run(config, { seed: 1 })).checks.flatMap((it) => (it.verdict === 'fail' ? it.name : []));
 
   for (const write of [
     'node.up.fill.call(list, 1)',
@@ -167,6 +179,21 @@ describe('a write that breaks an invariant', () => {
   it('is found by a search at its first seed', async () => {
     const { failure } = await search(experiment('hidden(list)'), { runs: 3, seed: 1, jobs: 1 });
     expect(failure?.seed).to.equal(1);
+  });
+
+  it('turns the barrier off only if it was missed, or if the barrier costs more than it saves', async () => {
+    const busy = 'for (let i = 0; i < 1e5; i++) [][0] = i';
+    const kept = [];
+    for (const write of [
+      'list[0] = 1',
+      'hidden(list)',
+      `node.after(1, 'tick'), node.state.ticks = 1 + +(node.now > 40); ${busy}`,
+    ]) {
+      const config = experiment(write);
+      await run(config, { seed: 1 });
+      kept.push(await hasBarrier(configOf(config)));
+    }
+    expect(kept).to.deep.equal([true, false, false]);
   });
 
   it('leaves the files of just one run', async () => {
