@@ -76,7 +76,7 @@ async function runInLockedFolder(options: RunAndReportOptions): Promise<number> 
       repeat: repeatCommandText(path, launch),
     });
     const report =
-      unwritten === undefined ? await tryWriteReport(folder.path, withCommand) : undefined;
+      unwritten === undefined ? await tryWriteReport(folder.path, withCommand, config) : undefined;
     await live?.end(result, unwritten === undefined ? withCommand : madePage, report);
     if (!quiet) out.write(runFooter(result, path, screen, report));
     if (unwritten !== undefined) throw unwritten;

@@ -27,7 +27,10 @@ export class DataTablesView {
 
   #render(): void {
     if (!this.element.open) return;
-    this.#body.replaceChildren(...this.#tables().flatMap((table) => tableView(table, table.name)));
+    showTables(
+      this.#body,
+      this.#tables().flatMap((table) => tableView(table, table.name)),
+    );
   }
 }
 
@@ -41,4 +44,19 @@ export function tableView(table: DataTable, caption = ''): readonly HTMLElement[
   };
   const tools = button('Save as CSV', save, `Save as CSV: ${table.name}`);
   return [region, element('div', { class: 'table-tools' }, tools)];
+}
+
+/** Replaces the tables in `parent`, and keeps the reader's place in them. */
+export function showTables(parent: HTMLElement, views: readonly HTMLElement[]): void {
+  const places = [...parent.children].map((old) => ({
+    left: old.scrollLeft,
+    top: old.scrollTop,
+    hasFocus: old.contains(document.activeElement),
+  }));
+  parent.replaceChildren(...views);
+  for (const [i, view] of views.entries()) {
+    const { hasFocus = false, ...scroll } = places[i] ?? {};
+    view.scrollTo(scroll);
+    if (hasFocus) (view.querySelector('button') ?? view).focus({ preventScroll: true });
+  }
 }

@@ -1,6 +1,7 @@
 /** Displays a full page: the verdict, checks, figures, and the command to reproduce the run. */
 import { paletteCss } from '../report/draw/palette.ts';
-import type { Page } from '../report/page.ts';
+import { posixWord } from '../core/shell-word.ts';
+import { OWN_FOLDER, type Page } from '../report/page.ts';
 import { element } from './dom.ts';
 import { FiguresView } from './figures-view.ts';
 import { enableTooltips } from './tooltips.ts';
@@ -9,10 +10,13 @@ import { checksView, headerView } from './verdict.ts';
 export function showPage(root: HTMLElement, page: Page): void {
   document.title = `${page.summary} · ${page.name}`;
   const figures = new FiguresView();
-  figures.show(page.figures);
   // If a sequence diagram explains the failure, keep it near the top by moving the checks below the figures. The
   // headline already names one failure, so the failed checks only stay if there are several.
   const isExplained = page.figures.some(({ kind }) => kind === 'sequence');
+  // The table of nodes comes first, unless a failure's explanation does.
+  figures.show(
+    page.nodes ? page.figures.toSpliced(Number(isExplained), 0, page.nodes) : page.figures,
+  );
   const failed = page.checks.filter(({ verdict }) => verdict === 'fail');
   const later = page.checks.filter(
     (check) => isExplained && (failed.length === 1 || !failed.includes(check)),
@@ -36,5 +40,19 @@ export function installPalette(): void {
 
 function repeatView(command: string, canVary = false): HTMLElement {
   const label = canVary ? 'Run again: ' : 'Reproduce these results: ';
-  return element('footer', {}, label, element('code', {}, command));
+  const path = decodeURIComponent(new URL('.', location.href).pathname).replace(
+    /^\/(?=\w:)|\/$/g,
+    '',
+  );
+  const folder = location.protocol === 'file:' ? posixWord(path) : '.';
+  return element(
+    'footer',
+    {},
+    label,
+    element(
+      'code',
+      {},
+      command.replaceAll(OWN_FOLDER, () => folder),
+    ),
+  );
 }

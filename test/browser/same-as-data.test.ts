@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
-import type { Browser, Locator } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { duration } from '../../pkg/core/rounding.ts';
 import type { Summary } from '../../pkg/lab/sweep/stats.ts';
 import type { CheckLine } from '../../pkg/report/page.ts';
@@ -93,9 +93,73 @@ describe('a page', () => {
         expect(shown.length).to.be.above(1);
         expect(file).to.not.match(/undefined|NaN/);
       }
+      expect(await labelsOutside(page)).to.deep.equal([]);
       expect(complaints).to.deep.equal([]);
     });
   }
+
+  it('lists each node as result.json does, and offers a command that works outside the project', async () => {
+    const { page, json, figure } = await run('pass', 'config.yaml');
+    const { nodes, faults, traffic } = json('result.json');
+    expect(await page.locator('.figure h2').first().textContent()).to.equal('Nodes');
+    const [head, ...rows] = await rowsOf(figure('Nodes'));
+    const column = (name: string) => rows.map((row) => row[head!.indexOf(name)]);
+    const field = (name: string) =>
+      nodes.map((node: Record<string, number>) => String(node[name] ?? ''));
+    for (const name of ['Input', 'Fate', 'Decision'])
+      expect(column(name)).to.deep.equal(field(name.toLowerCase()));
+    for (const { node, afterSends, round } of faults) {
+      const i = column('Node').indexOf(node);
+      expect([column('Messages sent')[i], column('Crash round')[i]]).to.deep.equal([
+        `${afterSends}`,
+        `${round}`,
+      ]);
+    }
+    expect(column('Messages sent').reduce((sum, text) => sum + Number(text), 0)).to.equal(
+      traffic.sent,
+    );
+    const command = `${await page.locator('footer code').textContent()} --out ${temporaryFolder()}`;
+    expect(spawnSync(command, { shell: true, cwd: REPO_ROOT }).status, command).to.equal(0);
+  });
+
+  it('lists crashed nodes first if there are many, and marks them in the rumor figures', async () => {
+    const crashes =
+      'faults.schedule=[{fault: crash, nodes: [n17], atMs: 0}, {fault: crash, nodes: [n19], atMs: 900}]';
+    const { figure, page } = await run(
+      'pass',
+      ...FEW_RUMORS,
+      ...set(crashes, 'gossip.messages.from=[n1]'),
+    );
+    const rows = await rowsOf(figure('Nodes'));
+    expect(rows.slice(1, 4).map((row) => row.slice(0, 2))).to.deep.equal([
+      ['n17', 'crashed'],
+      ['n19', 'crashed'],
+      ['n1', 'correct'],
+    ]);
+    expect((await saved(figure('Nodes'), 'CSV')).split('\r\n')).to.have.length(22);
+    const trees = await page.locator('.figure.trees svg').textContent();
+    expect(trees).to.include('crashed first: n17').and.not.include('never reached');
+  });
+
+  it("gives a large rumor's rounds as result.json does", async () => {
+    const settings = set('nodes.count=2000', 'gossip.mode=push-pull');
+    const { json, figure } = await run('pass', 'examples/million.yaml', ...settings);
+    expect(
+      await figure(/were reached/)
+        .locator('h2')
+        .textContent(),
+    ).to.include(`in ${json('result.json').measures.rumors.rounds} rounds`);
+  });
+
+  it('keeps the labels of a sweep with tiny values inside their figures', async () => {
+    const { page } = await visit(
+      'pass',
+      'run',
+      'examples/papers/push-flow.yaml',
+      ...set('sweep.repeat=2'),
+    );
+    expect(await labelsOutside(page)).to.deep.equal([]);
+  });
 
   it("lists an agreement run's spreads, and doesn't call the values that were used messages", async () => {
     const { json, figure } = await run('pass', 'config.yaml');
@@ -204,7 +268,7 @@ describe('a page', () => {
       [3, true],
       [9, false],
     ] as const) {
-      const { main, stdout } = await visit(
+      const { page, main, stdout } = await visit(
         'fail',
         'explore',
         'examples/model-checking/two-phase.yaml',
@@ -213,9 +277,29 @@ describe('a page', () => {
       expect(/shortest/i.test(stdout)).to.equal(isShortest);
       expect(/shortest|shorter/i.test(await main())).to.equal(isShortest);
       expect(await main()).to.include(`Size: ${count} nodes`);
+      expect(await labelsOutside(page)).to.deep.equal([]);
     }
   });
 });
+
+/** Lists the labels that stick out of their figures, at a desktop's and a phone's width. */
+async function labelsOutside(page: Page): Promise<string[]> {
+  const found: string[] = [];
+  for (const width of [1280, 375]) {
+    await page.setViewportSize({ width, height: 800 });
+    // Figures are redrawn in the frame after they change size.
+    await page.evaluate(
+      'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => requestAnimationFrame(done))))',
+    );
+    const texts: string[] =
+      await page.evaluate(`[...document.querySelectorAll('.figure svg text')].filter((text) => {
+      const [own, svg] = [text, text.ownerSVGElement].map((it) => it.getBoundingClientRect());
+      return own.width > 0 && !text.closest('[clip-path]') && (own.left < svg.left - 1 || own.right > svg.right + 1 || own.top < svg.top - 3 || own.bottom > svg.bottom + 3);
+    }).map((text) => text.textContent)`);
+    found.push(...texts.map((text) => `${width} px: ${text}`));
+  }
+  return found;
+}
 
 /** Returns the cells of the first table, including its head. */
 async function rowsOf(parent: Locator): Promise<string[][]> {

@@ -18,7 +18,7 @@ export interface FigureArguments extends Omit<PlotChoice, 'y'> {
   readonly noBackground?: boolean | undefined;
 }
 
-const GROUP = 'Figure options (with --to svg):';
+const GROUP = 'Figure options (with --to svg; --y, --only, and --label also with --to tex):';
 const SCALES = ['linear', 'log'] as const;
 
 const text = (describe: string) => ({ ...stringOption(describe), group: GROUP });

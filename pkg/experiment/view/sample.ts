@@ -8,7 +8,7 @@ export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[]
   if (items.length <= max) return items;
   return Array.from(
     { length: max },
-    (_, i) => items[Math.round((i * (items.length - 1)) / (max - 1))],
+    (_, i) => items[Math.round((i * (items.length - 1)) / Math.max(1, max - 1))],
   ).filter((item) => item !== undefined);
 }
 

@@ -1,53 +1,69 @@
 /** Keeps this machine's absolute paths out of a report, which users send to other people. */
-import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { basename, dirname, resolve, sep } from 'node:path';
+import { basename, dirname, isAbsolute, resolve, sep } from 'node:path';
 import { isRecord } from '../../core/json.ts';
 import { mapValues } from '../../core/maps.ts';
-import type { Page } from '../../report/page.ts';
+import { shellWord } from '../../core/shell-word.ts';
+import { OWN_FOLDER, type Page } from '../../report/page.ts';
 import { packageFile } from '../../runtime/files.ts';
 
 /**
- * Makes each path relative to the working directory or the home folder, so that a command still works. Any other path
- * keeps only its end.
- * @param folder The report's folder.
+ * Makes each path in the working directory or the home folder relative to it, and hides the start of a path in the
+ * report's folder, in Murmuration's, or next to one of the experiment's files. Any other text may be a user's data.
+ * @param files The absolute paths of the files that the experiment or the command names.
  */
-export function withoutLocalPaths(page: Page, folder: string): Page;
-export function withoutLocalPaths(page: unknown, folder: string): unknown {
+export function withoutLocalPaths(page: Page, folder: string, files: readonly string[] = []): Page {
+  const own = `.../${basename(resolve(folder))}/`;
   const roots = [
     [process.cwd(), ''],
     [homedir(), '~/'],
-    [resolve(folder), `.../${basename(resolve(folder))}/`],
+    [resolve(folder), own],
     [dirname(packageFile('#package.json')), '.../murmuration/'],
+    ...files.filter((file) => isAbsolute(file)).map((file) => [dirname(file), '.../']),
   ]
     .filter(([root = '']) => dirname(root) !== root)
     .map(([root = '', short = '']) => [root.replaceAll(sep, '/'), short] as const);
-  // The known folders come first, because their names may have spaces.
-  const starts = roots
-    .map(([root]) => RegExp.escape(root))
-    .toSorted()
-    .toReversed();
+  // A headline can cut a path short.
   const pattern = new RegExp(
-    `(?<![\\w.~/<])(?:(?:${starts.join('|')})(?=/)|/[\\w.-]+)(?:/[^\\s/'"\`:,;()<>[\\]{}]+)*`,
+    `(?<![\\w.~/<])(?:(?:${roots.map(([root]) => RegExp.escape(root)).join('|')})(?:/|(?![\\w.-]))|/[^\\s'"…]*…)`,
     'g',
   );
-  const shorten = (path: string): string => {
-    // A headline can cut a path short.
-    if (path.endsWith('…') && roots.some(([root]) => root.startsWith(path.slice(0, -1))))
-      return '…';
-    // A protocol's data can look like a path, as the key /users/ada does.
-    const head = /^[^/]*\/[^/]+\/[^/]+/.exec(path)?.[0];
-    if (head === undefined || !existsSync(head)) return path;
-    const [root, short] = roots.find(([each]) => `${path}/`.startsWith(`${each}/`)) ?? [];
-    return root === undefined
-      ? `.../${basename(path)}`
-      : `${short}${path.slice(root.length + 1)}` || '.';
-  };
-  const clean = (value: unknown): unknown => {
-    if (typeof value === 'string')
-      return value.includes('/') ? value.replace(pattern, shorten) : value;
-    if (Array.isArray(value)) return value.map(clean);
-    return isRecord(value) && !ArrayBuffer.isView(value) ? mapValues(value, clean) : value;
-  };
-  return clean(page);
+  const shorten = (text: string): string =>
+    text.replace(pattern, (start) => {
+      if (start.endsWith('…'))
+        return roots.some(([root]) => root.startsWith(start.slice(0, -1))) ? '…' : start;
+      const [, short = start] = roots.find(([root]) => root === start.replace(/\/$/, '')) ?? [];
+      return start.endsWith('/') ? short : short.slice(0, -1) || '.';
+    });
+  const { repeat, ...rest } = page;
+  const command = repeat === undefined ? undefined : pastable(repeat, shorten, own);
+  return { ...mapTexts(rest, shorten), ...(command !== undefined && { repeat: command }) };
+}
+
+/** Shortens a command's paths. Returns undefined if it wouldn't work without one that's hidden. */
+function pastable(
+  command: string,
+  shorten: (text: string) => string,
+  own: string,
+): string | undefined {
+  let isUsable = true;
+  const text = command.replaceAll(/'[^']*'(?!\S)|"[^"]*"(?!\S)|\S+/g, (word) => {
+    const path = word.replace(/^(['"])(.*)\1$/, '$2');
+    const short = shorten(path);
+    if (short === path) return word;
+    // A shell doesn't expand a tilde inside quotes.
+    if (short.startsWith('~/')) return `~/${shellWord(short.slice(2))}`;
+    if (short.startsWith(own)) return `${OWN_FOLDER}/${shellWord(short.slice(own.length))}`;
+    isUsable &&= !/\.\.\.\/|~\//.test(short);
+    return word.replace(path, () => short);
+  });
+  return isUsable ? text : undefined;
+}
+
+function mapTexts<T>(value: T, change: (text: string) => string): T;
+function mapTexts(value: unknown, change: (text: string) => string): unknown {
+  if (typeof value === 'string') return value.includes('/') ? change(value) : value;
+  if (Array.isArray(value)) return value.map((item: unknown) => mapTexts(item, change));
+  const isPlain = isRecord(value) && !ArrayBuffer.isView(value);
+  return isPlain ? mapValues(value, (part) => mapTexts(part, change)) : value;
 }

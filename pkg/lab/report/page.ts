@@ -18,6 +18,7 @@ import {
   type FirstViolation,
 } from '../../experiment/failed-run.ts';
 import type { RunPlan } from '../../experiment/plan.ts';
+import { nodesTable } from './nodes-table.ts';
 import { violationIn } from './violation.ts';
 import type { ExperimentPlan, Result, ExperimentConfig } from '../../experiment/experiment.ts';
 import { exercisedSentence } from '../exercised/text.ts';
@@ -43,6 +44,7 @@ export function pageOf(
   const violation = firstViolation(result, marks);
   const { figures, failureFigures } = kindOf(plan).view;
   const explained = violation && failureFigures?.(plan, records, { violation, annotatedTrace });
+  const nodes = nodesTable(result, plan.ids, records);
   return {
     name: result.name,
     ...(result.engine === 'tcp' && { canVary: true }),
@@ -51,6 +53,7 @@ export function pageOf(
     ...('why' in result && result.why !== undefined ? { why: result.why } : {}),
     about: aboutOf(result, records),
     checks: checksOf(result),
+    ...(nodes && { nodes }),
     figures: [
       ...withViolations(explained ?? figures(plan, records), marks),
       ...Object.entries(result.curves ?? {}).flatMap(([name, curve]) =>

@@ -15,11 +15,14 @@ export const REPORT_FILE: OutputFiles = { 'report.html': 'report' };
 
 const DATA = /(<script type="application\/gzip\+base64" id="data">)(<\/script>)/;
 
-/** The caller must hold the folder's lock, and must have cleared any earlier report. */
-export function writeReport(folder: string, page: Page): string {
+/**
+ * The caller must hold the folder's lock, and must have cleared any earlier report.
+ * @param files See `withoutLocalPaths`.
+ */
+export function writeReport(folder: string, page: Page, files: readonly string[] = []): string {
   assertReplaceable(folder, REPORT_FILE);
   const path = join(folder, 'report.html');
-  replaceFile(path, reportHtml(withoutLocalPaths(page, folder)));
+  replaceFile(path, reportHtml(withoutLocalPaths(page, folder, files)));
   return path;
 }
 

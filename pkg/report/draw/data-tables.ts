@@ -76,7 +76,7 @@ export function tableHtml({ name, columns, rows }: DataTable): string {
       ),
     '</tbody></table>',
     more > 0
-      ? `<p>${more.toLocaleString('en')} more ${more === 1 ? "row isn't" : "rows aren't"} shown. The CSV file has every row.</p>`
+      ? `<p>${more.toLocaleString('en')} more ${more === 1 ? "row isn't" : "rows aren't"} shown. The CSV file has the whole table.</p>`
       : '',
   ].join('');
 }

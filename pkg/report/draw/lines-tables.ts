@@ -8,8 +8,9 @@ const SERIES_COLUMNS_MAX = 40;
 export function linesTables(figure: LinesFigure): readonly NamedCells[] {
   const { x, y, marks = [], areas = [], levels = [], bands = [] } = figure;
   const [xTitle, yTitle] = [axisTitle(x), axisTitle(y)];
+  const main = columnPerSeries(figure) ?? rowPerPoint(figure);
   const tables: readonly NamedCells[] = [
-    columnPerSeries(figure) ?? rowPerPoint(figure),
+    figure.isSample ? { ...main, name: `${main.name} (sample)` } : main,
     {
       name: 'Markers',
       columns: [xTitle, yTitle || 'Row', 'Description'],
@@ -25,7 +26,7 @@ export function linesTables(figure: LinesFigure): readonly NamedCells[] {
     },
     {
       name: 'Faults',
-      columns: ['Fault', 'Start (ms)', 'End (ms)'],
+      columns: ['Fault', ...['Start', 'End'].map((name) => axisTitle({ name, unit: x.unit }))],
       rows: bands.map(({ text, from, until }) => [text, from, until]),
     },
   ];
@@ -90,9 +91,10 @@ function rangeOf({
   return band.length > 0 ? { name: 'shaded band', points: band } : undefined;
 }
 
-/** Leaves out a last point that only extends a step function to the edge of the chart. */
-function measuredPoints({ points, stepped }: Series): Series['points'] {
-  return stepped === true && points.at(-1)?.[1] === points.at(-2)?.[1]
+/** Leaves out a last point that only extends a step function to the edge of the chart, or a value into a bar. */
+function measuredPoints({ points, stepped, broad }: Series): Series['points'] {
+  const isBar = broad === true && points.length === 2 && points[0]?.[0] === points[1]?.[0];
+  return isBar || (stepped === true && points.at(-1)?.[1] === points.at(-2)?.[1])
     ? points.slice(0, -1)
     : points;
 }

@@ -16,7 +16,9 @@ const HEIGHT_MAX_PX = 1000;
 
 const INK = paint('ink');
 
-export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: number): Drawing {
+export function treesDrawing(figure: TreesFigure, width: number): Drawing {
+  const { nodes, trees, chosen } = figure;
+  const crashed = new Set(figure.crashed);
   const tree = trees[chosen] ?? trees[0];
   if (tree === undefined) return { width, height: 0, body: '' };
   const { root, edges } = tree;
@@ -26,7 +28,8 @@ export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: numbe
   const rowPx = Math.min(ROW_MAX_PX, HEIGHT_MAX_PX / rows.length);
   const hasLabels = rowPx >= LABELLED_ROW_PX;
   const nameOf = (node: number): string => nodes[node] ?? '';
-  const namePx = hasLabels ? 14 + Math.max(...rows.map(({ node }) => textWidth(nameOf(node)))) : 8;
+  const labelOf = (node: number): string => nameOf(node) + (crashed.has(node) ? ' (crashed)' : '');
+  const namePx = hasLabels ? 14 + Math.max(...rows.map(({ node }) => textWidth(labelOf(node)))) : 8;
   const last = Math.max(rows.at(-1)?.afterMs ?? 0, 1e-3);
   const box = { left: 14, right: width - namePx, top: 4, bottom: 4 + rowPx * rows.length };
   const x = linearScale([0, last], [box.left, box.right]);
@@ -34,7 +37,11 @@ export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: numbe
   const positions = new Map(
     rows.map(({ node, afterMs }, row) => [node, [x(afterMs), 4 + rowPx * (row + 0.5)] as const]),
   );
-  const missed = nodes.filter((_, node) => !positions.has(node));
+  const notes = [false, true].flatMap((isDown) => {
+    const ids = nodes.filter((_, node) => !positions.has(node) && crashed.has(node) === isDown);
+    const text = `${isDown ? 'crashed first' : '✕ never reached'}: ${listText(ids, width < 560 ? 3 : 10)}`;
+    return ids.length === 0 ? [] : { text, ink: isDown ? INK : paint('faulty') };
+  });
   const links = rows.slice(1).map(({ node, from }) => {
     const [start, end] = [positions.get(from), positions.get(node)];
     if (start === undefined || end === undefined) return '';
@@ -50,19 +57,16 @@ export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: numbe
         row === 0
           ? `${nameOf(node)} started the rumor`
           : `${nameOf(node)} received the rumor from ${nameOf(from)} after ${timeText(afterMs, unit)}`;
-      const shape = row === 0 ? 'diamond' : 'dot';
-      const name = hasLabels ? labelSvg(nameOf(node), [at[0] + 9, at[1] + 4], { ink: INK }) : '';
+      const shape = row === 0 ? 'diamond' : crashed.has(node) ? 'cross' : 'dot';
+      const name = hasLabels ? labelSvg(labelOf(node), [at[0] + 9, at[1] + 4], { ink: INK }) : '';
       const size = Math.min(row === 0 ? 6 : 4.5, Math.max(1.5, rowPx / 3));
       return withTooltip(text, shapeSvg(shape, at, size, row === 0 ? 'chosen' : 'correct') + name);
     }),
-    missed.length === 0
-      ? ''
-      : labelSvg(`✕ never reached: ${listText(missed, width < 560 ? 4 : 14)}`, [8, below + 12], {
-          ink: paint('faulty'),
-          bold: true,
-        }),
+    ...notes.map(({ text, ink }, i) =>
+      labelSvg(text, [8, below + 12 + 20 * i], { ink, bold: true }),
+    ),
   ].join('\n');
-  return { width, height: below + (missed.length === 0 ? 0 : 20), body };
+  return { width, height: below + 20 * notes.length, body };
 }
 
 /** Formats a list such as `n1, n2, and n3`, truncating it if it has more than `max` names. */

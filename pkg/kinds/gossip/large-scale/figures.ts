@@ -5,9 +5,11 @@ import type { Figure, LinesFigure, Series } from '../../../report/page.ts';
 import { declineFigure } from '../../../experiment/view/decline-figure.ts';
 import { CURVES_MAX, samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
 import { largeScaleAverages, spreadingModelOf, largeScaleTheory } from './measures.ts';
+import { largeScaleMeasures } from './result.ts';
 import { hasMillisecondSteps } from './delays.ts';
 import type { LargeScaleHistory } from './history.ts';
 import { averagingTitle, varianceFigure } from '../view/averaging-figures.ts';
+import { duration } from '../../../core/rounding.ts';
 
 const NOT_SHOWN = 'This run is too large to show individual nodes or messages.';
 
@@ -21,7 +23,9 @@ export function largeScaleFigures(history: LargeScaleHistory): readonly Figure[]
 function growthFigure(history: LargeScaleHistory): LinesFigure {
   const { living, plan } = history;
   const rumors = [...history.rumors.values()];
-  const shown = sampleOf(rumors, CURVES_MAX);
+  const missing = rumors.filter(({ missed }) => missed > 0).slice(0, CURVES_MAX);
+  const whole = rumors.filter(({ missed }) => missed === 0);
+  const shown = [...missing, ...sampleOf(whole, CURVES_MAX - missing.length)];
   const spreading = spreadingModelOf(history);
   const growth =
     spreading === undefined || hasMillisecondSteps(plan) || largeScaleTheory(history) === undefined
@@ -32,8 +36,7 @@ function growthFigure(history: LargeScaleHistory): LinesFigure {
     : plan.rumors?.mode === 'spec'
       ? 'hop'
       : 'round';
-  const longest = Math.max(...rumors.map(({ steps, lastStep }) => lastStep ?? steps.length - 1));
-  const missed = Math.max(...rumors.map((rumor) => rumor.missed));
+  const most = Math.max(...rumors.map(({ missed }) => missed));
   const points = growth.map((nodes, i) => [i, Math.round(nodes)] as const);
   const expected: Series = { name: 'expected', role: 'bound', points };
   const curves = shown.map(({ id, steps }): Series => {
@@ -46,10 +49,11 @@ function growthFigure(history: LargeScaleHistory): LinesFigure {
   });
   return {
     kind: 'lines',
+    ...(shown.length < rumors.length && { isSample: true }),
     title:
-      missed === 0
-        ? `All live nodes were reached within ${count(longest, step)}`
-        : `${rumors.length === 1 ? 'The rumor missed' : 'Each rumor missed at most'} ${missed} of ${living} live nodes`,
+      most === 0
+        ? `All live nodes were reached${timeText(history)}`
+        : `${rumors.length === 1 ? 'The rumor missed' : 'Each rumor missed at most'} ${most} of ${living} live nodes`,
     caption:
       `The number of nodes that have received a rumor after each ${step}. Each line represents one rumor. ${NOT_SHOWN}` +
       samplingNote(shown.length, rumors.length, 'rumors'),
@@ -58,6 +62,15 @@ function growthFigure(history: LargeScaleHistory): LinesFigure {
     series: growth.length === 0 ? curves : [expected, ...curves],
     levels: [{ name: 'all live nodes', y: living, role: 'goal' }],
   };
+}
+
+/** Quotes the result's measure of how long the rumors took. */
+function timeText(history: LargeScaleHistory): string {
+  const { rumors = 0, rounds, lastHop, lastDeliveryMs } = largeScaleMeasures(history).rumors ?? {};
+  if (typeof rounds === 'number')
+    return ` in ${count(Math.round(rounds), 'round')}${rumors > 1 ? ' on average' : ''}`;
+  if (lastDeliveryMs) return ` within ${duration(lastDeliveryMs.max)}`;
+  return lastHop ? ` within ${count(lastHop.max, 'hop')}` : '';
 }
 
 function averagesFigures(history: LargeScaleHistory): readonly LinesFigure[] {

@@ -4,6 +4,7 @@ import type { Band, LinesFigure, Role, Series } from '../../../report/page.ts';
 import { callsOf, type HistoryCall, type OperationHistory } from '../history.ts';
 import { faultPhasesOf, bandRoleOf, type FaultPhase } from './phases.ts';
 import { groupBy } from '../../../core/maps.ts';
+import { formatInteger, count } from '../../../core/wording.ts';
 
 const ROLES = { ok: 'correct', info: 'goal', fail: 'faulty' } as const satisfies Readonly<
   Record<string, Role>
@@ -18,7 +19,7 @@ const QUANTILES = [
 
 const TYPES = ['ok', 'info', 'fail'] as const;
 
-/** The maximum number of points to draw. Larger sets are downsampled by keeping every kth point. */
+/** The maximum number of points to draw. Beyond it, we keep every kth request that succeeded, and all others. */
 const POINTS_MAX = 20_000;
 
 /** We split a run into about 30 windows for averaging. The limits below bound each window's length, in seconds. */
@@ -68,14 +69,23 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
     return { series: [], ...(panels.length > 0 && { panels }) };
   };
   const latency = { name: 'latency', unit: 'ms', logarithmic: true } as const;
+  const step = Math.ceil(points.length / POINTS_MAX);
+  const shown = groupByFunction(points).flatMap(([, all]) =>
+    all.filter(({ type }, i) => type !== 'ok' || i % step === 0),
+  );
+  const isSample = shown.length < points.length;
   return [
     {
       ...frame,
+      ...(isSample && { isSample }),
       title: 'Request latency',
       caption:
-        'Each point shows when a request was sent and how long it took. Shaded areas mark active faults.',
+        'Each point shows when a request was sent and how long it took. Shaded areas mark active faults.' +
+        (isSample
+          ? ` Showing ${formatInteger(shown.length)} of ${count(points.length, 'request')}, including all that didn't succeed.`
+          : ''),
       y: latency,
-      series: scatterSeries(points),
+      series: scatterSeries(shown),
     },
     {
       ...frame,
@@ -122,10 +132,9 @@ function groupByFunction(
 
 /** Builds one series per operation name and result. Color shows the result, and marker shape shows the name. */
 function scatterSeries(points: readonly Point[]): readonly Series[] {
-  const step = Math.ceil(points.length / POINTS_MAX);
   return groupByFunction(points).flatMap(([f, all], variant) =>
     TYPES.flatMap((type): readonly Series[] => {
-      const some = all.filter((point, i) => point.type === type && i % step === 0);
+      const some = all.filter((point) => point.type === type);
       if (some.length === 0) return [];
       const latencies = some.map(({ began, latencyMs }) => [began, latencyMs] as const);
       return [

@@ -1,4 +1,4 @@
-/** Sweep figures must show failed and incomplete runs, and must not rank curves that aren't comparable. */
+/** Sweep figures must show failed and incomplete runs. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { fileOptionsOf } from '../../../../pkg/cli/options/figure-options.ts';
@@ -64,9 +64,8 @@ const textsOf = (svg: string): string[] =>
 const INVALID: Partial<SweepRun> = { verdict: 'fail', failedChecks: ['validity'] };
 
 describe('a sweep figure', () => {
-  it('ranks curves whose runs all passed', () => {
-    expect(plotOf(sweepOf(AGREEMENT)).title).to.include('lowest with midpoint');
-    expect(plotOf(sweepOf(GOSSIP)).title).to.include('lowest with pull');
+  it("names what's plotted in its title", () => {
+    expect(plotOf(sweepOf(AGREEMENT)).title).to.equal('Rounds until agreement by n');
   });
 
   for (const [word, fields, run] of [
@@ -74,9 +73,8 @@ describe('a sweep figure', () => {
     ['unknown', AGREEMENT, { verdict: 'unknown' }],
     ['truncated', GOSSIP, { measured: { truncated: 1 } }],
   ] as const) {
-    it(`flags a point and doesn't rank the curves when some of its runs have the caveat "${word}"`, () => {
+    it(`flags a point when some of its runs have the caveat "${word}"`, () => {
       const plot = plotOf(sweepOf(fields, (i, cell) => (cell === 4 && i > 0 ? run : {})));
-      expect(plot.title).not.to.include('lowest');
       expect(plot.series.map(({ flagged = [] }) => flagged)).to.deep.equal([[], [8]]);
       expectMentions(plot.series[1]?.name ?? '', word, 2, 9);
       expect(textsOf(figureFile(plot, { title: false })).join(' ')).to.include(word);
@@ -101,22 +99,11 @@ describe('a sweep figure', () => {
     expectMentions(page.verdictLabel ?? '', 'validity', 9, 18);
   });
 
-  it("shows the coverage and doesn't rank the curves when rumors didn't reach all nodes", () => {
+  it("shows the coverage when rumors didn't reach all nodes", () => {
     const plot = plotOf(sweepOf(GOSSIP, (_, cell) => ({ measured: { coverage: cell / 100 } })));
-    expect(plot.title).not.to.include('lowest');
     expect(plot.series[0]?.name).to.equal('push');
     expect(plot.series[1]?.name).to.include('3%').and.include('5%');
   });
-
-  for (const [repeat, isRanked] of [
-    [9, false],
-    [10, true],
-  ] as const) {
-    it(`${isRanked ? 'ranks' : "doesn't rank"} a curve whose ${repeat} runs per point gave identical results`, () => {
-      const { title } = plotOf(sweepOf(AGREEMENT, () => ({ measured: { rounds: 10 } }), repeat));
-      expect(title.includes('lowest')).to.equal(isRanked);
-    });
-  }
 });
 
 describe('a sweep figure that is 85 mm wide', () => {

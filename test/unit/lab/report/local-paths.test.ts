@@ -1,4 +1,3 @@
-import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -9,17 +8,17 @@ import { temporaryFolders } from '../../../support/temporary.ts';
 describe('withoutLocalPaths', () => {
   const temporary = temporaryFolders();
 
-  function shortened(summary: string, folder = temporary()): string {
-    const page = {
-      name: '',
-      verdict: 'pass',
-      summary,
-      about: [],
-      checks: [],
-      figures: [],
-    } as const;
-    return withoutLocalPaths(page, folder).summary;
-  }
+  const page = {
+    name: '',
+    verdict: 'pass',
+    summary: '',
+    about: [],
+    checks: [],
+    figures: [],
+  } as const;
+
+  const shortened = (summary: string, folder = temporary(), files: string[] = []) =>
+    withoutLocalPaths({ ...page, summary }, folder, files).summary;
 
   it('keeps a path usable if it is in the working directory or the home folder', () => {
     const text = `python3 ${process.cwd()}/a/b.py ${homedir()}/c.yaml failed`;
@@ -33,18 +32,28 @@ describe('withoutLocalPaths', () => {
       );
   });
 
-  it('keeps only the end of any other path', () => {
-    const folder = join(temporary(), 'my (first) run');
-    mkdirSync(folder);
-    const text = `'${folder}/config.yaml' --set file=${temporary()}/x.mjs:3`;
-    expect(shortened(text, folder)).to.equal(
-      "'.../my (first) run/config.yaml' --set file=.../x.mjs:3",
+  it("hides the report's folder, and those of the experiment's files", () => {
+    const [folder, other] = [join(temporary(), 'my (first) run'), temporary()];
+    const text = `'${folder}/config.yaml' --set file=${other}/lib/x.mjs:3`;
+    expect(shortened(text, folder, [join(other, 'main.mjs'), 'python3'])).to.equal(
+      "'.../my (first) run/config.yaml' --set file=.../lib/x.mjs:3",
     );
   });
 
-  it("doesn't change text that only looks like a path", () => {
-    const text =
-      'n1 wrote "/users/ada" and /tmp/no-such-key at 3/4, see https://example.org/usr/bin';
+  it("doesn't change a user's data, even if it names a real file", () => {
+    const text = `n1 chose /var/lock/db, "/usr/bin" and ${homedir()}ling/a at 3/4, see https://example.org/usr/bin`;
     expect(shortened(text)).to.equal(text);
+  });
+
+  it('offers a command only if it can be pasted', () => {
+    const [folder, other] = [join(temporary(), 'my run'), temporary()];
+    const commandFor = (file: string) =>
+      withoutLocalPaths({ ...page, repeat: `node cmd/run.js '${file}' --seed 1` }, folder, [file])
+        .repeat;
+    expect(commandFor(`${folder}/config.yaml`)).to.equal(
+      'node cmd/run.js <folder>/config.yaml --seed 1',
+    );
+    expect(commandFor(`${homedir()}/a b.yaml`)).to.equal("node cmd/run.js ~/'a b.yaml' --seed 1");
+    expect(commandFor(`${other}/a.yaml`)).to.equal(undefined);
   });
 });

@@ -85,7 +85,7 @@ describe('a figure with two logarithmic axes', () => {
     expect([...ticksOf(body, 'x').keys()]).to.deep.equal(['64', '4,096']);
   });
 
-  it("clips an error bar at the plot's edge when its lower bound is negative, zero, or tiny", () => {
+  it("clips an error bar at the plot's edge if its lower bound is tiny, and ends it in an arrow if that's 0 or less", () => {
     const lows = [-5, 0, 1e-9, 1000];
     const intervals = SIZES.map((n, i) => [n, lows[i] ?? 0, 2000] as const);
     const { body } = linesDrawing({ ...figure, series: [{ ...scaling, intervals }] }, 900);
@@ -96,9 +96,9 @@ describe('a figure with two logarithmic axes', () => {
     // Tick labels are drawn 4 pixels below their grid lines, so subtract 4 to get the plot's bottom edge.
     const edge = (heights.get('100') ?? 0) - 4;
     const [negative = '', zero = '', tiny = '', whole = ''] = barsOf(body);
-    for (const bar of [negative, zero, tiny]) {
-      expect(bar).to.match(new RegExp(String.raw`^M[\d.]+ ${edge}V[\d.]+m-4 0h8$`));
-    }
+    expect(tiny).to.match(new RegExp(String.raw`^M[\d.]+ ${edge}V[\d.]+m-4 0h8$`));
+    for (const bar of [negative, zero])
+      expect(Number(/^M[\d.]+ ([\d.]+)l3 4l3 -4/.exec(bar)?.[1]) + 4).to.be.below(edge);
     expect(whole).to.match(/^M[\d.]+ [\d.]+h8m-4 0V[\d.]+m-4 0h8$/);
   });
 });

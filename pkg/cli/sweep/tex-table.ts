@@ -1,0 +1,115 @@
+/** Formats a sweep as a LaTeX table, with a row for each combination and two columns for each metric. */
+import type { CellReport, SweepReport } from '../../lab/sweep/formats.ts';
+import { capitalize, count } from '../../core/wording.ts';
+import { axisTitle } from '../../report/draw/axes.ts';
+import type { FigureArguments } from '../options/figure-options.ts';
+import { UsageError } from '../shell/command.ts';
+import { flawsOf, missingNoteOf, partialNoteOf } from './caveats.ts';
+import { type Estimate, namedMeasure, parseLabelOptions } from './plots.ts';
+import { labelsIn, selectCells, sweptFields } from './swept-fields.ts';
+
+/** `own-files.ts` recognizes our tables by this first line. */
+const TEX_MARKER = '% A sweep, exported by Murmuration. It needs \\usepackage{booktabs}.';
+
+/**
+ * @returns the file's lines.
+ * @throws {UsageError} if the options name no metric, or something that isn't in the sweep.
+ */
+export function texTable(
+  report: SweepReport,
+  { y: names = [], only = [], label }: FigureArguments,
+): readonly string[] {
+  if (names.length === 0)
+    throw new UsageError('Choose the metrics for --to tex, as in --y rounds --y sent.');
+  const cells = selectCells(report.cells, only);
+  const fields = sweptFields(report.cells, parseLabelOptions({ label }, report.cells)).filter(
+    (field) => labelsIn(cells, field).length > 1,
+  );
+  const measures = names.map((name) => namedMeasure(report, name));
+  const notesOf = (cell: CellReport): readonly string[] => [
+    ...new Set([
+      ...flawsOf([cell]),
+      ...measures.flatMap(({ key }) => [
+        ...missingNoteOf([cell], key),
+        ...partialNoteOf([cell], key),
+      ]),
+    ]),
+  ];
+  const hasNotes = cells.some((cell) => notesOf(cell).length > 0);
+  const row = (settings: readonly string[], metrics: readonly string[], note: string): string =>
+    `${[...settings, ...metrics, ...(hasNotes ? [escapeTex(note)] : [])].join(' & ')} \\\\`;
+  const alignments = fields.map(({ numberOf }) => (numberOf === undefined ? 'l' : 'r'));
+  const first = (i: number): number => fields.length + 2 * i + 1;
+  return [
+    TEX_MARKER,
+    `% Each row summarizes ${count(report.repeat, 'run')}, from seed ${report.seed}.`,
+    `\\begin{tabular}{${alignments.join('')}${'rc'.repeat(measures.length)}${hasNotes ? 'l' : ''}}`,
+    '\\toprule',
+    row(
+      fields.map(() => ''),
+      measures.map((it) => `\\multicolumn{2}{c}{${escapeTex(capitalize(axisTitle(it)))}}`),
+      '',
+    ),
+    measures.map((_, i) => `\\cmidrule(lr){${first(i)}-${first(i) + 1}}`).join(' '),
+    row(
+      fields.map((field) => escapeTex(axisTitle({ ...field, name: field.symbol }))),
+      measures.flatMap(() => ['Mean', '95\\% CI']),
+      'Notes',
+    ),
+    '\\midrule',
+    ...cells.map((cell) =>
+      row(
+        fields.map(({ labelOf }) => escapeTex(labelOf(cell))),
+        measures.flatMap(({ of }) => estimateCells(of(cell))),
+        notesOf(cell).join('; '),
+      ),
+    ),
+    '\\bottomrule',
+    '\\end{tabular}',
+  ].map((line) => `${line}\n`);
+}
+
+/** Rounds to the second digit of the interval's width, so that its ends differ. An exact value gets four digits. */
+function estimateCells({ value, interval }: Estimate): readonly string[] {
+  if (value === null) return ['--', '--'];
+  const [low, high] = interval ?? [value, value];
+  const place = low < high ? powerOf(high - low) - 1 : undefined;
+  const text = (number: number): string => numberTex(number, place);
+  return [`$${text(value)}$`, interval === null ? '--' : `$[${text(low)},\\ ${text(high)}]$`];
+}
+
+function powerOf(number: number): number {
+  return number === 0 ? 0 : Math.floor(Math.log10(Math.abs(number)));
+}
+
+/** @param place The power of ten of the last digit to show. */
+function numberTex(number: number, place: number | undefined): string {
+  const power = powerOf(number);
+  if (power < -4 || power > 8) {
+    const digits = Math.min(15, Math.max(0, place === undefined ? 3 : power - place));
+    return number.toExponential(digits).replace(/e\+?(.*)/, ' \\times 10^{$1}');
+  }
+  const decimals = Math.min(20, Math.max(0, -(place ?? power - 3)));
+  const minimumFractionDigits = place === undefined || number === 0 ? 0 : decimals;
+  return number
+    .toLocaleString('en', { minimumFractionDigits, maximumFractionDigits: decimals })
+    .replaceAll(',', '{,}');
+}
+
+const COMMANDS: Readonly<Record<string, string>> = {
+  '\\': '\\textbackslash{}',
+  '~': '\\textasciitilde{}',
+  '^': '\\textasciicircum{}',
+  '<': '\\textless{}',
+  '>': '\\textgreater{}',
+  '|': '\\textbar{}',
+  // At the start of a row, these would be options of the line break.
+  '[': '{[}',
+  '*': '{*}',
+  '\n': ' ',
+  ε: '$\\varepsilon$',
+};
+
+function escapeTex(text: string): string {
+  return text.replaceAll(/[\\~^<>|[*\nε#$%&_{}]/g, (char) => COMMANDS[char] ?? `\\${char}`);
+}
