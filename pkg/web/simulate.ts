@@ -1,6 +1,7 @@
 /** Runs an experiment in the browser, using the same validation, simulator, checks, and figures as the CLI. */
 import { parseExperiment } from '../config/parse.ts';
 import { parseYaml } from '../config/yaml-source.ts';
+import { setsForOneRun } from '../lab/play/one-run.ts';
 import { play, type PlayedRun, type PlayOptions } from '../lab/play/play.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
@@ -29,8 +30,7 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
   return parseExperiment(data, {
     label: 'experiment',
     name: 'playground',
-    // Force the simulator, and remove any `sweep` section, because the playground only shows a single run.
-    overrides: { engine: 'sim', ...(hasSweep(data) ? { sets: ['sweep=null'] } : {}) },
+    overrides: { engine: 'sim', sets: setsForOneRun(data) },
     tables: {
       column: () => ({
         message: "The playground can't read files. List the numbers inline, such as [0.1, 0.5].",
@@ -52,13 +52,4 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
       }),
     },
   });
-}
-
-export function hasSweep(data: object): boolean {
-  return (
-    'value' in data &&
-    typeof data.value === 'object' &&
-    data.value !== null &&
-    'sweep' in data.value
-  );
 }

@@ -15,6 +15,7 @@ import { resolveRun } from '../resolve.ts';
 import { MESSAGE_FACTS } from '../../trace/facts.ts';
 import { withoutMessages } from '../../trace/messages.ts';
 import { withTrace } from '../../experiment/schema/nodes.ts';
+import type { RunPlan } from '../../experiment/plan.ts';
 
 export interface PlayOptions {
   readonly seed: number;
@@ -48,7 +49,8 @@ export async function play(
   config: ExperimentConfig,
   { seed, fromStep, signal = new AbortController().signal }: PlayOptions,
 ): Promise<PlayedRun> {
-  const plan = await resolveRun({ ...config, trace: { level: 'full' } }, seed);
+  const planned = await resolveRun({ ...config, trace: { level: 'full' } }, seed);
+  const plan = withStates(planned);
   const steps = new StepLog(fromStep);
   const kept: TraceRecord[] = [];
   const keptTimed: TraceRecord[] = [];
@@ -91,7 +93,7 @@ export async function play(
     page,
     stage: stageOf(
       { ids: plan.setup.plan.ids, liars, omitters },
-      [...timed, ...labels],
+      [...timed.filter(({ kind }) => plan === planned || kind !== 'state'), ...labels],
       times.at(-1) ?? 0,
     ),
     steps: steps.steps,
@@ -100,4 +102,11 @@ export async function play(
     violation: violationStepOf(result, plan.setup.plan, { records, timed, times }),
     crowded,
   };
+}
+
+/** Makes a custom protocol record its states even if no invariant reads them, so that the page can chart them. */
+function withStates(run: RunPlan): RunPlan {
+  const { plan } = run.setup;
+  if (plan.experiment !== 'protocol' || plan.watched) return run;
+  return { ...run, setup: { ...run.setup, plan: { ...plan, watched: true } } };
 }

@@ -8,8 +8,9 @@ import {
   maxTolerableFaults,
   checkResilience,
 } from '../../algorithms/agreement/bounds/resilience.ts';
+import { shellWord } from '../../core/shell-word.ts';
 import { nodeId, type NodeId } from '../../core/ids.ts';
-import { count as counted, names } from '../../core/wording.ts';
+import { count as counted, joinWords, names } from '../../core/wording.ts';
 import { settingOf, stopKindOf, type AgreementConfig } from '../../kinds/agreement/schema.ts';
 import { nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
@@ -22,21 +23,26 @@ export interface PlayScene extends Omit<PlayedRun, 'records' | 'timed' | 'result
   readonly delivered: number;
   /** Sentences that say which nodes fail and which guarantees still hold. */
   readonly proven: readonly string[];
+  /** Says which run is shown, if the file has a sweep. */
+  readonly sweepNote?: string;
   /** Why the experiment can't run over TCP. Absent if it can. */
   readonly onlySimulated?: string;
 }
 
-/** @param hasSweep Whether the experiment's file has a sweep, which the playground ignores. */
+/** @param sets See `setsForOneRun`. */
 export function playSceneOf(
   config: ExperimentConfig,
   { records: _records, timed: _timed, result, ...shown }: PlayedRun,
-  hasSweep = false,
+  sets: readonly string[] = [],
 ): PlayScene {
   const [problem] = validate({ ...config, engine: 'tcp' }).problems;
   return {
     ...shown,
-    flags: `--engine sim --seed ${result.seed}${hasSweep ? ' --set sweep=null' : ''}`,
+    flags: `--engine sim --seed ${result.seed}${sets.map((set) => ` --set ${shellWord(set)}`).join('')}`,
     delivered: config.network.deliveries?.length ?? 0,
+    ...(sets.length > 0 && {
+      sweepNote: `This is one run without the sweep, with ${joinWords(["the file's settings", ...sets.slice(1)])}.`,
+    }),
     proven: describeGuarantees(config, faultyNodesOf(shown.stage)),
     ...(problem === undefined ? {} : { onlySimulated: problem.message }),
   };
@@ -114,5 +120,6 @@ function describeTolerance(config: AgreementConfig, faulty: FaultyNodes): string
     return `With f set to ${failures}, the same ${n} nodes would tolerate these faults.`;
   }
   const condition = `n > ${factor === 1 ? '' : factor}f`;
-  return `${n} nodes can tolerate at most ${counted(most, 'faulty node')} (${condition}).`;
+  const limit = `${n} nodes can tolerate at most ${counted(most, 'faulty node')} (${condition})`;
+  return setting.f > most ? `${limit}, so f = ${setting.f} is too high.` : `${limit}.`;
 }

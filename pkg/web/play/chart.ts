@@ -1,4 +1,5 @@
 /** The line chart next to the player, which shows each node's value over time. */
+import { mean } from 'd3-array';
 import type { Curve, Stage } from '../../lab/play/stage.ts';
 import type { Figure, LinesFigure, Role, Series } from '../../report/page.ts';
 
@@ -11,7 +12,7 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFig
   const own = figures.find((figure) => figure.kind === 'lines' && figure.x.unit === 'ms');
   const isEmpty = curves === undefined && seriesOf(nodes, endMs).length === 0;
   // If there are no node values to plot, as can happen with a custom protocol, use a time chart from the report.
-  if (isEmpty && own?.kind === 'lines') return own;
+  if (isEmpty && own?.kind === 'lines') return withMean(own);
   return {
     kind: 'lines',
     title,
@@ -21,6 +22,21 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFig
     series: curves?.map((curve) => curveOf(curve, endMs)) ?? seriesOf(nodes, endMs),
     bands: messages?.bands ?? [],
   };
+}
+
+/** Adds the mean of the nodes' curves, which shows whether a protocol preserves their sum. */
+function withMean(figure: LinesFigure): LinesFigure {
+  const { series } = figure;
+  if (series.length < 2 || !series.every(({ stepped }) => stepped)) return figure;
+  const latest = new Map<number, number>();
+  const points = series
+    .flatMap((one, node) => one.points.map(([atMs, value]) => ({ node, atMs, value })))
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map(({ node, atMs, value }) => {
+      if (value !== null) latest.set(node, value);
+      return [atMs, latest.size < series.length ? null : (mean(latest.values()) ?? null)] as const;
+    });
+  return { ...figure, series: [...series, { name: 'mean', role: 'bound', stepped: true, points }] };
 }
 
 function curveOf({ name, points }: Curve, endMs: number): Series {

@@ -26,6 +26,10 @@ export class ControlBar {
 
   show(controls: readonly Control[]): void {
     this.#controls = controls;
+    this.#render(controls);
+  }
+
+  #render(controls: readonly Control[]): void {
     this.#rejection.textContent = '';
     // Keep the keyboard focus on the same control.
     const focused = document.activeElement?.getAttribute('data-field');
@@ -58,7 +62,12 @@ export class ControlBar {
     const count = Number(value);
     const most = Number(choices.at(-1)?.value ?? 0);
     const change = (by: 1 | -1, text: string, id: string): HTMLButtonElement => {
-      const created = button(text, () => this.#onChange(control, `${count + by}`));
+      const created = button(text, () => {
+        // Count the click at once, because the next one can come before the simulation ends.
+        const changed = { ...control, value: `${count + by}` };
+        this.#render(this.#controls.map((each) => (each.field === field ? changed : each)));
+        this.#onChange(control, changed.value);
+      });
       created.setAttribute('data-field', `${field} ${id}`);
       created.disabled = count + by < 0 || count + by > most;
       return created;

@@ -19,6 +19,8 @@ export class ExperimentPanel {
   readonly #status = element('span', { role: 'status' });
   /** The text of the run that's shown, and the same text with its seed. */
   #shown = { text: '', seeded: '' };
+  /** Saving waits for a run in progress, which may add a seed. */
+  #run: { isSaveDue: boolean } | undefined;
 
   /** @param onChange Called when the text changes. */
   constructor(opened: PlayLaunch, onChange: () => void) {
@@ -73,6 +75,7 @@ export class ExperimentPanel {
    */
   showRun({ flags, onlySimulated }: PlayScene, seeded = this.text): void {
     this.#shown = { text: this.text, seeded };
+    this.endRun();
     const { run = DEFAULT_RUN_COMMAND, file, text } = this.#opened;
     const isOpened = file !== undefined && text === this.text;
     this.#command.replaceChildren(
@@ -82,6 +85,16 @@ export class ExperimentPanel {
         ? [element('p', { class: 'soft' }, 'For real processes, use --engine tcp instead.')]
         : []),
     );
+  }
+
+  awaitRun(): void {
+    this.#run ??= { isSaveDue: false };
+  }
+
+  endRun(): void {
+    const isSaveDue = this.#run?.isSaveDue;
+    this.#run = undefined;
+    if (isSaveDue === true) this.#save();
   }
 
   clearStatus(): void {
@@ -108,7 +121,8 @@ export class ExperimentPanel {
 
   #save(): void {
     const { text, seeded } = this.#shown;
-    download(SAVED_FILE, text === this.text ? seeded : this.text, 'text/yaml');
+    if (this.#run !== undefined) this.#run.isSaveDue = true;
+    else download(SAVED_FILE, text === this.text ? seeded : this.text, 'text/yaml');
   }
 
   async #loadFile(file: File | undefined): Promise<void> {
@@ -121,7 +135,10 @@ export class ExperimentPanel {
     await this.updateAddress(true);
     try {
       await navigator.clipboard.writeText(location.href);
-      this.#status.textContent = 'Link copied';
+      this.#status.textContent =
+        this.#opened.run === undefined
+          ? 'Link copied'
+          : 'Link copied. It only works in this browser.';
     } catch {
       this.#status.textContent = 'Copy the link from the address bar';
     }

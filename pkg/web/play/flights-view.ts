@@ -32,8 +32,12 @@ export class InFlightView {
     this.#nodes = stage.nodes;
   }
 
-  /** @param to If set, only messages to this node are listed. */
-  show(atMs: number, to: string | undefined): void {
+  /**
+   * @param to If set, only messages to this node are listed.
+   * @param obstacle Why no message can be delivered next, if that's so.
+   */
+  show(atMs: number, to: string | undefined, obstacle?: string): void {
+    const hadFocus = this.element.contains(document.activeElement);
     const crashed = new Set(this.#nodes.filter((node) => isDeadAt(node, atMs)).map(({ id }) => id));
     const waiting = this.#deliverableAt(atMs).filter(
       (flight) => (to === undefined || flight.to === to) && !crashed.has(flight.to),
@@ -51,11 +55,15 @@ export class InFlightView {
               button('Reset delivery order', () => this.#events.onReset()),
             ),
           ]),
-      waiting.length === 0
-        ? element('p', { class: 'soft' }, 'No messages are in flight.')
+      waiting.length === 0 || obstacle !== undefined
+        ? element('p', { class: 'soft' }, obstacle ?? 'No messages are in flight.')
         : element('ul', {}, ...waiting.slice(0, LISTED_MAX).map((one) => this.#lineOf(one, atMs))),
-      ...(more > 0 ? [element('p', { class: 'soft' }, `and ${more} more`)] : []),
+      ...(more > 0 && obstacle === undefined
+        ? [element('p', { class: 'soft' }, `and ${more} more`)]
+        : []),
     );
+    if (hadFocus)
+      this.element.querySelector<HTMLElement>('li button')?.focus({ preventScroll: true });
   }
 
   /** Returns the first in-flight message on each link (links are FIFO), sorted by arrival time. */

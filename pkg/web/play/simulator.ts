@@ -46,6 +46,7 @@ export type WorkerReply =
   | { readonly kind: 'refused'; readonly issues: readonly ConfigIssue[] }
   /** The control change would make the experiment invalid, so the YAML is left unchanged. */
   | { readonly kind: 'declined'; readonly issues: readonly ConfigIssue[] }
-  | { readonly kind: 'edited'; readonly text: string }
+  /** `dropped` counts the manual deliveries that the edit removed. */
+  | { readonly kind: 'edited'; readonly text: string; readonly dropped: number }
   /** An unexpected error, which indicates a bug. */
   | { readonly kind: 'broken'; readonly message: string };

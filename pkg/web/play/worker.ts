@@ -6,7 +6,8 @@ import type { Delivery } from '../../lab/play/flights.ts';
 import { ConfigError, errorText, LabError } from '../../core/errors.ts';
 import { play } from '../../lab/play/play.ts';
 import { playSceneOf } from '../../lab/play/scene.ts';
-import { hasSweep, playgroundConfigOf, PLAYGROUND_SEED } from '../simulate.ts';
+import { setsForOneRun } from '../../lab/play/one-run.ts';
+import { playgroundConfigOf, PLAYGROUND_SEED } from '../simulate.ts';
 import { applyChoice, controlsOf } from './controls.ts';
 import { setYamlValue } from './yaml-edit.ts';
 import { graphStageOf } from './graph-stage.ts';
@@ -39,34 +40,38 @@ async function replyTo(
 ): Promise<WorkerReply | undefined> {
   try {
     const config = playgroundConfigOf(request.text);
+    const { deliveries = [] } = config.network;
+    const edited = (
+      text: string,
+      kept: readonly Delivery[] = [],
+      added?: Delivery,
+    ): WorkerReply => ({
+      kind: 'edited',
+      text: withDeliveries(text, added ? [...kept, added] : kept),
+      dropped: deliveries.length - kept.length,
+    });
     switch (request.kind) {
       case 'play':
         return await playReply(config, request, control);
-      case 'choose': {
-        const text = applyChoice(request.text, request.field, request.value);
-        return { kind: 'edited', text: withDeliveries(text, []) };
-      }
+      case 'choose':
+        return edited(applyChoice(request.text, request.field, request.value));
       case 'deliver': {
         const { text, delivery } = request;
         // A delivery changes the rest of the run, so later deliveries no longer fit.
-        const { deliveries = [] } = config.network;
-        const all = delivery && [
-          ...deliveries.filter(({ atMs }) => atMs < delivery.atMs),
-          delivery,
-        ];
-        return { kind: 'edited', text: withDeliveries(text, all ?? []) };
+        const kept = deliveries.filter(({ atMs }) => atMs < (delivery?.atMs ?? 0));
+        return edited(text, kept, delivery);
       }
-      case 'reseed': {
-        const seed = (config.seed ?? PLAYGROUND_SEED) + 1;
-        return {
-          kind: 'edited',
-          text: setYamlValue(withDeliveries(request.text, []), ['seed'], seed),
-        };
-      }
+      case 'reseed':
+        return edited(setYamlValue(request.text, ['seed'], (config.seed ?? PLAYGROUND_SEED) + 1));
     }
   } catch (error) {
     if (error instanceof ConfigError) {
-      return { kind: request.kind === 'play' ? 'refused' : 'declined', issues: error.issues };
+      // The page has no command line, so advice shows a setting as YAML.
+      const issues = error.issues.map((issue) => ({
+        ...issue,
+        message: issue.message.replaceAll(/--set (?:'([\w.]+)=([^']*)'|([\w.]+)=)/g, '$1$3: $2'),
+      }));
+      return { kind: request.kind === 'play' ? 'refused' : 'declined', issues };
     }
     // Report a `LabError` as an invalid experiment. For example, the experiment may use code that a browser can't run.
     if (error instanceof LabError) {
@@ -103,7 +108,7 @@ async function playReply(
     kind: 'played',
     warnings: [...(config.fromFiles?.warnings ?? []), ...settingNotes(config)],
     controls: controlsOf(config, run.records.filter(({ kind }) => kind === 'crash').length),
-    scene: playSceneOf(config, run, hasSweep(parseYaml(text))),
+    scene: playSceneOf(config, run, setsForOneRun(parseYaml(text))),
     seeded: config.seed === undefined ? setYamlValue(text, ['seed'], seed) : text,
     graph: graphStageOf(config, seed, run),
   };
