@@ -1,5 +1,5 @@
 /** A progress line that's redrawn in place on a terminal, and printed periodically to files and pipes. */
-import { createLogUpdate } from 'log-update';
+import { createLogUpdate, type Options } from 'log-update';
 import { canRedraw } from './terminal.ts';
 
 export interface StatusLine {
@@ -13,10 +13,14 @@ export interface StatusLine {
 /** The minimum time between updates. It's longer for files because each update adds a line. */
 const REDRAW_MS = { terminal: 100, file: 5000 };
 
-export function createStatusLine(out: NodeJS.WriteStream, quiet: boolean): StatusLine {
+export function createStatusLine(
+  out: NodeJS.WriteStream,
+  quiet: boolean,
+  options?: Options,
+): StatusLine {
   if (quiet) return { show: () => undefined, end: () => undefined, clear: () => undefined };
   const isLive = canRedraw(out);
-  const update = isLive ? createLogUpdate(out) : undefined;
+  const update = isLive ? createLogUpdate(out, options) : undefined;
   const intervalMs = isLive ? REDRAW_MS.terminal : REDRAW_MS.file;
   let last = performance.now();
   let pending: string | undefined;

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
 import { configOf } from '../../../pkg/config/load.ts';
+import { worstProgress } from '../../../pkg/experiment/search/worst-progress.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { quickOrLong } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
@@ -51,6 +52,14 @@ describe("a built-in rule's worst case", () => {
             );
           }
       });
+
+  for (const model of ['sync-byzantine', 'async-byzantine', 'async-witness'] as const)
+    it(`attains the proven factor in ${model} on too many nodes to try every split`, async () => {
+      for (const rule of ALGORITHMS[model].rules.filter((name) => name !== 'median')) {
+        const { metrics } = await worstCaseOf({ model, rule, f: 1 }, 26);
+        expect(metrics['worstFactor'], rule).to.be.closeTo(Number(metrics['provenFactor']), 1e-9);
+      }
+    });
 
   it('is found in sync-gradecast if only one honest node needs the high input', async () => {
     const { metrics } = await worstCaseOf({ model: 'sync-gradecast', rule: 'mean', f: 1 }, 5);
@@ -159,6 +168,40 @@ describe("a custom rule's worst case", () => {
     expectMentions(failure.sentence, 'NaN');
     expect((await json('run', join(out, 'shrunk.yaml'))).verdict).to.equal('fail');
   });
+});
+
+const large = (code: string, count: number): string =>
+  withRule(code, { f: 1 }, { nodes: { count }, faults: { worstCase: true } });
+
+const attacksOn = async (count: number): Promise<number> => {
+  const shown: string[] = [];
+  worstProgress.line = { show: (text) => shown.push(text), clear: () => shown.push('') };
+  const file = join(large(MIDPOINT, count), '../rule.mjs');
+  await worstCaseOf({ model: 'sync-byzantine', f: 1, rule: { file } }, count).finally(
+    () => delete worstProgress.line,
+  );
+  expect(shown.at(-1)).to.equal('');
+  const [nodes, tried = 0, most = 0] = shown.findLast(Boolean)!.match(/\d+/g)!.map(Number);
+  expect(nodes).to.equal(count);
+  expect(tried).to.be.within(0.9 * most, most);
+  return tried;
+};
+
+describe('a worst case on many nodes', () => {
+  it('shows its progress, and tries a number of attacks that grows only linearly', async () => {
+    expect(await attacksOn(40)).to.be.below(1.5 * (await attacksOn(10)));
+  });
+
+  for (const [own, highs] of [
+    [0, 3],
+    [1, 23],
+  ])
+    it(`refutes a rule that only fails if a node with ${own} hears ${highs} high values`, async () => {
+      const code = `(values, { own, heard, round }) =>
+        round === 0 && own === ${own} && heard.filter((x) => x === 1).length === ${highs} && new Set(heard).size === 2
+          ? NaN : (values[0] + values.at(-1)) / 2`;
+      expect((await json('run', large(code, 26))).verdict).to.equal('fail');
+    });
 });
 
 describe('a sweep of worst cases', () => {
