@@ -1,7 +1,8 @@
 /** Simulates one run for the playground, and collects its result, report, animation, and debugger steps. */
-import { explainedPageOf } from '../report/page.ts';
+import { canExplain, explainedPageOf } from '../report/page.ts';
 import { buildResult } from '../result.ts';
-import type { MessagesFigure, Page } from '../../report/page.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
+import type { Figure, MessagesFigure, Page } from '../../report/page.ts';
 import { sortRecords, type TraceRecord, recordFilter } from '../../trace/record.ts';
 import { simEngine } from '../sim/simulate.ts';
 import { flightsOf, type Flight } from './flights.ts';
@@ -32,6 +33,8 @@ export interface PlayedRun {
   readonly result: Result;
   readonly page: Page;
   readonly stage: Stage;
+  /** The run's first chart over time, which a failure's page may leave out. */
+  readonly chart: Figure | undefined;
   readonly steps: Steps;
   /** The messages in flight during `steps`. */
   readonly flights: readonly Flight[];
@@ -77,6 +80,9 @@ export async function play(
   const resolved = withTrace(resolvedOf(plan), config.trace.level === 'full' ? 'full' : 'facts');
   const result = buildResult({ plan, resolved, records, ending });
   const page = await explainedPageOf(result, plan, records);
+  const all = canExplain(result)
+    ? kindOf(plan.setup.plan).view.figures(plan.setup.plan, records)
+    : page.figures;
   const figure = page.figures.find((one) => one.kind === 'messages');
   const faulty = result.faults.filter(({ kind }) => kind === 'liar').map(({ node }) => node);
   const omitters = new Set(
@@ -96,6 +102,7 @@ export async function play(
       [...timed.filter(({ kind }) => plan === planned || kind !== 'state'), ...labels],
       times.at(-1) ?? 0,
     ),
+    chart: all.find((one) => one.kind === 'lines' && one.x.unit === 'ms'),
     steps: steps.steps,
     flights: flightsOf(timed, steps.steps),
     messages: figure && withStepTimes(figure, timed),

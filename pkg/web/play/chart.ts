@@ -6,10 +6,9 @@ import type { Figure, LinesFigure, Role, Series } from '../../report/page.ts';
 /** If there are more nodes than this, the curves are drawn faintly. */
 const DISTINCT_CURVES_MAX = 25;
 
-export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFigure {
+export function stageChartOf(stage: Stage, figures: readonly Figure[], own?: Figure): LinesFigure {
   const { title, unit, endMs, nodes, curves } = stage;
   const messages = figures.find((figure) => figure.kind === 'messages');
-  const own = figures.find((figure) => figure.kind === 'lines' && figure.x.unit === 'ms');
   const isEmpty = curves === undefined && seriesOf(nodes, endMs).length === 0;
   // If there are no node values to plot, as can happen with a custom protocol, use a time chart from the report.
   if (isEmpty && own?.kind === 'lines') return withMean(own);
