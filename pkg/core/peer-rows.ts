@@ -17,7 +17,7 @@ export function rowOf(cells: readonly number[], peer: number): number {
   return at;
 }
 
-export class PeerTable {
+export class PeerRows {
   /** `open` can replace this array. */
   cells = zeros(ROW * FIRST_ROWS, 'floats');
   #size = 0;
