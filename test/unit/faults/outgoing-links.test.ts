@@ -8,7 +8,9 @@ import { ids } from '../../support/fakes.ts';
 
 describe('networkLinks', () => {
   it('produces the same delays, drops, and duplicates as separate per-link rules', () => {
-    const [all, random] = [ids('n1', 'n2', 'n3', 'n4'), Random.fromSeed(1)];
+    // There are enough links for the tables to grow twice.
+    const all = ids(...Array.from({ length: 200 }, (_, i) => `n${i + 1}`));
+    const random = Random.fromSeed(1);
     const faults = {
       delay: { kind: 'exponential', mean: 5 },
       loss: 0.2,
@@ -23,7 +25,7 @@ describe('networkLinks', () => {
       { hit: (fault) => hits.add(fault) },
     )!;
     const own = new RuleLists((to) => linkRules(faults, random, { from: all[0]!, to }));
-    const receivers = Array.from({ length: 200 }, () => all[1 + random.integer(3)]!);
+    const receivers = Array.from({ length: 1000 }, () => all[1 + random.integer(199)]!);
     const [actual, expected] = [shared, own].map((links) =>
       receivers.map((to) => links.apply(to, DELIVER_IMMEDIATELY, millis(0), null)),
     );
