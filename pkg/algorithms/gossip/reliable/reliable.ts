@@ -23,7 +23,7 @@
 import { invariant } from '../../../core/errors.ts';
 import type { Millis, NodeId } from '../../../core/ids.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
-import type { Effect, Event } from '../../../core/process.ts';
+import { BACK, type Effect, type Event } from '../../../core/process.ts';
 import {
   parsePeersCommand,
   parsePublishCommand,
@@ -41,7 +41,7 @@ import { IDS_MAX, type IdSpan } from './id-spans.ts';
 import type { ReliableMessage, ReliableRumorMessage } from './message.ts';
 import { StepEffects } from './step-effects.ts';
 import { ControlDelay } from './delays.ts';
-import { PeerSet, type Overlay } from './peers.ts';
+import { PeerSet, type Overlay, type PeersChange } from './peers.ts';
 import { Repair } from './repair.ts';
 import { SeenIds } from './seen.ts';
 import { RELIABLE_DEFAULTS, type ReliableSettings } from './settings.ts';
@@ -158,7 +158,8 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
 
   #handleCommand(name: string, args: Json): void {
     if (name === PUBLISH) this.#publish(parsePublishCommand(args));
-    if (name === PEERS) this.#changePeers(parsePeersCommand(args));
+    if (name === PEERS) this.#onPeersChange(this.#context.peers.change(parsePeersCommand(args)));
+    if (name === BACK) this.#onPeersChange(this.#context.peers.join(args));
   }
 
   #receive(from: NodeId, message: ReliableMessage): void {
@@ -254,8 +255,7 @@ export class ReliableGossip implements Gossip<ReliableMessage> {
     if (name !== undefined) this.#repair.receiveOffer(from, [name], bytes);
   }
 
-  #changePeers(list: readonly NodeId[]): void {
-    const { left, joined } = this.#context.peers.change(list);
+  #onPeersChange({ left, joined }: PeersChange): void {
     this.#broadcast.dropDepartedPeers();
     this.#repair.dropDepartedPeers();
     this.#acknowledgement.changePeers(left, joined);
