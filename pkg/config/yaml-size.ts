@@ -6,7 +6,7 @@
 import { CST, Lexer, Parser } from 'yaml';
 import type { ConfigIssue } from '../core/errors.ts';
 import { formatInteger } from '../core/wording.ts';
-import { NODES_MAX } from '../experiment/schema/sections/nodes.ts';
+import { SPARSE_NODES_MAX } from '../experiment/schema/sections/nodes.ts';
 
 /** The maximum nesting depth, measured in open tokens. An experiment needs about 15. */
 const DEPTH_MAX = 100;
@@ -56,7 +56,7 @@ function bytesFor(lexeme: string): number {
 function tooLong(line: number): ConfigIssue {
   const message =
     `A list or mapping can have at most ${formatInteger(YAML_ENTRIES_MAX)} entries, and this one has more. ` +
-    `Put a large graph in a data file. For more than ${formatInteger(NODES_MAX)} nodes, set nodes.count instead of listing inputs.`;
+    `Put a large graph in a data file. For more than ${formatInteger(SPARSE_NODES_MAX)} nodes, set nodes.count instead of listing inputs.`;
   return { path: '', line, message };
 }
 

@@ -1,11 +1,10 @@
 /** The settings that a gossip experiment ignores under some conditions. */
 import { isRoundBased } from '../../algorithms/gossip/mongering/settings.ts';
 import { hasRandomInputs, type IgnoredSettings } from '../../experiment/ignored-settings.ts';
-import { isLargeScale } from '../../experiment/schema/nodes.ts';
-import { NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
+import { isLargeScale } from '../../experiment/schema/large-scale.ts';
 import type { GossipExperiment } from './schema.ts';
 
-const LARGE_SCALE = `with more than ${NODES_MAX} nodes or trace.level: sums`;
+const LARGE_SCALE = 'in a large-scale simulation';
 const ONLY_ROUND_BASED = 'unless gossip.mode is push, pull, or push-pull';
 
 export const GOSSIP_IGNORED: readonly IgnoredSettings<GossipExperiment>[] = [

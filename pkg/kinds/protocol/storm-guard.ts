@@ -4,6 +4,8 @@
  */
 import { formatInteger } from '../../core/wording.ts';
 import type { StormGuard } from '../../experiment/kind.ts';
+import { NOTICES_MAX } from '../../experiment/schema/rules/notices.ts';
+import { NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import type { ProtocolPlan } from '../../user-code/plan.ts';
 import { ProtocolHistory } from './checks/history.ts';
@@ -13,6 +15,9 @@ import { violatesInvariant } from './checks/user-checks.ts';
 const SUSPICIOUS = 10_000;
 const PENDING_MAX = 500_000;
 const PENDING_PER_LINK = 200;
+
+/** Above `NODES_MAX` nodes, memory can't hold even a few messages for every link. */
+const SPARSE_PENDING_MAX = 1.5 * NOTICES_MAX;
 
 /** Large messages and states can fill memory before that, so we also look at the heap as the queue grows. */
 const HEAP_BYTES_PER_NODE = 100 * 2 ** 20;
@@ -35,6 +40,7 @@ export class ProtocolStormGuard implements StormGuard {
   threshold: number;
   readonly #plan: ProtocolPlan;
   readonly #limit: number;
+  readonly #advice: string = ADVICE;
   readonly #records: TraceRecord[] = [];
   readonly #bursts = new EventBursts();
   readonly #heap = new HeapGrowth();
@@ -47,6 +53,9 @@ export class ProtocolStormGuard implements StormGuard {
       Math.max(PENDING_AT_FIRST_READING, 10 * plan.ids.length ** 2) + plan.requests.length;
     this.#nextJudgement = SUSPICIOUS + expected;
     this.#limit = (isEarly ? 2 * SUSPICIOUS : PENDING_MAX) + expected;
+    if (plan.ids.length <= NODES_MAX) return;
+    this.threshold = this.#limit = SPARSE_PENDING_MAX + plan.requests.length;
+    this.#advice = `with more than ${NODES_MAX} nodes, have each node talk to only a few peers, or to allow this much traffic, set protocol.sendsMax`;
   }
 
   observe(record: TraceRecord): void {
@@ -61,7 +70,8 @@ export class ProtocolStormGuard implements StormGuard {
       return 'the steps kept emitting more and more events (look for messages that keep growing, or to allow this, set protocol.sendsMax)';
     const traffic = `${formatInteger(pending)} messages and timers were pending`;
     const bytesMax = HEAP_BYTES_PER_NODE * Math.max(NODES_MIN, this.#plan.ids.length);
-    if (pending > this.#limit || this.#heap.read() > bytesMax) return `${traffic} (${ADVICE})`;
+    if (pending > this.#limit || this.#heap.read() > bytesMax)
+      return `${traffic} (${this.#advice})`;
     this.threshold = pending + Math.min(pending / 4, PENDING_PER_READING);
     if (!this.#plan.watched || pending < this.#nextJudgement) return undefined;
     this.#nextJudgement = 4 * pending;

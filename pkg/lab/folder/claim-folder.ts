@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
-import { isLargeScale, nodeIds } from '../../experiment/schema/nodes.ts';
+import { nodeIds } from '../../experiment/schema/nodes.ts';
+import { isLargeScale } from '../../experiment/schema/large-scale.ts';
 import { cannotUseFolder } from './folder-error.ts';
 import { type OutputFiles, filesInFormat } from './own-files.ts';
 import { planRun } from '../planner.ts';

@@ -106,13 +106,13 @@ describe('a large-scale gossip simulation', () => {
     expect(averaging).to.include({ average: 'fail' });
   });
 
-  it("is rejected above 1,000 nodes if it's configured for TCP, reliable gossip, or agreement", () => {
+  it("is rejected if it's configured for TCP, reliable gossip, or agreement", () => {
     const text = readFileSync(FILE, 'utf8');
     const of = (...sets: string[]): string => configErrorLines(text, { sets }).join('\n');
     expect(of()).to.equal('');
     expectMentions(of('engine=tcp'), 1000, 'engine to sim');
-    expectMentions(of('gossip.mode=reliable'), 1000, 'spec', 'push', 'pull', 'push-pull');
-    expect(of('nodes.count=1000', 'gossip.mode=reliable')).to.equal('');
+    expectMentions(of('gossip.mode=reliable'), 10_000, 'spec', 'push', 'pull', 'push-pull');
+    expect(of('nodes.count=10000', 'gossip.mode=reliable')).to.equal('');
     const agreement = {
       file: join(REPO_ROOT, 'config.yaml'),
       overrides: { sets: ['nodes.count=1001'] },

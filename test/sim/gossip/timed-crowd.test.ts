@@ -171,10 +171,10 @@ describe('a large-scale simulation with message delays or a custom protocol', ()
   }
 
   it('is rejected for averaging, and for ordered links with random delays', () => {
-    const nodes = { count: 2000, inputs: { uniform: { min: 0, max: 1 } } };
+    const nodes = { count: 20_000, inputs: { uniform: { min: 0, max: 1 } } };
     for (const [field, fields] of [
       ['network.delayMs', { gossip: undefined, averaging: {}, nodes, network: { delayMs: 5 } }],
-      ['network.ordered', { network: { ...SLOW, ordered: true } }],
+      ['network.ordered', { nodes: { count: 20_000 }, network: { ...SLOW, ordered: true } }],
     ] as const) {
       expect(() => largeScaleOf({ mode: 'spec' }, fields))
         .to.throw()

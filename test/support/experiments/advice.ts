@@ -59,7 +59,7 @@ export function suggestedChanges(
     ],
   ];
   const advice = message
-    .replace(/^With more than 1000 nodes or trace.level=sums/, '')
+    .replace(/^With (?:more than \d+ nodes|trace.level=sums)/, '')
     .replaceAll(/ \(use [^)]*\)|doesn't use|that model doesn't/g, '');
   return patterns.flatMap(([pattern, changes]) =>
     [...advice.matchAll(pattern)].flatMap(([, found = '']) => changes(found)),

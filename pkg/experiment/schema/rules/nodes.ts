@@ -1,15 +1,27 @@
 /** Validation rules for node IDs, addresses, and the number of inputs. */
 import { MASTER, type NodeId } from '../../../core/ids.ts';
 import { isLoopback } from '../../../core/ip.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 import type { Experiment } from '../../experiment.ts';
 import { isGenerated, inputsIfAny, nodeCount, nodeIds, nodeAddresses } from '../nodes.ts';
-import { portsOf } from '../sections/nodes.ts';
+import { NODES_MAX, portsOf } from '../sections/nodes.ts';
 import { checkBounds, type ConfigRule, type RuleViolation } from './rule.ts';
 
 /** Addresses that bind to every network interface. */
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::'];
 
 export const nodeRules: readonly ConfigRule[] = [
+  {
+    doc: `More than ${NODES_MAX} nodes require \`engine: sim\`.`,
+    reads: ['engine', 'nodes'],
+    check(experiment, refuse) {
+      if (experiment.engine === 'sim' || nodeCount(experiment) <= NODES_MAX) return;
+      refuse(
+        'engine',
+        `With more than ${NODES_MAX} nodes, set engine to sim. Over TCP, each node is a process that connects to every other node.`,
+      );
+    },
+  },
   {
     // Node IDs must be unique, and `master` is reserved.
     reads: ['nodes'],
@@ -24,9 +36,10 @@ export const nodeRules: readonly ConfigRule[] = [
         return;
       }
       const ids = nodeIds(experiment);
+      const firsts = new Map<NodeId, number>();
       for (const [i, id] of ids.entries()) {
         const path = 'count' in nodes ? ['nodes', 'ids', i] : ['nodes', i, 'id'];
-        const first = ids.indexOf(id);
+        const first = getOrInsert(firsts, id, () => i);
         if (id === MASTER) refuse(path, 'This ID is reserved for the master. Choose another one.');
         else if (first < i)
           refuse(path, `nodes[${first}] is also named ${id}. IDs must be unique.`);

@@ -8,7 +8,7 @@ import {
   twoFacedSchema,
   pointSchedulerSchema,
 } from './adversaries.ts';
-import { NODES_MAX } from './nodes.ts';
+import { NODES_MAX, SPARSE_NODES_MAX } from './nodes.ts';
 import { randomFaultsSchema } from './random-faults.ts';
 import { scheduleSchema } from './schedule.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';
@@ -59,7 +59,7 @@ const plan = z
       }),
     }),
   )
-  .max(NODES_MAX)
+  .max(SPARSE_NODES_MAX)
   .optional()
   .meta({
     summary: 'Exact crashes, such as `[{node: n1, afterSends: 2}]`. It overrides `crash`.',

@@ -11,8 +11,11 @@ import {
 } from './values.ts';
 import { setDefault, valueAt } from '../problem.ts';
 
-/** The maximum number of nodes when each node has its own links and trace records. */
+/** The maximum number of nodes if every pair of them can be in touch, as over TCP, in agreement, and in membership. */
 export const NODES_MAX = 1000;
+
+/** The maximum number of simulated nodes in gossip or a custom protocol, where a node may talk to only a few peers. */
+export const SPARSE_NODES_MAX = 10_000;
 
 /** The maximum number of nodes in a large-scale gossip simulation (see `isLargeScale`). */
 export const LARGE_SCALE_MAX = 1_000_000;
@@ -42,10 +45,10 @@ const peak = z.strictObject({
   others: z.number().default(0).meta({ description: "Every other node's input." }),
 });
 
-const inputsOf = <Value extends z.ZodType>(value: Value) =>
+const inputsOf = <Value extends z.ZodType>(value: Value, most: number) =>
   z
     .union([
-      z.array(value).min(1).max(NODES_MAX),
+      z.array(value).min(1).max(most),
       z.strictObject({ uniform }),
       z.strictObject({ normal }),
       z.strictObject({ peak }),
@@ -63,7 +66,7 @@ const inputsOf = <Value extends z.ZodType>(value: Value) =>
         '`{file: data.csv, column: price}`. For agreement and averaging, the default is `{uniform: {min: 0, max: 1}}`.',
     });
 
-const inputs = inputsOf(valueSchema);
+const inputs = inputsOf(valueSchema, NODES_MAX);
 
 /** Gives random inputs to nodes that have only a count. This runs on the file's data, before validation. */
 export function addDefaultInputs(data: unknown): void {
@@ -73,30 +76,36 @@ export function addDefaultInputs(data: unknown): void {
 
 export const DEFAULT_INPUTS_NOTE = 'nodes.inputs defaults to uniformly random values from 0 to 1.';
 
+const LIMITS =
+  'The limit is 1,000, but the simulator can run 10,000 in gossip or a custom protocol, and ' +
+  '[a million](guides/gossip.md#simulate-a-million-nodes) in some gossip experiments.';
+
 /** The schema for `nodes.count`, where `most` is the limit for this experiment kind. */
-const count = (most: number) => z.int().min(1).max(most);
+const count = (most: number) =>
+  z
+    .int()
+    .min(1)
+    .max(most)
+    .meta({
+      keywords: 'n nodes size numNodes nodeCount',
+      summary: `The number of nodes, named n1, n2, and so on. It defaults to the number of inputs. ${LIMITS}`,
+      description:
+        'The number of nodes, which are named n1, n2, and so on. More nodes can tolerate more faults, but n nodes send n(n - 1) messages per ' +
+        `round. Default: the length of the input list. ${LIMITS}`,
+      reason: `With engine: sim, a custom protocol can have ${SPARSE_NODES_MAX} nodes, and gossip can have ${LARGE_SCALE_MAX}.`,
+    });
 
-const COUNT =
-  'The number of nodes, which are named n1, n2, and so on. More nodes can tolerate more faults, but n nodes send n(n - 1) messages per ' +
-  `round. Default: the length of the input list. Only gossip with \`engine: sim\` supports more than ${NODES_MAX} nodes.`;
-
-const counted = z.strictObject({
-  count: count(NODES_MAX).meta({
-    keywords: 'n nodes size numNodes nodeCount',
-    summary:
-      'The number of nodes, named n1, n2, and so on. It defaults to the number of inputs. The limit is 1,000, ' +
-      'except in [simulated gossip](guides/gossip.md#simulate-a-million-nodes).',
-    description: COUNT,
-    reason:
-      'The limit exists because every pair of nodes has a link and every event is recorded. Only gossip with ' +
-      'engine: sim supports more nodes.',
-  }),
-  inputs,
-  ids: z.array(nodeIdSchema).min(1).max(NODES_MAX).optional().meta({
+const idsOf = (most: number) =>
+  z.array(nodeIdSchema).min(1).max(most).optional().meta({
     summary: 'The node IDs, if you want your own.',
     description:
       'The node IDs. Default: the names in the graph file if there is one, or else n1, n2, and so on.',
-  }),
+  });
+
+const counted = z.strictObject({
+  count: count(NODES_MAX),
+  inputs,
+  ids: idsOf(NODES_MAX),
   ip: ip.meta({
     description:
       'The address that every node listens on. With `::` (or `0.0.0.0` for IPv4 only), each node listens on all interfaces, and its peers ' +
@@ -167,12 +176,11 @@ export const nodesSchema = z
 
 const withoutInputs = counted.extend({ inputs: inputs.optional() }).meta({ required: [] });
 
-const listedWithoutInputs = z
-  .array(listed.extend({ input: listed.shape.input.optional() }))
-  .min(1)
-  .max(NODES_MAX);
+const listedWithoutInputs = z.array(listed.extend({ input: listed.shape.input.optional() })).min(1);
 
-export const optionalInputsNodesSchema = z.union([withoutInputs, listedWithoutInputs]).meta(about);
+export const optionalInputsNodesSchema = z
+  .union([withoutInputs, listedWithoutInputs.max(NODES_MAX)])
+  .meta(about);
 
 /** Strings come first, so that one such as "+15551234567" isn't normalized as a number. */
 const anyInput = z.union([z.string(), valueSchema, z.json()]).meta({ title: 'any value' });
@@ -180,7 +188,13 @@ const anyInput = z.union([z.string(), valueSchema, z.json()]).meta({ title: 'any
 /** The `nodes` section for custom protocols, whose inputs are optional and can be any plain data. */
 export const protocolNodesSchema = z
   .union([
-    counted.extend({ inputs: inputsOf(anyInput).optional() }).meta({ required: [] }),
+    counted
+      .extend({
+        count: count(SPARSE_NODES_MAX),
+        inputs: inputsOf(anyInput, SPARSE_NODES_MAX).optional(),
+        ids: idsOf(SPARSE_NODES_MAX),
+      })
+      .meta({ required: [] }),
     z
       .array(
         listed.extend({
@@ -188,7 +202,7 @@ export const protocolNodesSchema = z
         }),
       )
       .min(1)
-      .max(NODES_MAX),
+      .max(SPARSE_NODES_MAX),
   ])
   .meta(about);
 
@@ -197,13 +211,12 @@ export const gossipNodesSchema = z
   .union([
     withoutInputs
       .extend({
-        count: count(LARGE_SCALE_MAX).meta({
-          keywords: 'n nodes size numNodes nodeCount',
-          description: COUNT,
-        }),
+        count: count(LARGE_SCALE_MAX),
+        inputs: inputsOf(valueSchema, SPARSE_NODES_MAX).optional(),
+        ids: idsOf(SPARSE_NODES_MAX),
       })
       .meta({ required: [] }),
-    listedWithoutInputs,
+    listedWithoutInputs.max(SPARSE_NODES_MAX),
   ])
   .meta(about);
 

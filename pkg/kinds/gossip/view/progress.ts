@@ -1,6 +1,7 @@
 /** Tracks the state of a gossip run in progress, for both the plain output and the live terminal display. */
 import { type NodeId, MASTER } from '../../../core/ids.ts';
-import { nodeIds, isLargeScale, nodeCount } from '../../../experiment/schema/nodes.ts';
+import { nodeIds, nodeCount } from '../../../experiment/schema/nodes.ts';
+import { isLargeScale } from '../../../experiment/schema/large-scale.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
 import {
