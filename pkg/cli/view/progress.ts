@@ -2,6 +2,8 @@
 import { createLogUpdate } from 'log-update';
 import { phaseLines } from '../../experiment/view/run-progress.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
+import { nodeCount } from '../../experiment/schema/nodes.ts';
+import { NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
 import type { RunEvent } from '../../experiment/run-event.ts';
 import { canRedraw, fitText, knownWidth } from './terminal.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
@@ -24,6 +26,22 @@ interface ProgressViewOptions {
 
 /** The redraw interval: short enough to look smooth, and long enough not to slow the run. */
 const REDRAW_MS = 60;
+
+/** With thousands of nodes, we print only the first few lines for each of these kinds of record. */
+const PER_NODE_KINDS = new Set([
+  'decide',
+  'fact',
+  'answer',
+  'log',
+  'threw',
+  'warning',
+  'fault',
+  'crash',
+  'gone',
+  'back',
+  'joined',
+]);
+const SIMILAR_LINES_MAX = 10;
 
 export function createProgressView(options: ProgressViewOptions): ProgressView {
   if (options.quiet) return { observe: () => undefined, end: () => undefined };
@@ -52,9 +70,17 @@ function hasUserText(event: RunEvent): boolean {
 function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressView {
   const lines = kindOf(config).view.lines(config, seed);
   out.write(`${runHeading(config.name, lines.description)}\n`);
+  const isLarge = nodeCount(config) > NODES_MAX;
+  const printed = new Map<string, number>();
   return {
     observe: (event) => {
-      for (const line of lines.observe(event)) out.write(`${line}\n`);
+      const kind = event.kind === 'record' ? event.record.kind : '';
+      for (const line of lines.observe(event)) {
+        const before = printed.get(kind) ?? 0;
+        if (isLarge && PER_NODE_KINDS.has(kind)) printed.set(kind, before + 1);
+        if (before < SIMILAR_LINES_MAX) out.write(`${line}\n`);
+        else if (before === SIMILAR_LINES_MAX) out.write('Leaving out more lines like these\n');
+      }
     },
     end: () => undefined,
   };

@@ -6,13 +6,13 @@ import { createProgressView } from '../../../../pkg/cli/view/progress.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { SMALL, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
 import { expectMentions } from '../../../support/facts.ts';
-import { ending, round, startUp } from '../../../support/experiments/run-events.ts';
+import { ending, record, round, startUp } from '../../../support/experiments/run-events.ts';
 import { PROGRESS } from '../../../support/texts.ts';
 
 const EVENTS = [...startUp(3), ...round(0, { n1: 1, n2: 2, n3: 3 }), ending('interrupted')];
 
 /** Returns what a progress view writes when it observes `EVENTS`. */
-function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string {
+function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL, events = EVENTS } = {}): string {
   let text = '';
   const stream = new Writable({
     write: (chunk: unknown, _encoding, done) => {
@@ -23,7 +23,7 @@ function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string 
   const out = Object.assign(stream, { isTTY, columns: 80, rows: 24 }) as unknown;
   const config = loadConfig({ file: 'x.yaml', text: yaml });
   const view = createProgressView({ config, seed: 7, out: out as NodeJS.WriteStream, quiet });
-  for (const event of EVENTS) view.observe(event);
+  for (const event of events) view.observe(event);
   view.end();
   const ended = text;
   view.end();
@@ -55,6 +55,20 @@ describe('createProgressView', () => {
     expect(last).to.match(PROGRESS.ending);
     expectMentions(last, 'interrupted');
     expect(end).to.equal('');
+  });
+
+  it('leaves out repetitive lines only if there are thousands of nodes', () => {
+    const decisions = Array.from({ length: 30 }, (_, i) =>
+      record(`n${i + 1}`, 'decide', { value: 1 }),
+    );
+    const events = [...decisions.flat(), ending('interrupted')];
+    const [few = '', many = ''] = [1000, 1001].map((count) => {
+      const yaml = `{experiment: protocol, protocol: {file: examples/protocol/start.mjs}, nodes: {count: ${count}}}`;
+      return outputOf(false, { yaml, events });
+    });
+    expect(few).to.include('n30 decided').and.not.include('Leaving out');
+    expect(many).to.include('n10 decided').and.not.include('n11 decided');
+    expectMentions(many, 'Leaving out', 'interrupted');
   });
 
   it('draws a live display on a terminal, and leaves the last frame on screen', () => {
