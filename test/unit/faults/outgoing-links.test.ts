@@ -8,8 +8,8 @@ import { ids } from '../../support/fakes.ts';
 
 describe('networkLinks', () => {
   it('produces the same delays, drops, and duplicates as separate per-link rules', () => {
-    // There are enough links for the tables to grow twice.
-    const all = ids(...Array.from({ length: 200 }, (_, i) => `n${i + 1}`));
+    // There are enough links for the streams to move, and then to get a row each.
+    const all = ids(...Array.from({ length: 400 }, (_, i) => `n${i + 1}`));
     const random = Random.fromSeed(1);
     const faults = {
       delay: { kind: 'exponential', mean: 5 },
@@ -25,7 +25,7 @@ describe('networkLinks', () => {
       { hit: (fault) => hits.add(fault) },
     )!;
     const own = new RuleLists((to) => linkRules(faults, random, { from: all[0]!, to }));
-    const receivers = Array.from({ length: 1000 }, () => all[1 + random.integer(199)]!);
+    const receivers = Array.from({ length: 1000 }, () => all[1 + random.integer(399)]!);
     const [actual, expected] = [shared, own].map((links) =>
       receivers.map((to) => links.apply(to, DELIVER_IMMEDIATELY, millis(0), null)),
     );
