@@ -7,7 +7,7 @@ import { zeros } from './node-cursor.ts';
 /** A row holds the peer's index plus 1, or 0 if it's free, and then three numbers. */
 export const ROW = 4;
 
-const FIRST_ROWS = 16;
+const FIRST_ROWS = 32;
 
 /** Returns the start of a peer's row, or of the free row that it would take. */
 export function rowOf(cells: readonly number[], peer: number): number {
@@ -39,7 +39,7 @@ export class PeerRows {
 
   #grown(peers: number): this {
     const old = this.cells;
-    const length = Math.min(8 * old.length, ROW * 2 ** (32 - Math.clz32(peers)));
+    const length = Math.min(4 * old.length, ROW * 2 ** (32 - Math.clz32(peers)));
     const cells = (this.cells = zeros(length, 'floats'));
     for (let from = 0; from < old.length; from += ROW) {
       if (old[from] === 0) continue;
