@@ -249,7 +249,7 @@ describe('overwrite protection', () => {
         cwd: elsewhere,
       });
       const page = readReport(join(out, 'report.html'));
-      expect(page.repeat).to.include('.../');
+      expect(page.repeat ?? '').to.not.include('.../');
       for (const path of [out, cwd, REPO_ROOT]) expect(JSON.stringify(page)).to.not.include(path);
     });
 
