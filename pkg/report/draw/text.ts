@@ -37,5 +37,5 @@ export const FONT_PX = 13;
 /** Estimates the width of a string in pixels. Measuring it exactly would require a browser. */
 export function textWidth(text: string, fontPx = FONT_PX): number {
   // A label such as 2e-12 is drawn with a power of ten.
-  return (text.length + (/^-?\d[\d.]*e-?\d+$/.test(text) ? 2 : 0)) * fontPx * 0.6;
+  return (text.length + (/^(?!1e)-?\d[\d.]*e-?\d+$/.test(text) ? 2 : 0)) * fontPx * 0.6;
 }

@@ -5,19 +5,19 @@
 import { itemAt } from '../../core/item-at.ts';
 import type { RecordedState, StatePath } from './recorded-state.ts';
 import { referenceTo } from './references.ts';
-import { type Entry, type Home, type Slot, truncate } from './state-entries.ts';
+import { type ObjectEntry, type Home, type Slot, cutTo } from './state-entries.ts';
 
 /** The depth-first traversal that has just updated the entries. */
 interface Traversal {
   readonly walk: number;
-  readonly isReached: (entry: Entry) => boolean;
-  readonly assemble: (entry: Entry) => RecordedState;
+  readonly isReached: (entry: ObjectEntry) => boolean;
+  readonly assemble: (entry: ObjectEntry) => RecordedState;
 }
 
-/** Stands for an alias that `flatten` will fill in. */
+/** Stands for an alias that `flattenState` will fill in. */
 export const UNPLACED: RecordedState = { state: null, types: { is: 'alias' } };
 
-export function flatten(root: Entry, traversal: Traversal): RecordedState {
+export function flattenState(root: ObjectEntry, traversal: Traversal): RecordedState {
   const { walk, isReached, assemble } = traversal;
   const homes = [settle(walk, root, undefined, undefined)];
   for (const home of homes)
@@ -28,7 +28,7 @@ export function flatten(root: Entry, traversal: Traversal): RecordedState {
     }
   for (const home of homes.toReversed()) {
     const { entry, slots } = home;
-    let hasChanged = truncate(slots, entry.slots.length) || home.hiddenKeys !== entry.hiddenKeys;
+    let hasChanged = cutTo(slots, entry.slots.length) || home.hiddenKeys !== entry.hiddenKeys;
     for (const [i, slot] of entry.slots.entries()) {
       const target = slot.entry?.home?.walk === walk ? slot.entry.home : undefined;
       const recorded =
@@ -49,7 +49,7 @@ export function flatten(root: Entry, traversal: Traversal): RecordedState {
 
 function settle(
   walk: number,
-  entry: Entry,
+  entry: ObjectEntry,
   parent: Home | undefined,
   slot: Slot | undefined,
 ): Home {

@@ -6,12 +6,12 @@ import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 export interface Slot {
   readonly key: string | number;
   readonly value: unknown;
-  readonly entry: Entry | undefined;
+  readonly entry: ObjectEntry | undefined;
   recorded: RecordedState;
 }
 
 /** A value that we track by identity: any object, or a function or symbol that has no top-level name. */
-export interface Entry {
+export interface ObjectEntry {
   value: WeakKey;
   /** Whether the value can change only by a write that's reported to `forget`. */
   readonly isTracked: boolean;
@@ -27,7 +27,7 @@ export interface Entry {
   recorded: RecordedState | undefined;
   /** The number of the last traversal that reached this value. If one traversal reaches it twice, it's aliased. */
   walk: number;
-  parent: Entry | undefined;
+  parent: ObjectEntry | undefined;
   key: string | number;
   /** The value's place in its parent's slots. */
   index: number;
@@ -44,7 +44,7 @@ export interface Entry {
 
 /** An entry's place in a flattened state, and its record there. We keep it so that unchanged parts stay shared. */
 export interface Home {
-  readonly entry: Entry;
+  readonly entry: ObjectEntry;
   walk: number;
   /** The slot that holds the value itself. Any others hold `alias`. */
   slot?: Slot | undefined;
@@ -53,11 +53,11 @@ export interface Home {
   alias?: RecordedState | undefined;
   /** The slots and keys that `recorded` was built from. */
   readonly slots: Slot[];
-  hiddenKeys?: Entry['hiddenKeys'];
+  hiddenKeys?: ObjectEntry['hiddenKeys'];
   recorded: RecordedState;
 }
 
-export function extendFresh(parent: Entry, { entry, recorded }: Slot): void {
+export function extendFresh(parent: ObjectEntry, { entry, recorded }: Slot): void {
   if (entry !== undefined) {
     if (entry.isStale || entry.recorded !== recorded) return;
     parent.height = Math.max(parent.height, entry.height + 1);
@@ -66,27 +66,27 @@ export function extendFresh(parent: Entry, { entry, recorded }: Slot): void {
 }
 
 /** Returns the value that has an entry in one of its fresh slots. */
-export function freshParentOf(entry: Entry): Entry | undefined {
+export function freshParentOf(entry: ObjectEntry): ObjectEntry | undefined {
   const { parent, index } = entry;
   const isFresh = parent !== undefined && index < parent.fresh;
   return isFresh && parent.slots[index]?.entry === entry ? parent : undefined;
 }
 
-export function markParentsStale(entry: Entry): void {
+export function markParentsStale(entry: ObjectEntry): void {
   for (let at = entry, parent; (parent = freshParentOf(at)) !== undefined; at = parent) {
     parent.fresh = at.index;
     parent.isStale = true;
   }
 }
 
-export function pathOf(entry: Entry): StatePath {
+export function pathOf(entry: ObjectEntry): StatePath {
   const keys = [];
   for (let at = entry; at.parent !== undefined; at = at.parent) keys.push(at.key);
   return keys.toReversed();
 }
 
 /** @returns whether anything was removed. */
-export function truncate(list: unknown[], length: number): boolean {
+export function cutTo(list: unknown[], length: number): boolean {
   if (list.length <= length) return false;
   list.length = length;
   return true;

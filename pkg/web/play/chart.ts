@@ -1,5 +1,4 @@
 /** The line chart next to the player, which shows each node's value over time. */
-import { mean } from 'd3-array';
 import type { Curve, Stage } from '../../lab/play/stage.ts';
 import type { Figure, LinesFigure, Role, Series } from '../../report/page.ts';
 
@@ -33,7 +32,10 @@ function withMean(figure: LinesFigure): LinesFigure {
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ node, atMs, value }) => {
       if (value !== null) latest.set(node, value);
-      return [atMs, latest.size < series.length ? null : (mean(latest.values()) ?? null)] as const;
+      return [
+        atMs,
+        latest.size < series.length ? null : latest.values().reduce((a, b) => a + b) / latest.size,
+      ] as const;
     });
   return { ...figure, series: [...series, { name: 'mean', role: 'bound', stepped: true, points }] };
 }
