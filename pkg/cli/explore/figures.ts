@@ -18,7 +18,7 @@ export function counterexampleFigures({
   const nodes = [...new Set(ids)].toSorted((a, b) => compareNodeIds(nodeId(a), nodeId(b)));
   const senders = sendersOf(steps);
   const rows = steps.map(
-    ({ node, event, changes, effects, received, isFault }, place): SequenceStep => {
+    ({ node, event, changes, effects, received, lost, isFault }, place): SequenceStep => {
       const step = senders[place];
       return {
         role: isFault === true ? 'fault' : 'step',
@@ -27,6 +27,7 @@ export function counterexampleFigures({
         event,
         changes: shortenedLines(changes),
         effects: shortenedLines(effects),
+        ...(lost && { nodes: [nodes.indexOf(lost.from)], lostTo: [nodes.indexOf(lost.to)] }),
         ...(received &&
           step !== undefined && {
             received: {

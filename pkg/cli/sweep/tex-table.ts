@@ -21,6 +21,8 @@ export function texTable(
 ): readonly string[] {
   if (names.length === 0)
     throw new UsageError('Choose the metrics for --to tex, as in --y rounds --y sent.');
+  if (names.some((name) => name === 'spread' || name === 'variance'))
+    throw new UsageError("A table can't show a curve. Use --to svg.");
   const cells = selectCells(report.cells, only);
   const fields = sweptFields(report.cells, parseLabelOptions({ label }, report.cells)).filter(
     (field) => labelsIn(cells, field).length > 1,
@@ -29,10 +31,11 @@ export function texTable(
   const notesOf = (cell: CellReport): readonly string[] => [
     ...new Set([
       ...flawsOf([cell]),
-      ...measures.flatMap(({ key }) => [
-        ...missingNoteOf([cell], key),
-        ...partialNoteOf([cell], key),
-      ]),
+      ...measures.flatMap(({ key, name }) =>
+        [...missingNoteOf([cell], key), ...partialNoteOf([cell], key)].map(
+          (note) => `${name}: ${note}`,
+        ),
+      ),
     ]),
   ];
   const hasNotes = cells.some((cell) => notesOf(cell).length > 0);
@@ -69,7 +72,7 @@ export function texTable(
   ].map((line) => `${line}\n`);
 }
 
-/** Rounds to the second digit of the interval's width, so that its ends differ. An exact value gets four digits. */
+/** Rounds to the second digit of the interval's width, so that its ends differ. An exact value gets six digits, and any other at least two. */
 function estimateCells({ value, interval }: Estimate): readonly string[] {
   if (value === null) return ['--', '--'];
   const [low, high] = interval ?? [value, value];
@@ -86,10 +89,13 @@ function powerOf(number: number): number {
 function numberTex(number: number, place: number | undefined): string {
   const power = powerOf(number);
   if (power < -4 || power > 8) {
-    const digits = Math.min(15, Math.max(0, place === undefined ? 3 : power - place));
+    const digits = Math.min(15, Math.max(0, place === undefined ? 3 : Math.max(1, power - place)));
     return number.toExponential(digits).replace(/e\+?(.*)/, ' \\times 10^{$1}');
   }
-  const decimals = Math.min(20, Math.max(0, -(place ?? power - 3)));
+  const decimals = Math.min(
+    20,
+    Math.max(0, place === undefined ? 5 - power : Math.max(-place, 1 - power)),
+  );
   const minimumFractionDigits = place === undefined || number === 0 ? 0 : decimals;
   return number
     .toLocaleString('en', { minimumFractionDigits, maximumFractionDigits: decimals })
@@ -107,9 +113,19 @@ const COMMANDS: Readonly<Record<string, string>> = {
   '[': '{[}',
   '*': '{*}',
   '\n': ' ',
-  ε: '$\\varepsilon$',
 };
 
+/** The symbols that pdfLaTeX can't read, but that math mode has. */
+const SYMBOLS = new Map(
+  `αalpha βbeta γgamma δdelta εvarepsilon ζzeta ηeta θtheta κkappa λlambda μmu νnu ξxi πpi ρrho σsigma τtau φphi χchi
+  ψpsi ωomega ΓGamma ΔDelta ΘTheta ΛLambda ΠPi ΣSigma ΦPhi ΨPsi ΩOmega ≤leq ≥geq ≠neq ≈approx ∞infty √surd`
+    .split(/\s+/)
+    .map((word) => [word.charAt(0), `$\\${word.slice(1)}$`]),
+);
+
 function escapeTex(text: string): string {
-  return text.replaceAll(/[\\~^<>|[*\nε#$%&_{}]/g, (char) => COMMANDS[char] ?? `\\${char}`);
+  return text.replaceAll(
+    /[^]/gu,
+    (char) => COMMANDS[char] ?? SYMBOLS.get(char) ?? char.replace(/[#$%&_{}]/, '\\$&'),
+  );
 }

@@ -23,21 +23,31 @@ export function withoutLocalPaths(page: Page, folder: string, files: readonly st
   ]
     .filter(([root = '']) => dirname(root) !== root)
     .map(([root = '', short = '']) => [root.replaceAll(sep, '/'), short] as const);
+  // A top-level folder, such as /app, says nothing about its owner, and a protocol's data may well start with it.
+  const telling = roots.filter(([root]) => root.lastIndexOf('/') > 0);
+  const { repeat, ...rest } = page;
+  const command = repeat === undefined ? undefined : pastable(repeat, shortener(roots), own);
+  return {
+    ...mapTexts(rest, shortener(telling)),
+    ...(command !== undefined && { repeat: command }),
+  };
+}
+
+function shortener(
+  roots: readonly (readonly [root: string, short: string])[],
+): (text: string) => string {
   // A headline can cut a path short.
   const pattern = new RegExp(
     `(?<![\\w.~/<])(?:(?:${roots.map(([root]) => RegExp.escape(root)).join('|')})(?:/|(?![\\w.-]))|/[^\\s'"…]*…)`,
     'g',
   );
-  const shorten = (text: string): string =>
+  return (text) =>
     text.replace(pattern, (start) => {
       if (start.endsWith('…'))
         return roots.some(([root]) => root.startsWith(start.slice(0, -1))) ? '…' : start;
       const [, short = start] = roots.find(([root]) => root === start.replace(/\/$/, '')) ?? [];
       return start.endsWith('/') ? short : short.slice(0, -1) || '.';
     });
-  const { repeat, ...rest } = page;
-  const command = repeat === undefined ? undefined : pastable(repeat, shorten, own);
-  return { ...mapTexts(rest, shorten), ...(command !== undefined && { repeat: command }) };
 }
 
 /** Shortens a command's paths. Returns undefined if it wouldn't work without one that's hidden. */

@@ -15,14 +15,6 @@ const CELL_CHARS_MAX = 60;
 
 type Cell = string | number | null;
 
-/** The fields of a result's `nodes` that say how a node ended, with their headings. Each kind has some of them. */
-const OUTCOMES = {
-  delivered: 'Rumors received',
-  average: 'Estimate',
-  correctionMs: 'Correction (ms)',
-  decision: 'Decision',
-};
-
 /** Returns undefined for a large-scale simulation, which doesn't record its nodes. */
 export function nodesTable(
   result: Result,
@@ -41,6 +33,8 @@ export function nodesTable(
   const entries = new Map(listed.map((entry) => [entry['id'], entry]));
   const faults = Map.groupBy(result.faults, ({ node }) => node);
   const deaths = Map.groupBy(history.timeline.deaths, ({ id }) => id);
+  const paused = new Set(history.timeline.pauses.map(({ id }) => id));
+  const hasRumors = 'rumors' in result && result.rumors.length > 0;
   const all = [...history.nodes.values()].map((node) => {
     const [entry = {}, own = []] = [entries.get(node.id), faults.get(node.id)];
     const isLiar = own.some(({ kind }) => kind === 'liar');
@@ -50,15 +44,17 @@ export function nodesTable(
       Node: node.id,
       Input: cellOf(entry['input']),
       'Offset (ms)': cellOf(entry['offsetMs']),
-      Fate: fateOf(node, isLiar),
+      Fate: fateOf(node, isLiar, paused.has(node.id)),
       'Crash time (ms)': crashMs === undefined ? null : roundPageMs(crashMs),
       'Crash round': node.hasCrashed ? (round ?? null) : null,
       'Messages sent': node.uncounted ? null : (node.counts.at(-1)?.sent ?? null),
+      'Rumors known': hasRumors ? Number(entry['published']) + Number(entry['delivered']) : null,
+      Estimate: cellOf(entry['average']),
+      Decision: isLiar
+        ? null
+        : (cellOf(entry['decision']) ?? (entry['decided'] === true ? 'null' : null)),
     };
-    for (const [field, heading] of Object.entries(OUTCOMES)) cells[heading] = cellOf(entry[field]);
-    if (entry['decided'] === true) cells['Decision'] ??= 'null';
-    if ('rumors' in result && result.rumors.length === 0) cells[OUTCOMES.delivered] = null;
-    return { cells, isFaulty: isLiar || crashMs !== undefined };
+    return { cells, isFaulty: isLiar || crashMs !== undefined || paused.has(node.id) };
   });
   const columns = Object.keys(all[0]?.cells ?? {}).filter((name) =>
     all.some(({ cells }) => cells[name] !== null),
@@ -71,8 +67,12 @@ export function nodesTable(
     kind: 'table',
     title: 'Nodes',
     caption: [
-      all.some(({ cells }) => cells['Crash time (ms)'] !== null && cells['Fate'] !== 'crashed') &&
-        "The crash time is that of a node's last crash.",
+      all.some(
+        ({ cells }) =>
+          cells['Crash time (ms)'] !== null && String(cells['Fate']).includes('restarted'),
+      ) && "The crash time is that of a node's last crash.",
+      history.nodes.values().some(({ uncounted }) => uncounted) &&
+        "A process that's killed can't report how many messages it sent.",
       isCut &&
         `Showing ${ROWS_MAX} of ${count(all.length, 'node')}, with any faulty ones first. The CSV file has them all.`,
     ]
@@ -88,11 +88,16 @@ export function nodesTable(
   };
 }
 
-function fateOf({ hasCrashed, restarts, joinedMs }: ProcessHistory, isLiar: boolean): string {
+function fateOf(
+  { hasCrashed, restarts, joinedMs }: ProcessHistory,
+  isLiar: boolean,
+  wasPaused: boolean,
+): string {
   if (joinedMs === null) return 'never joined';
   const events = [
     isLiar && 'Byzantine',
     joinedMs !== undefined && 'joined late',
+    wasPaused && 'paused',
     restarts > 0 && (restarts === 1 ? 'restarted' : `restarted ${restarts} times`),
     hasCrashed && 'crashed',
   ];

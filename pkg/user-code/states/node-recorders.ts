@@ -2,7 +2,7 @@
 import type { Json } from '../../core/json.ts';
 import { toPlainData, watchedPart } from '../plain-data.ts';
 import type { Realm } from '../sandbox/realm.ts';
-import { MissedWriteError, WRITES_MAX, type WriteLog } from '../sandbox/write-barrier.ts';
+import { BarrierError, WRITES_MAX, type WriteLog } from '../sandbox/write-barrier.ts';
 import type { RecordedState } from './recorded-state.ts';
 import { isIdentical, type ModuleInfo, StateRecorder } from './state-recorder.ts';
 
@@ -26,7 +26,7 @@ export class NodeRecorders {
   /** How many of this step's writes the recorders know about. */
   #noted = 0;
   #isInHandler = false;
-  #hasMissedWrite = false;
+  #hasFailed = false;
   /** What the barrier has saved so far, minus what it has cost, in writes. */
   #gain = WRITES_MAX;
 
@@ -65,7 +65,7 @@ export class NodeRecorders {
         ? (this.#whole ??= this.#createRecorder())
         : (this.#part ??= this.#createRecorder());
     const recorded = this.#visit(recorder, 'record', watch);
-    if (isAudited) this.#hasMissedWrite ||= recorder.hasMissedWrite();
+    if (isAudited) this.#hasFailed ||= recorder.hasMissedWrite();
     return recorded;
   }
 
@@ -82,7 +82,7 @@ export class NodeRecorders {
 
   /**
    * Compares the records with a full walk. Later runs do without the barrier if it failed, or if it didn't pay.
-   * @throws {MissedWriteError} if they differ now, or ever did.
+   * @throws {BarrierError} if they differ now, or ever did.
    */
   verify(): void {
     if (this.#log === undefined) return;
@@ -93,13 +93,21 @@ export class NodeRecorders {
         this.#visit(new StateRecorder(this.#node.module()), 'record', watch),
       );
     const hasFailed =
-      this.#hasMissedWrite || differs(this.#whole) || differs(this.#part, this.#node.watch);
-    if (hasFailed || this.#gain < 0) this.#realm.stopTrackingWrites();
-    if (hasFailed) throw new MissedWriteError();
+      this.#hasFailed || differs(this.#whole) || differs(this.#part, this.#node.watch);
+    if (hasFailed) this.abandonBarrier();
+    if (this.#gain < 0) this.#log.turnOff();
+  }
+
+  /** @throws {BarrierError} if there is a barrier. `verify` will too, in case user code catches the error. */
+  abandonBarrier(): void {
+    if (this.#log === undefined) return;
+    this.#hasFailed = true;
+    this.#log.turnOff();
+    throw new BarrierError();
   }
 
   #createRecorder(): StateRecorder {
-    return new StateRecorder(this.#node.module(), this.#log && this.#realm.prepare());
+    return new StateRecorder(this.#node.module(), this.hasBarrier);
   }
 
   #visit(
@@ -120,7 +128,7 @@ export class NodeRecorders {
   #noteWrites(): void {
     const log = this.#log;
     if (log === undefined) return;
-    if (log.count === WRITES_MAX && this.#noted < WRITES_MAX) {
+    if (log.isOff || (log.count === WRITES_MAX && this.#noted < WRITES_MAX)) {
       this.#whole?.forgetAll();
       this.#part?.forgetAll();
     } else {

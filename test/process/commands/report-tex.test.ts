@@ -21,7 +21,7 @@ function exported(folder: string, ...options: string[]): string {
 
 describe('report --to tex', () => {
   const newFolder = temporaryFolders();
-  const NAME = String.raw`[a]_50% & #1 \b {c} ~^$`;
+  const NAME = String.raw`[a]_50% & #1 \b {c} ~^$ ` + 'α ≤ Σ';
 
   function sweep(file: string, values: string): string {
     const out = join(newFolder(), 'sweep');

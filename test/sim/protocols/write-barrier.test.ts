@@ -168,6 +168,25 @@ describe('a write that breaks an invariant', () => {
       expect(await failedChecks(experiment('hidden(list)', options))).to.deep.equal(['zero']);
     });
 
+  it("is found in a getter's value, even if it's undone", async () => {
+    const extra = `view: ((create) => create(null, { held: { enumerable: true, get: () => O.is(held, 1) } }))(O.create)`;
+    const config = experiment('held = 1', { extra });
+    const code = readFileSync(config.protocol.file, 'utf8')
+      .replace('export default', 'let held = 0; export default')
+      .replace("node.log('tick');", 'held = 0;')
+      .replace('state.list[0] === 0', '!state.view.held');
+    writeFileSync(config.protocol.file, code);
+    expect(await failedChecks(config)).to.deep.equal(['zero']);
+  });
+
+  it("doesn't show the barrier in an error, or cause one", async () => {
+    const { checks } = await run(experiment('(node.state.list[0] ??= []).push(1)'), { seed: 1 });
+    expect(checks.find(({ verdict }) => verdict === 'fail')?.detail).to.include(
+      'node.state.list[0].push is not',
+    );
+    expect(await failedChecks(experiment('[].push(...Array(80000).fill(0))'))).to.deep.equal([]);
+  });
+
   it('is found in a node that has restarted since', async () => {
     const restart = { fault: 'restart', nodes: ['n1'], atMs: 35, forMs: 155 } as const;
     const config = experiment("if (node.id === 'n1') hidden(list)");

@@ -31,7 +31,7 @@ export function detectionText(measures: MembershipMeasures): string | undefined 
   if (gone.length === 0) return undefined;
   const slowest = Math.max(...Object.values(detectionMs).map(({ max }) => max));
   const who = omitsAbsent ? 'the nodes that stayed up' : detectingNodesText(noticed, gone);
-  const whom = slowestWasImpaired ? ', including those that faults impaired,' : '';
+  const whom = slowestWasImpaired ? ', healthy or not,' : '';
   return `${namesOrCount(gone)} ${stoppedVerb(noticed)}, and ${who}${whom} noticed within ${duration(slowest)}`;
 }
 

@@ -22,7 +22,9 @@ describe('withoutLocalPaths', () => {
 
   it('keeps a path usable if it is in the working directory or the home folder', () => {
     const text = `python3 ${process.cwd()}/a/b.py ${homedir()}/c.yaml failed`;
-    expect(shortened(text)).to.equal('python3 a/b.py ~/c.yaml failed');
+    // A top-level folder, such as /root, isn't hidden.
+    const home = homedir().lastIndexOf('/') > 0 ? '~' : homedir();
+    expect(shortened(text)).to.equal(`python3 a/b.py ${home}/c.yaml failed`);
   });
 
   it('hides a path that was cut short', () => {
@@ -43,6 +45,12 @@ describe('withoutLocalPaths', () => {
   it("doesn't change a user's data, even if it names a real file", () => {
     const text = `n1 chose /var/lock/db, "/usr/bin" and ${homedir()}ling/a at 3/4, see https://example.org/usr/bin`;
     expect(shortened(text)).to.equal(text);
+  });
+
+  it("doesn't change data that starts with a top-level folder, even if the experiment is there", () => {
+    expect(shortened('n1 chose /app/db', temporary(), ['/app/locks.mjs'])).to.equal(
+      'n1 chose /app/db',
+    );
   });
 
   it('offers a command only if it can be pasted', () => {
