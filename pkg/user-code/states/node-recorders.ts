@@ -4,7 +4,7 @@ import { toPlainData, watchedPart } from '../plain-data.ts';
 import type { Realm } from '../sandbox/realm.ts';
 import { BarrierError, WRITES_MAX, type WriteLog } from '../sandbox/write-barrier.ts';
 import type { RecordedState } from './recorded-state.ts';
-import { isIdentical, type ModuleInfo, StateRecorder } from './state-recorder.ts';
+import { type ModuleInfo, StateRecorder } from './state-recorder.ts';
 
 /** Logging this many writes takes about as long as comparing one object. */
 const WRITES_PER_OBJECT = 10;
@@ -86,12 +86,12 @@ export class NodeRecorders {
    */
   verify(): void {
     if (this.#log === undefined) return;
-    const differs = (recorder?: StateRecorder, watch?: readonly string[]): boolean =>
-      recorder !== undefined &&
-      !isIdentical(
-        this.#visit(recorder, 'record', watch),
-        this.#visit(new StateRecorder(this.#node.module()), 'record', watch),
-      );
+    const differs = (recorder?: StateRecorder, watch?: readonly string[]): boolean => {
+      if (recorder === undefined) return false;
+      const recorded = this.#visit(recorder, 'record', watch);
+      recorder.forgetAll();
+      return recorded !== this.#visit(recorder, 'record', watch);
+    };
     const hasFailed =
       this.#hasFailed || differs(this.#whole) || differs(this.#part, this.#node.watch);
     if (hasFailed) this.abandonBarrier();
