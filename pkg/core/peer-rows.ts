@@ -9,6 +9,9 @@ export const ROW = 4;
 
 const FIRST_ROWS = 32;
 
+/** A table of up to this many rows is too small to be worth growing in steps. */
+const SMALL_ROWS = 128;
+
 /** Returns the start of a peer's row, or of the free row that it would take. */
 export function rowOf(cells: readonly number[], peer: number): number {
   const mask = cells.length - 1;
@@ -19,7 +22,7 @@ export function rowOf(cells: readonly number[], peer: number): number {
 
 export class PeerRows {
   /** `open` can replace this array. */
-  cells = zeros(ROW * FIRST_ROWS, 'floats');
+  cells = zeros(ROW, 'floats');
   #size = 0;
 
   /**
@@ -31,7 +34,7 @@ export class PeerRows {
     if (this.cells[at] !== 0) return at;
     // If there are more rows than peers, none collide, and one stays free to end a search.
     const rows = this.cells.length / ROW;
-    if (rows <= peers && this.#size >= 0.75 * rows) return this.#grown(peers).open(peer, peers);
+    if (rows <= peers && this.#size + 1 > 0.75 * rows) return this.#grown(peers).open(peer, peers);
     this.#size += 1;
     this.cells[at] = peer + 1;
     return at;
@@ -39,7 +42,9 @@ export class PeerRows {
 
   #grown(peers: number): this {
     const old = this.cells;
-    const length = Math.min(4 * old.length, ROW * 2 ** (32 - Math.clz32(peers)));
+    const most = 2 ** (32 - Math.clz32(peers));
+    const rows = most <= SMALL_ROWS ? most : Math.max(FIRST_ROWS, (4 * old.length) / ROW);
+    const length = ROW * Math.min(rows, most);
     const cells = (this.cells = zeros(length, 'floats'));
     for (let from = 0; from < old.length; from += ROW) {
       if (old[from] === 0) continue;
