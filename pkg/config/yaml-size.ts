@@ -6,7 +6,7 @@
 import { CST, Lexer, Parser } from 'yaml';
 import type { ConfigIssue } from '../core/errors.ts';
 import { formatInteger } from '../core/wording.ts';
-import { SPARSE_NODES_MAX } from '../experiment/schema/sections/nodes.ts';
+import { SPARSE_NODES_MAX } from '../experiment/node-limits.ts';
 
 /** The maximum nesting depth, measured in open tokens. An experiment needs about 15. */
 const DEPTH_MAX = 100;

@@ -9,7 +9,7 @@ import {
   valueText,
   pathText,
 } from '../experiment/schema/problem.ts';
-import { NODES_MAX } from '../experiment/schema/sections/nodes.ts';
+import { NODES_MAX } from '../experiment/node-limits.ts';
 import { asRecord } from '../wire/schema.ts';
 import { joinNumbers } from './number-commas.ts';
 import { setAt } from './overrides.ts';

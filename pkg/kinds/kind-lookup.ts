@@ -4,7 +4,7 @@
  */
 import type { Kind } from '../experiment/kind.ts';
 import type { Metric, Metrics } from '../experiment/search/kind-search.ts';
-import type { Experiment, KindName } from '../experiment/experiment.ts';
+import type { Experiment, ExperimentConfig, KindName } from '../experiment/experiment.ts';
 import * as registry from './registry.ts';
 
 export const KINDS: { readonly [K in KindName]: Kind<K> } = registry;
@@ -24,6 +24,12 @@ export const KIND_NAMES: readonly KindName[] = KIND_LIST.map(
 /** Explains how an experiment exceeds its fault model. Returns undefined if it fits the model or there's no model. */
 export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): string | undefined {
   return kindOf<K>(experiment).outsideModel?.(experiment);
+}
+
+export function externalProgramOf<K extends KindName>(
+  config: ExperimentConfig<K>,
+): readonly string[] | undefined {
+  return kindOf<K>(config).programOf?.(config);
 }
 
 /** Lists all the metrics for comparing an experiment's runs. The order matches the output files. */

@@ -8,9 +8,6 @@ import { flawsOf, missingNoteOf, partialNoteOf } from './caveats.ts';
 import { type Estimate, namedMeasure, parseLabelOptions } from './plots.ts';
 import { labelsIn, selectCells, sweptFields } from './swept-fields.ts';
 
-/** `own-files.ts` recognizes our tables by this first line. */
-const TEX_MARKER = '% A sweep, exported by Murmuration. It needs \\usepackage{booktabs}.';
-
 /**
  * @returns the file's lines.
  * @throws {UsageError} if the options name no metric, or something that isn't in the sweep.
@@ -44,7 +41,7 @@ export function texTable(
   const alignments = fields.map(({ numberOf }) => (numberOf === undefined ? 'l' : 'r'));
   const first = (i: number): number => fields.length + 2 * i + 1;
   return [
-    TEX_MARKER,
+    '% This table needs \\usepackage{booktabs}.',
     `% Each row summarizes ${count(report.repeat, 'run')}, from seed ${report.seed}.`,
     `\\begin{tabular}{${alignments.join('')}${'rc'.repeat(measures.length)}${hasNotes ? 'l' : ''}}`,
     '\\toprule',

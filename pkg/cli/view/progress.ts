@@ -3,7 +3,7 @@ import { createLogUpdate } from 'log-update';
 import { phaseLines } from '../../experiment/view/run-progress.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import { nodeCount } from '../../experiment/schema/nodes.ts';
-import { NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
+import { NODES_MAX } from '../../experiment/node-limits.ts';
 import type { RunEvent } from '../../experiment/run-event.ts';
 import { canRedraw, fitText, knownWidth } from './terminal.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';

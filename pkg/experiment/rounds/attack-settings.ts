@@ -41,7 +41,12 @@ export function assignments(
   section: string,
   fields: object | false | undefined,
 ): readonly string[] {
-  return Object.entries(fields || {}).map(([key, value]) => `${section}.${key}=${value}`);
+  return Object.entries(fields || {}).map(([key, value]) => `${section}.${key}=${flowText(value)}`);
+}
+
+function flowText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(flowText).join(',')}]`;
+  return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
 export const WORST_CASE_NODES_MAX = 100;

@@ -3,7 +3,7 @@ import type { Experiment } from '../experiment.ts';
 import { inputsIfAny, isGenerated, nodeCount, nodeIds } from './nodes.ts';
 import type { Path } from './problem.ts';
 import type { FieldName } from './rules/rule.ts';
-import { NODES_MAX, SPARSE_NODES_MAX } from './sections/nodes.ts';
+import { NODES_MAX, SPARSE_NODES_MAX } from '../node-limits.ts';
 
 /** The maximum number of rumors in a large-scale simulation, which stores every node's state for each rumor. */
 export const LARGE_SCALE_RUMORS_MAX = 100;

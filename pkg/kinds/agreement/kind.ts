@@ -20,7 +20,7 @@ import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import { type AgreementMessage, isSynchronous } from '../../algorithms/agreement/protocol.ts';
 import { AGREEMENT_IGNORED } from './ignored-settings.ts';
 import { withDrawnGraph } from './drawn-graph.ts';
-import { withWorstCase } from './search/worst-case.ts';
+import { expandWorstCaseSetting } from './search/worst-case.ts';
 import { withCodePaths, codeFilesOf, withCode } from '../../experiment/rounds/user-code.ts';
 import { RoundsMonitor } from '../../experiment/rounds/run-monitor.ts';
 import { scalarsAgree } from '../../algorithms/agreement/spread.ts';
@@ -46,7 +46,7 @@ export const agreement: Kind<'agreement'> = {
   inputsField: ['nodes', 'inputs'],
   addDefaults: addAgreementDefaults,
   exactFields,
-  withChoices: withWorstCase,
+  withChoices: expandWorstCaseSetting,
   rules: AGREEMENT_RULES,
   intolerance: roundsIntolerance,
   outsideModel,

@@ -5,7 +5,7 @@
 import { formatInteger } from '../../core/wording.ts';
 import type { StormGuard } from '../../experiment/kind.ts';
 import { NOTICES_MAX } from '../../experiment/schema/rules/notices.ts';
-import { NODES_MAX } from '../../experiment/schema/sections/nodes.ts';
+import { NODES_MAX } from '../../experiment/node-limits.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import type { ProtocolPlan } from '../../user-code/plan.ts';
 import { ProtocolHistory } from './checks/history.ts';

@@ -8,7 +8,6 @@ import { cannotUseFolder } from './folder-error.ts';
 import { type OutputFiles, filesInFormat } from './own-files.ts';
 import { planRun } from '../planner.ts';
 import { RunFolder, type RunFolderOptions, nodeFilesOf } from './run-folder.ts';
-import { withoutListedFiles } from './unfinished-run.ts';
 import { userFileNames } from './user-files.ts';
 
 /**
@@ -24,7 +23,15 @@ export function claimRunFolder(
   const folder = RunFolder.create(out, config.name, { ...options, files });
   try {
     folder.startRun();
-    folder.expectFiles(['trace.jsonl', 'logs/master.log', 'report.html']);
+    const logs = isLargeScale(config) ? [] : Object.keys(nodeFilesOf(nodeIds(config)));
+    folder.expectFiles([
+      'trace.jsonl',
+      'logs/master.log',
+      'report.html',
+      'config.yaml',
+      'result.json',
+      ...logs,
+    ]);
     folder.clear({ 'report.html': 'report' });
     return folder;
   } catch (error) {
@@ -42,7 +49,6 @@ function filesOfRun(config: ExperimentConfig, out: string): OutputFiles {
     ...(config.trace.level !== 'off' && { 'trace.jsonl': 'trace' }),
     'report.html': 'report',
     'logs/master.log': 'log',
-    // An interrupted run's logs are moved, and they can start with anything that a node printed.
-    ...(hasNodeFiles && withoutListedFiles(out, nodeFilesOf(nodeIds(config)))),
+    ...(hasNodeFiles && nodeFilesOf(nodeIds(config))),
   };
 }

@@ -5,7 +5,7 @@
  */
 
 import { appendFileSync, createWriteStream, rmSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import {
   exists,
   linkFolder,
@@ -21,13 +21,6 @@ import { MARKER_FILES, type OutputKind } from '../stored/stored-folder.ts';
 import type { Result } from '../../experiment/experiment.ts';
 import { streamLog, type Log } from '../../runtime/log.ts';
 import { cannotWriteInFolder, cannotUseFolder } from './folder-error.ts';
-import {
-  isUnfinished,
-  listRunFiles,
-  markFinished,
-  markUnfinished,
-  setRunAside,
-} from './unfinished-run.ts';
 
 /** The files that identify the results which `report` can't open. */
 const OTHER_MARKERS = [
@@ -66,7 +59,10 @@ export class RunFolder extends OutputFolder {
     let folder: RunFolder | undefined;
     try {
       const path = out === undefined ? makeFreshFolder(wanted) : wanted;
-      folder = new RunFolder(path, { ...options, check: () => assertNoResults(path, holds) });
+      folder = new RunFolder(path, {
+        ...options,
+        check: (_, isUnfinished) => assertNoResults(path, holds, isUnfinished),
+      });
       if (holds === 'run') makeFolder(folder.logs);
       if (out === undefined && isLatest) folder.markLatest();
       return folder;
@@ -74,14 +70,6 @@ export class RunFolder extends OutputFolder {
       folder?.release();
       throw cannotUseFolder(wanted, error);
     }
-  }
-
-  /** Notes that these files will belong to the run, in case it's interrupted. */
-  expectFiles(names: readonly string[]): void {
-    listRunFiles(
-      this.path,
-      names.map((name) => join(this.path, name)),
-    );
   }
 
   /** Points the `latest` link in the parent folder at this folder. */
@@ -146,7 +134,6 @@ export class RunFolder extends OutputFolder {
    */
   log(node: string, entry: object): void {
     try {
-      if (!this.#logged.has(node)) this.expectFiles([`logs/${node}.log`]);
       this.#logged.add(node);
       appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
     } catch {
@@ -157,20 +144,6 @@ export class RunFolder extends OutputFolder {
   /** Removes what `log` has written. */
   clearLogs(): void {
     for (const node of this.#logged) rmSync(join(this.logs, `${node}.log`), { force: true });
-  }
-
-  /** Moves an interrupted run out of the way, and marks the new run as unfinished. */
-  startRun(): void {
-    if (isUnfinished(this.path)) {
-      const subfolder = relative('.', setRunAside(this.path));
-      this.notify?.(`Moved the interrupted run to ${subfolder}.`);
-    }
-    markUnfinished(this.path);
-  }
-
-  /** Protects the run's files from being replaced by another run. */
-  finishRun(): void {
-    markFinished(this.path);
   }
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
@@ -197,10 +170,10 @@ export function nodeFilesOf(ids: readonly string[]): OutputFiles {
  * Throws if the folder holds a different kind of result, or a finished run or grading. Any other command may reuse a
  * folder of its own kind, to resume or to start over.
  */
-export function assertNoResults(path: string, holds?: ResultKind): void {
+export function assertNoResults(path: string, holds?: ResultKind, isUnfinished = false): void {
   const markers = [...MARKER_FILES, ...OTHER_MARKERS];
   const [file, found] = markers.find(([name]) => exists(join(path, name))) ?? [];
-  const isFinal = (holds === 'run' || holds === 'grading') && !isUnfinished(path);
+  const isFinal = (holds === 'run' || holds === 'grading') && !isUnfinished;
   if (found === undefined || (found === holds && !isFinal)) return;
   const what = found === holds ? `another ${found}` : `a ${found}`;
   throw new Error(

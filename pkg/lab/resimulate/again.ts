@@ -1,11 +1,7 @@
 /** Runs an extra simulation of a run, unless that could repeat an external program's side effects. */
 import type { RunPlan } from '../../experiment/plan.ts';
-import { externalProgramOf } from '../../kinds/protocol/external-program.ts';
-
-/** `skipped` is a clause that says why there was no simulation, and names the setting. */
-export type Guarded<T> =
-  | { readonly value: T; readonly skipped?: undefined }
-  | { readonly value?: undefined; readonly skipped: string };
+import { externalProgramOf } from '../../kinds/kind-lookup.ts';
+import type { Guarded } from './side-effects.ts';
 
 /** Calls `simulate` with a plan that's safe to run, if there is one. */
 export async function simulateAgain<T>(

@@ -9,9 +9,13 @@ import { delimiter, dirname, join } from 'node:path';
 import type { RunPlan } from '../../experiment/plan.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { ExternalProgram } from '../../user-code/programs/program.ts';
-import type { Guarded } from './again.ts';
 import { withTemporaryFolder } from '../folder/temporary-folder.ts';
 import { pythonInterpreterOf } from '../../user-code/programs/python-command.ts';
+
+/** `skipped` is a clause that says why there was no simulation, and names the setting. */
+export type Guarded<T> =
+  | { readonly value: T; readonly skipped?: undefined }
+  | { readonly value?: undefined; readonly skipped: string };
 
 const PROBE_MS = 10_000;
 

@@ -4,19 +4,13 @@ import { axesOf, combinationsOf } from '../../config/combinations.ts';
 import { withDependentDefaults } from '../../config/dependent-defaults.ts';
 import { mapPaths } from '../../config/paths.ts';
 import { validate } from '../../config/validate.ts';
-import { withoutField, hasDefaultValue } from '../../config/written-settings.ts';
+import { withoutField } from '../../config/written-settings.ts';
 import { isRecord, isSameJson, propertiesOf } from '../../core/json.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
-import { randomFaultsOf } from '../../experiment/random-faults.ts';
-import { WINDOW_MS } from '../../experiment/schema/sections/random-faults.ts';
-import { isDrawnPerRun } from '../../experiment/schema/topology.ts';
-import { RUN_MS } from '../../experiment/schema/sections/run.ts';
 import { differingCode, type CodeDigests } from '../code/code-version.ts';
 import { shortList } from '../../core/wording.ts';
-import { RESEND_MS } from '../../experiment/schema/sections/network.ts';
+import { upgradeDefaults, withFullWindow } from '../stored/upgrade.ts';
 import { OWN_VERSION } from '../stored/own-version.ts';
-import { detectionPlan, OUTAGE_MS_MIN } from '../../kinds/gossip/duration.ts';
-import { DETECT_MS_MAX } from '../../kinds/gossip/schema.ts';
 
 /** An experiment and the hashes of the code that it references. Data from its CSV files is part of `config`. */
 export interface ExperimentVersion {
@@ -42,7 +36,7 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
   const { experiment } = validate(stored.config);
   if (experiment === undefined) return 'the stored experiment is invalid';
   const named = { ...experiment, name: experiment.name ?? '' };
-  const before = stored.build === OWN_VERSION ? named : withGrownDefaults(named, now.config);
+  const before = stored.build === OWN_VERSION ? named : upgradeDefaults(named, now.config);
   // Without hashes, paths are the only way to tell whether the code is the same.
   const [a, b] =
     stored.code === undefined
@@ -56,64 +50,6 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
     code && `the code in ${code} is different`,
   ].filter((clause) => clause !== undefined);
   return clauses.length === 0 ? undefined : clauses.join(', and ');
-}
-
-/**
- * Updates the defaults that were constants in earlier releases and now depend on other settings, so that the same file
- * still counts as the same experiment. Use this only for runs that will be repeated.
- */
-function withGrownDefaults(stored: ExperimentConfig, now: ExperimentConfig): ExperimentConfig {
-  if (stored.experiment === 'gossip' && now.experiment === 'gossip' && stored.membership)
-    return withDefaultLimit(withoutEstimatedLimit(stored, now), now);
-  const limited = stored.master.runMs === RUN_MS ? withDefaultLimit(stored, now) : stored;
-  if (limited.experiment === 'protocol' && now.experiment === 'protocol')
-    return withProtocolDefaults(limited, now);
-  if (stored.experiment !== 'agreement' || now.experiment !== 'agreement') return limited;
-  const { master, network } = stored;
-  const hasOldResend =
-    network.resendMs === RESEND_MS &&
-    now.network.resendMs > RESEND_MS &&
-    hasDefaultValue(now, 'network.resendMs');
-  const hasOldLimit = master.runMs === RUN_MS || hasOldResend;
-  return {
-    ...stored,
-    master: { ...master, ...(hasOldLimit && { runMs: now.master.runMs }) },
-    network: { ...network, ...(hasOldResend && { resendMs: now.network.resendMs }) },
-  };
-}
-
-function withProtocolDefaults(
-  { protocol, master, ...stored }: ExperimentConfig<'protocol'>,
-  now: ExperimentConfig<'protocol'>,
-): ExperimentConfig {
-  const { twice, topology } = now.protocol;
-  const hadFixedGraph = isSameJson({ ...propertiesOf(topology), seed: 1 }, protocol.topology);
-  return {
-    ...stored,
-    master: { ...master, overtime: master.overtime ?? now.master.overtime },
-    protocol: {
-      ...protocol,
-      ...(protocol.twice === true && twice === undefined && { twice }),
-      ...(hadFixedGraph && isDrawnPerRun(topology) && { topology }),
-    },
-  };
-}
-
-function withDefaultLimit(stored: ExperimentConfig, now: ExperimentConfig): ExperimentConfig {
-  if (!hasDefaultValue(now, 'master.runMs')) return stored;
-  return { ...stored, master: { ...stored.master, runMs: now.master.runMs } };
-}
-
-/** If a file didn't set `detectMs`, 0.8.0 stored its estimate there, and earlier releases stored the smallest one. */
-function withoutEstimatedLimit(
-  stored: ExperimentConfig<'gossip'>,
-  now: ExperimentConfig<'gossip'>,
-): ExperimentConfig {
-  const { membership } = stored;
-  const { detectMs, isEstimate } = detectionPlan(now);
-  if (!isEstimate || !membership || ![OUTAGE_MS_MIN, detectMs].includes(membership.detectMs))
-    return stored;
-  return { ...stored, membership: { ...membership, detectMs: DETECT_MS_MAX } };
 }
 
 /**
@@ -164,17 +100,6 @@ function differingOmissions(a: ExperimentConfig, b: ExperimentConfig): string | 
 
 function withoutPaths(config: ExperimentConfig): ExperimentConfig {
   return mapPaths(config, (path) => (isAbsolute(path) ? '' : path));
-}
-
-/**
- * Fills in a missing `faults.random.forMs` with `WINDOW_MS`, the longest default. Older releases stored that value
- * explicitly, so their experiments wouldn't match otherwise.
- */
-function withFullWindow<C extends ExperimentConfig>(config: C): C {
-  const random = randomFaultsOf(config);
-  if (random === undefined) return config;
-  const forMs = random.forMs ?? WINDOW_MS;
-  return { ...config, faults: { ...config.faults, random: { ...random, forMs } } };
 }
 
 /**

@@ -2,7 +2,7 @@
  * Keeps simulations of external programs from overlapping, as they would in `Promise.all`. They reuse the same
  * processes, so one run's events would reach another run's nodes.
  */
-import { externalProgramOf } from '../../kinds/protocol/external-program.ts';
+import { externalProgramOf } from '../../kinds/kind-lookup.ts';
 import type { Engine } from '../engine.ts';
 
 let previous: Promise<unknown> = Promise.resolve();

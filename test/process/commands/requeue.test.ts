@@ -61,7 +61,6 @@ describe('the folder of an interrupted run', () => {
         'result.json',
         'slurm.out',
         'trace.jsonl',
-        'unfinished.txt',
       ]);
     });
   }

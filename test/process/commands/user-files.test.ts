@@ -9,7 +9,6 @@ import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { PROGRAM } from '../../../pkg/cli/shell/invocation.ts';
 import { FolderLock, LOCK_FILE } from '../../../pkg/lab/folder/folder-lock.ts';
-import { markUnfinished, listRunFiles } from '../../../pkg/lab/folder/unfinished-run.ts';
 import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
@@ -225,10 +224,11 @@ describe('overwrite protection', () => {
     const { code } = await type(command, folder);
     const { 'grades.csv': grades } = contentsOf(folder);
     expect((await type(command, folder)).stderr).to.include('grades.json');
-    markUnfinished(folder);
-    listRunFiles(
-      folder,
-      ['grades.csv', 'grades.json'].map((name) => join(folder, name)),
+    const ledger = join(folder, '.murmuration.json');
+    const unfinished = ['grades.csv', 'grades.json'];
+    writeFileSync(
+      ledger,
+      JSON.stringify({ ...JSON.parse(readFileSync(ledger, 'utf8')), unfinished }),
     );
     expect((await type(command, folder)).code).to.equal(code);
     expect(contentsOf(folder)).to.include({

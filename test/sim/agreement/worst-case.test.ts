@@ -14,7 +14,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const folder = temporaryFolders();
 
-async function worstCaseOf(agreement: object, count: number) {
+async function experimentUnderAttack(agreement: object, count: number) {
   const experiment = {
     experiment: 'agreement',
     engine: 'sim',
@@ -39,7 +39,7 @@ describe("a built-in rule's worst case", () => {
         for (const f of quickOrLong([1, 2], [1, 2, 3]))
           for (const more of quickOrLong([1, 4], [1, 2, 3, 4, 7])) {
             const n = Math.max(2, ALGORITHMS[model].nodesPerFault('master')) * f + more;
-            const { metrics, verdict } = await worstCaseOf({ model, rule, f }, n);
+            const { metrics, verdict } = await experimentUnderAttack({ model, rule, f }, n);
             expect(verdict).to.equal('pass');
             // With c = 3 and r = 1 in the formula in exact-fractions.yaml, the bound needs two nodes that each hear a
             // crashing node that the other misses. Broadcasts go out in ID order, so only 1/q is within reach.
@@ -56,13 +56,16 @@ describe("a built-in rule's worst case", () => {
   for (const model of ['sync-byzantine', 'async-byzantine', 'async-witness'] as const)
     it(`attains the proven factor in ${model} on too many nodes to try every split`, async () => {
       for (const rule of ALGORITHMS[model].rules.filter((name) => name !== 'median')) {
-        const { metrics } = await worstCaseOf({ model, rule, f: 1 }, 26);
+        const { metrics } = await experimentUnderAttack({ model, rule, f: 1 }, 26);
         expect(metrics['worstFactor'], rule).to.be.closeTo(Number(metrics['provenFactor']), 1e-9);
       }
     });
 
   it('is found in sync-gradecast if only one honest node needs the high input', async () => {
-    const { metrics } = await worstCaseOf({ model: 'sync-gradecast', rule: 'mean', f: 1 }, 5);
+    const { metrics } = await experimentUnderAttack(
+      { model: 'sync-gradecast', rule: 'mean', f: 1 },
+      5,
+    );
     expect(metrics['worstFactor']).to.be.closeTo(1 / 3, 1e-9);
   });
 });
@@ -177,7 +180,7 @@ const attacksOn = async (count: number): Promise<number> => {
   const shown: string[] = [];
   worstProgress.line = { show: (text) => shown.push(text), clear: () => shown.push('') };
   const file = join(large(MIDPOINT, count), '../rule.mjs');
-  await worstCaseOf({ model: 'sync-byzantine', f: 1, rule: { file } }, count).finally(
+  await experimentUnderAttack({ model: 'sync-byzantine', f: 1, rule: { file } }, count).finally(
     () => delete worstProgress.line,
   );
   expect(shown.at(-1)).to.equal('');
@@ -272,7 +275,7 @@ describe('a rule and its mirror image', () => {
             `export default (v) => Math.min(v.at(-1), Math.max(v[0], (${weights}) / 3));`,
           );
           const n = Math.max(2, ALGORITHMS[model].nodesPerFault('master')) * 2 + 1;
-          const { metrics } = await worstCaseOf({ model, f: 2, rule: { file } }, n);
+          const { metrics } = await experimentUnderAttack({ model, f: 2, rule: { file } }, n);
           factors.push(Number(metrics['worstFactor']));
         }
         expect(factors[0]).to.be.above(0.5).and.closeTo(factors[1]!, 1e-3);

@@ -74,8 +74,7 @@ describe('shrunk test cases for the example protocols', function () {
         const { failure } = await search(join(REPO_ROOT, `examples/protocol/${name}.yaml`), {
           seed: 1,
           swarm: true,
-          runs: 100,
-          screen: 20_000,
+          runs: 20_100,
           set: { 'protocol.settings.bug': bug, 'faults.random.waves': true },
         });
         const fixed = await runExperiment(failure!.experiment as ExperimentInput, {

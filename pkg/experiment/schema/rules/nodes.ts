@@ -4,7 +4,8 @@ import { isLoopback } from '../../../core/ip.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 import type { Experiment } from '../../experiment.ts';
 import { isGenerated, inputsIfAny, nodeCount, nodeIds, nodeAddresses } from '../nodes.ts';
-import { NODES_MAX, portsOf } from '../sections/nodes.ts';
+import { portsOf } from '../sections/nodes.ts';
+import { NODES_MAX } from '../../node-limits.ts';
 import { checkBounds, type ConfigRule, type RuleViolation } from './rule.ts';
 
 /** Addresses that bind to every network interface. */

@@ -8,7 +8,7 @@ import {
   twoFacedSchema,
   pointSchedulerSchema,
 } from './adversaries.ts';
-import { NODES_MAX, SPARSE_NODES_MAX } from './nodes.ts';
+import { NODES_MAX, SPARSE_NODES_MAX } from '../../node-limits.ts';
 import { randomFaultsSchema } from './random-faults.ts';
 import { scheduleSchema } from './schedule.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';

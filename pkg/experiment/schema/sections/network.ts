@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { DeepReadonly } from './common.ts';
 import { delayFileSchemas } from './table-reference.ts';
-import { NODES_MAX } from './nodes.ts';
+import { NODES_MAX } from '../../node-limits.ts';
 import { millisSchema, nodeIdSchema, shareSchema, TIME_MS_MAX } from './values.ts';
 import { LATENCY_MS } from '../../../sim/latency.ts';
 

@@ -1,4 +1,5 @@
 /** The `nodes` section, which configures node IDs, addresses, and inputs. */
+import { NODES_MAX, SPARSE_NODES_MAX } from '../../node-limits.ts';
 import * as z from 'zod';
 import { columnSchemas } from './table-reference.ts';
 import {
@@ -10,12 +11,6 @@ import {
   valueSchema,
 } from './values.ts';
 import { setDefault, valueAt } from '../problem.ts';
-
-/** The maximum number of nodes if every pair of them can be in touch, as over TCP, in agreement, and in membership. */
-export const NODES_MAX = 1000;
-
-/** The maximum number of simulated nodes in gossip or a custom protocol, where a node may talk to only a few peers. */
-export const SPARSE_NODES_MAX = 10_000;
 
 /** The maximum number of nodes in a large-scale gossip simulation (see `isLargeScale`). */
 export const LARGE_SCALE_MAX = 1_000_000;

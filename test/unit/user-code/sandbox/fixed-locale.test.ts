@@ -46,7 +46,7 @@ function outputOf(source: string, env: object): unknown {
   );
 }
 
-const realm = new URL('../../../../pkg/user-code/sandbox/realm.js', import.meta.url).href;
+const realm = new URL('../../../../pkg/user-code/sandbox/realm.ts', import.meta.url).href;
 const inRealm = (list: string) =>
   `(await import('${realm}')).Realm.fresh(${JSON.stringify(`exports.default = ${list};`)}).load()`;
 

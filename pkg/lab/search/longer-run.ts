@@ -5,22 +5,13 @@
 import { type Finding, worstOf } from '../../checkers/check.ts';
 import { duration } from '../../core/rounding.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
-import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
 import type { RunPlan } from '../../experiment/plan.ts';
-import { randomFaultsOf } from '../../experiment/random-faults.ts';
-import { TIME_MS_MAX } from '../../experiment/schema/sections/values.ts';
-import { hasFinalChecks } from '../../kinds/protocol/checks/user-checks.ts';
-import type { ProtocolConfig } from '../../kinds/protocol/schema.ts';
 import { resolvedOf } from '../planner.ts';
 import type { Runner, Trial } from './trial.ts';
 
-export function mayNeedTimeToRecover(config: ExperimentConfig): boolean {
-  return (
-    config.experiment === 'protocol' &&
-    config.protocol.forMs !== undefined &&
-    randomFaultsOf(config)?.aim !== undefined &&
-    hasFinalChecks(config.protocol)
-  );
+export function mayNeedTimeToRecover<K extends KindName>(config: ExperimentConfig<K>): boolean {
+  return kindOf<K>(config).search.lengthening?.mayBeNeeded(config) === true;
 }
 
 /** Returns the trial that counts for a seed, given its first one. */
@@ -28,16 +19,16 @@ export async function withTimeToRecover(first: Trial, run: Runner): Promise<Tria
   const { plan, judgement } = first;
   if (judgement.verdict === 'pass' || !mayNeedTimeToRecover(plan.config)) return first;
   const listed = resolvedOf(plan);
-  if (listed.experiment !== 'protocol') return first;
   const { seed } = plan.setup;
-  const longer = lengthened(listed, lastHealMs(plan));
+  const longer = kindOf(listed).search.lengthening?.apply(listed, lastHealMs(plan)) ?? listed;
   const later = await run(longer, seed);
   if (later.judgement.verdict !== 'fail') return later;
 
-  const failedWithoutFaults = async (config: ProtocolConfig): Promise<readonly string[]> => {
+  const failedWithoutFaults = async (config: ExperimentConfig): Promise<readonly string[]> => {
     const schedule = config.faults.schedule.slice(0, plan.config.faults.schedule.length);
-    const { checks } = (await run({ ...config, faults: { ...config.faults, schedule } }, seed))
-      .judgement;
+    const { checks } = (
+      await run(Object.assign({}, config, { faults: { ...config.faults, schedule } }), seed)
+    ).judgement;
     return checks.flatMap(({ name, verdict }) => (verdict === 'fail' ? name : []));
   };
   const dependsOnLength = await failedWithoutFaults(longer);
@@ -78,21 +69,4 @@ function lastHealMs({ schedule, config }: RunPlan): number {
       when.kind === 'time' ? (when.latestMs ?? when.ms) + forMs : 0,
     ),
   );
-}
-
-/** Leaves the whole of `forMs` after the faults. Uses a multiple of it, because the user chose when the run is quiet. */
-function lengthened(config: ProtocolConfig, healMs: number): ProtocolConfig {
-  const { protocol, master } = config;
-  const { forMs = Infinity, sendsMax } = protocol;
-  const times = 1 + Math.ceil(healMs / forMs);
-  const longer = (ms: number): number => Math.min(TIME_MS_MAX, times * ms);
-  return {
-    ...config,
-    protocol: {
-      ...protocol,
-      forMs: longer(forMs),
-      ...(sendsMax !== undefined && { sendsMax: times * sendsMax }),
-    },
-    master: { ...master, runMs: longer(master.runMs) },
-  };
 }
