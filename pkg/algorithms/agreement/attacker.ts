@@ -8,7 +8,10 @@ export interface AttackContext<Settings = unknown> {
   readonly to?: string;
   /** What the node would send if it were honest. */
   readonly value: number;
-  /** The latest value from each honest node that it has heard from, in ascending order. It can be empty. */
+  /**
+   * The latest value from each honest node that it has heard from, in ascending order. It can be empty. On a graph, it
+   * has only this round's neighbors, so add one-way edges to the attacker if it should know more.
+   */
   readonly heard: readonly number[];
   /** The same values, by sender. */
   readonly heardFrom: Readonly<Record<string, number>>;
