@@ -19,6 +19,7 @@
  * timers and sends no messages.
  *
  * Rumors are delivered in no particular order, and a rumor is lost if its origin crashes before any node receives it.
+ * Without `membership`, nothing tells the origin that a node has crashed, so it keeps waiting for that node's ack.
  */
 import { invariant } from '../../../core/errors.ts';
 import type { Millis, NodeId } from '../../../core/ids.ts';
