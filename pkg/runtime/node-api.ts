@@ -15,7 +15,8 @@ export interface Util {
   readonly id: {
     /**
      * Returns the SHA-256 hash of a value's canonical form, in hexadecimal. Rejects functions, values nested more than
-     * 250 levels deep, and values with more than a million parts.
+     * 250 levels deep, and values with more than a million parts. The hash doesn't depend on the order of keys, `Map`
+     * entries, or `Set` items.
      */
     getID(value: unknown): string;
     /** Returns the node's ID, which depends only on `{ip, port}`. */

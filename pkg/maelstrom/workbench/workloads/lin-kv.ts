@@ -54,6 +54,7 @@ export const linKvWorkload: Workload = {
   check: checkLinearizable,
 };
 
+/** Whether a correct node might reject every call to `f`. Such a run is inconclusive, but invalid in Maelstrom. */
 function mayRejectAll(f: string, history: OperationHistory): boolean {
   const calls = callsOf(history).filter(({ invoke }) => invoke.f === f);
   const writes = history.filter((op) => op.f === 'write' && op.type === 'ok');
