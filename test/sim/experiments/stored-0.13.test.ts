@@ -31,9 +31,9 @@ describe('the data that 0.13.0 stored', () => {
   function copied(): string {
     const copy = folder();
     cpSync(FIXTURES, copy, { recursive: true });
-    for (const name of ['shard-1', 'shard-2'].flatMap((it) => [
-      `${it}/search.json`,
-      `${it}/checkpoint.json`,
+    for (const name of ['shard-1', 'shard-2'].flatMap((shard) => [
+      `${shard}/search.json`,
+      `${shard}/checkpoint.json`,
     ]))
       writeFileSync(
         join(copy, name),
