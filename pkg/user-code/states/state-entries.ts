@@ -21,6 +21,8 @@ export interface ObjectEntry {
   readonly slots: Slot[];
   /** A collection's items as they were last recorded. We can compare a flat list much faster than the slots. */
   readonly items: unknown[];
+  /** A Map's keys and values in turn, which are much faster to compare than its scattered pairs. */
+  mapParts: unknown[] | undefined;
   /** The JSON of the leading items that are plain data. */
   readonly plain: Json[];
   hiddenKeys: readonly (string | symbol)[];

@@ -141,10 +141,14 @@ export class StateReviver {
       const { length } = Object.keys(json).filter((key) => INDEX.test(key));
       return this.#construct(length, json, type, path, revival);
     }
+    // V8 spreads a frozen array much faster than it slices one.
     const container: Container = isArray(json)
-      ? Object.assign(json.slice(), type.fields)
+      ? Object.assign([...json], type.fields)
       : { ...json };
-    this.#reviveParts(container, container, type, path, revival);
+    // Frozen JSON is frozen throughout.
+    const isReady =
+      revival.access === 'frozen' && !type.parts && !type.fields && Object.isFrozen(json);
+    if (!isReady) this.#reviveParts(container, container, type, path, revival);
     revival.containers.push(container);
     return this.#finish(container, type, path);
   }

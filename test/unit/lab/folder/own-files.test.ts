@@ -14,7 +14,7 @@ describe('detection of generated files', () => {
   );
 
   for (const [format, name] of [
-    ['bundle', /\/(?:protocol|liar|attacker|measures|rule)\.js$/],
+    ['bundle', /\/(?:protocol|liar|attacker|measures|rule|averaging|code-1-middle)\.js$/],
     ['counterexample', /counterexample\.txt$/],
     ['report', /report\.html$/],
     ['script', /\.sh$/],
