@@ -110,3 +110,13 @@ describe('the repository', () => {
     expect(missing).to.deep.equal([]);
   });
 });
+
+describe('package.json', () => {
+  it('installs each library that the program loads from outside its bundles', () => {
+    const loaded = filesBelow('pkg').flatMap((file) =>
+      [...read(file).matchAll(/loadDependency\('([^']+)'\)/g)].map(([, name = '']) => name),
+    );
+    expect(JSON.parse(read('package.json')).dependencies).to.include.keys(loaded);
+    expect(loaded).to.include('sax');
+  });
+});

@@ -19,6 +19,7 @@ const OPTION_MEANT: ReadonlyMap<string, string> = new Map([
   ['parallel', 'jobs'],
   ['iterations', 'runs'],
   ['trials', 'runs'],
+  ['screen', 'runs'],
   ['depth', 'states'],
   ['max-depth', 'states'],
 ]);

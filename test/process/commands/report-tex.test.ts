@@ -77,6 +77,30 @@ describe('report --to tex', () => {
     if (latex.error === undefined) expect(latex.status, latex.stdout).to.equal(0);
   });
 
+  it("removes its table when the sweep changes, but never a user's own", () => {
+    const folder = sweep('config.yaml', '{repeat: 2}');
+    const extend = (repeat: number) =>
+      command(
+        'run',
+        'config.yaml',
+        '--engine',
+        'sim',
+        '--seed',
+        '1',
+        '--set',
+        `sweep.repeat=${repeat}`,
+        '--out',
+        folder,
+      );
+    const file = join(folder, 'table.tex');
+    exported(folder, '--y', 'sent');
+    expect(extend(3).stderr).to.include('Removed table.tex');
+    writeFileSync(file, 'mine');
+    for (const repeat of [4, 5]) expect(extend(repeat).status).to.equal(0);
+    expect(command('report', folder, '--to', 'tex', '--y', 'sent').status).to.not.equal(0);
+    expect(readFileSync(file, 'utf8')).to.equal('mine');
+  });
+
   it('says which rows include failed runs, and needs a sweep and a metric', () => {
     const folder = sweep(
       'examples/controls/median.yaml',

@@ -93,11 +93,21 @@ describe('the data that 0.13.0 stored', () => {
   it('moves a killed run out of the way, and then protects the finished one', async () => {
     const cwd = copied();
     const again = () => call('run', ['w.yaml', '--out', 'killed'], { cwd });
+    cpSync(join(cwd, 'worst/trace.jsonl'), join(cwd, 'killed/mine.jsonl'));
+    await call('report', ['worst', '--to', 'svg', '--out', 'killed/figures'], { cwd });
     const { code, stderr } = await again();
     expect(code, stderr).to.equal(0);
     for (const name of ['trace.jsonl', 'logs/n1.log'])
       expect(textOf(cwd, 'killed/interrupted', name)).to.equal(textOf(FIXTURES, 'killed', name));
-    expect(existsSync(join(cwd, 'killed/unfinished.txt'))).to.equal(false);
+    const names = [
+      'unfinished.txt',
+      'figures/1-lines.svg',
+      'interrupted/figures/1-lines.svg',
+      'mine.jsonl',
+    ];
+    expect(names.filter((name) => existsSync(join(cwd, 'killed', name)))).to.deep.equal(
+      names.slice(2),
+    );
     expectMentions((await again()).stderr, 'ERR_RUN_FOLDER');
   });
 });
