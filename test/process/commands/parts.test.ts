@@ -120,11 +120,11 @@ describe('sharding', () => {
     });
     expect(first.code, first.stderr).to.equal(2);
     expectMentions(first.stdout, 'node', 'sweep.yaml', '--shard 1/2');
-    for (const of of ['1', '2']) {
-      const { code, stdout, stderr } = await run(...part(of));
+    for (const shard of ['1', '2']) {
+      const { code, stdout, stderr } = await run(...part(shard));
       expect(code, stderr).to.equal(0);
       expect(stdout).to.match(VERDICT_LINES.pass);
-      expectMentions(stdout, `${of}/2`);
+      expectMentions(stdout, `${shard}/2`);
     }
     // Simulate an interruption after three of the shard's eight runs.
     const lines = text('i1', 'runs.jsonl').trimEnd().split('\n');
