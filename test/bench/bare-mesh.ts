@@ -1,6 +1,6 @@
 /**
  * The baseline for `startup`: a minimal program that connects n processes in a full mesh and authenticates each pair
- * with a shared secret. `bare-mesh.js 50` starts the processes, prints how many milliseconds they took to connect, and
+ * with a shared secret. `bare-mesh.mjs 50` starts the processes, prints how many milliseconds they took to connect, and
  * stops them.
  *
  * Each pair exchanges three messages: a nonce, a second nonce with an HMAC of both, and the dialer's HMAC.
