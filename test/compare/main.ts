@@ -100,12 +100,12 @@ try {
   rmSync(work, { recursive: true, force: true });
 }
 
-/** Checks out and builds a commit, and returns its folder. */
+/** Checks out a commit, builds it with its own libraries, and returns its folder. */
 function build(revision: string): string {
   const checkout = join(work, `checkout-${checkouts.length}`);
   git('worktree', 'add', '--quiet', '--detach', checkout, revision);
   checkouts.push(checkout);
-  symlinkSync(join(REPO_ROOT, 'node_modules'), join(checkout, 'node_modules'));
+  execFileSync('npm', ['ci', '--silent', '--ignore-scripts'], { cwd: checkout, stdio: 'inherit' });
   execFileSync('npm', ['run', '--silent', 'build'], { cwd: checkout, stdio: 'inherit' });
   return checkout;
 }
