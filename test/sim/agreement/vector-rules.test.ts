@@ -4,6 +4,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { parse } from 'yaml';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { worstProgress } from '../../../pkg/experiment/search/worst-progress.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -299,6 +303,23 @@ describe("a search of a rule's worst cases on points", () => {
 });
 
 describe('a sweep of worst cases on points', () => {
+  it('starts without a search, and shows the progress of a single run', () => {
+    const shown: string[] = [];
+    const sweep = { 'vectors.f': [1, 2] };
+    const file = saved(MEAN, { nodes: { count: 8 }, faults: { worstCase: true }, sweep });
+    const config = loadConfig({ file, text: readFileSync(file, 'utf8') });
+    worstProgress.line = { show: (text) => shown.push(text), clear: () => shown.push('') };
+    try {
+      const { cells } = expandSweep(config);
+      expect([cells.length, shown]).to.deep.equal([2, []]);
+      planRun(cells[0]!.config, 1);
+    } finally {
+      delete worstProgress.line;
+    }
+    expectMentions(shown.at(-2) ?? '', '8 nodes', shown.length - 1);
+    expect(shown.at(-1)).to.equal('');
+  });
+
   it("gives the trimmed mean's kappa as f/(n - 2f), and the worst factor from its own case", async () => {
     const sweep = { repeat: 1, 'nodes.count': [7, 13, 20] };
     const cells = await swept(saved(TRIMMED, { faults: { worstCase: true }, sweep }));

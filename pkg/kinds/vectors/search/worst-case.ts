@@ -39,13 +39,14 @@ import { RuleError } from '../../../user-code/rules/value-function.ts';
 import { withTicks } from '../../../user-code/sandbox/step-limit.ts';
 import { isArray } from '../../../core/json.ts';
 import { castsOf } from './casts.ts';
+import { type WorstProgress, worstProgress } from '../../../experiment/search/worst-progress.ts';
 
 /** Replaces `faults.worstCase` with the settings that it stands for. */
 export function withWorstPoints(config: VectorsConfig, seed: number): VectorsConfig {
   const { worstCase = false } = config.faults;
   if (worstCase === false) return config;
   const problem = problemOf(config, seed);
-  const found = search(problem);
+  const found = search(problem, worstProgress.line);
   // With `true`, a claim that can be refuted comes first. A sweep gets its metrics from the other runs.
   const refuted = POINT_GOALS.find(
     (goal) => (found[goal]?.[goal] ?? 0) > (claimOf(config, goal) ?? Infinity),
@@ -143,29 +144,41 @@ function problemOf(given: VectorsConfig, seed: number): Problem {
   };
 }
 
-function search({
-  config: { name: _name, seed: _seed, ...config },
-  ...rest
-}: Problem): WorstRounds {
-  return searchOnce({ config: { ...config, name: '' }, ...rest });
+function search(
+  { config: { name: _name, seed: _seed, ...config }, ...rest }: Problem,
+  progress?: WorstProgress,
+): WorstRounds {
+  // A function isn't part of the cache's key.
+  const show = (text: string): void => progress?.show(text);
+  const found = searchOnce({ config: { ...config, name: '' }, ...rest, show });
+  progress?.clear();
+  return found;
 }
 
-const searchOnce = memoizeByValue(({ config, isFixed }: Problem): WorstRounds => {
-  // Planning without Byzantine nodes leaves out their extra edges, so that any node can be honest.
-  const plan = vectorsPlan(config, {
-    ...rosterOf(config),
-    liars: [],
-    schedule: [],
-    random: Random.fromSeed(0),
-    canLose: false,
-  });
-  return worstRounds(predictorOf(plan), {
-    casts: castsOf({ ...plan, liars: byzantineIds(config) }, isFixed),
-    dimension: dimensionOf(plan),
-    range: inputRangeOf(config),
-    negligible: settingNumber(plan.epsilon),
-  });
-});
+const searchOnce = memoizeByValue(
+  ({ config, isFixed, show }: Problem & Pick<WorstProgress, 'show'>): WorstRounds => {
+    // Planning without Byzantine nodes leaves out their extra edges, so that any node can be honest.
+    const plan = vectorsPlan(config, {
+      ...rosterOf(config),
+      liars: [],
+      schedule: [],
+      random: Random.fromSeed(0),
+      canLose: false,
+    });
+    const predictor = predictorOf(plan);
+    let calls = 0;
+    const predict: Predict = (self, heard) => {
+      show(`Looking for the worst case on ${plan.ids.length} nodes: ${++calls} calls of the rule`);
+      return predictor(self, heard);
+    };
+    return worstRounds(predict, {
+      casts: castsOf({ ...plan, liars: byzantineIds(config) }, isFixed),
+      dimension: dimensionOf(plan),
+      range: inputRangeOf(config),
+      negligible: settingNumber(plan.epsilon),
+    });
+  },
+);
 
 function predictorOf(plan: VectorsPlan): Predict {
   const { rule, code = '' } = plan;
