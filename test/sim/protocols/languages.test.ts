@@ -4,7 +4,6 @@ import type { ExperimentInput } from '../../../pkg/config/experiment-input.ts';
 import { run } from '../../../pkg/lab/index.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
 import { expectMentions } from '../../support/facts.ts';
-import { cpuSlowdownFactor } from '../../support/processes/crowding.ts';
 import { protocolExperiments } from '../../support/experiments/protocol-files.ts';
 
 const { experimentWith, python } = protocolExperiments();
@@ -50,10 +49,8 @@ describe('a Python protocol', () => {
     const experiment = python(
       'class P(Node):\n  def start(self, saved):\n    while self.input > 0: pass\nrun(P)',
     );
-    // Start the processes with inputs that don't loop, because startup can take longer than the short timeout.
-    await run({ ...experiment, nodes: { inputs: [0, 0, 0] } });
     const usual = { ...userCodeTimeouts };
-    Object.assign(userCodeTimeouts, { answerMs: 1000 * cpuSlowdownFactor(), load: Infinity });
+    Object.assign(userCodeTimeouts, { tracebackMs: Infinity, load: Infinity });
     try {
       expectMentions((await run(experiment)).summary ?? '', 'p.py:4');
       userCodeTimeouts.answerMs = Infinity;

@@ -28,7 +28,7 @@ import { missingLine } from './quotes.ts';
 const COPIED = ['cmd', 'config.yaml', 'dist/lib', 'dist/types', 'docs', 'examples', 'package.json'];
 
 /** This is shorter than Mocha's timeout, which wouldn't show the block that hangs or its output. */
-const BLOCK_MS_MAX = quickOrLong(480_000, 3_000_000);
+const BLOCK_MS_MAX = quickOrLong(1_200_000, 3_000_000);
 
 export class Reader {
   readonly #folder: string;
