@@ -16,7 +16,9 @@ const SMALL_ROWS = 128;
 export function rowOf(cells: readonly number[], peer: number): number {
   const mask = cells.length - 1;
   let at = (ROW * peer) & mask;
-  while (cells[at] !== peer + 1 && cells[at] !== 0) at = (at + ROW) & mask;
+  // Growing steps get past the long stretch of rows that a broadcast fills, and still reach every row.
+  for (let step = ROW; cells[at] !== peer + 1 && cells[at] !== 0; step += ROW)
+    at = (at + step) & mask;
   return at;
 }
 
