@@ -19,6 +19,12 @@ const PENDING_PER_LINK = 200;
 /** Above `NODES_MAX` nodes, memory can't hold even a few messages for every link. */
 const SPARSE_PENDING_MAX = 1.5 * NOTICES_MAX;
 
+/**
+ * Reaching that limit takes long, so a run ends once this many nodes have each started with twice their share of it.
+ * Twice is enough, because at most half of those messages arrive before the last node starts.
+ */
+const FLOODING_STARTS = 32;
+
 /** Large messages and states can fill memory before that, so we also look at the heap as the queue grows. */
 const HEAP_BYTES_PER_NODE = 100 * 2 ** 20;
 const NODES_MIN = 5;
@@ -45,6 +51,7 @@ export class ProtocolStormGuard implements StormGuard {
   readonly #bursts = new EventBursts();
   readonly #heap = new HeapGrowth();
   #nextJudgement: number;
+  readonly #starts = { count: 0, fewest: Infinity };
 
   constructor(plan: ProtocolPlan, isEarly: boolean) {
     const expected = PENDING_PER_LINK * plan.ids.length ** 2 + plan.requests.length;
@@ -65,7 +72,21 @@ export class ProtocolStormGuard implements StormGuard {
     if (this.#plan.watched && this.#records.length < RECORDS_MAX) this.#records.push(record);
   }
 
+  observeStart(queued: number): void {
+    const starts = this.#starts;
+    starts.count += 1;
+    starts.fewest = Math.min(starts.fewest, queued);
+    if (this.#isFlooding) this.threshold = 0;
+  }
+
+  get #isFlooding(): boolean {
+    const [{ count, fewest }, { ids, founders = ids }] = [this.#starts, this.#plan];
+    return count === FLOODING_STARTS && fewest * founders.length > 2 * this.#limit;
+  }
+
   inspect(pending: number): string | undefined {
+    if (this.#isFlooding)
+      return `the first ${FLOODING_STARTS} nodes each started with at least ${formatInteger(this.#starts.fewest)} messages and timers, and only ${formatInteger(this.#limit)} can be pending (${this.#advice})`;
     if (this.#bursts.areRunaway)
       return 'the steps kept emitting more and more events (look for messages that keep growing, or to allow this, set protocol.sendsMax)';
     const traffic = `${formatInteger(pending)} messages and timers were pending`;

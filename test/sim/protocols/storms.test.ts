@@ -47,6 +47,17 @@ describe('a message storm', () => {
     expect(String(gaps)).to.include('protocol.sendsMax');
   });
 
+  it('ends at once if thousands of nodes start with a broadcast, but not if a few do', async () => {
+    const crowd = (isLoud: string) => ({
+      ...experimentWith(`start: (node) => ${isLoud} && node.broadcast(0), message() {}`),
+      nodes: { count: 2500 },
+    });
+    const { verdict, cause, traffic } = await run(crowd('true'));
+    expect([verdict, traffic.sent]).to.deep.equal(['unknown', 32 * 2499]);
+    expect(cause).to.include('a few peers').and.include('protocol.sendsMax');
+    expect((await run(crowd("node.id.endsWith('00')"))).verdict).to.equal('pass');
+  });
+
   it('ends sooner if its messages are large', async () => {
     const { verdict, traffic } = await run(
       experimentWith(`start: (node) => node.broadcast('x'.repeat(100_000)),
