@@ -28,17 +28,12 @@ describe('sendsOf', () => {
 });
 
 describe('outcomeOf', () => {
-  it('measures the time to the last delivery twice: since the scheduled send and since the actual send', () => {
+  it('measures the time from the scheduled send to the last delivery', () => {
     const { lastMs, coverage } = outcomeOf(SCHEDULE, [
       member({
-        sent: [
-          { k: 7, at: 1001 },
-          { k: 9, at: 1045 },
-        ],
         heard: [[8, 1024]],
       }),
       member({
-        sent: [{ k: 8, at: 1020 }],
         heard: [
           [7, 1003],
           [9, 1050],
@@ -52,7 +47,7 @@ describe('outcomeOf', () => {
         ],
       }),
     ]);
-    expect(lastMs).to.deep.equal({ intended: [3, 4, 10], real: [2, 4, 5] });
+    expect(lastMs).to.deep.equal([3, 4, 10]);
     expect(coverage).to.equal(1);
   });
 
@@ -62,7 +57,7 @@ describe('outcomeOf', () => {
       member({ heard: [[7, 1003]] }),
       member({ heard: [[8, 1023]] }),
     ]);
-    expect(lastMs.intended).to.deep.equal([]);
+    expect(lastMs).to.deep.equal([]);
     expect(deliveries).to.equal(2);
     expect(coverage).to.equal(2 / 6);
   });
@@ -106,5 +101,5 @@ describe('percentile', () => {
 });
 
 function member(report: Partial<Report>): Report {
-  return { sent: [], heard: [], payloads: 0, cpuMs: 0, sights: [], ...report };
+  return { heard: [], payloads: 0, cpuMs: 0, sights: [], ...report };
 }

@@ -25,10 +25,10 @@ export function sendsOf(schedule: Schedule): Map<number, Send[]> {
 
 export interface Outcome {
   /**
-   * For each message that reached every other member, the milliseconds until its last delivery. `intended` is measured
-   * from the scheduled send time, so it includes any lag at the sender. `real` is measured from the actual send time.
+   * For each message that reached every other member, the milliseconds from its scheduled send time to its last
+   * delivery. That includes any lag at the sender.
    */
-  readonly lastMs: { readonly intended: readonly number[]; readonly real: readonly number[] };
+  readonly lastMs: readonly number[];
   /** The number of deliveries to members other than the sender, excluding duplicates. */
   readonly deliveries: number;
   /** The fraction of the expected deliveries that happened. */
@@ -39,18 +39,14 @@ export interface Outcome {
 
 /** @param reports One report per member, in index order. */
 export function outcomeOf(schedule: Schedule, reports: readonly Report[]): Outcome {
-  const { from, everyMs, first, count } = schedule;
-  const left = new Map(reports.flatMap(({ sent }) => sent.map(({ k, at }) => [k, at] as const)));
+  const { from, everyMs, count } = schedule;
   const { arrivals, doubled } = arrivalsOf(schedule, reports);
   const complete = arrivals.flatMap((times, i) =>
     times.length === reports.length - 1 ? [{ i, last: Math.max(...times) }] : [],
   );
   const deliveries = arrivals.reduce((sum, times) => sum + times.length, 0);
   return {
-    lastMs: {
-      intended: complete.map(({ i, last }) => last - (from + i * everyMs)),
-      real: complete.map(({ i, last }) => last - (left.get(first + i) ?? Number.NaN)),
-    },
+    lastMs: complete.map(({ i, last }) => last - (from + i * everyMs)),
     deliveries,
     coverage: deliveries / (count * (reports.length - 1)),
     doubled,

@@ -6,7 +6,7 @@ import { selectionSize } from '../schedule-entry.ts';
 import { isLargeScale } from '../large-scale.ts';
 import type { ConfigRule } from './rule.ts';
 
-/** The most notices that one fault can cause. They're all in flight at once, and take about 400 bytes each. */
+/** The most notices that one fault can cause. They're all in flight at once. */
 export const NOTICES_MAX = 2_000_000;
 
 export const noticeRule: ConfigRule = {
