@@ -1,12 +1,12 @@
 /** Lists the models, topologies, and other choices for an experiment file, with one line of help for each. */
 import { supportsRule } from '../algorithms/agreement/models/algorithm.ts';
 import { ALGORITHMS } from '../algorithms/agreement/models/registry.ts';
+import { modelRequirementText } from '../algorithms/agreement/models/requirement.ts';
 import { NEIGHBOUR_RULES } from '../algorithms/agreement/neighbour-rules.ts';
 import { isAverage, MODELS, type RuleName, RULES } from '../algorithms/agreement/plan.ts';
 import { AVERAGING_RULES } from '../algorithms/agreement/rules.ts';
 import { ADVERSARIES } from '../faults/adversaries/registry.ts';
 import { TOPOLOGIES } from '../algorithms/topology/spec.ts';
-import { modelRequirementText } from '../kinds/agreement/models/requirement.ts';
 import { KIND_LIST } from '../kinds/kind-lookup.ts';
 
 interface PlainEntry {

@@ -1,7 +1,7 @@
 /** Summarizes how many nodes a model requires, using the same check as validation. */
-import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';
-import type { Algorithm } from '../../../algorithms/agreement/models/algorithm.ts';
-import type { RuleName, StopKind } from '../../../algorithms/agreement/plan.ts';
+import { checkResilience } from '../bounds/resilience.ts';
+import type { Algorithm } from './algorithm.ts';
+import type { RuleName, StopKind } from '../plan.ts';
 import { groupBy } from '../../../core/maps.ts';
 import { joinWords } from '../../../core/wording.ts';
 
