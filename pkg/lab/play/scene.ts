@@ -3,17 +3,11 @@ import { validate } from '../../config/validate.ts';
 import type { PlayedRun } from './play.ts';
 import type { Stage } from './stage.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
-import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
-import {
-  maxTolerableFaults,
-  checkResilience,
-} from '../../algorithms/agreement/bounds/resilience.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { count as counted, joinWords, names } from '../../core/wording.ts';
-import { settingOf, stopKindOf, type AgreementConfig } from '../../kinds/agreement/schema.ts';
-import { nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
-import { outsideModelOf } from '../../kinds/kind-lookup.ts';
+import { kindSetting } from '../../experiment/schema/nodes.ts';
+import { kindOf, outsideModelOf } from '../../kinds/kind-lookup.ts';
 
 /** Everything that the page shows about a run. */
 export interface PlayScene extends Omit<PlayedRun, 'records' | 'timed' | 'result'> {
@@ -65,15 +59,10 @@ export interface PlayLaunch {
 /** Explains why a run might fail by comparing the number of faulty nodes with the number the algorithm tolerates. */
 function describeGuarantees(config: ExperimentConfig, faulty: FaultyNodes): readonly string[] {
   const outside = outsideModelOf(config);
-  const f = kindSetting(config, 'f');
-  return [
-    ...describeFailures(faulty, f),
-    ...(config.experiment === 'agreement'
-      ? [describeTolerance(config, faulty)]
-      : outside === undefined
-        ? []
-        : [`No guarantees apply to this run because of ${outside}.`]),
-  ];
+  const tolerance =
+    kindOf(config).view.tolerance?.(config, Object.values(faulty).flat().length) ??
+    (outside === undefined ? [] : `No guarantees apply to this run because of ${outside}.`);
+  return describeFailures(faulty, kindSetting(config, 'f')).concat(tolerance);
 }
 
 type FaultyNodes = Readonly<Record<'lie' | 'omit' | 'crash', readonly NodeId[]>>;
@@ -103,23 +92,4 @@ function describeFailures(
   const set =
     failures > f ? ` The algorithm is configured to tolerate ${counted(f, 'faulty node')}.` : '';
   return [`${clauses.join(', and ')}.${set}`];
-}
-
-/** Says how many faults the cluster tolerates, such as `7 nodes can tolerate at most 2 faulty nodes (n > 3f).` */
-function describeTolerance(config: AgreementConfig, faulty: FaultyNodes): string {
-  const setting = settingOf(config);
-  const { model } = config.agreement;
-  const stop = stopKindOf(config.agreement);
-  const algorithm = ALGORITHMS[model];
-  if (algorithm.condition !== undefined) return `${checkResilience(setting, stop).condition}.`;
-  const n = nodeCount(config);
-  const most = maxTolerableFaults(model, n, stop);
-  const factor = algorithm.nodesPerFault(stop);
-  const failures = Object.values(faulty).flat().length;
-  if (failures > setting.f && failures <= most) {
-    return `With f set to ${failures}, the same ${n} nodes would tolerate these faults.`;
-  }
-  const condition = `n > ${factor === 1 ? '' : factor}f`;
-  const limit = `${n} nodes can tolerate at most ${counted(most, 'faulty node')} (${condition})`;
-  return setting.f > most ? `${limit}, so f = ${setting.f} is too high.` : `${limit}.`;
 }

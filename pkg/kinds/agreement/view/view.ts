@@ -11,6 +11,7 @@ import { formatRoundedUp, shortestBetween, formatShort } from '../../../core/rou
 import { exactRangeOf } from '../../../algorithms/agreement/range.ts';
 import type { AgreementResult, NodeResult, RoundResult } from '../result.ts';
 import { resultResolution } from './resolution.ts';
+import { describeTolerance } from './tolerance.ts';
 import { digitsFor } from '../../../core/digits.ts';
 import { ownField, type Json } from '../../../core/json.ts';
 import { truncate, hangingIndent } from '../../../experiment/view/text.ts';
@@ -243,4 +244,5 @@ export const agreementView: KindView<'agreement'> = {
   summary: summaryOf,
   figures: agreementFigures,
   extraLines: graphLines,
+  tolerance: describeTolerance,
 };

@@ -61,6 +61,7 @@ describe('the playground @slow', () => {
     const text = (STARTERS[1]?.text ?? '').replace('afterSends: 9', 'afterSends: 9000');
     const { proven } = playSceneOf(playgroundConfigOf(text), await simulate(text));
     expect(proven.join(' ')).to.include('n7').and.not.include('n6');
+    expect(proven.at(-1)).to.include('n > 2f');
   });
 
   it('can switch from each agreement algorithm to other algorithms', () => {
