@@ -6,10 +6,7 @@ import type { ProtocolConfig } from '../schema.ts';
 import { checkNames } from './user-checks.ts';
 
 /** Returns `file:line`, or undefined unless the check is in JavaScript and exactly one property has its name. */
-export function placeOfCheck(
-  protocol: ProtocolConfig['protocol'],
-  name: string,
-): string | undefined {
+export function placeOfCheck({ protocol }: ProtocolConfig, name: string): string | undefined {
   const code = loadedBundles(protocol).find((bundle) => checkNames(bundle).includes(name));
   if (code === undefined) return undefined;
   const [only, ...others] = Syntax.of(code)
