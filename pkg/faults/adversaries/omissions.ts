@@ -1,5 +1,5 @@
 /** Byzantine strategies that omit or delay messages. */
-import type { ByzantineStrategy, StrategyInstance, AdversaryContext } from './adversary.ts';
+import type { ByzantineStrategy, StrategyInstance, AdversaryContext, Sides } from './adversary.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { getOrInsert } from '../../core/maps.ts';
 
@@ -43,10 +43,15 @@ export const ownSide: ByzantineStrategy = {
   partial: true,
   sides: 'everyone',
   create({ self, sides }) {
-    const own = sides?.high.includes(self) === true ? sides.high : (sides?.low ?? []);
+    const own = sides === undefined ? [] : ownSideOf(self, sides);
     return { send: (to, body) => (own.includes(to) ? [body] : []) };
   },
 };
+
+/** Returns the nodes that a node sends to under `own-side`. */
+export function ownSideOf(self: NodeId, { low, high }: Sides): readonly NodeId[] {
+  return high.includes(self) ? high : low;
+}
 
 /** Holds a round's messages until the receiver moves on to a later round, and then sends them in a burst. */
 export const lateBurst: ByzantineStrategy = {
