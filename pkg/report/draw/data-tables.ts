@@ -19,7 +19,7 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
       return linesTables(figure);
     case 'messages':
       return [trafficTable(figure), eventTable(figure, view), messageTable(figure, view)].filter(
-        (table) => (table.rows.length || table.whole?.().rows.length) !== 0,
+        ({ rows, whole }) => rows.length > 0 || (whole?.().rows.length ?? 0) > 0,
       );
     case 'sequence': {
       const rows = figure.steps.map(({ when, event, changes, effects }) => [
