@@ -135,12 +135,14 @@ function missingValuesFigure(history: BroadcastHistory): LinesFigure {
   const shown = sampleOf(answers, PLOTTED_READS_MAX);
   const behind = [...new Set(missingValues(history).map(({ node }) => node))];
   const unread = unreadNodes(history);
-  const most = answers.reduce((worst, [, missing]) => Math.max(worst, missing), 0);
+  const reads = answers.some(([, missing]) => missing > 0)
+    ? 'Some reads missed values'
+    : 'No read missed a value';
   return {
     kind: 'lines',
     title:
       behind.length === 0
-        ? `Reads missed up to ${count(most, 'value')}, ${unread.length === 0 ? 'but the final reads were complete' : `and there was no final read from ${namesOrCount(unread)}`}`
+        ? `${reads}, and ${unread.length === 0 ? 'the final reads were complete' : `there was no final read from ${namesOrCount(unread)}`}`
         : `Values were missing from the final read on ${namesOrCount(behind)}`,
     caption:
       'Each dot shows how many previously broadcast values were missing from one read. ' +

@@ -56,7 +56,7 @@ export function varianceFigure(run: AveragingRun, report: AveragingReport): Line
         "Theory predicts the imbalance, which is the mean squared difference between each node's mass and its fair share (weight × mean).",
       shares.length > 1 &&
         (graph === undefined
-          ? `The prediction of ${percent(shares[1] ?? 0)} per cycle assumes a large cluster. Small clusters converge faster.`
+          ? 'The prediction assumes a large cluster. Small clusters converge faster.'
           : `The expected curve for this topology was computed for ${count(graph.cycles[shares.length - 1] ?? 0, 'cycle')}.`),
     ]
       .filter(Boolean)
@@ -103,7 +103,7 @@ function varianceTitle(report: AveragingReport): string {
 
 /** Describes the outcome. If faults removed some of the mass, the nodes can agree on a value other than the mean. */
 export function averagingTitle(report: AveragingReport): string {
-  const { mean, settled, bias, distance, range } = report;
+  const { mean, settled, bias, distance, range, error = distance + Math.abs(bias) } = report;
   if (!Number.isFinite(distance + bias)) return 'The estimates overflow the floating-point range';
   switch (averagingOutcome(report)) {
     case 'mean':
@@ -111,7 +111,7 @@ export function averagingTitle(report: AveragingReport): string {
     case 'biased':
       return `The nodes converge to ${formatMean(settled, report)}, which is ${formatShort(Math.abs(bias), 2)} ${bias > 0 ? 'above' : 'below'} the mean of the inputs`;
     case 'apart':
-      return `The estimates ${distance > range ? 'diverge and ' : ''}end up as much as ${formatRoundedUp(distance + Math.abs(bias))} away from the mean`;
+      return `The estimates ${distance > range ? 'diverge and ' : ''}end up as much as ${formatRoundedUp(error)} away from the mean`;
   }
 }
 
