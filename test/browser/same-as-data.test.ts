@@ -1,12 +1,13 @@
 /** Opens the page of every kind of experiment and command, and compares it with the exit code and the JSON. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { duration } from '../../pkg/core/rounding.ts';
+import { duration, formatRoundedUp, formatShort } from '../../pkg/core/rounding.ts';
+import { readReport } from '../../pkg/lab/report/report-file.ts';
 import type { Summary } from '../../pkg/lab/sweep/stats.ts';
 import type { CheckLine } from '../../pkg/report/page.ts';
 import { openPage, startBrowser } from '../support/pages/browser.ts';
@@ -19,23 +20,220 @@ const set = (...settings: readonly string[]) => settings.flatMap((one) => ['--se
 const FEW_RUMORS = ['examples/gossip.yaml', ...set('gossip.messages.count=5')];
 const SHORT_LOAD = ['examples/broadcast.yaml', ...set('nodes.count=5', 'broadcast.loadMs=500')];
 
-const RUNS: readonly (readonly [kind: string, verdict: string, args: readonly string[]])[] = [
-  ['agreement', 'pass', ['config.yaml']],
-  ['agreement', 'fail', ['examples/controls/median.yaml']],
-  ['vectors', 'pass', ['examples/vectors-liars.yaml']],
-  ['vectors', 'fail', ['examples/controls/vectors-liar.yaml']],
-  ['clocks', 'pass', ['examples/clocks.yaml']],
-  ['clocks', 'fail', ['examples/controls/clocks-third.yaml']],
-  ['rumors', 'pass', FEW_RUMORS],
-  ['large-scale gossip', 'pass', ['examples/million.yaml', ...set('nodes.count=2000')]],
-  ['averaging', 'pass', ['examples/averaging.yaml']],
-  ['membership', 'pass', ['examples/failure-detection.yaml']],
-  ['membership', 'fail', ['examples/failure-detection.yaml', ...set('membership.detectMs=10')]],
-  ['broadcast', 'pass', SHORT_LOAD],
-  ['broadcast', 'fail', [...SHORT_LOAD, ...set('broadcast.variant=flood', 'network.loss=0.9')]],
-  ['custom protocol', 'pass', ['examples/average/average-fixed.yaml']],
-  ['custom protocol', 'fail', ['examples/average/average.yaml']],
+const CRASHES = set(
+  'faults.schedule=[{fault: crash, nodes: [n17], atMs: 0}, {fault: crash, nodes: [n19], atMs: 900}]',
+  'gossip.messages.from=[n1]',
+);
+const LARGE = set('nodes.count=2000');
+
+/** A parsed JSON file. */
+type Data = ReturnType<typeof JSON.parse>;
+
+/** The fields that a page quotes: a list for each heading or caption that has numbers, from top to bottom. */
+type Quoted = (result: Data) => readonly (readonly number[])[];
+
+const countOf = (nodes: readonly Data[], fate: string): number =>
+  nodes.filter((node) => node.fate === fate).length;
+
+/** A decision is a number, a fraction such as `1/4`, or a list of those. */
+const decisionOf = (nodes: readonly Data[]): number[] =>
+  [nodes.find(({ decision }) => decision !== null).decision].flat().map((value) => {
+    const [above, below = 1] = String(value).split('/').map(Number);
+    return above! / below;
+  });
+
+const agreed = ({ nodes }: Data): number[] => [
+  countOf(nodes, 'correct'),
+  nodes.length,
+  ...decisionOf(nodes),
 ];
+
+const slowestDetection = ({ measures }: Data): number[] => [
+  Math.max(...Object.values<Data>(measures.membership.detectionMs).map(({ max }) => max)),
+];
+
+const RUNS: readonly (readonly [kind: string, verdict: string, args: readonly string[], Quoted])[] =
+  [
+    [
+      'agreement with crashes',
+      'pass',
+      ['config.yaml'],
+      (result) => [
+        [...agreed(result), countOf(result.nodes, 'crashed')],
+        [result.roundsToAgreement],
+      ],
+    ],
+    [
+      'agreement',
+      'fail',
+      ['examples/controls/median.yaml'],
+      ({ nodes, rounds }) => {
+        const { round, spread } = rounds.at(-1);
+        const first = rounds.find((other: Data) => other.spread === spread).round;
+        return [
+          [round, countOf(nodes, 'correct'), spread],
+          [round, spread],
+          [first, spread],
+        ];
+      },
+    ],
+    [
+      'vectors',
+      'pass',
+      ['examples/vectors-liars.yaml'],
+      (result) => [
+        agreed(result),
+        [
+          result.rounds.find(({ diameter }: Data) => diameter <= result.config.vectors.epsilon)
+            .round,
+        ],
+      ],
+    ],
+    [
+      'vectors',
+      'fail',
+      ['examples/controls/vectors-liar.yaml'],
+      (result) => {
+        const [outside, { length }] = [result.outsideHull.length, result.nodes[0].input];
+        // Each coordinate has a figure, whose caption gives its number.
+        const others = Array.from({ length: length - 1 }, (_, i) => [[i + 2, length], [i + 2]]);
+        return [[...agreed(result), outside], [outside], [1], ...others.flat()];
+      },
+    ],
+    [
+      'clocks',
+      'pass',
+      ['examples/clocks.yaml'],
+      ({ nodes, rounds }) => [
+        [countOf(nodes, 'correct'), rounds.at(-1).skewMs, rounds.at(-1).boundMs],
+      ],
+    ],
+    [
+      'clocks',
+      'fail',
+      ['examples/controls/clocks-third.yaml'],
+      ({ nodes, rounds }) => [
+        [countOf(nodes, 'correct'), rounds.at(-1).skewMs],
+        [Math.max(...rounds.map(({ skewMs }: Data) => skewMs))],
+      ],
+    ],
+    [
+      'rumors',
+      'pass',
+      FEW_RUMORS,
+      ({ nodes, measures: { rumors } }) => [
+        [rumors.rumors, nodes.length],
+        [rumors.lastDeliveryMs.p50, rumors.lastDeliveryMs.max],
+      ],
+    ],
+    [
+      'rumors with crashes',
+      'pass',
+      [...FEW_RUMORS, ...CRASHES],
+      ({ nodes, measures }) => [[measures.rumors.rumors, countOf(nodes, 'correct')]],
+    ],
+    [
+      'a large-scale rumor with crashes',
+      'pass',
+      ['examples/million.yaml', ...LARGE],
+      ({ crowd, measures }) => [
+        [measures.rumors.coverage, crowd.nodes - crowd.crashed],
+        [crowd.rumors[0].missed, crowd.nodes - crowd.crashed],
+      ],
+    ],
+    [
+      'a large-scale rumor in rounds',
+      'pass',
+      ['examples/million.yaml', ...LARGE, ...set('gossip.mode=push-pull')],
+      ({ crowd, measures }) => [[crowd.nodes - crowd.crashed], [measures.rumors.rounds]],
+    ],
+    [
+      'large-scale averaging',
+      'pass',
+      ['examples/million-average.yaml', ...LARGE],
+      ({ crowd, measures: { averaging } }) => [
+        [crowd.nodes, averaging.mean, averaging.error],
+        [averaging.mean],
+      ],
+    ],
+    [
+      'averaging',
+      'pass',
+      ['examples/averaging.yaml'],
+      ({ nodes, measures: { averaging } }) => [
+        [nodes.length, averaging.mean, averaging.error],
+        [averaging.mean],
+        [averaging.varianceFactor],
+      ],
+    ],
+    [
+      'membership',
+      'pass',
+      ['examples/failure-detection.yaml'],
+      (result) => [slowestDetection(result), slowestDetection(result)],
+    ],
+    [
+      'membership',
+      'fail',
+      ['examples/failure-detection.yaml', ...set('membership.detectMs=10')],
+      (result) => [slowestDetection(result)],
+    ],
+    [
+      'broadcast',
+      'pass',
+      SHORT_LOAD,
+      ({ measures: { broadcasts, stable, stableLatencies } }) => [
+        [broadcasts, stableLatencies['1']],
+        [broadcasts],
+        [stableLatencies['0.5']],
+        // The caption also says that a latency can be 0.
+        [stable, 0],
+      ],
+    ],
+    [
+      'broadcast',
+      'fail',
+      [...SHORT_LOAD, ...set('broadcast.variant=flood', 'network.loss=0.9')],
+      ({ measures }) => [[measures.broadcasts]],
+    ],
+    [
+      'custom protocol',
+      'pass',
+      ['examples/average/average-fixed.yaml'],
+      ({ nodes, config }) => [[nodes.length, config.protocol.forMs]],
+    ],
+    [
+      'custom protocol',
+      'fail',
+      ['examples/average/average.yaml'],
+      (result) => [numbersInCheck(result, 'conservation')],
+    ],
+    [
+      'custom protocol with decisions',
+      'pass',
+      ['examples/protocol/ben-or.yaml'],
+      (result) => [
+        [...agreed(result), result.measures.rounds],
+        [countOf(result.nodes, 'correct'), ...decisionOf(result.nodes)],
+        [result.measures.rounds],
+      ],
+    ],
+    [
+      'custom protocol with a leader',
+      'pass',
+      ['examples/protocol/raft-election.yaml'],
+      ({ nodes, config, measures }) => [
+        [nodes.length, config.protocol.forMs, measures.elections],
+        [measures.elections],
+      ],
+    ],
+    [
+      'custom protocol with requests and a crash',
+      'pass',
+      ['examples/protocol/store.yaml'],
+      (result) => [numbersInCheck(result, 'termination')],
+    ],
+  ];
 
 describe('a page', () => {
   const temporaryFolder = temporaryFolders();
@@ -79,10 +277,12 @@ describe('a page', () => {
   const run = (verdict: string, ...args: readonly string[]) =>
     visit(verdict, 'run', ...args, '--engine', 'sim', '--seed', '7');
 
-  for (const [kind, verdict, args] of RUNS) {
+  for (const [kind, verdict, args, quoted] of RUNS) {
     it(`shows what result.json says about ${kind} (${verdict}), and saves every figure's data`, async () => {
       const { page, json, main, complaints } = await run(verdict, ...args);
-      const { summary, checks } = json('result.json');
+      const result = json('result.json');
+      const { summary, checks } = result;
+      await expectQuoted(page, quoted(result));
       expect(await page.locator('h1').textContent()).to.equal(summary);
       const failed = checks.filter((check: CheckLine) => check.verdict === 'fail');
       expect(await page.locator('.check.fail').count()).to.equal(failed.length);
@@ -122,14 +322,31 @@ describe('a page', () => {
     expect(spawnSync(command, { shell: true, cwd: REPO_ROOT }).status, command).to.equal(0);
   });
 
+  for (const [what, args] of [
+    ['a run', ['run', 'average.yaml', '--engine', 'sim']],
+    ['a sweep', ['run', 'average.yaml', '--engine', 'sim', ...set('sweep={repeat: 2}')]],
+  ] as const) {
+    it(`offers a command for ${what} without naming a clone that's outside the home folder`, async () => {
+      const cwd = join(temporaryFolder(), 'my project');
+      cpSync(join(REPO_ROOT, 'examples/average'), cwd, { recursive: true });
+      const launcher = join(REPO_ROOT, 'cmd/murmuration.js');
+      spawnSync(process.execPath, [launcher, ...args, '--seed', '7', '--out', 'first'], { cwd });
+      const report = join(cwd, 'first/report.html');
+      const { page } = await openPage(browser, pathToFileURL(report).href);
+      expect(await page.locator('footer').textContent()).to.include("Murmuration's folder");
+      const command = (await page.locator('footer code').textContent())!;
+      expect(command).to.not.include(REPO_ROOT);
+      const second = join(temporaryFolder(), 'second');
+      const pasted = command.replace(/\)?$/, (end) => ` --out ${second}${end}`);
+      spawnSync(pasted, { shell: true, cwd: REPO_ROOT });
+      expect(readReport(join(second, 'report.html')).summary, pasted).to.equal(
+        readReport(report).summary,
+      );
+    });
+  }
+
   it('lists crashed nodes first if there are many, and marks them in the rumor figures', async () => {
-    const crashes =
-      'faults.schedule=[{fault: crash, nodes: [n17], atMs: 0}, {fault: crash, nodes: [n19], atMs: 900}]';
-    const { figure, page } = await run(
-      'pass',
-      ...FEW_RUMORS,
-      ...set(crashes, 'gossip.messages.from=[n1]'),
-    );
+    const { figure, page } = await run('pass', ...FEW_RUMORS, ...CRASHES);
     const rows = await rowsOf(figure('Nodes'));
     expect(rows.slice(1, 4).map((row) => row.slice(0, 2))).to.deep.equal([
       ['n17', 'crashed'],
@@ -141,15 +358,20 @@ describe('a page', () => {
     expect(trees).to.include('crashed first: n17').and.not.include('never reached');
   });
 
-  it("gives a large rumor's rounds as result.json does", async () => {
-    const settings = set('nodes.count=2000', 'gossip.mode=push-pull');
-    const { json, figure } = await run('pass', 'examples/million.yaml', ...settings);
-    expect(
-      await figure(/were reached/)
-        .locator('h2')
-        .textContent(),
-    ).to.include(`in ${json('result.json').measures.rumors.rounds} rounds`);
-  });
+  // With these settings, rounding the error up and rounding it to the nearest give different figures.
+  for (const [size, args] of [
+    ['a small', ['examples/averaging.yaml', ...set('averaging.cycles=19')]],
+    ['a large-scale', ['examples/million-average.yaml', ...LARGE, ...set('averaging.cycles=28')]],
+  ] as const) {
+    it(`gives the same error in the headline of ${size} averaging run as in its check`, async () => {
+      const { page, json } = await run('pass', ...args);
+      const result = json('result.json');
+      const { error } = result.measures.averaging;
+      expect(formatRoundedUp(error)).to.not.equal(formatShort(error, 2));
+      const [checked] = numbersInCheck(result, 'average');
+      expect(valuesIn((await page.locator('h1').textContent())!).at(-1)).to.equal(checked);
+    });
+  }
 
   it('keeps the labels of a sweep with tiny values inside their figures', async () => {
     const { page } = await visit(
@@ -180,6 +402,13 @@ describe('a page', () => {
     expect(rows.slice(1).reduce((sum, row) => sum + Number(row[1]), 0)).to.equal(
       json('result.json').traffic.sent,
     );
+    expect(
+      valuesIn(
+        (await figure(/messages/)
+          .locator('h2')
+          .textContent())!,
+      ),
+    ).to.deep.equal([json('result.json').traffic.sent]);
   });
 
   it("gives the rumors' times as the terminal does, and follows the chosen rumor", async () => {
@@ -252,10 +481,19 @@ describe('a page', () => {
               ...set('sweep={repeat: 3, faults.liars.strategy: [split-brain, constant]}'),
             ]
           : ['config.yaml', ...set(`sweep={repeat: 3, agreement.model: ${models}}`)];
-      const { json, text, figure } = await run(verdict, ...args);
+      const { page, json, text, figure } = await run(verdict, ...args);
+      const { cells, repeat } = json('sweep.json');
+      const passed = cells.filter(({ verdicts }: Data) => verdicts.pass === repeat);
+      const plots = await page.locator('.figure.lines').count();
+      expect(plots).to.be.above(0);
+      // A plot's heading has no numbers, and its caption says how many runs a point stands for.
+      await expectQuoted(page, [
+        [verdict === 'pass' ? cells.length * repeat : passed.length, cells.length],
+        ...Array.from({ length: plots }, () => [repeat]),
+      ]);
       const rows = await rowsOf(figure(/^Total messages/));
       expect(rows.slice(1).map((row) => row.slice(1))).to.deep.equal(
-        json('sweep.json').cells.map(({ values, sent }: { values: object; sent: Summary }) =>
+        cells.map(({ values, sent }: { values: object; sent: Summary }) =>
           [...Object.values(values), sent.mean, sent.low ?? '', sent.high ?? ''].map(String),
         ),
       );
@@ -281,6 +519,47 @@ describe('a page', () => {
     }
   });
 });
+
+/** Finds the numbers in a string, other than those in IDs. `unit` is the value of a number's last digit. */
+function numbersIn(text: string): { value: number; unit: number }[] {
+  const found = text.matchAll(/(?<![\w.:])(-?\d+(?:,\d{3})*(?:\.(\d+))?)(?:e(-?\d+))?(%| s\b)?/g);
+  return [...found].map(([, digits, decimals = '', exponent = '0', suffix = '']) => {
+    const scale = 10 ** Number(exponent) * ({ '%': 0.01, ' s': 1000 }[suffix] ?? 1);
+    return {
+      value: Number(digits!.replaceAll(',', '')) * scale,
+      unit: scale / 10 ** decimals.length,
+    };
+  });
+}
+
+function valuesIn(text: string): number[] {
+  return numbersIn(text).map(({ value }) => value);
+}
+
+function numbersInCheck({ checks }: Data, name: string): number[] {
+  return valuesIn(checks.find((check: CheckLine) => check.name === name).detail);
+}
+
+/** Sample sizes, quantiles, and confidence levels describe how a figure is drawn, not what happened in the run. */
+const ABOUT_THE_DRAWING = /Showing [\d,]+ of [\d,]+| (?:5|50|95)%/g;
+
+/** Checks that the headings and captions have exactly these numbers, rounded to the digits that they show. */
+async function expectQuoted(page: Page, fields: ReturnType<Quoted>): Promise<void> {
+  // Unless messages were recorded, a message diagram's heading counts its own lines.
+  const all = await page.locator('h1, .figure:not(.messages) :is(h2, .caption)').allTextContents();
+  const texts = all
+    .map((text) => text.replaceAll(ABOUT_THE_DRAWING, ''))
+    .filter((text) => numbersIn(text).length > 0);
+  const shown = texts.map((text, i) =>
+    numbersIn(text).map(({ value, unit }, j) => {
+      const field = fields[i]?.[j] ?? NaN;
+      // Every number has at least two significant digits, even if its trailing zeros are omitted.
+      const isRounded = Math.abs(value - field) < Math.min(unit, Math.abs(field) / 10);
+      return isRounded ? field : value;
+    }),
+  );
+  expect(shown, texts.join('\n')).to.deep.equal(fields);
+}
 
 /** Lists the labels that stick out of their figures, at a desktop's and a phone's width. */
 async function labelsOutside(page: Page): Promise<string[]> {
