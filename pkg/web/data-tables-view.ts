@@ -26,17 +26,13 @@ export class DataTablesView {
   }
 
   #render(): void {
-    if (!this.element.open) return;
-    showTables(
-      this.#body,
-      this.#tables().flatMap((table) => tableView(table, table.name)),
-    );
+    if (this.element.open) showTables(this.#body, this.#tables(), true);
   }
 }
 
-export function tableView(table: DataTable, caption = ''): readonly HTMLElement[] {
+function tableView(table: DataTable, hasCaption: boolean): readonly HTMLElement[] {
   const region = scrollRegion(table.name);
-  region.innerHTML = tableHtml({ ...table, name: caption });
+  region.innerHTML = tableHtml({ ...table, name: hasCaption ? table.name : '' });
   const save = (): void => {
     const { name, columns, rows } = table.whole?.() ?? table;
     const lines = [columns, ...rows].map((row) => csvLine(row.map((cell) => cell ?? '')));
@@ -47,7 +43,12 @@ export function tableView(table: DataTable, caption = ''): readonly HTMLElement[
 }
 
 /** Replaces the tables in `parent`, and keeps the reader's place in them. */
-export function showTables(parent: HTMLElement, views: readonly HTMLElement[]): void {
+export function showTables(
+  parent: HTMLElement,
+  tables: readonly DataTable[],
+  hasCaptions = false,
+): void {
+  const views = tables.flatMap((table) => tableView(table, hasCaptions));
   const places = [...parent.children].map((old) => ({
     left: old.scrollLeft,
     top: old.scrollTop,

@@ -14,7 +14,7 @@ import {
   type FileStyle,
 } from './drawing.ts';
 import { graphFigureDrawing } from './graph.ts';
-import { linesDrawing, type LinesOptions } from './lines.ts';
+import { linesDrawing } from './lines.ts';
 import { messagesDrawing } from './messages.ts';
 import { sequenceDrawing } from './sequence.ts';
 import { spansDrawing } from './spans.ts';
@@ -23,13 +23,10 @@ import { treesDrawing } from './trees.ts';
 /** Any figure except a table. Tables are rendered as HTML. */
 export type ChartFigure = Exclude<Figure, TableFigure>;
 
-/** The chart state that the user can change interactively. */
-type ChartState = Pick<LinesOptions, 'now'>;
-
-function drawingOf(figure: ChartFigure, width: number, state: ChartState = {}): Drawing {
+function drawingOf(figure: ChartFigure, width: number, now?: number): Drawing {
   switch (figure.kind) {
     case 'lines':
-      return linesDrawing(figure, width, state);
+      return linesDrawing(figure, width, { now });
     case 'messages':
       return messagesDrawing(figure, width);
     case 'sequence':
@@ -39,13 +36,13 @@ function drawingOf(figure: ChartFigure, width: number, state: ChartState = {}): 
     case 'graph':
       return graphFigureDrawing(figure, width);
     case 'spans':
-      return spansDrawing(figure, width, state.now);
+      return spansDrawing(figure, width, now);
   }
 }
 
-/** Returns an inline `<svg>`. The page must declare the color variables (see `paletteCss`). */
-export function figureSvg(figure: ChartFigure, width: number, state?: ChartState): string {
-  return svgElement(drawingOf(figure, width, state), figure.title);
+/** Returns an inline `<svg>` with a time cursor at `now`. The page must declare the colors (see `paletteCss`). */
+export function figureSvg(figure: ChartFigure, width: number, now?: number): string {
+  return svgElement(drawingOf(figure, width, now), figure.title);
 }
 
 export interface FileOptions extends FileStyle {

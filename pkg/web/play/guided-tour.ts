@@ -91,7 +91,7 @@ export class GuidedTour {
       this.#next,
     ),
   );
-  readonly #simulator = startSimulator((reply) => {
+  readonly #sendToSimulator = startSimulator((reply) => {
     if (reply.kind !== 'played') return;
     const index = this.#runs.indexOf(undefined);
     this.#runs[index] = reply.scene;
@@ -136,7 +136,7 @@ export class GuidedTour {
   /** Requests one run at a time, because a new request makes the simulator abort the current one. */
   #simulateNext(): void {
     const next = STORY[this.#runs.indexOf(undefined)];
-    if (next !== undefined) this.#simulator.send({ kind: 'play', text: next.text, fromStep: 0 });
+    if (next !== undefined) this.#sendToSimulator({ kind: 'play', text: next.text, fromStep: 0 });
   }
 
   #go(by: 1 | -1): void {

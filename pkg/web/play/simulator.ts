@@ -5,17 +5,16 @@ import type { Delivery } from '../../lab/play/flights.ts';
 import type { Control } from './controls.ts';
 import type { GraphStage } from './graph-stage.ts';
 
-export interface Simulator {
-  send(request: WorkerRequest): void;
-}
-
-export function startSimulator(onReply: (reply: WorkerReply) => void): Simulator {
+/** Returns a function that sends a request to the simulator. */
+export function startSimulator(
+  onReply: (reply: WorkerReply) => void,
+): (request: WorkerRequest) => void {
   const script = document.querySelector('#simulator')?.textContent ?? '';
   const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
   const worker = new Worker(url);
   worker.addEventListener('message', ({ data }: MessageEvent<WorkerReply>) => onReply(data));
   worker.addEventListener('error', ({ message }) => onReply({ kind: 'broken', message }));
-  return { send: (request) => worker.postMessage(request) };
+  return (request) => worker.postMessage(request);
 }
 
 export type WorkerRequest =
