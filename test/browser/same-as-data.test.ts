@@ -545,7 +545,7 @@ const ABOUT_THE_DRAWING = /Showing [\d,]+ of [\d,]+| (?:5|50|95)%/g;
 
 /** Checks that the headings and captions have exactly these numbers, rounded to the digits that they show. */
 async function expectQuoted(page: Page, fields: ReturnType<Quoted>): Promise<void> {
-  // Unless messages were recorded, a message diagram's heading counts its own lines.
+  // A message diagram's heading has a number only if messages were recorded, which its own test covers.
   const all = await page.locator('h1, .figure:not(.messages) :is(h2, .caption)').allTextContents();
   const texts = all
     .map((text) => text.replaceAll(ABOUT_THE_DRAWING, ''))
