@@ -26,6 +26,11 @@ describe('a message storm', () => {
     } as const;
   }
 
+  const crowd = (isLoud: string) => ({
+    ...experimentWith(`start: (node) => ${isLoud} && node.broadcast(0), message() {}`),
+    nodes: { count: 2500 },
+  });
+
   it('fails early if an invariant is already broken', async () => {
     const { verdict, traffic } = await run(FLOOD, { engine: 'sim', seed: 1, set: BUG });
     expect(verdict).to.equal('fail');
@@ -48,10 +53,6 @@ describe('a message storm', () => {
   });
 
   it('ends at once if thousands of nodes start with a broadcast, but not if a few do', async () => {
-    const crowd = (isLoud: string) => ({
-      ...experimentWith(`start: (node) => ${isLoud} && node.broadcast(0), message() {}`),
-      nodes: { count: 2500 },
-    });
     const { verdict, cause, traffic } = await run(crowd('true'));
     expect([verdict, traffic.sent]).to.deep.equal(['unknown', 32 * 2499]);
     expect(cause).to.include('a few peers').and.include('protocol.sendsMax');
