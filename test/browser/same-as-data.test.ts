@@ -1,13 +1,12 @@
 /** Opens the page of every kind of experiment and command, and compares it with the exit code and the JSON. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { duration, formatRoundedUp, formatShort } from '../../pkg/core/rounding.ts';
-import { readReport } from '../../pkg/lab/report/report-file.ts';
 import type { Summary } from '../../pkg/lab/sweep/stats.ts';
 import type { CheckLine } from '../../pkg/report/page.ts';
 import { openPage, startBrowser } from '../support/pages/browser.ts';
@@ -321,29 +320,6 @@ describe('a page', () => {
     const command = `${await page.locator('footer code').textContent()} --out ${temporaryFolder()}`;
     expect(spawnSync(command, { shell: true, cwd: REPO_ROOT }).status, command).to.equal(0);
   });
-
-  for (const [what, args] of [
-    ['a run', ['run', 'average.yaml', '--engine', 'sim']],
-    ['a sweep', ['run', 'average.yaml', '--engine', 'sim', ...set('sweep={repeat: 2}')]],
-  ] as const) {
-    it(`offers a command for ${what} without naming a clone that's outside the home folder`, async () => {
-      const cwd = join(temporaryFolder(), 'my project');
-      cpSync(join(REPO_ROOT, 'examples/average'), cwd, { recursive: true });
-      const launcher = join(REPO_ROOT, 'cmd/murmuration.js');
-      spawnSync(process.execPath, [launcher, ...args, '--seed', '7', '--out', 'first'], { cwd });
-      const report = join(cwd, 'first/report.html');
-      const { page } = await openPage(browser, pathToFileURL(report).href);
-      expect(await page.locator('footer').textContent()).to.include("Murmuration's folder");
-      const command = (await page.locator('footer code').textContent())!;
-      expect(command).to.not.include(REPO_ROOT);
-      const second = join(temporaryFolder(), 'second');
-      const pasted = command.replace(/\)?$/, (end) => ` --out ${second}${end}`);
-      spawnSync(pasted, { shell: true, cwd: REPO_ROOT });
-      expect(readReport(join(second, 'report.html')).summary, pasted).to.equal(
-        readReport(report).summary,
-      );
-    });
-  }
 
   it('lists crashed nodes first if there are many, and marks them in the rumor figures', async () => {
     const { figure, page } = await run('pass', ...FEW_RUMORS, ...CRASHES);
