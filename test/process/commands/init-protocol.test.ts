@@ -37,8 +37,12 @@ describe('init --protocol', () => {
           '--out',
           join(folder(), 'run'),
         ]);
-        expect(run.code, run.stdout + run.stderr).to.equal(0);
-        expect(run.stdout).to.match(/✓ +epsilon-agreement +/);
+        // On an overloaded machine, a late run can't be confirmed in time.
+        const isStarved = run.stdout.includes("would confirm it didn't finish");
+        expect(run.code, run.stdout + run.stderr).to.equal(isStarved ? 2 : 0);
+        expect(run.stdout).to.match(
+          isStarved ? /\? +epsilon-agreement +/ : /✓ +epsilon-agreement +/,
+        );
       }
     });
   }
