@@ -10,6 +10,7 @@ import { errorText } from '../../../pkg/core/errors.ts';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { findWithTimeLimit } from '../../../pkg/user-code/sandbox/loop-guard.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
+import { long } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -40,6 +41,28 @@ describe("a custom protocol's checking code", () => {
       const found = checks.find(({ name }) => name === 'endless');
       expect(found?.verdict).to.equal('unknown');
       expectMentions(found?.detail ?? '', userCodeTimeouts.stepMs);
+    });
+
+    long("doesn't count the time that it takes to build a long run's argument", async () => {
+      const chatty = experiment(`
+        start: (node) => node.after(1, 'tick'),
+        timer(node) {
+          for (let i = 0; i < 100; i++) node.emit('tick', { i });
+          node.after(1, 'tick');
+        },
+        checks: { counts: ({ facts }) => facts.length > 0 },
+        measures: { ticks: ({ facts }) => facts.length }`);
+      const set = { 'protocol.forMs': 6000, 'protocol.twice': false };
+      const { checks, warnings } = await run(chatty, { engine: 'sim', seed: 1, set });
+      const found = checks.find(({ name }) => name === 'counts');
+      expect(found?.verdict, found?.detail).to.equal('pass');
+      expect(String(warnings)).not.to.include('ticks');
+    });
+
+    it('makes a final check inconclusive when it hangs', async () => {
+      const endless = experiment('checks: { endless() { for (;;); } }');
+      const { checks } = await run(endless, { engine: 'sim', seed: 1 });
+      expect(checks.find(({ name }) => name === 'endless')?.verdict).to.equal('unknown');
     });
 
     it('aborts simulation testing when a "sometimes" condition hangs', async () => {

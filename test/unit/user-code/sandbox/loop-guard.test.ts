@@ -1,7 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { runAbortableStep, runGuarded } from '../../../../pkg/user-code/sandbox/loop-guard.ts';
+import {
+  beginStepAfter,
+  runAbortableStep,
+  runGuarded,
+  runWithTimeLimit,
+} from '../../../../pkg/user-code/sandbox/loop-guard.ts';
 import {
   TimeLimitError,
   extendedLimit,
@@ -41,6 +46,17 @@ describe("a step's time limit @slow", () => {
     expect(
       blames(() => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)),
     ).to.equal(false);
+  });
+
+  it("doesn't count our own preparation, but still stops a loop after it", () => {
+    const prepare = () => beginStepAfter(() => spin(1.5 * userCodeTimeouts.stepMs));
+    expect(() => runWithTimeLimit(prepare)).not.to.throw();
+    expect(() =>
+      runWithTimeLimit(() => {
+        prepare();
+        spin(Infinity);
+      }),
+    ).to.throw(TimeLimitError);
   });
 
   it('stops an endless step once it has had its CPU time', () => {
