@@ -270,6 +270,12 @@ describe('a check of nodes that disagree', () => {
     it(`is "${verdict}" with ${rest}`, async () => {
       expect((await simulate(deciding(rest!))).verdict).to.equal(verdict);
     });
+
+  it("isn't taken for a lookup if a node has the name of an array's member", async () => {
+    const experiment = deciding(`checks: { same: ({ nodes }) => ${SAME} }`);
+    const nodes = { ids: ['constructor', 'map'], inputs: [1, 1] };
+    expect((await simulate({ ...experiment, nodes })).verdict).to.equal('pass');
+  });
 });
 
 const agreement = {
