@@ -105,6 +105,18 @@ describe('vector agreement with a Byzantine node', () => {
     }
   });
 
+  // With this seed, mid-extremes takes a point of 1,000 digits, which is too large for doubles.
+  for (const [vectors, expected] of [
+    [{ rule: 'mid-extremes', outsideModel: 'label' }, 'fail'],
+    [{ rule: 'safe-area', model: 'async-crash' }, 'pass'],
+  ] as const)
+    it(`doesn't count it as honest in a model for crashes, with ${vectors.rule}`, async () => {
+      const text = experiment({ n: 7, vectors: { ...vectors, epsilon: 1 }, strategy: 'malformed' });
+      const { verdict, nodes } = await simulateVectors(loadConfig({ file: 'x.yaml', text }), 1);
+      expect(nodes.at(-1)).to.deep.include({ id: 'n7', fate: 'byzantine', decision: null });
+      expect(verdict).to.equal(expected);
+    });
+
   describe('and too few nodes', () => {
     const safeArea = { rule: 'safe-area', outsideModel: 'label' };
 

@@ -37,5 +37,5 @@ export function maxTolerableFaults(model: Model, n: number, stop: StopKind): num
  * that only omits messages still has a valid value and must converge too.
  */
 export function byzantineNodesOf({ model, liars }: RoundPlan): readonly NodeId[] {
-  return ALGORITHMS[model].tolerates === 'lies' ? liars : [];
+  return ALGORITHMS[model].tolerates === 'omissions' ? [] : liars;
 }
