@@ -63,7 +63,7 @@ describe('the model checker', () => {
     ['own-commit', 'applied once', bug('behind a timer')],
     ['floodset', 'agreement', bug('true')],
     ['srikanth-toueg', 'unforgeable', bug('true')],
-    ['approximate', 'agreement', bug('small quorum')],
+    ['approximate', 'epsilon-agreement', bug('small quorum')],
     ['own-copy', 'linearizable'],
     ['no-lock', 'one at a time'],
     ['mute', 'termination'],
