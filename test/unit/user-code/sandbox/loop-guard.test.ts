@@ -20,6 +20,8 @@ function spin(ms: number): void {
   for (const endsAt = performance.now() + ms; performance.now() < endsAt;);
 }
 
+const prepare = () => beginStepAfter(() => spin(1.5 * userCodeTimeouts.stepMs));
+
 /** Returns whether the guard blamed a step. If not, it must ask for another attempt. */
 function blames(step: () => void, limitMs = userCodeTimeouts.stepMs): boolean {
   try {
@@ -49,7 +51,6 @@ describe("a step's time limit @slow", () => {
   });
 
   it("doesn't count our own preparation, but still stops a loop after it", () => {
-    const prepare = () => beginStepAfter(() => spin(1.5 * userCodeTimeouts.stepMs));
     expect(() => runWithTimeLimit(prepare)).not.to.throw();
     expect(() =>
       runWithTimeLimit(() => {
