@@ -125,7 +125,8 @@ export function setAt(data: unknown, path: string, value: unknown): SetResult {
 }
 
 type SetResult =
-  { readonly value: unknown; readonly problem?: undefined } | { readonly problem: string };
+  | { readonly value: unknown; readonly problem?: undefined }
+  | { readonly problem: string };
 
 /** Returns a copy of `data` with a new value at `path`, skipping the first `depth` segments of the path. */
 function withValue(data: unknown, path: Path, depth: number, value: unknown): SetResult {

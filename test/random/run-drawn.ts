@@ -8,7 +8,12 @@ const HANG_MS = 180_000;
 
 export interface Fault {
   readonly name:
-    'wrong verdict' | 'hang' | 'process left' | 'other repetition' | 'other verdict' | 'error';
+    | 'wrong verdict'
+    | 'hang'
+    | 'process left'
+    | 'other repetition'
+    | 'other verdict'
+    | 'error';
   readonly detail: string;
 }
 

@@ -31,41 +31,39 @@ const REPEATABLE = new Set(['_', 'set', 'merge', 'node', 'n', 'only', 'y', 'labe
 export function createParser(argv: readonly string[], script: string, positionalsMax = 0): Argv {
   const instance: Argv = yargs([...argv]);
   showOneLetterOptionsAsLong(instance);
-  return (
-    instance
-      .scriptName(script)
-      .parserConfiguration({
-        'boolean-negation': false,
-        'dot-notation': false,
-        'parse-positional-numbers': false,
-      })
-      // We match on yargs messages below, so they must not be translated.
-      .locale('en')
-      .strictOptions()
-      .check((args) => {
-        rejectRepeatedOptions(args);
-        rejectEmptyValues(argv);
-        rejectInvalidBooleans(argv, args);
-        const surplus = args._.slice(positionalsMax);
-        // With `--help`, yargs skips the middleware that takes FILE out of the positional arguments.
-        if (surplus.length > 0 && !isHelpOrVersion(args))
-          throw new UnknownArgumentError(
-            String(surplus[0]),
-            `Unknown argument: ${surplus.join(' ')}`,
-          );
-        return true;
-      })
-      .version(packageVersion())
-      .help()
-      .alias('help', 'h')
-      .wrap(Math.min(100, knownWidth(process.stdout.columns) ?? 100))
-      .exitProcess(false)
-      .fail((message, error) => {
-        // Rethrow errors from the `check` callback above, which are already usage errors.
-        if (error instanceof UsageError) throw error;
-        throw usageErrorOf(error instanceof Error ? error.message : message, instance);
-      })
-  );
+  return instance
+    .scriptName(script)
+    .parserConfiguration({
+      'boolean-negation': false,
+      'dot-notation': false,
+      'parse-positional-numbers': false,
+    })
+    // We match on yargs messages below, so they must not be translated.
+    .locale('en')
+    .strictOptions()
+    .check((args) => {
+      rejectRepeatedOptions(args);
+      rejectEmptyValues(argv);
+      rejectInvalidBooleans(argv, args);
+      const surplus = args._.slice(positionalsMax);
+      // With `--help`, yargs skips the middleware that takes FILE out of the positional arguments.
+      if (surplus.length > 0 && !isHelpOrVersion(args))
+        throw new UnknownArgumentError(
+          String(surplus[0]),
+          `Unknown argument: ${surplus.join(' ')}`,
+        );
+      return true;
+    })
+    .version(packageVersion())
+    .help()
+    .alias('help', 'h')
+    .wrap(Math.min(100, knownWidth(process.stdout.columns) ?? 100))
+    .exitProcess(false)
+    .fail((message, error) => {
+      // Rethrow errors from the `check` callback above, which are already usage errors.
+      if (error instanceof UsageError) throw error;
+      throw usageErrorOf(error instanceof Error ? error.message : message, instance);
+    });
 }
 
 /** Makes the help show `--y` instead of `-y`, as the manual and our messages do. yargs has no setting for this. */

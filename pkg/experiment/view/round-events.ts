@@ -39,7 +39,8 @@ function eventOf(
   record: TraceRecord,
   resolution: number,
 ):
-  { readonly label?: string; readonly text: string; readonly role: NodeEvent['role'] } | undefined {
+  | { readonly label?: string; readonly text: string; readonly role: NodeEvent['role'] }
+  | undefined {
   const { kind, value } = record;
   if (kind === 'decide')
     return { text: `decides on ${stepValueText(value, resolution)}`, role: 'decision' };

@@ -35,7 +35,14 @@ type Untimed<Entry> = Entry extends { fault: 'split' | 'clock' | 'twins' }
   : { readonly [Key in keyof Entry as Exclude<Key, Timing>]: Listed<Key, Entry[Key]> };
 
 type Timing =
-  'atMs' | 'atRound' | 'whenDecided' | 'forMs' | 'after' | 'times' | 'latestMs' | 'aimed';
+  | 'atMs'
+  | 'atRound'
+  | 'whenDecided'
+  | 'forMs'
+  | 'after'
+  | 'times'
+  | 'latestMs'
+  | 'aimed';
 
 /** A test makes its own choices, so it lists its nodes and edges. */
 type Listed<Key, Value> = Key extends 'nodes'

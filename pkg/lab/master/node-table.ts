@@ -20,7 +20,15 @@ type NodeState =
   | 'dead';
 
 type NodeEvent =
-  'join' | 'leave' | 'ready' | 'go' | 'crash' | 'drain' | 'report' | 'die' | 'restart';
+  | 'join'
+  | 'leave'
+  | 'ready'
+  | 'go'
+  | 'crash'
+  | 'drain'
+  | 'report'
+  | 'die'
+  | 'restart';
 
 const TRANSITIONS: Transitions<NodeState, NodeEvent> = {
   starting: { join: 'joined', die: 'dead' },

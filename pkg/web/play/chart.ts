@@ -47,21 +47,19 @@ function curveOf({ name, points }: Curve, endMs: number): Series {
 
 function seriesOf(nodes: Stage['nodes'], endMs: number): readonly Series[] {
   const plain: Role = nodes.length > DISTINCT_CURVES_MAX ? 'faint' : 'correct';
-  return (
-    nodes
-      // Skip Byzantine nodes, because their internal values are unrelated to the values that they send.
-      .filter(({ lies, holds }) => !lies && holds.some(({ value }) => value !== null))
-      .map(({ id, holds, dead }) => {
-        const last = holds.at(-1);
-        // A curve ends when its node crashes, unless a later value was recorded for that node.
-        const until = Math.max(Math.min(dead.at(-1)?.[0] ?? endMs, endMs), last?.atMs ?? 0);
-        const points = holds.map(({ atMs, value }) => [atMs, value] as const);
-        return {
-          name: id,
-          role: dead.length > 0 ? 'crashed' : plain,
-          stepped: true,
-          points: [...points, [until, last?.value ?? null]],
-        };
-      })
-  );
+  return nodes
+    // Skip Byzantine nodes, because their internal values are unrelated to the values that they send.
+    .filter(({ lies, holds }) => !lies && holds.some(({ value }) => value !== null))
+    .map(({ id, holds, dead }) => {
+      const last = holds.at(-1);
+      // A curve ends when its node crashes, unless a later value was recorded for that node.
+      const until = Math.max(Math.min(dead.at(-1)?.[0] ?? endMs, endMs), last?.atMs ?? 0);
+      const points = holds.map(({ atMs, value }) => [atMs, value] as const);
+      return {
+        name: id,
+        role: dead.length > 0 ? 'crashed' : plain,
+        stepped: true,
+        points: [...points, [until, last?.value ?? null]],
+      };
+    });
 }

@@ -29,7 +29,12 @@ export interface AveragingRun {
 
 /** The mass and weight totals that each node tracks. */
 export type AveragingQuantity =
-  'mass' | 'weight' | 'sentMass' | 'sentWeight' | 'receivedMass' | 'receivedWeight';
+  | 'mass'
+  | 'weight'
+  | 'sentMass'
+  | 'sentWeight'
+  | 'receivedMass'
+  | 'receivedWeight';
 
 export class AveragingRig {
   readonly inputs: readonly number[];
