@@ -7,7 +7,7 @@ import { PLAIN_SOCKETS } from '../../../pkg/net/sockets.ts';
 import type { SecurityMode } from '../../../pkg/net/security-mode.ts';
 import { tlsSockets } from '../../../pkg/net/tls-sockets.ts';
 import { FrameDecoder, HEADER_BYTES, writeHeader } from '../../../pkg/wire/frame.ts';
-import type { TestNode } from './test-node.ts';
+import { TEST_RUN, type TestNode } from './test-node.ts';
 
 const SESSION = randomToken();
 
@@ -21,7 +21,7 @@ export class RawPeer {
   /** Connects as n1, always with the same session token. */
   constructor(node: TestNode, mode: SecurityMode = 'auth') {
     const secret = mode === 'off' ? '' : 'known to the run';
-    const self = { id: this.id, run: 'test', mode, secret };
+    const self = { id: this.id, run: TEST_RUN, mode, secret };
     this.#dialer = new DialerHandshake(self, node.id, SESSION);
     const sockets = mode === 'tls' ? tlsSockets(secret) : PLAIN_SOCKETS;
     this.#socket = sockets.connect(node.mesh.address);

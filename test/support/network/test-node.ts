@@ -5,6 +5,10 @@ import { nodeId } from '../../../pkg/core/ids.ts';
 import type { Transport } from '../../../pkg/host/transport.ts';
 import { Mesh } from '../../../pkg/net/mesh.ts';
 import type { MeshOptions } from '../../../pkg/net/mesh-options.ts';
+import { isOwnConnection } from './own-connections.ts';
+
+/** Differs between test processes, so that a node never admits a peer from a test that's running beside its own. */
+export const TEST_RUN = `test-${process.pid}`;
 
 /**
  * How long `until()` waits for a condition. These tests never sleep, so only a failing test should reach this timeout.
@@ -43,9 +47,11 @@ export class TestNode {
       id: node.id,
       ip: '127.0.0.1',
       port: 0,
-      run: 'test',
+      run: TEST_RUN,
       secret: 'known to the run',
       log: (level, event, fields) => {
+        // Another run on this machine may still be redialing the port that this node has just got.
+        if (event === 'turned-away' && !isOwnConnection(String(fields['remote']))) return;
         node.log.push({ level, event, fields });
         node.#changed();
       },

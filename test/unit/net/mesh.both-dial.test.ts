@@ -151,7 +151,7 @@ describe('Mesh, when both sides dial', () => {
     const early = new RawPeer(node);
     (await early.greet())();
     expect(await early.refusal()).to.equal('ERR_WRONG_DIALER');
-    await node.until(() => node.turnedAway.includes('ERR_WRONG_DIALER'), 'the log entry');
+    await node.until(() => node.turnedAway[0] === 'ERR_WRONG_DIALER', 'the log entry');
     const ended = new Promise((resolve) => silent.close(resolve));
     for (const socket of held) socket.resetAndDestroy();
     await ended;

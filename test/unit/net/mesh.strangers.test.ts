@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { expect } from 'chai';
@@ -92,6 +94,14 @@ describe('Mesh, when an unauthenticated client connects', () => {
       expect(heard).to.equal(frame(FRAME.refuse, JSON.stringify({ code })).toString('latin1'));
     });
   }
+
+  it("doesn't count a connection from another process, which could be another test's", async () => {
+    const client = `require('net').connect(${node.mesh.address.port}, '127.0.0.1').end('GET /').resume()`;
+    await once(spawn(process.execPath, ['-e', client]), 'exit');
+    await call(node, Buffer.alloc(4)).over;
+    await node.until(() => node.turnedAway.length > 0, 'the log entry');
+    expect(node.turnedAway).to.deep.equal(['ERR_BAD_FRAME']);
+  });
 
   it('rejects a connection that sends no handshake before the timeout', async () => {
     const { over } = call(node, new Uint8Array(0));
