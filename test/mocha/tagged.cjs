@@ -1,2 +1,2 @@
 // The `@slow` tests that the quick suite skips.
-module.exports = { ...require('./quick.cjs'), invert: false, jobs: 3 };
+module.exports = { ...require('./quick.cjs'), invert: false };
