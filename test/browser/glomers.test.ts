@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
 import type { Browser, Page } from 'playwright-core';
 import type { CriterionRow } from '../../pkg/cli/maelstrom/challenge-outcome.ts';
+import { long } from '../support/effort.ts';
 import { expectMentions } from '../support/facts.ts';
 import { accessibilityFlaws, openPage, startBrowser } from '../support/pages/browser.ts';
 import { ProcessWorkspace, type Command } from '../support/processes/lab-process.ts';
@@ -86,7 +87,7 @@ describe("a Gossip Glomers challenge's page", () => {
     expectMentions(await page.locator('h1').innerText(), `All ${stats.count} client requests`);
   });
 
-  it('fails if the run is valid but misses a target', async () => {
+  long('fails if the run is valid but misses a target', async () => {
     const run = challenge('3b', SLOW_BROADCAST);
     const page = await expectSameOutcome(run, 1, 'Challenge 3b (Multi-node broadcast) failed');
     expect(await page.locator('h1').innerText()).to.equal(

@@ -9,6 +9,7 @@ import type { Browser, Locator, Page } from 'playwright-core';
 import { duration, formatRoundedUp, formatShort } from '../../pkg/core/rounding.ts';
 import type { Summary } from '../../pkg/lab/sweep/stats.ts';
 import type { CheckLine } from '../../pkg/report/page.ts';
+import { long } from '../support/effort.ts';
 import { openPage, startBrowser } from '../support/pages/browser.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { temporaryFolders } from '../support/temporary.ts';
@@ -349,7 +350,7 @@ describe('a page', () => {
     });
   }
 
-  it('keeps the labels of a sweep with tiny values inside their figures', async () => {
+  long('keeps the labels of a sweep with tiny values inside their figures', async () => {
     const { page } = await visit(
       'pass',
       'run',
@@ -477,7 +478,7 @@ describe('a page', () => {
     });
   }
 
-  it('calls a counterexample the shortest only if the terminal does', async () => {
+  long('calls a counterexample the shortest only if the terminal does', async () => {
     for (const [count, isShortest] of [
       [3, true],
       [9, false],

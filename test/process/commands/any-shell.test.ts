@@ -6,6 +6,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
+import { long } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -76,29 +77,29 @@ describe('a clone in a folder with a space and an accent', () => {
   });
 
   it('runs the launch scripts', async () => {
-    await type('node cmd/run.js examples/average/average-fixed.yaml --print-scripts by-hand');
+    const sets = '--set nodes.count=3 --set protocol.f=1 --set faults=null';
+    await type(`node cmd/run.js examples/protocol/start.yaml ${sets} --print-scripts by-hand`);
     const scripts = ['master', 'n1', 'n2', 'n3'].map((id) => id + (IS_WINDOWS ? '.cmd' : '.sh'));
-    // On a busy machine, a custom protocol's verdict can be unknown.
-    const [master] = await Promise.all(scripts.map((name) => type(join('by-hand', name), [0, 2])));
-    expect(master).to.include('conservation').and.include('All 3 nodes joined');
+    const [master] = await Promise.all(scripts.map((name) => type(join('by-hand', name))));
+    expect(master).to.include('epsilon-agreement').and.include('All 3 nodes joined');
   });
 
-  it('runs the Mocha example', async () => {
+  long('runs the Mocha example', async () => {
     await type('node node_modules/mocha/bin/mocha.js examples/cluster.test.mjs');
   });
 
-  it('plots a sweep', async () => {
+  long('plots a sweep', async () => {
     await type(`${CLI} run examples/papers/resilience.yaml --set sweep.repeat=1 --out sweep`);
     await type(`${CLI} report sweep --to svg --y rounds --out sweep.svg`);
     expect(read('sweep.svg')).to.include('<path');
   });
 
-  it('finds a bug with sim, and checks its fix with explore', async () => {
+  long('finds a bug with sim, and checks its fix with explore', async () => {
     await paste(await type(`${CLI} sim examples/average/average.yaml --seed 1`, [1]), [1]);
     await type(`${CLI} explore examples/average/average-fixed.yaml`);
   });
 
-  it('pauses, partitions, and restarts a TypeScript protocol over TCP', async () => {
+  long('pauses, partitions, and restarts a TypeScript protocol over TCP', async () => {
     writeFileSync(join(cwd, 'idle.ts'), 'export default { message(): void {} };');
     const schedule = ['pause', 'partition', 'restart'].map((fault, i) => ({
       fault,
@@ -106,9 +107,9 @@ describe('a clone in a folder with a space and an accent', () => {
       atMs: 100 + 200 * i,
       forMs: 100,
     }));
-    const experiment = `{experiment: protocol, nodes: {count: 3}, protocol: {file: idle.ts, f: 1, forMs: 1000}, faults: ${JSON.stringify({ schedule })}}`;
+    const experiment = `{experiment: protocol, nodes: {count: 3}, protocol: {file: idle.ts, f: 1, settleMs: 50}, faults: ${JSON.stringify({ schedule })}}`;
     writeFileSync(join(cwd, 'idle.yaml'), experiment);
-    expect(await type(`${CLI} run idle.yaml`, [0, 2])).to.match(/✓ +no-errors/);
+    expect(await type(`${CLI} run idle.yaml`)).to.match(/✓ +no-errors/);
   });
 
   it('checks a challenge and a Glomers script', async () => {

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { zipSync } from 'fflate';
 import { describe, it } from 'mocha';
 import type { Grade } from '../../../pkg/challenge/grader.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { long, quickOrLong } from '../../support/effort.ts';
 import { command, type CommandExit } from '../../support/processes/command.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -60,7 +60,8 @@ describe('the challenge and grade commands', () => {
 
   it('grade each submission independently, even when others hang or crash', async () => {
     const cwd = withCopy();
-    const names = ['loops.mjs', 'garbage.py', 'crashes.py', 'clock.py', 'wrong.mjs', 'right.mjs'];
+    const costly = quickOrLong([], ['loops.mjs', 'garbage.py', 'clock.py']);
+    const names = ['crashes.py', ...costly, 'wrong.mjs', 'right.mjs'];
     const ended = await lab(
       cwd,
       'grade',
@@ -74,9 +75,11 @@ describe('the challenge and grade commands', () => {
     expect(ended.code, ended.stdout + ended.stderr).to.equal(0);
     const grades = gradesIn(cwd);
     expect(grades.map((grade) => basename(grade.submission))).to.deep.equal(names);
-    expect(grades.map(({ points }) => points)).to.deep.equal([0, 0, 0, 0, 0, 3]);
-    expectMentions(grades[2]!.reason, 'crashes.py', 'KeyError');
-    expect(readFileSync(join(cwd, 'out/grades.csv'), 'utf8').trim().split('\n')).to.have.length(7);
+    expect(grades.map(({ points }) => points)).to.deep.equal([0, ...costly.map(() => 0), 0, 3]);
+    expectMentions(grades[0]!.reason, 'crashes.py', 'KeyError');
+    expect(readFileSync(join(cwd, 'out/grades.csv'), 'utf8').trim().split('\n')).to.have.length(
+      names.length + 1,
+    );
   });
 
   it("accept folders, zip files, and unusual file names, and mark submissions that can't run as inconclusive", async () => {
@@ -112,57 +115,60 @@ describe('the challenge and grade commands', () => {
     expectMentions(gradesIn(cwd)[9]!.reason, 'typo.py:1', 'SyntaxError');
   });
 
-  it("grade a course platform's export with one row per student, and name the file that was graded", async () => {
-    const cwd = withHello();
-    const files = {
-      'moodle_1/hw1.zip': zipSync({ 'work/hello.mjs': fileOfHello('solution.mjs') }),
-      'moodle_2/hello (1).mjs': fileOfHello('solution.mjs'),
-      'moodle_2/crash.mjs': 'export default { start() {} };',
-      'moodle_3/hw1.tar.gz': 'x',
-      'cem_3_91_hello-1.py': `import helper\n${fileOfHello('solution.py').toString()}`,
-      'cem_3_92_helper-1.py': '',
-      'cem_3_93_murmuration.py': '',
-      'classroom-dee/solution.py': fileOfHello('solution.py'),
-      'classroom-dee/hello.mjs': `// Your task: ...\r\n${fileOfHello('start.mjs').toString().replaceAll('\n', '\r\n')}`,
-      'classroom-eve/hello.mjs': fileOfHello('start.mjs'),
-      'only2_4_94_murmuration.py': '',
-      'A_5_assignsubmission_file/main.mjs': fileOfHello('solution.mjs'),
-      'A_5_assignsubmission_file/hello.old.mjs': 'export default { start() {} };',
-      'A_5_assignsubmission_onlinetext/onlinetext.html': '',
-      'class.mjs': fileOfHello('solution.mjs')
-        .toString()
-        .replace('export default', 'const all =')
-        .concat('export default Object.create(all);'),
-    };
-    for (const [name, content] of Object.entries(files)) {
-      mkdirSync(join(cwd, name, '..'), { recursive: true });
-      writeFileSync(join(cwd, name), content);
-    }
-    const names = new Set(Object.keys(files).map((name) => name.split('/')[0]!));
-    mkdirSync(join(cwd, 'plain'));
-    for (const [name, file] of [
-      ['hw_1_1001_alice', 'start'],
-      ['hw_1_1002_bob', 'solution'],
-    ]) {
-      writeFileSync(join(cwd, `plain/${name}.mjs`), fileOfHello(`${file}.mjs`));
-      names.add(`plain/${name}.mjs`);
-    }
-    await lab(cwd, 'grade', HELLO, ...names, '--seed', '1', '--out', 'out');
-    expect(gradesIn(cwd).map(({ file, verdict }) => `${verdict} ${file}`)).to.deep.equal([
-      'pass hw1.zip/work/hello.mjs',
-      'pass hello (1).mjs',
-      'unknown ',
-      'pass cem_3_91_hello-1.py',
-      'pass solution.py',
-      'fail hello.mjs',
-      'unknown ',
-      'pass main.mjs',
-      'pass class.mjs',
-      'fail hw_1_1001_alice.mjs',
-      'pass hw_1_1002_bob.mjs',
-    ]);
-    expectMentions(gradesIn(cwd)[2]!.reason, 'hw1.tar.gz');
-  });
+  long(
+    "grade a course platform's export with one row per student, and name the file that was graded",
+    async () => {
+      const cwd = withHello();
+      const files = {
+        'moodle_1/hw1.zip': zipSync({ 'work/hello.mjs': fileOfHello('solution.mjs') }),
+        'moodle_2/hello (1).mjs': fileOfHello('solution.mjs'),
+        'moodle_2/crash.mjs': 'export default { start() {} };',
+        'moodle_3/hw1.tar.gz': 'x',
+        'cem_3_91_hello-1.py': `import helper\n${fileOfHello('solution.py').toString()}`,
+        'cem_3_92_helper-1.py': '',
+        'cem_3_93_murmuration.py': '',
+        'classroom-dee/solution.py': fileOfHello('solution.py'),
+        'classroom-dee/hello.mjs': `// Your task: ...\r\n${fileOfHello('start.mjs').toString().replaceAll('\n', '\r\n')}`,
+        'classroom-eve/hello.mjs': fileOfHello('start.mjs'),
+        'only2_4_94_murmuration.py': '',
+        'A_5_assignsubmission_file/main.mjs': fileOfHello('solution.mjs'),
+        'A_5_assignsubmission_file/hello.old.mjs': 'export default { start() {} };',
+        'A_5_assignsubmission_onlinetext/onlinetext.html': '',
+        'class.mjs': fileOfHello('solution.mjs')
+          .toString()
+          .replace('export default', 'const all =')
+          .concat('export default Object.create(all);'),
+      };
+      for (const [name, content] of Object.entries(files)) {
+        mkdirSync(join(cwd, name, '..'), { recursive: true });
+        writeFileSync(join(cwd, name), content);
+      }
+      const names = new Set(Object.keys(files).map((name) => name.split('/')[0]!));
+      mkdirSync(join(cwd, 'plain'));
+      for (const [name, file] of [
+        ['hw_1_1001_alice', 'start'],
+        ['hw_1_1002_bob', 'solution'],
+      ]) {
+        writeFileSync(join(cwd, `plain/${name}.mjs`), fileOfHello(`${file}.mjs`));
+        names.add(`plain/${name}.mjs`);
+      }
+      await lab(cwd, 'grade', HELLO, ...names, '--seed', '1', '--out', 'out');
+      expect(gradesIn(cwd).map(({ file, verdict }) => `${verdict} ${file}`)).to.deep.equal([
+        'pass hw1.zip/work/hello.mjs',
+        'pass hello (1).mjs',
+        'unknown ',
+        'pass cem_3_91_hello-1.py',
+        'pass solution.py',
+        'fail hello.mjs',
+        'unknown ',
+        'pass main.mjs',
+        'pass class.mjs',
+        'fail hw_1_1001_alice.mjs',
+        'pass hw_1_1002_bob.mjs',
+      ]);
+      expectMentions(gradesIn(cwd)[2]!.reason, 'hw1.tar.gz');
+    },
+  );
 
   it('mark a submission that exceeds the time limit as inconclusive instead of failing it', async () => {
     const cwd = withCopy();

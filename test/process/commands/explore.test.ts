@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
+import { long } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -40,7 +41,7 @@ describe('the explore command', () => {
     expect(readFileSync(bench.path('found/counterexample.txt'), 'utf8')).not.to.equal('');
   });
 
-  it('shows its progress, and reports an inconclusive result after Ctrl-C', async () => {
+  long('shows its progress, and reports an inconclusive result after Ctrl-C', async () => {
     const command = start(
       '--config',
       example('paxos'),

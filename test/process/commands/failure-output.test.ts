@@ -2,6 +2,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import { longIf } from '../../support/effort.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { rowsInTerminal } from '../../support/processes/terminal.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -23,9 +24,7 @@ async function outputOf(cwd: string, ...args: string[]): Promise<string> {
   return stdout + stderr;
 }
 
-describe('a failure in a terminal', function () {
-  this.timeout(120_000);
-
+describe('a failure in a terminal', () => {
   for (const [command, cause] of [
     ['sim early.yaml', /n2 gets \{"round":2.*\n +no visible state change/],
     ['run waits-for-all.yaml --engine sim', /n4 crashes[^]*\n {2}n5 +1 +0\.52/],
@@ -33,15 +32,18 @@ describe('a failure in a terminal', function () {
     ['run mine.yaml', /throws an error at init\.py:28/],
     ['sim mine.yaml', /throws an error at init\.py:28/],
   ] as const)
-    it(`fits in 45 rows, and its verdict on one screen: ${command}`, async () => {
-      const rows = await rowsInTerminal([...command.split(' '), '--seed', '1'], studentFolder());
-      const rowsFrom = (start: string) =>
-        rows.slice(rows.findIndex((row) => row.startsWith(start)));
-      const progressRows = 4;
-      expect(rowsFrom('What led to').length, rows.join('\n')).to.be.within(10, 45 - progressRows);
-      expect(rowsFrom('FAIL').length).to.be.within(5, 23);
-      expect(rows.join('\n')).to.match(cause);
-    });
+    longIf(command === 'sim mine.yaml')(
+      `fits in 45 rows, and its verdict on one screen: ${command}`,
+      async () => {
+        const rows = await rowsInTerminal([...command.split(' '), '--seed', '1'], studentFolder());
+        const rowsFrom = (start: string) =>
+          rows.slice(rows.findIndex((row) => row.startsWith(start)));
+        const progressRows = 4;
+        expect(rowsFrom('What led to').length, rows.join('\n')).to.be.within(10, 45 - progressRows);
+        expect(rowsFrom('FAIL').length).to.be.within(5, 23);
+        expect(rows.join('\n')).to.match(cause);
+      },
+    );
 
   for (const [name, ...causes] of [
     ['meet', /n2 handles the timer cron\s+state\.known\.n1:[^→]*→ removed/],
@@ -56,9 +58,7 @@ describe('a failure in a terminal', function () {
     });
 });
 
-describe("a student's mistake", function () {
-  this.timeout(120_000);
-
+describe("a student's mistake", () => {
   it('in Python is printed once, without its consequences or our own frames', async () => {
     const output = await outputOf(studentFolder(), 'run', 'mine.yaml');
     expect(output.match(/takes 1 positional argument/g)).to.have.length(1);

@@ -36,13 +36,11 @@ describe('init --protocol', () => {
           '1',
           '--out',
           join(folder(), 'run'),
+          // A late run with timed faults needs the simulator's confirmation, which has a time limit.
+          ...(engine === 'tcp' ? ['--set', 'faults.random=null'] : []),
         ]);
-        // On an overloaded machine, a late run can't be confirmed in time.
-        const isStarved = run.stdout.includes("would confirm it didn't finish");
-        expect(run.code, run.stdout + run.stderr).to.equal(isStarved ? 2 : 0);
-        expect(run.stdout).to.match(
-          isStarved ? /\? +epsilon-agreement +/ : /✓ +epsilon-agreement +/,
-        );
+        expect(run.code, run.stdout + run.stderr).to.equal(0);
+        expect(run.stdout).to.match(/✓ +epsilon-agreement +/);
       }
     });
   }

@@ -10,6 +10,7 @@ import { expect } from 'chai';
 import { PROGRAM } from '../../../pkg/cli/shell/invocation.ts';
 import { FolderLock, LOCK_FILE } from '../../../pkg/lab/folder/folder-lock.ts';
 import { readReport } from '../../../pkg/lab/report/report-file.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -25,7 +26,7 @@ const PROTOCOL = `export default {
 const EXPERIMENT = `experiment: protocol
 seed: 1
 trace: { level: full }
-protocol: { file: ./mine.mjs, checks: ./rules.mjs, forMs: 50 }
+protocol: { file: ./mine.mjs, checks: ./rules.mjs }
 nodes: { inputs: [1, 2] }
 `;
 
@@ -89,46 +90,49 @@ describe('overwrite protection', () => {
   });
 
   for (const [command, canRepeat] of COMMANDS) {
-    it(`preserves the user's files in DIR when running "${command} DIR"`, async () => {
-      const own = newFolder();
-      const first = await type(command, own);
-      // The command reuses an existing secret, and adds a line to an existing .gitignore.
-      const names = Object.keys(contentsOf(own)).filter(
-        (name) => !['secret', '.gitignore'].includes(name),
-      );
-      expect(names, first.stderr).to.not.have.length(0);
-      if (canRepeat)
-        expect(await type(command, own)).to.include({ code: first.code, stderr: first.stderr });
+    longIf(/--shard|--survey/.test(command))(
+      `preserves the user's files in DIR when running "${command} DIR"`,
+      async () => {
+        const own = newFolder();
+        const first = await type(command, own);
+        // The command reuses an existing secret, and adds a line to an existing .gitignore.
+        const names = Object.keys(contentsOf(own)).filter(
+          (name) => !['secret', '.gitignore'].includes(name),
+        );
+        expect(names, first.stderr).to.not.have.length(0);
+        if (canRepeat)
+          expect(await type(command, own)).to.include({ code: first.code, stderr: first.stderr });
 
-      const locked = newFolder();
-      const lock = FolderLock.take(join(locked, LOCK_FILE));
-      expectMentions((await type(command, locked)).stderr, process.pid, 'already using');
-      lock.release();
-      expect(contentsOf(locked)).to.deep.equal({});
-      // This is the lock of a command that was killed.
-      writeFileSync(join(locked, LOCK_FILE), `${process.pid} ${randomUUID()} ${hostname()} 0\n`);
-      expect((await type(command, locked)).code).to.equal(first.code);
-      expect(Object.keys(contentsOf(locked))).to.not.include(LOCK_FILE);
+        const locked = newFolder();
+        const lock = FolderLock.take(join(locked, LOCK_FILE));
+        expectMentions((await type(command, locked)).stderr, process.pid, 'already using');
+        lock.release();
+        expect(contentsOf(locked)).to.deep.equal({});
+        // This is the lock of a command that was killed.
+        writeFileSync(join(locked, LOCK_FILE), `${process.pid} ${randomUUID()} ${hostname()} 0\n`);
+        expect((await type(command, locked)).code).to.equal(first.code);
+        expect(Object.keys(contentsOf(locked))).to.not.include(LOCK_FILE);
 
-      for (const name of names) {
-        const folder = folderWith([name]);
-        const { code, stderr } = await type(command, folder);
-        expect(code, name).to.not.equal(0);
-        expectMentions(stderr, name);
-        expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
-      }
+        for (const name of names) {
+          const folder = folderWith([name]);
+          const { code, stderr } = await type(command, folder);
+          expect(code, name).to.not.equal(0);
+          expectMentions(stderr, name);
+          expect(contentsOf(folder)).to.deep.equal({ [name]: USER_TEXT });
+        }
 
-      const shared = folderWith([
-        'notes.md',
-        'logs/app.log',
-        'unfinished.txt',
-        'n9.sh',
-        ...names.map((name) => `${name}.part`),
-      ]);
-      const unrelated = contentsOf(shared);
-      expect((await type(command, shared)).code).to.equal(first.code);
-      expect(contentsOf(shared)).to.include(unrelated).and.include.keys(names);
-    });
+        const shared = folderWith([
+          'notes.md',
+          'logs/app.log',
+          'unfinished.txt',
+          'n9.sh',
+          ...names.map((name) => `${name}.part`),
+        ]);
+        const unrelated = contentsOf(shared);
+        expect((await type(command, shared)).code).to.equal(first.code);
+        expect(contentsOf(shared)).to.include(unrelated).and.include.keys(names);
+      },
+    );
   }
 
   for (const [command, name] of [
@@ -195,10 +199,7 @@ describe('overwrite protection', () => {
       const folder = newFolder();
       expect((await type(`${command} --out`, folder)).code).to.equal(1);
       await type('report --to svg', folder);
-      const fixed = await type(
-        `${command} --set protocol.checks=null --set protocol.forMs=null --out`,
-        folder,
-      );
+      const fixed = await type(`${command} --set protocol.checks=null --out`, folder);
       expect(fixed.code, fixed.stdout).to.equal(0);
       expect(namesIn(folder)).to.have.members(left);
     });

@@ -10,6 +10,9 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const COMMAND = /^(?:#|\/\/) +(?:[A-Z][\w ]*: +)?((?:for .* do )?(?:node cmd\/|npx ).*[^&\n])$/gm;
 
+/** A header of each form. `test/sim/experiments/examples.test.ts` simulates every example. */
+const QUICK = /^config\.yaml$|controls\/vectors-liar\.|model-checking\/echo\.yaml|protocol\/start\./;
+
 /** A folder that looks like a clone, so that the commands' output stays out of the real one. */
 function cloneIn(folder: string): string {
   for (const name of ['cmd', 'examples', 'node_modules', 'config.yaml', 'package.json'])
@@ -34,9 +37,8 @@ describe("the commands in an example's header", () => {
     if (commands.length === 0) continue;
     // A "Then:" line continues from a plain run.
     if (/^# Then:/m.test(text)) commands.unshift(`node cmd/run.js --config ${file}`);
-    const isCostly = /^sweep:/m.test(text) || /million|1000-nodes|model-checking\/paxos/.test(file);
 
-    longIf(isCostly)(`work in ${file}`, () => {
+    longIf(!QUICK.test(file))(`work in ${file}`, () => {
       const cwd = cloneIn(folder());
       for (const command of commands) {
         const line = quickOrLong(shortened(command), command).replace(' --open', '');

@@ -14,16 +14,20 @@ const OTHERS = DOCUMENTS.filter(
 describe('the manual', () => {
   const folder = temporaryFolders();
 
-  it('has a tutorial that works from start to finish', async () => {
-    expect(TUTORIAL).to.have.length(2);
-    const reader = new Reader(folder());
-    for (const page of TUTORIAL) expect((await reader.follow(page, true)).join('\n')).to.equal('');
-  });
+  it('has a tutorial', () => expect(TUTORIAL).to.have.length.above(1));
 
-  for (const page of OTHERS) {
-    it(`has working commands and current output in ${page}`, async () => {
-      const problems = await new Reader(folder()).follow(page, quickOrLong(false, true));
-      expect(problems.join('\n')).to.equal('');
-    });
+  // The tutorial's pages continue from each other, so they share a folder.
+  for (const pages of [TUTORIAL, ...OTHERS.map((page) => [page])]) {
+    let reader: Reader | undefined;
+    for (const page of pages) {
+      const lines = blocksOf(page).flatMap(({ language, line }) => (language === 'sh' ? line : []));
+      for (const [i, line] of lines.entries())
+        it(`has a working command and current output at ${page}:${line}`, async () => {
+          reader ??= new Reader(folder());
+          const part = [i === 0 ? 0 : line, lines[i + 1] ?? Infinity];
+          const problems = await reader.follow(page, quickOrLong(false, true), part);
+          expect(problems.join('\n')).to.equal('');
+        });
+    }
   }
 });

@@ -6,6 +6,7 @@ import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { run, type Cluster, type RunOptions } from '../../../pkg/lab/index.ts';
 import { errorOf } from '../../support/experiments/during.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { readResult, until } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -159,7 +160,7 @@ describe('the "during" callback', () => {
   });
 
   for (const example of ['gossip', 'averaging', 'failure-detection', 'vectors', 'broadcast']) {
-    it(`can query and crash a node in ${example}.yaml`, async () => {
+    longIf(example !== 'vectors')(`can query and crash a node in ${example}.yaml`, async () => {
       const { cutShort, cause, config } = await run(join(REPO_ROOT, `examples/${example}.yaml`), {
         engine: 'tcp',
         seed: 1,
@@ -197,25 +198,28 @@ describe('the "during" callback', () => {
     ['1', 'pass'],
     ['saved ?? 0', 'fail'],
   ]) {
-    it(`gives ${expected} for a protocol that decides ${decision} and restarts afterward`, async () => {
-      const file = join(folder(), 'mine.mjs');
-      writeFileSync(
-        file,
-        `export default { start(node, saved) { node.save(1); node.decide(${decision}); } };`,
-      );
-      const { verdict, summary } = await run(
-        { experiment: 'protocol', nodes: { count: 3 }, protocol: { file, f: 1 } },
-        {
-          async during(cluster) {
-            await outlast(cluster, 100);
-            await cluster.restart('n1');
-            await cluster.heal();
-            await cluster.crash('n2');
-            expectMentions((await errorOf(cluster.crash('n3'))).message, 'protocol.f');
+    longIf(expected === 'pass')(
+      `gives ${expected} for a protocol that decides ${decision} and restarts afterward`,
+      async () => {
+        const file = join(folder(), 'mine.mjs');
+        writeFileSync(
+          file,
+          `export default { start(node, saved) { node.save(1); node.decide(${decision}); } };`,
+        );
+        const { verdict, summary } = await run(
+          { experiment: 'protocol', nodes: { count: 3 }, protocol: { file, f: 1 } },
+          {
+            async during(cluster) {
+              await outlast(cluster, 100);
+              await cluster.restart('n1');
+              await cluster.heal();
+              await cluster.crash('n2');
+              expectMentions((await errorOf(cluster.crash('n3'))).message, 'protocol.f');
+            },
           },
-        },
-      );
-      expect(verdict, summary).to.equal(expected);
-    });
+        );
+        expect(verdict, summary).to.equal(expected);
+      },
+    );
   }
 });

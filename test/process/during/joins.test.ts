@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run as runLab, type During } from '../../../pkg/lab/index.ts';
 import { ENGINES, errorOf, expectPass, runIn } from '../../support/experiments/during.ts';
+import { long, longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -68,24 +69,32 @@ for (const engine of ENGINES)
       if (engine === 'sim') expect(recordsIn(again)).to.deep.equal(recordsIn(out));
     });
 
-    it("refuses what an absent node can't do", async () => {
+    longIf(engine === 'tcp')("refuses what an absent node can't do", async () => {
       expectPass(await run(EXPERIMENT, { during: misuse }));
     });
 
-    it('leaves a stored run that works even if the test failed first', async () => {
-      const out = joinPath(folder(), 'run');
-      expect(await errorOf(run(EXPERIMENT, { during: failEarly, out }))).to.include({
-        message: 'mine',
-      });
-      expectPass(await simulate(joinPath(out, 'config.yaml')));
-    });
+    longIf(engine === 'tcp')(
+      'leaves a stored run that works even if the test failed first',
+      async () => {
+        const out = joinPath(folder(), 'run');
+        expect(await errorOf(run(EXPERIMENT, { during: failEarly, out }))).to.include({
+          message: 'mine',
+        });
+        expectPass(await simulate(joinPath(out, 'config.yaml')));
+      },
+    );
   });
 
 const fixture = (name: string) => joinPath(REPO_ROOT, 'test/fixtures/joins', name);
 
 describe('gossip with newcomers over TCP', () => {
-  it('lets a custom protocol reply to a newcomer', async () => {
-    const set = { 'nodes.count': 4, 'faults.random.joins': 2, forMs: 2500 };
+  long('lets a custom protocol reply to a newcomer', async () => {
+    const set = {
+      'nodes.count': 4,
+      'faults.random.joins': 2,
+      forMs: null,
+      'gossip.settleMs': 1500,
+    };
     const { checks } = await runLab(fixture('pull.yaml'), { engine: 'tcp', set });
     expect(checks.find(({ name }) => name === 'no-errors')).to.include({ verdict: 'pass' });
   });

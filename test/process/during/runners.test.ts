@@ -3,8 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { ENGINES, fixture } from '../../support/experiments/during.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
@@ -25,21 +26,24 @@ const RUNNERS = {
 for (const [runner, args] of Object.entries(RUNNERS))
   describe(runner, () => {
     for (const engine of ENGINES)
-      it(`fails the right tests, and shows the line, the seed, and the failed check (${engine})`, () => {
-        const { MOCHA_OPTIONS: _, ...inherited } = process.env;
-        const env = {
-          ...inherited,
-          ENGINE: engine,
-          RUNNER: runner === 'node:test' ? 'node' : '',
-          NO_COLOR: '1',
-        };
-        const { stdout } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
-        expect(stdout).to.match(/3 passing[^]*2 failing|pass 3\n.*fail 3/);
-        expect(stdout).to.include('✔ passes');
-        expectMentions(stdout, 'nothing awaited it', 'seed: 7', '"one leader"');
-        expect(stdout).to.not.match(/Caused by: *$/m);
-        expect(stdout).to.include(`runner.test.mjs:${LINE}:`);
-        if (runner !== 'node:test')
-          expect(stdout.split('The check "one leader"')).to.have.length(2);
-      });
+      longIf(engine === 'tcp' && runner !== Object.keys(RUNNERS)[0])(
+        `fails the right tests, and shows the line, the seed, and the failed check (${engine})`,
+        () => {
+          const { MOCHA_OPTIONS: _, ...inherited } = process.env;
+          const env = {
+            ...inherited,
+            ENGINE: engine,
+            RUNNER: runner === 'node:test' ? 'node' : '',
+            NO_COLOR: '1',
+          };
+          const { stdout } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
+          expect(stdout).to.match(/3 passing[^]*2 failing|pass 3\n.*fail 3/);
+          expect(stdout).to.include('✔ passes');
+          expectMentions(stdout, 'nothing awaited it', 'seed: 7', '"one leader"');
+          expect(stdout).to.not.match(/Caused by: *$/m);
+          expect(stdout).to.include(`runner.test.mjs:${LINE}:`);
+          if (runner !== 'node:test')
+            expect(stdout.split('The check "one leader"')).to.have.length(2);
+        },
+      );
   });

@@ -11,6 +11,7 @@ import {
   runIn,
   TICKS,
 } from '../../support/experiments/during.ts';
+import { longIf } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const all =
@@ -50,7 +51,7 @@ for (const engine of ENGINES)
       );
     });
 
-    it('makes an isolated leader step down', async () => {
+    longIf(engine === 'tcp')('makes an isolated leader step down', async () => {
       expectPass(
         await run(election, {
           async during({ until, partition, heal }) {
@@ -64,7 +65,7 @@ for (const engine of ENGINES)
       );
     });
 
-    it('reads on one node what was written on another', async () => {
+    longIf(engine === 'tcp')('reads on one node what was written on another', async () => {
       const result = await run(store, {
         async during({ request }) {
           expect(await request('n1', 'write', { key: 'x', value: 7 })).to.equal(true);
@@ -77,7 +78,7 @@ for (const engine of ENGINES)
       );
     });
 
-    it('holds a write in a minority until the partition heals', async () => {
+    longIf(engine === 'tcp')('holds a write in a minority until the partition heals', async () => {
       expectPass(
         await run(raft, {
           async during({ request, partition, heal }) {
@@ -96,7 +97,7 @@ for (const engine of ENGINES)
       );
     });
 
-    it('converges after writes on both sides of a partition', async () => {
+    longIf(engine === 'tcp')('converges after writes on both sides of a partition', async () => {
       const set = {
         experiment: 'protocol',
         nodes: { count: 4 },
@@ -178,7 +179,7 @@ for (const engine of ENGINES)
       );
     });
 
-    it('converges on the mean', async () => {
+    longIf(engine === 'tcp')('converges on the mean', async () => {
       expectPass(
         await run(
           { experiment: 'gossip', nodes: { inputs: [0, 10, 20, 30] }, averaging: {} },
@@ -193,7 +194,7 @@ for (const engine of ENGINES)
       );
     });
 
-    it('shows its decisions', async () => {
+    longIf(engine === 'tcp')('shows its decisions', async () => {
       let decisions;
       const result = await run(join(REPO_ROOT, 'config.yaml'), {
         set: { 'faults.crash.probability': 0 },

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { drawPair, runPair } from '../../random/pairs.ts';
 import { SMALL_KINDS } from '../../random/small-experiments.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import {
   ProcessWorkspace,
@@ -48,14 +49,17 @@ describe('a run over TCP', () => {
     ['when a trace record is larger than a frame', 'frame-state'],
   ] as const;
   for (const [title, name, ...sets] of cases) {
-    it(`passes ${title}`, async () => {
-      const { code, out, said } = await run(name, ...sets);
-      expect(code, said).to.equal(0);
-      const unplanned = readTrace(out).filter(
-        ({ kind, planned }) => kind === 'gone' && planned !== true,
-      );
-      expect(unplanned).to.deep.equal([]);
-    });
+    longIf(sets.length > 0 || ['crash-at-end', 'pause-with-traffic', 'frame-setup'].includes(name))(
+      `passes ${title}`,
+      async () => {
+        const { code, out, said } = await run(name, ...sets);
+        expect(code, said).to.equal(0);
+        const unplanned = readTrace(out).filter(
+          ({ kind, planned }) => kind === 'gone' && planned !== true,
+        );
+        expect(unplanned).to.deep.equal([]);
+      },
+    );
   }
 
   it('restarts a node on its fixed port when the node is killed during startup', async () => {
@@ -82,8 +86,11 @@ describe('a run over TCP', () => {
   });
 
   for (const kind of SMALL_KINDS.filter((each) => each !== 'clocks')) {
-    it(`matches the simulator on a random ${kind} experiment`, async () => {
-      expect((await runPair(drawPair(kind, 1), true)).faults).to.deep.equal([]);
-    });
+    longIf(!['agreement', 'protocol'].includes(kind))(
+      `matches the simulator on a random ${kind} experiment`,
+      async () => {
+        expect((await runPair(drawPair(kind, 1), true)).faults).to.deep.equal([]);
+      },
+    );
   }
 });

@@ -4,15 +4,18 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
 import { readTrace } from '../../../pkg/trace/read.ts';
-import { protocolExperiments } from '../../support/experiments/protocol-files.ts';
+import { protocolExperiments, UNTIL_DECIDED } from '../../support/experiments/protocol-files.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-/** n2 emits an event and tells n3, which emits another and decides. */
+/** n2 emits an event and tells n3, which emits another and decides. The others decide when n3 tells them to. */
 const PROGRAMS = {
   javascript: `export default {
     start(node) { if (node.input === 2) { node.emit('leader'); node.send('n3', 1); } },
-    message(node) { node.after(100, 'lead'); },
-    timer(node) { node.emit('leader'); node.decide(1); },
+    message(node) { node.id === 'n3' ? node.after(100, 'lead') : node.decide(1); },
+    timer(node, name) {
+      if (name === 'tell') return node.broadcast(1);
+      node.emit('leader'); node.decide(1); node.after(100, 'tell');
+    },
   };`,
   python: `
 class Leader(Node):
@@ -22,11 +25,14 @@ class Leader(Node):
             self.send("n3", 1)
 
     def message(self, message, sender):
-        self.after(100, "lead")
+        self.after(100, "lead") if self.id == "n3" else self.decide(1)
 
     def timer(self, name):
+        if name == "tell":
+            return self.broadcast(1)
         self.emit("leader")
         self.decide(1)
+        self.after(100, "tell")
 
 run(Leader)`,
 };
@@ -50,7 +56,7 @@ describe('an aimed fault', () => {
     for (const engine of ['sim', 'tcp'] as const)
       it(`hits the node that last emitted an event, and repeats (${language}, ${engine})`, async () => {
         const [out, again] = [join(newFolder(), 'run'), join(newFolder(), 'run')];
-        await run(experimentOf(language, { whenDecided: 1 }), { engine, out });
+        await run(experimentOf(language, { whenDecided: 1 }), { engine, out, set: UNTIL_DECIDED });
         expect(pausedIn(out)).to.deep.equal(['n3']);
         await run(join(out, 'config.yaml'), { engine: 'sim', out: again });
         expect(pausedIn(again)).to.deep.equal(['n3']);
@@ -69,7 +75,7 @@ describe('an aimed split', () => {
     it(`drops only one node's messages if every node emits at once (${engine})`, async () => {
       const code = `export default {
         start: (node) => node.after(200, 'go'),
-        timer(node) { node.emit('go'); node.broadcast({}); },
+        timer(node) { node.emit('go'); node.broadcast({}); node.decide(1); },
         message() {},
       };`;
       const split = {
@@ -86,7 +92,7 @@ describe('an aimed split', () => {
         network: { delayMs: 100 },
         faults: { schedule: [split] },
       };
-      const { traffic } = await run(javascript(code, fields), { engine });
+      const { traffic } = await run(javascript(code, fields), { engine, set: UNTIL_DECIDED });
       expect(traffic).to.include({ sent: 12, droppedByFault: 6 });
     });
 });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, type During } from '../../../pkg/lab/index.ts';
+import { longIf } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** Each node decides on the event that `settings.on` names, and has nothing else to do. */
@@ -25,8 +26,7 @@ const ms = 2000;
 
 const on = (fault: object) => ({ faults: { schedule: [{ nodes: ['n2'], ...fault }] } });
 
-describe('a custom protocol over TCP', function () {
-  this.timeout(60_000);
+describe('a custom protocol over TCP', () => {
   const folder = temporaryFolders();
 
   function resultOf(event: string, more: object = {}, during?: During) {
@@ -46,7 +46,7 @@ describe('a custom protocol over TCP', function () {
     ['a crash', { nodes: { count: 3 }, ...on({ fault: 'crash', atMs: 0 }) }],
     ['a restart', on({ fault: 'restart', atMs: 50, forMs: 50 })],
   ] as const)
-    it(`ends at a deadlock after ${name}`, async () => {
+    longIf(name === 'no faults')(`ends at a deadlock after ${name}`, async () => {
       const { verdict, summary, cause } = await resultOf('never', more);
       expect(verdict).to.equal('fail');
       expect(summary).to.match(/^Deadlock/);
@@ -62,10 +62,13 @@ describe('a custom protocol over TCP', function () {
     ['a restart', 'back', on({ fault: 'restart', atMs: 100, forMs: ms })],
     ['a join', 'back', on({ fault: 'join', atMs: ms })],
   ] as const)
-    it(`isn't deadlocked while it waits for ${name}`, async () => {
-      const { verdict, summary } = await resultOf(event, more);
-      expect(verdict, summary).to.equal('pass');
-    });
+    longIf(['a held message', 'a crash', 'a join'].includes(name))(
+      `isn't deadlocked while it waits for ${name}`,
+      async () => {
+        const { verdict, summary } = await resultOf(event, more);
+        expect(verdict, summary).to.equal('pass');
+      },
+    );
 
   it("stays open for a test's callback", async () => {
     const { verdict } = await resultOf('down', {}, async ({ sleep, crash }) => {

@@ -11,7 +11,7 @@ import { verdictLine } from '../../../pkg/cli/view/summary.ts';
 import { niceness } from '../../../pkg/lab/node/yield-to-master.ts';
 import { cpuSlowdownFactor } from '../../support/processes/crowding.ts';
 import { processEntry } from '../../support/processes/process-table.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { long, quickOrLong } from '../../support/effort.ts';
 import { expectMentions, type Mention } from '../../support/facts.ts';
 import {
   ProcessWorkspace,
@@ -129,19 +129,22 @@ describe("a TCP run that's interrupted or hits an error", () => {
     expect(readResult(bench.path('out')).verdict).to.equal('unknown');
   });
 
-  it("lowers the nodes' priority when they would overload the CPU, and still responds to Ctrl-C", async () => {
-    const processors = availableParallelism();
-    const count = Math.min(8 * processors + 1, LARGE_SCALE_MAX);
-    const run = start({
-      ...ENDLESS,
-      nodes: { count, inputs: { uniform: { min: 0, max: 1 } } },
-    });
-    await run.said(PROGRESS.round(1));
-    const nice = niceness(getPriority(run.pid), count, processors);
-    expect(getPriority(pidOf(run, 'n3'))).to.equal(nice);
-    run.kill('SIGINT');
-    await expectUnknown(run, 'SIGINT');
-  });
+  long(
+    "lowers the nodes' priority when they would overload the CPU, and still responds to Ctrl-C",
+    async () => {
+      const processors = availableParallelism();
+      const count = Math.min(8 * processors + 1, LARGE_SCALE_MAX);
+      const run = start({
+        ...ENDLESS,
+        nodes: { count, inputs: { uniform: { min: 0, max: 1 } } },
+      });
+      await run.said(PROGRESS.round(1));
+      const nice = niceness(getPriority(run.pid), count, processors);
+      expect(getPriority(pidOf(run, 'n3'))).to.equal(nice);
+      run.kill('SIGINT');
+      await expectUnknown(run, 'SIGINT');
+    },
+  );
 
   it('times out after master.runMs and lists the nodes that it was waiting for', async () => {
     const network = { delayMs: 60_000 };
@@ -183,7 +186,7 @@ describe("a TCP run that's interrupted or hits an error", () => {
     await expectUnknown(start({}), 'n2', 'EISDIR');
   });
 
-  it("still passes when the master's log can't be written", async () => {
+  long("still passes when the master's log can't be written", async () => {
     mkdirSync(bench.path('out', 'logs', 'master.log'), { recursive: true });
     const run = start({});
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
@@ -272,7 +275,7 @@ describe('a master that is killed', () => {
     await until('all processes have ended', () => running(run).length === 0, orphansMs());
   });
 
-  it("doesn't leave behind a node that was still starting up", async () => {
+  long("doesn't leave behind a node that was still starting up", async () => {
     const file = bench.experiment('test.yaml', fiveNodes(ENDLESS));
     const run = bench.lab('run', ['--config', file, '--out', 'out']);
     await until('n1 is launched', () => running(run).some(({ node }) => node === 'n1'));

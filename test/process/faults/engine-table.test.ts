@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import type { Cluster } from '../../../pkg/lab/index.ts';
 import { longIf } from '../../support/effort.ts';
 import { observeBoth, TABLE_FOLDER, type Row } from '../../support/experiments/engine-table.ts';
@@ -85,6 +85,10 @@ const ROWS: Record<string, Row> = {
   ),
 };
 
+/** The rows that differ from another only in a setting that both engines hand to the same code. */
+const SIMILAR =
+  /incoming|outgoing|a cut|duplication|a delay|a hold$|after a send|a response|^a split/;
+
 const { TIMED_ROWS }: { TIMED_ROWS: Record<string, Row> } = await import(
   pathToFileURL(join(TABLE_FOLDER, 'timed-rows.mjs')).href
 );
@@ -128,7 +132,7 @@ describe('the two engines', () => {
   const folder = temporaryFolders();
 
   for (const [name, row] of Object.entries(ROWS))
-    it(`agree on ${name}`, async () => {
+    longIf(SIMILAR.test(name))(`agree on ${name}`, async () => {
       const { sim, tcp } = await observeBoth(row, folder());
       expect(tcp).to.deep.equal(sim);
     });

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { EXIT } from '../../../pkg/cli/shell/exit-codes.ts';
-import { everyNth } from '../../support/effort.ts';
+import { everyNth, long } from '../../support/effort.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 
 const EVENTS = {
@@ -44,14 +44,17 @@ describe('a run with a small heap', () => {
   }
 
   for (const [row, [name, event]] of Object.entries(EVENTS).entries()) {
-    everyNth(3, row)(`ends in time to check and report the ${name} that it emitted`, async () => {
-      const { code, cause } = await emit(event, 100_000);
-      expect(code).to.equal(EXIT.unknown);
-      expect(cause).to.include('--max-old-space-size=256');
-    });
+    everyNth(6, row + 3)(
+      `ends in time to check and report the ${name} that it emitted`,
+      async () => {
+        const { code, cause } = await emit(event, 100_000);
+        expect(code).to.equal(EXIT.unknown);
+        expect(cause).to.include('--max-old-space-size=256');
+      },
+    );
   }
 
-  it('knows its limit if V8 reserves more space for young objects', async () => {
+  long('knows its limit if V8 reserves more space for young objects', async () => {
     const { code, cause } = await emit(EVENTS.strings, 100_000, '--max-semi-space-size=64');
     expect(code).to.equal(EXIT.unknown);
     expect(cause).to.include('--max-old-space-size=256');

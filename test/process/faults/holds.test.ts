@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 
 /** n1 sends 20 numbers to its peers, which list everything that arrives, and note when the first thing did. */
@@ -46,7 +47,7 @@ describe('a hold fault', () => {
       expect(n1!.firstAt).to.be.at.least(600);
     });
 
-    it(`catches what an overlapping hold releases (${engine})`, async () => {
+    longIf(engine === 'tcp')(`catches what an overlapping hold releases (${engine})`, async () => {
       const [, n2] = await listen(engine, [hold({ forMs: 300 }), hold({ atMs: 200, forMs: 400 })]);
       expect(n2!.heard).to.deep.equal(NUMBERS);
       expect(n2!.firstAt).to.be.at.least(600);

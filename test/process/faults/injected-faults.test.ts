@@ -9,6 +9,7 @@ import type { RunControl } from '../../../pkg/lab/run-control.ts';
 import { RunFolder } from '../../../pkg/lab/folder/run-folder.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
+import { everyNth } from '../../support/effort.ts';
 import { fiveNodes } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { Result } from '../../../pkg/experiment/experiment.ts';
@@ -94,27 +95,30 @@ describe('faults injected during a run', () => {
         { nodes: { count: 3 }, protocol: { f: 1 } },
       ),
   };
-  for (const [name, experiment] of Object.entries(experiments))
-    for (const fault of ['crash', 'restart', 'pause', 'partition']) {
-      it(`pass ${name} after the ${fault} and heal buttons, as the same schedule does`, async () => {
-        const counts = { n2: 0, others: 0 };
-        const { result, path } = await run(
-          { ...experiment(), engine: 'tcp' },
-          ({ node }, faults) => {
-            const click = (body: object) =>
-              queueMicrotask(() => void applyFaultRequest(parseFaultRequest(body, [N2]), faults));
-            if (node === N2 && ++counts.n2 === 2) click({ fault, nodes: [N2] });
-            if (node !== N2 && counts.n2 >= 2 && ++counts.others === 10) click({ fault: 'heal' });
-          },
-        );
+  for (const [row, [name, experiment]] of Object.entries(experiments).entries())
+    for (const [column, fault] of ['crash', 'restart', 'pause', 'partition'].entries()) {
+      everyNth(3, row + column + 1)(
+        `pass ${name} after the ${fault} and heal buttons, as the same schedule does`,
+        async () => {
+          const counts = { n2: 0, others: 0 };
+          const { result, path } = await run(
+            { ...experiment(), engine: 'tcp' },
+            ({ node }, faults) => {
+              const click = (body: object) =>
+                queueMicrotask(() => void applyFaultRequest(parseFaultRequest(body, [N2]), faults));
+              if (node === N2 && ++counts.n2 === 2) click({ fault, nodes: [N2] });
+              if (node !== N2 && counts.n2 >= 2 && ++counts.others === 10) click({ fault: 'heal' });
+            },
+          );
 
-        const scheduled = await runFile(join(path, 'config.yaml'), { engine: 'sim' });
-        expect(result.config.faults.schedule.map((entry) => entry.fault)).to.deep.equal([fault]);
-        expect([result.verdict, scheduled.verdict], JSON.stringify(result.checks)).to.deep.equal([
-          'pass',
-          'pass',
-        ]);
-      });
+          const scheduled = await runFile(join(path, 'config.yaml'), { engine: 'sim' });
+          expect(result.config.faults.schedule.map((entry) => entry.fault)).to.deep.equal([fault]);
+          expect([result.verdict, scheduled.verdict], JSON.stringify(result.checks)).to.deep.equal([
+            'pass',
+            'pass',
+          ]);
+        },
+      );
     }
 
   const random = { crashes: 2, restarts: 0, partitions: 0, pauses: 0, fromMs: 200, forMs: 100 };

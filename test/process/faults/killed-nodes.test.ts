@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
+import { long } from '../../support/effort.ts';
 import { expectMentions, textMentions } from '../../support/facts.ts';
 import {
   ProcessWorkspace,
@@ -87,7 +88,7 @@ describe('a killed node', () => {
     ]);
   });
 
-  it('rejoins on its fixed port when the kill is part of a scheduled restart', async () => {
+  long('rejoins on its fixed port when the kill is part of a scheduled restart', async () => {
     const port = await freePort();
     const nodes = [0, 0.25, 0.5, 0.75, 1].map((input, i) =>
       i === 0 ? { input, port } : { input },

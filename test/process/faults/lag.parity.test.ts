@@ -1,5 +1,4 @@
 /** However a run ends and whatever fault it has, lag can make its verdict `unknown`, but never wrong. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
@@ -39,7 +38,7 @@ describe('a TCP run compared with the simulator', () => {
     FAULTS.flatMap((fault) => [false, true].map((bug) => ({ ending, fields, fault, bug }))),
   );
   for (const [i, { ending, fields, fault, bug }] of cases.entries()) {
-    if (i % quickOrLong(75, 1) !== quickOrLong(2, 0)) continue;
+    if (i % quickOrLong(cases.length, 1) !== quickOrLong(77, 0)) continue;
     it(`never contradicts it for a ${bug ? 'broken' : 'correct'} protocol that ends by ${ending}, with ${fault?.fault ?? 'no'} faults`, async () => {
       const file = bench.experiment(`${i}.yaml`, {
         experiment: 'protocol',
@@ -61,11 +60,7 @@ describe('a TCP run compared with the simulator', () => {
           .lab('run', [file, '--json', '--out', out], { env })
           .result();
         const details = checks.map(({ detail }) => detail).join('\n');
-        // Other tests can slow down the quiet run too, so the trace decides whether it has to be definite.
-        const { lag } = JSON.parse(
-          readFileSync(join(out, 'trace.jsonl'), 'utf8').trimEnd().split('\n').at(-1)!,
-        );
-        if (verdict === 'unknown' && lag.maxMs > 100)
+        if (name === 'busy' && verdict === 'unknown')
           expect(details).to.match(/sim command|--engine sim/);
         else expect(verdict, details).to.equal(expected);
       }

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import type { NODE_ACTIVITIES } from '../../../pkg/faults/node-actions.ts';
 import { run, type ExperimentInput } from '../../../pkg/lab/index.ts';
 import { longIf } from '../../support/effort.ts';
-import { protocolExperiments } from '../../support/experiments/protocol-files.ts';
+import { protocolExperiments, UNTIL_SETTLED } from '../../support/experiments/protocol-files.ts';
 
 /** n1 takes six actions, and counts them. Its peers count the messages that they get. */
 const PROGRAMS = {
@@ -53,12 +53,14 @@ const STOPS: Record<(typeof NODE_ACTIVITIES)[number], readonly [number, number]>
   action: [3, 2],
 };
 
+const QUICK_OVER_TCP = { javascript: ['start', 'send', 'save'], python: ['decide'] };
+
 const REQUESTS = { 'protocol.requests': [{ atMs: 300, node: 'n1', name: 'go' }] };
 
 async function nodesOf(experiment: ExperimentInput, engine: 'sim' | 'tcp', set = {}) {
   const result = await run<'protocol'>(experiment as never, {
     engine,
-    set: { ...REQUESTS, ...set },
+    set: { ...REQUESTS, ...UNTIL_SETTLED, ...set },
   });
   return result.nodes.map((node) => ({ ...node, state: node.state as Record<string, unknown> }));
 }
@@ -69,7 +71,7 @@ describe('a fault that waits for an action', () => {
   for (const [after, [times, done]] of Object.entries(STOPS))
     for (const language of ['javascript', 'python'] as const)
       for (const engine of ['sim', 'tcp'] as const)
-        longIf(engine === 'tcp' && language === 'python' && after !== 'decide')(
+        longIf(engine === 'tcp' && !QUICK_OVER_TCP[language].includes(after))(
           `crashes the node right after "${after}" (${language}, ${engine})`,
           async () => {
             const schedule = [{ fault: 'crash', nodes: ['n1'], atMs: 0, after, times }];

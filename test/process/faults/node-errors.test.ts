@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { freePort } from '../../support/network/ports.ts';
 import {
@@ -109,11 +110,14 @@ describe('an uncaught error in a node', () => {
     ['exceeds its heap', 'process.kill(process.pid, "SIGABRT")'],
     ["can't allocate a buffer", 'new ArrayBuffer(2 ** 52)'],
   ] as const) {
-    it(`isn't reported for a node that ${what}, which counts as a crash`, async () => {
-      const command = run(plantedIn('round', statement));
-      expect(await command.end(), command.transcript()).to.include({ code: 0 });
-      const { nodes } = readResult(bench.path('out'));
-      expect(nodes.map(({ fate }) => fate)).to.deep.equal(['correct', 'crashed', 'correct']);
-    });
+    longIf(what !== 'is killed')(
+      `isn't reported for a node that ${what}, which counts as a crash`,
+      async () => {
+        const command = run(plantedIn('round', statement));
+        expect(await command.end(), command.transcript()).to.include({ code: 0 });
+        const { nodes } = readResult(bench.path('out'));
+        expect(nodes.map(({ fate }) => fate)).to.deep.equal(['correct', 'crashed', 'correct']);
+      },
+    );
   }
 });

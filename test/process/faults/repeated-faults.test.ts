@@ -9,7 +9,7 @@ import {
   experimentsWith,
   twice,
 } from '../../support/experiments/repeated-faults.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -48,16 +48,21 @@ describe('a node that fails more than once over TCP', () => {
   // These runs combine several kinds of fault, because the simulator tests already cover each kind separately.
   for (const [index, name] of Object.keys(experimentsWith(1)).entries()) {
     const kinds = faultsFor(index);
-    it(`is tolerated by the ${name} experiment when each of these faults occurs twice: ${kinds.join(', ')}`, async () => {
-      const experiment = experimentsWith(kinds.length + 2)[name];
-      const schedule = kinds.flatMap((fault, node) => twice(fault, `n${node + 1}`));
-      const result: AnyResult = await tcpRun({ ...experiment, faults: { schedule } }, out);
-      const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
-      expect(failed, result.cause).to.deep.equal([]);
-      const begun = result.faults.filter(({ atMs }) => atMs !== undefined).map(({ kind }) => kind);
-      expect(begun.toSorted()).to.deep.equal(kinds.flatMap((kind) => [kind, kind]).toSorted());
-      expect(deadIn(readTrace(out))).to.deep.equal(['n1']);
-    });
+    longIf(index !== 2)(
+      `is tolerated by the ${name} experiment when each of these faults occurs twice: ${kinds.join(', ')}`,
+      async () => {
+        const experiment = experimentsWith(kinds.length + 2)[name];
+        const schedule = kinds.flatMap((fault, node) => twice(fault, `n${node + 1}`));
+        const result: AnyResult = await tcpRun({ ...experiment, faults: { schedule } }, out);
+        const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
+        expect(failed, result.cause).to.deep.equal([]);
+        const begun = result.faults
+          .filter(({ atMs }) => atMs !== undefined)
+          .map(({ kind }) => kind);
+        expect(begun.toSorted()).to.deep.equal(kinds.flatMap((kind) => [kind, kind]).toSorted());
+        expect(deadIn(readTrace(out))).to.deep.equal(['n1']);
+      },
+    );
   }
 });
 

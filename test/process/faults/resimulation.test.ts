@@ -9,13 +9,15 @@ import { type ExperimentInput, run } from '../../../pkg/lab/index.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { withoutSideEffects } from '../../../pkg/lab/resimulate/side-effects.ts';
 import { pythonInterpreterOf } from '../../../pkg/user-code/programs/python-command.ts';
+import { UNTIL_SETTLED } from '../../support/experiments/protocol-files.ts';
 import { pythonProject } from '../../support/experiments/python-project.ts';
-import { expectMentions } from '../../support/facts.ts';
+import { long, longIf } from '../../support/effort.ts';
 import { ProcessWorkspace, readResult } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const CRASH = {
+  ...UNTIL_SETTLED,
   'protocol.f': 1,
   'faults.schedule': [{ fault: 'crash', nodes: ['n2'], atMs: 100 }],
 };
@@ -46,11 +48,14 @@ describe("a program's side effects over TCP", () => {
   }
 
   for (const [name, settings] of Object.entries(cases))
-    it(`happen once with ${name}, and the result names the setting`, async () => {
-      const [text, detail] = await appendedWith(settings);
-      expect(text).to.equal('x');
-      expect(detail).to.include('protocol.resimulate');
-    });
+    longIf(name === 'random faults' || name.includes('ignores'))(
+      `happen once with ${name}, and the result names the setting`,
+      async () => {
+        const [text, detail] = await appendedWith(settings);
+        expect(text).to.equal('x');
+        expect(detail).to.include('protocol.resimulate');
+      },
+    );
 
   it('are repeated if the user allows that', async () => {
     expect((await appendedWith(() => ({ 'protocol.resimulate': true })))[0]).to.equal('xx');
@@ -115,7 +120,7 @@ describe('a failure over TCP', () => {
       experiment: 'protocol',
       seed: 1,
       nodes: { count: 2 },
-      protocol: { file, forMs: 200, f: 1 },
+      protocol: { file, settleMs: 100, f: 1 },
       faults: { schedule: CRASH['faults.schedule'] },
     };
     const env = {
@@ -142,7 +147,7 @@ describe('a failure over TCP', () => {
     expect((await bench.lab('murmuration', ['report', out, '--check']).end()).code).to.equal(1);
   });
 
-  it("doesn't stand if only lag can cause it", async () => {
+  long("doesn't stand if only lag can cause it", async () => {
     expect((await runRequiringStartBy(1.01)).check.verdict).to.equal('unknown');
   });
 
@@ -176,15 +181,10 @@ const detector = (detectMs: number, schedule: readonly object[]) =>
 
 describe('a deadline that a built-in protocol misses over TCP', () => {
   it('fails if the simulator misses it too', async () => {
-    const { verdict, checks } = await run(
-      detector(500, [{ fault: 'crash', nodes: ['n2'], atMs: 500 }]),
-    );
-    // A machine that stalls for seconds makes any TCP run inconclusive.
-    if (verdict === 'unknown') expectMentions(checks.at(-1)!.detail, 'respond');
-    else
-      expect(checks.find(({ name }) => name === 'detection')).to.include({
-        verdict: 'fail',
-        simSeed: 1,
-      });
+    const { checks } = await run(detector(500, [{ fault: 'crash', nodes: ['n2'], atMs: 500 }]));
+    expect(checks.find(({ name }) => name === 'detection')).to.include({
+      verdict: 'fail',
+      simSeed: 1,
+    });
   });
 });

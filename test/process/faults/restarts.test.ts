@@ -77,16 +77,23 @@ const KINDS: Readonly<Record<string, Kind>> = {
     experiment: { experiment: 'gossip', membership: {}, forMs: 4000 },
     isOpen: true,
     downMs: 600,
+    isCovered: true,
   },
   broadcast: {
     experiment: { experiment: 'broadcast', broadcast: { rate: 20, loadMs: 400, recoveryMs: 300 } },
     downMs: 50,
+    isCovered: true,
   },
   'a protocol that decides': protocol({ file }),
-  'a protocol that responds': protocol({ file, requests }, 'answer'),
+  'a protocol that responds': { ...protocol({ file, requests }, 'answer'), isCovered: true },
   'a protocol that settles': { ...protocol({ file, settleMs: 600 }), isCovered: true },
-  'a Python protocol': protocol({ program: [...PYTHON, fixture('late_error.py')] }),
+  'a Python protocol': {
+    ...protocol({ program: [...PYTHON, fixture('late_error.py')] }),
+    isCovered: true,
+  },
 };
+
+const ROWS = [...Object.entries(KINDS).entries()];
 
 const restart = (atMs: number, forMs: number) => ({ fault: 'restart', nodes: ['n2'], atMs, forMs });
 
@@ -103,49 +110,46 @@ const stages = (downMs = 1200) => ({
 describe('a node that restarts', () => {
   const folder = temporaryFolders();
 
-  for (const [name, { experiment, last, isPlanted, isCovered, downMs }] of Object.entries(KINDS))
-    for (const [stage, schedule] of Object.entries(stages(downMs)))
+  for (const [row, [name, { experiment, last, isPlanted, isCovered, downMs }]] of ROWS)
+    for (const [column, [stage, schedule]] of Object.entries(stages(downMs)).entries())
       for (const engine of ['sim', 'tcp'] as const) {
-        longIf(engine === 'tcp' && isCovered === true)(
-          `${stage}, in ${name} (${engine})`,
-          async () => {
-            const out = join(folder(), 'run');
-            const base = { nodes: { count: 4 }, network: { delayMs: 30 }, faults: { schedule } };
-            const given = { ...base, ...experiment } as unknown as ExperimentInput;
-            const result = await run(given, { engine, seed: 1, out });
-            const { verdict, summary = '', checks } = result;
+        // Over TCP, and in Python, each kind gets one stage by default.
+        const isOwnStage = (row + column) % 3 === 2;
+        longIf(
+          engine === 'tcp' ? isCovered === true || !isOwnStage : /Python/.test(name) && !isOwnStage,
+        )(`${stage}, in ${name} (${engine})`, async () => {
+          const out = join(folder(), 'run');
+          const base = { nodes: { count: 4 }, network: { delayMs: 30 }, faults: { schedule } };
+          const given = { ...base, ...experiment } as unknown as ExperimentInput;
+          const result = await run(given, { engine, seed: 1, out });
+          const { verdict, summary = '', checks } = result;
 
-            const trace = readTrace(out);
-            const backAt = trace.find(({ kind }) => kind === 'back')?.at;
-            expect(backAt, 'the time of the restart').to.be.a('number');
-            const own = trace.filter(({ node }) => node === 'n2');
-            expect(own.filter(({ at }) => at >= backAt!)).to.not.have.length(0);
-            if (engine === 'sim' && last !== undefined && schedule.length > 1)
-              expect(own.find(({ kind }) => kind === last)?.at, 'when n2 finished').to.be.below(
-                1000,
-              );
+          const trace = readTrace(out);
+          const backAt = trace.find(({ kind }) => kind === 'back')?.at;
+          expect(backAt, 'the time of the restart').to.be.a('number');
+          const own = trace.filter(({ node }) => node === 'n2');
+          expect(own.filter(({ at }) => at >= backAt!)).to.not.have.length(0);
+          if (engine === 'sim' && last !== undefined && schedule.length > 1)
+            expect(own.find(({ kind }) => kind === last)?.at, 'when n2 finished').to.be.below(1000);
 
-            if (isPlanted) {
-              const failed = checks.find((check) => check.verdict === 'fail');
-              expectMentions(failed?.detail ?? summary, 'n2', 'The recovery failed');
-            } else {
-              expect(verdict, summary).to.not.equal('fail');
-              const nodes = 'nodes' in result ? result.nodes : [];
-              expect(nodes.map(({ fate }) => fate)).to.not.include('crashed');
-              // A restart loses a node's share of the sum and its broadcast values, which leaves these two checks in doubt.
-              const open = checks.filter((check) => check.verdict === 'unknown');
-              expect(['average', 'nothing-lost']).to.include.members(
-                open.map((check) => check.name),
-              );
-            }
+          if (isPlanted) {
+            const failed = checks.find((check) => check.verdict === 'fail');
+            expectMentions(failed?.detail ?? summary, 'n2', 'The recovery failed');
+          } else {
+            expect(verdict, summary).to.not.equal('fail');
+            const nodes = 'nodes' in result ? result.nodes : [];
+            expect(nodes.map(({ fate }) => fate)).to.not.include('crashed');
+            // A restart loses a node's share of the sum and its broadcast values, which leaves these two checks in doubt.
+            const open = checks.filter((check) => check.verdict === 'unknown');
+            expect(['average', 'nothing-lost']).to.include.members(open.map((check) => check.name));
+          }
 
-            const again = await run(join(out, 'config.yaml'), { engine: 'sim' });
-            if (engine === 'sim') expect(again.checks).to.deep.equal(checks);
-            // Over TCP, it depends on the timing whether a lost share or value leaves a doubt.
-            else if (/averaging|broadcast/.test(name)) expect(again.verdict).to.not.equal('fail');
-            else expect(again.verdict, again.summary).to.equal(verdict);
-          },
-        );
+          const again = await run(join(out, 'config.yaml'), { engine: 'sim' });
+          if (engine === 'sim') expect(again.checks).to.deep.equal(checks);
+          // Over TCP, it depends on the timing whether a lost share or value leaves a doubt.
+          else if (/averaging|broadcast/.test(name)) expect(again.verdict).to.not.equal('fail');
+          else expect(again.verdict, again.summary).to.equal(verdict);
+        });
       }
 });
 
@@ -158,45 +162,48 @@ const JOINS = {
   'and then restarts': [joinAt(100), restart(300, 400)],
 };
 
+const QUICK_JOINS = /reliable.* in the middle|responds and then/;
+
 describe('a node that joins', () => {
   const folder = temporaryFolders();
 
   for (const [name, { experiment, isPlanted, isOpen }] of Object.entries(KINDS))
     for (const [stage, schedule] of Object.entries(isOpen === true ? JOINS : {}))
       for (const engine of ['sim', 'tcp'] as const)
-        longIf(engine === 'tcp' && !/reliable|responds/.test(name))(
-          `${stage}, in ${name} (${engine})`,
-          async () => {
-            const out = join(folder(), 'run');
-            const base = { nodes: { count: 4 }, network: { delayMs: 10 }, faults: { schedule } };
-            const given = { ...base, ...experiment } as unknown as ExperimentInput<'gossip'>;
-            const { verdict, summary, checks, nodes } = await run(given, { engine, seed: 1, out });
+        longIf(
+          engine === 'tcp'
+            ? !QUICK_JOINS.test(`${name} ${stage}`)
+            : /Python/.test(name) && schedule.length === 1,
+        )(`${stage}, in ${name} (${engine})`, async () => {
+          const out = join(folder(), 'run');
+          const base = { nodes: { count: 4 }, network: { delayMs: 10 }, faults: { schedule } };
+          const given = { ...base, ...experiment } as unknown as ExperimentInput<'gossip'>;
+          const { verdict, summary, checks, nodes } = await run(given, { engine, seed: 1, out });
 
-            const trace = readTrace(out);
-            const joinedAt = trace.find(({ kind }) => kind === 'joined')!.at;
-            expect(joinedAt).to.be.at.least(schedule[0]!.atMs);
-            expect(nodes[1]).to.include({ fate: 'correct', joinedMs: joinedAt });
-            const own = trace.filter(({ node }) => node === 'n2');
-            // Over TCP, two clocks can differ slightly.
-            expect(Math.min(...own.map(({ at }) => at))).to.be.within(joinedAt - 5, 60_000);
+          const trace = readTrace(out);
+          const joinedAt = trace.find(({ kind }) => kind === 'joined')!.at;
+          expect(joinedAt).to.be.at.least(schedule[0]!.atMs);
+          expect(nodes[1]).to.include({ fate: 'correct', joinedMs: joinedAt });
+          const own = trace.filter(({ node }) => node === 'n2');
+          // Over TCP, two clocks can differ slightly.
+          expect(Math.min(...own.map(({ at }) => at))).to.be.within(joinedAt - 5, 60_000);
 
-            // The Python fixture takes any late start for a restart.
-            const recoversAt = (atMs: number) =>
-              schedule.length > 1 || (/Python/.test(name) && atMs >= 400);
-            if (isPlanted && recoversAt(joinedAt))
-              expect(JSON.stringify(checks)).to.include('The recovery failed');
-            else if (name === 'averaging') expect(verdict, summary).to.not.equal('fail');
-            else expect(verdict, summary).to.equal('pass');
+          // The Python fixture takes any late start for a restart.
+          const recoversAt = (atMs: number) =>
+            schedule.length > 1 || (/Python/.test(name) && atMs >= 400);
+          if (isPlanted && recoversAt(joinedAt))
+            expect(JSON.stringify(checks)).to.include('The recovery failed');
+          else if (name === 'averaging') expect(verdict, summary).to.not.equal('fail');
+          else expect(verdict, summary).to.equal('pass');
 
-            const again = await run(join(out, 'config.yaml'), { engine: 'sim' });
-            if (engine === 'sim') expect(again.checks).to.deep.equal(checks);
-            else if (name !== 'averaging') {
-              // In the simulator, the join is on time.
-              const fails = isPlanted && recoversAt(schedule[0]!.atMs);
-              expect(again.verdict, again.summary).to.equal(fails ? 'fail' : 'pass');
-            }
-          },
-        );
+          const again = await run(join(out, 'config.yaml'), { engine: 'sim' });
+          if (engine === 'sim') expect(again.checks).to.deep.equal(checks);
+          else if (name !== 'averaging') {
+            // In the simulator, the join is on time.
+            const fails = isPlanted && recoversAt(schedule[0]!.atMs);
+            expect(again.verdict, again.summary).to.equal(fails ? 'fail' : 'pass');
+          }
+        });
 });
 
 const experiment = (fault: object, ...more: object[]) =>
@@ -213,15 +220,18 @@ describe("a fault that comes while a newcomer's process is starting", () => {
     { fault: 'restart', forMs: 2 },
     { fault: 'pause', forMs: 1500 },
   ] as const)
-    it(`hits the node once it has joined (${fault.fault})`, async () => {
-      const { verdict, summary, nodes, exercised } = await run(experiment(fault), {
-        engine: 'tcp',
-      });
-      expect(verdict, summary).to.equal('pass');
-      expect(nodes[1]!.joinedMs).to.be.above(100);
-      expect(nodes[1]).to.include({ fate: fault.fault === 'crash' ? 'crashed' : 'correct' });
-      expect(exercised!.faults[fault.fault]).to.include({ effective: 1 });
-    });
+    longIf(fault.fault === 'pause')(
+      `hits the node once it has joined (${fault.fault})`,
+      async () => {
+        const { verdict, summary, nodes, exercised } = await run(experiment(fault), {
+          engine: 'tcp',
+        });
+        expect(verdict, summary).to.equal('pass');
+        expect(nodes[1]!.joinedMs).to.be.above(100);
+        expect(nodes[1]).to.include({ fate: fault.fault === 'crash' ? 'crashed' : 'correct' });
+        expect(exercised!.faults[fault.fault]).to.include({ effective: 1 });
+      },
+    );
 
   it("isn't overtaken by a later fault on another of its nodes", async () => {
     const both = { fault: 'restart', nodes: ['n1', 'n2'], forMs: 500 };

@@ -2,7 +2,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
-import { protocolExperiments } from '../../support/experiments/protocol-files.ts';
+import { protocolExperiments, UNTIL_DECIDED } from '../../support/experiments/protocol-files.ts';
+import { longIf } from '../../support/effort.ts';
 
 /** Each node takes a share and announces it. The bug is that n7 takes too much. */
 const PROGRAMS = {
@@ -56,13 +57,19 @@ describe("a crash before a node's first action", () => {
       ['sim', 5],
       ['tcp', 1],
     ] as const)
-      it(`leaves only the real bugs if it hits ${count} of 7 nodes (${language}, ${engine})`, async () => {
-        const experiment = experiments[language](PROGRAMS[language]);
-        const { checks } = await run(experiment as never, { engine, set: crashing(count) });
-        expect(checks.map(({ name }) => name)).to.include('bug in the total');
-        for (const { name, verdict, detail } of checks)
-          expect(verdict, `${name}: ${detail}`).to.equal(name.startsWith('bug') ? 'fail' : 'pass');
-      });
+      longIf(engine === 'tcp' && language === 'python')(
+        `leaves only the real bugs if it hits ${count} of 7 nodes (${language}, ${engine})`,
+        async () => {
+          const experiment = experiments[language](PROGRAMS[language]);
+          const set = { ...crashing(count), ...UNTIL_DECIDED };
+          const { checks } = await run(experiment as never, { engine, set });
+          expect(checks.map(({ name }) => name)).to.include('bug in the total');
+          for (const { name, verdict, detail } of checks)
+            expect(verdict, `${name}: ${detail}`).to.equal(
+              name.startsWith('bug') ? 'fail' : 'pass',
+            );
+        },
+      );
 
   /** Runs three nodes that should neither create nor lose coins, and crashes n1 at its start. */
   async function verdictOnCoins(handlers: string, earlier: readonly object[] = []) {

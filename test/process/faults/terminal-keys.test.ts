@@ -8,6 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import { long, longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { readResult, until } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -35,12 +36,15 @@ describe('a run over TCP', () => {
   }
 
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    it(`is inconclusive instead of failing when ${signal} stops both the run and its external programs`, async () => {
-      const args = ['examples/protocol/maximum.yaml', '--set', 'protocol.forMs=20000'];
-      const { verdict, cause } = await resultOf(args, (group) => process.kill(group, signal));
-      expect(verdict).to.equal('unknown');
-      expectMentions(cause, signal);
-    });
+    longIf(signal === 'SIGTERM')(
+      `is inconclusive instead of failing when ${signal} stops both the run and its external programs`,
+      async () => {
+        const args = ['examples/protocol/maximum.yaml', '--set', 'protocol.forMs=20000'];
+        const { verdict, cause } = await resultOf(args, (group) => process.kill(group, signal));
+        expect(verdict).to.equal('unknown');
+        expectMentions(cause, signal);
+      },
+    );
   }
 
   it("is inconclusive instead of failing when it's suspended past its planned end", async () => {
@@ -55,32 +59,38 @@ describe('a run over TCP', () => {
     expectMentions(summary, 'suspended');
   });
 
-  it('fails, as the simulator does, when one node ignores a request while another node is slow', async () => {
-    const base = folder();
-    const [program, file] = [join(base, 'slow.mjs'), join(base, 'slow.yaml')];
-    writeFileSync(
-      program,
-      `import { createInterface } from 'node:readline';
+  long(
+    'fails, as the simulator does, when one node ignores a request while another node is slow',
+    async () => {
+      const base = folder();
+      const [program, file] = [join(base, 'slow.mjs'), join(base, 'slow.yaml')];
+      writeFileSync(
+        program,
+        `import { createInterface } from 'node:readline';
       for await (const line of createInterface({ input: process.stdin })) {
         const { name, id } = JSON.parse(line).event;
         if (name === 'slow') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2800);
         console.log(JSON.stringify({ effects: name === 'slow' ? [{ answer: id, value: 1 }] : [] }));
       }`,
-    );
-    const requests = [
-      { atMs: 100, node: 'n1', name: 'slow' },
-      { atMs: 200, node: 'n2', name: 'ignored' },
-    ];
-    const protocol = {
-      program: [process.execPath, program],
-      answerMs: 3000,
-      resimulate: true,
-      twice: false,
-      requests,
-    };
-    writeFileSync(file, JSON.stringify({ experiment: 'protocol', protocol, nodes: { count: 2 } }));
-    const { verdict, checks } = await resultOf([file], () => undefined);
-    expect(verdict).to.equal('fail');
-    expectMentions(checks.find(({ name }) => name === 'termination')!.detail, 'n2', 'respond');
-  });
+      );
+      const requests = [
+        { atMs: 100, node: 'n1', name: 'slow' },
+        { atMs: 200, node: 'n2', name: 'ignored' },
+      ];
+      const protocol = {
+        program: [process.execPath, program],
+        answerMs: 3000,
+        resimulate: true,
+        twice: false,
+        requests,
+      };
+      writeFileSync(
+        file,
+        JSON.stringify({ experiment: 'protocol', protocol, nodes: { count: 2 } }),
+      );
+      const { verdict, checks } = await resultOf([file], () => undefined);
+      expect(verdict).to.equal('fail');
+      expectMentions(checks.find(({ name }) => name === 'termination')!.detail, 'n2', 'respond');
+    },
+  );
 });

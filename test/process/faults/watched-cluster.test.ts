@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
+import { long } from '../../support/effort.ts';
 import {
   ProcessWorkspace,
   fiveNodes,
@@ -20,7 +21,7 @@ describe('a cluster at work', () => {
       .split('\n')
       .map((line) => JSON.parse(line));
 
-  it('reports its rounds to the example, and stays within f if a user kills a node', async () => {
+  long('reports its rounds to the example, and stays within f if a user kills a node', async () => {
     const settings = [
       '--seed',
       '7',
@@ -51,7 +52,7 @@ describe('a cluster at work', () => {
     expect(readResult(bench.path('killed')).summary).to.include('3 crashed');
   });
 
-  it('shows the example that a node leaves and comes back, given --secret-file', async () => {
+  long('shows the example that a node leaves and comes back, given --secret-file', async () => {
     const run = bench.lab('run', [
       join(REPO_ROOT, 'examples/slow-restart.yaml'),
       ...'--secret-file new/secret --set master.port=0 --set agreement.stop.after=50'.split(' '),

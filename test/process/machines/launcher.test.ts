@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync, symlinkSync, unlinkSync } from 'node:f
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
+import { long } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import {
   ProcessWorkspace,
@@ -61,23 +62,26 @@ describe('a source tree without dist/', () => {
     return top;
   }
 
-  it('installs its dependencies only once, even when several commands start at the same time', async () => {
-    const top = freshClone();
-    const runs = [run(top, 'a'), run(top, 'b')];
-    const forTests = bench.lab('install', [], { top });
-    const commands = [...runs, forTests];
-    for (const one of commands)
-      expect((await one.end(6 * HANG_TIMEOUT_MS)).code, one.transcript()).to.equal(0);
-    expect(commands.filter(({ stderr }) => stderr.includes('npm ci'))).to.have.length(1);
-    for (const { stdout } of runs)
-      expect(stdout)
-        .to.match(VERDICT_LINES.pass)
-        .and.match(/^.*\n$/);
-    expect(readdirSync(join(top, 'dist'))).to.deep.equal(['lib']);
-    expect(readdirSync(join(top, 'node_modules', '.bin'))).to.include.members(['mocha', 'tsc']);
-    const again = bench.lab('install', [], { top });
-    expect([(await again.end()).code, again.stderr]).to.deep.equal([0, '']);
-  });
+  long(
+    'installs its dependencies only once, even when several commands start at the same time',
+    async () => {
+      const top = freshClone();
+      const runs = [run(top, 'a'), run(top, 'b')];
+      const forTests = bench.lab('install', [], { top });
+      const commands = [...runs, forTests];
+      for (const one of commands)
+        expect((await one.end(6 * HANG_TIMEOUT_MS)).code, one.transcript()).to.equal(0);
+      expect(commands.filter(({ stderr }) => stderr.includes('npm ci'))).to.have.length(1);
+      for (const { stdout } of runs)
+        expect(stdout)
+          .to.match(VERDICT_LINES.pass)
+          .and.match(/^.*\n$/);
+      expect(readdirSync(join(top, 'dist'))).to.deep.equal(['lib']);
+      expect(readdirSync(join(top, 'node_modules', '.bin'))).to.include.members(['mocha', 'tsc']);
+      const again = bench.lab('install', [], { top });
+      expect([(await again.end()).code, again.stderr]).to.deep.equal([0, '']);
+    },
+  );
 
   it("reports the error and the command to run if it can't install its dependencies", async () => {
     const top = freshClone();
@@ -99,7 +103,7 @@ describe('a source tree without dist/', () => {
     expect(readdirSync(top)).to.not.include('node_modules');
   });
 
-  it('builds with a notice on the first run, and then runs experiments', async () => {
+  long('builds with a notice on the first run, and then runs experiments', async () => {
     const top = unbuiltTree();
     await expectRun(run(top, 'a'), { builds: true });
     await expectRun(run(top, 'b'), { builds: false });

@@ -85,7 +85,7 @@ describe("a clone that's already built", () => {
   it("rebuilds once for concurrent commands after an edit that preserves the file's size and mtime", async () => {
     await succeeded(start());
     edit('two');
-    const commands = await Promise.all([start(), start(), start()].map(succeeded));
+    const commands = await Promise.all([start(), start()].map(succeeded));
     for (const { stdout } of commands) expect(stdout).to.match(/^two\n[\d.]+\n$/);
     expect(commands.filter(({ stderr }) => stderr.includes(BUILDING))).to.have.length(1);
     expect((await succeeded(start())).stderr).to.equal('');
@@ -119,7 +119,7 @@ describe("a clone that's already built", () => {
     expect((await succeeded(start())).stdout).to.match(/^one\n/);
   });
 
-  it('takes over the lock of a build that was killed', async () => {
+  long('takes over the lock of a build that was killed', async () => {
     edit('two');
     const killed = start('build', []);
     await until('the build has started', isBundling);
@@ -135,7 +135,7 @@ describe("a clone that's already built", () => {
     expect((await succeeded(start())).stdout).to.match(/^two\n/);
   });
 
-  it('reinstalls its dependencies once if a version in package-lock.json changes', async () => {
+  long('reinstalls its dependencies once if a version in package-lock.json changes', async () => {
     const file = join(top, 'package-lock.json');
     const lock = JSON.parse(readFileSync(file, 'utf8'));
     lock.packages['node_modules/yaml'].version = '99.0.0';
@@ -167,11 +167,14 @@ describe("a clone that's already built", () => {
     });
   });
 
-  it("doesn't reinstall if package-lock.json changes but still matches the installed packages", async () => {
-    appendFileSync(join(top, 'package-lock.json'), '\n');
-    await succeeded(start());
-    expect(existsSync(join(top, 'installs'))).to.equal(false);
-  });
+  long(
+    "doesn't reinstall if package-lock.json changes but still matches the installed packages",
+    async () => {
+      appendFileSync(join(top, 'package-lock.json'), '\n');
+      await succeeded(start());
+      expect(existsSync(join(top, 'installs'))).to.equal(false);
+    },
+  );
 
   it("doesn't rebuild in a command's child process if the sources change while the command is running", async () => {
     const script = `

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
+import { long, longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import {
   ProcessWorkspace,
@@ -112,7 +113,7 @@ describe('--launch', () => {
     await expectNothingLeft(run);
   });
 
-  it("runs each listed node on its host, or on the master's machine if it has none", async () => {
+  long("runs each listed node on its host, or on the master's machine if it has none", async () => {
     const nodes = [{ host: 'beta' }, {}, { host: 'alpha' }].map((place, i) => ({
       ...place,
       input: i / 2,
@@ -162,16 +163,19 @@ describe('--launch', () => {
   });
 
   for (const signal of ['SIGINT', 'SIGKILL'] as const) {
-    it(`leaves no processes or files when the master gets ${signal}, even if a node is paused`, async () => {
-      const schedule = [{ fault: 'pause', nodes: ['n2'], atRound: 1, forMs: 60_000 }];
-      const run = lab(fiveNodes({ ...THREE, ...SLOW, faults: { schedule } }));
-      await run.said(PROGRESS.round(0));
-      const n2 = pidOf(run, 'n2');
-      await until('n2 is stopped', () => processEntry(n2)?.isStopped === true);
-      run.kill(signal);
-      await run.end();
-      await expectNothingLeft(run);
-    });
+    longIf(signal === 'SIGINT')(
+      `leaves no processes or files when the master gets ${signal}, even if a node is paused`,
+      async () => {
+        const schedule = [{ fault: 'pause', nodes: ['n2'], atRound: 1, forMs: 60_000 }];
+        const run = lab(fiveNodes({ ...THREE, ...SLOW, faults: { schedule } }));
+        await run.said(PROGRESS.round(0));
+        const n2 = pidOf(run, 'n2');
+        await until('n2 is stopped', () => processEntry(n2)?.isStopped === true);
+        run.kill(signal);
+        await run.end();
+        await expectNothingLeft(run);
+      },
+    );
   }
 
   it('reports the host and the reason when nodes fail to start', async () => {
@@ -222,7 +226,7 @@ describe('--launch', () => {
     expectMentions(cause, 'alpha', 'murmuration-no-such-program');
   });
 
-  it('runs every combination of a sweep on the remote hosts', async () => {
+  long('runs every combination of a sweep on the remote hosts', async () => {
     const sweep = { repeat: 1, 'agreement.epsilon': [0.1, 0.01] };
     const run = lab(fiveNodes({ ...THREE, sweep }));
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });

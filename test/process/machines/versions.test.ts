@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, it } from 'mocha';
 import { MASTER, millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { runName } from '../../../pkg/runtime/secret.ts';
 import { writeServiceMessage } from '../../../pkg/services/message.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions, textMentions } from '../../support/facts.ts';
 import { ProcessWorkspace, readResult, type Command } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -93,20 +94,23 @@ describe('the version check between master and nodes', () => {
   }
 
   for (const mode of ['auth', 'off']) {
-    it(`rejects a mismatched node and reports both versions on both sides (security.mode=${mode})`, async () => {
-      const port = await freePort();
-      const options = ['--set', `security.mode=${mode}`];
-      const master = start('master', port, ['--out', 'out', ...options]);
-      const other = start('node', port, ['--id', 'n2', ...options], installed(OTHER));
+    longIf(mode === 'off')(
+      `rejects a mismatched node and reports both versions on both sides (security.mode=${mode})`,
+      async () => {
+        const port = await freePort();
+        const options = ['--set', `security.mode=${mode}`];
+        const master = start('master', port, ['--out', 'out', ...options]);
+        const other = start('node', port, ['--id', 'n2', ...options], installed(OTHER));
 
-      expect(await other.end(), other.transcript()).to.deep.equal({ code: 2, signal: null });
-      expectMentions(lastWords(other, 'n2'), OTHER, OWN);
-      expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
-      const { verdict, cause } = readResult(bench.path('out'));
-      expect(verdict).to.equal('unknown');
-      expectMentions(cause, 'n2', OTHER, OWN);
-      expect(master.stdout).to.include(cause);
-    });
+        expect(await other.end(), other.transcript()).to.deep.equal({ code: 2, signal: null });
+        expectMentions(lastWords(other, 'n2'), OTHER, OWN);
+        expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
+        const { verdict, cause } = readResult(bench.path('out'));
+        expect(verdict).to.equal('unknown');
+        expectMentions(cause, 'n2', OTHER, OWN);
+        expect(master.stdout).to.include(cause);
+      },
+    );
   }
 
   it("names a node whose handshake is another release's, and stops if it has the secret", async () => {

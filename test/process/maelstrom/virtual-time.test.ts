@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { shellWords } from '../../support/documents.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -268,16 +269,19 @@ describe('a program in virtual time', () => {
   });
 
   for (const latency of [0, 10]) {
-    it(`fails early if it causes a message storm (latency: ${latency} ms)`, async () => {
-      const { code, problem } = await simulate(
-        '',
-        `const spread = () => node.others.forEach((peer) => node.send(peer, { type: 'rumor' }));
+    longIf(latency > 0)(
+      `fails early if it causes a message storm (latency: ${latency} ms)`,
+      async () => {
+        const { code, problem } = await simulate(
+          '',
+          `const spread = () => node.others.forEach((peer) => node.send(peer, { type: 'rumor' }));
         node.on('rumor', spread).on('echo', spread);`,
-        `-w echo --node-count 3 --latency ${latency}`,
-      );
-      expect(code).to.equal(1);
-      expect(problem).to.match(/message storm.*"rumor"/);
-    });
+          `-w echo --node-count 3 --latency ${latency}`,
+        );
+        expect(code).to.equal(1);
+        expect(problem).to.match(/message storm.*"rumor"/);
+      },
+    );
   }
 });
 

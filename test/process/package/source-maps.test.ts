@@ -54,7 +54,7 @@ describe('a stack trace in a clone', () => {
   for (const engine of ['sim', 'tcp'])
     it(`still names the line of an error in a user's protocol (${engine})`, async () => {
       writeFileSync(bench.path('p.mjs'), 'export default {\n  start() { null.x; },\n};');
-      const protocol = { file: './p.mjs', forMs: 100 };
+      const protocol = { file: './p.mjs' };
       const file = bench.experiment('p.yaml', {
         experiment: 'protocol',
         nodes: { count: 2 },

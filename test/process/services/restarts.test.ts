@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { afterEach, describe, it } from 'mocha';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { freePort } from '../../support/network/ports.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { SECRET } from '../../support/services/real.ts';
@@ -88,13 +88,16 @@ describe('a process that restarts on the same port', () => {
   }
 
   for (const how of ['kill', 'stop'] as const) {
-    it(`gets responses to its calls after each ${how} and restart`, async () => {
-      let [server, client] = await Promise.all([start(), start()]);
-      for (let life = 0; life < 3; life++) {
-        await expectResponses(client, [server]);
-        client = await restart(client, how);
-      }
-    });
+    longIf(how === 'stop')(
+      `gets responses to its calls after each ${how} and restart`,
+      async () => {
+        let [server, client] = await Promise.all([start(), start()]);
+        for (let life = 0; life < 3; life++) {
+          await expectResponses(client, [server]);
+          client = await restart(client, how);
+        }
+      },
+    );
   }
 
   it('executes every call exactly once after each restart in a random sequence', async () => {
@@ -106,7 +109,7 @@ describe('a process that restarts on the same port', () => {
     });
     for (const { restarted, how, callers } of await fc.sample(step, {
       seed: 1,
-      numRuns: quickOrLong(5, 300),
+      numRuns: quickOrLong(2, 300),
     })) {
       await Promise.all(restarted.map(async (i) => (peers[i] = await restart(peers[i]!, how))));
       await Promise.all(callers.map((i) => expectResponses(peers[i]!, peers)));

@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
+import { long } from '../../support/effort.ts';
 import { freePort } from '../../support/network/ports.ts';
 import { errorCode } from '../../../pkg/core/errors.ts';
 import { Random } from '../../../pkg/core/random.ts';
@@ -64,51 +65,56 @@ describe('nodes in real processes', () => {
   }
 
   for (const how of ['SIGSTOP', 'a stalled link'] as const) {
-    it(`still reach agreement while a member is unresponsive, and drop expired calls to that member (${how})`, async () => {
-      const membership = how === 'SIGSTOP';
-      const members = [
-        await start({ membership }),
-        await start({ membership }),
-        await start({ membership }),
-      ];
-      const [{ api }] = members as [(typeof members)[number]];
-      const child = await spawn(membership ? members[0]! : await start({ membership }));
-      const relay = await relayTo(child);
-      const node = membership ? child : relay.node;
-      const pid = Number(await api.local.comm.send(['pid'], { node, ...STATUS }));
-      const group = Object.fromEntries(
-        [...members.map(({ ip, port }) => ({ ip, port })), node].entries(),
-      );
-      for (const member of members) await member.api.local.groups.put('room', group as never);
-      const agree = (name: string) =>
-        Promise.all(members.map((member, k) => member.api.room.agreement.agree(name, k, OPTIONS)));
-      await agree('first');
-      const setSilent = membership
-        ? (is: boolean) => process.kill(pid, is ? 'SIGSTOP' : 'SIGCONT')
-        : relay.setSilent;
-      const ran = async () =>
-        Number(
-          await api.local.comm.send(['counts'], { node, ...STATUS, timeoutMs: HANG_TIMEOUT_MS }),
+    long(
+      `still reach agreement while a member is unresponsive, and drop expired calls to that member (${how})`,
+      async () => {
+        const membership = how === 'SIGSTOP';
+        const members = [
+          await start({ membership }),
+          await start({ membership }),
+          await start({ membership }),
+        ];
+        const [{ api }] = members as [(typeof members)[number]];
+        const child = await spawn(membership ? members[0]! : await start({ membership }));
+        const relay = await relayTo(child);
+        const node = membership ? child : relay.node;
+        const pid = Number(await api.local.comm.send(['pid'], { node, ...STATUS }));
+        const group = Object.fromEntries(
+          [...members.map(({ ip, port }) => ({ ip, port })), node].entries(),
         );
-      const before = await ran();
+        for (const member of members) await member.api.local.groups.put('room', group as never);
+        const agree = (name: string) =>
+          Promise.all(
+            members.map((member, k) => member.api.room.agreement.agree(name, k, OPTIONS)),
+          );
+        await agree('first');
+        const setSilent = membership
+          ? (is: boolean) => process.kill(pid, is ? 'SIGSTOP' : 'SIGCONT')
+          : relay.setSilent;
+        const ran = async () =>
+          Number(
+            await api.local.comm.send(['counts'], { node, ...STATUS, timeoutMs: HANG_TIMEOUT_MS }),
+          );
+        const before = await ran();
 
-      setSilent(true);
-      endings.push(() => setSilent(false));
-      const random = Random.fromSeed(1);
-      let [round, afterStall] = [0, 0];
-      // A link counts as stalled after 10 s, so keep going for 11 s and then run 100 more agreements.
-      for (const began = performance.now(); afterStall < 100; round++) {
-        const ballast = 'x'.repeat(round === 0 || random.float() < 0.02 ? 1_500_000 : 10);
-        const call = api.local.comm.send([ballast], { node, ...STATUS, timeoutMs: 20 });
-        const [code, values] = await Promise.all([call.catch(errorCode), agree(`t/${round}`)]);
-        expect(code).to.equal('ERR_TIMEOUT');
-        expect(Math.max(...values) - Math.min(...values)).to.be.at.most(OPTIONS.epsilon);
-        if (performance.now() > began + 11_000) afterStall += 1;
-      }
+        setSilent(true);
+        endings.push(() => setSilent(false));
+        const random = Random.fromSeed(1);
+        let [round, afterStall] = [0, 0];
+        // A link counts as stalled after 10 s, so keep going for 11 s and then run 100 more agreements.
+        for (const began = performance.now(); afterStall < 100; round++) {
+          const ballast = 'x'.repeat(round === 0 || random.float() < 0.02 ? 1_500_000 : 10);
+          const call = api.local.comm.send([ballast], { node, ...STATUS, timeoutMs: 20 });
+          const [code, values] = await Promise.all([call.catch(errorCode), agree(`t/${round}`)]);
+          expect(code).to.equal('ERR_TIMEOUT');
+          expect(Math.max(...values) - Math.min(...values)).to.be.at.most(OPTIONS.epsilon);
+          if (performance.now() > began + 11_000) afterStall += 1;
+        }
 
-      setSilent(false);
-      expect((await ran()) - before).to.be.within(10, round - 80);
-    });
+        setSilent(false);
+        expect((await ran()) - before).to.be.within(10, round - 80);
+      },
+    );
   }
 
   it('agree when the group lists them by an alias address, even after one restarts and another stops', async () => {

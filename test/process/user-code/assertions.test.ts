@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-describe('assertions in a protocol', function () {
-  this.timeout(120_000);
+describe('assertions in a protocol', () => {
   const folder = temporaryFolders();
 
   function experimentOf(section: string, body: string, library = 'chai') {
@@ -35,11 +35,13 @@ describe('assertions in a protocol', function () {
 
   const EQUAL = 'expect(log, "the log").to.deep.equal([{ value: 2 }, { value: settings.last }])';
 
+  const ENGINES = quickOrLong<('sim' | 'tcp')[]>(['sim'], ['sim', 'tcp']);
+
   for (const section of ['checks', 'invariants']) {
     it(`pass or fail ${section} in every engine, with the message and line`, async () => {
       const experiment = experimentOf(section, EQUAL);
       const message = /the log: expected .* \(mine\.mjs:6\)/i;
-      for (const engine of ['sim', 'tcp'] as const) {
+      for (const engine of ENGINES) {
         const findingFor = async (last: number) =>
           (await run(experiment(last), { engine })).checks.find(({ name }) => name === 'mine');
         expect(await findingFor(1)).to.include({ verdict: 'pass' });
@@ -50,7 +52,7 @@ describe('assertions in a protocol', function () {
       }
       expect(explore(experiment(1))).to.deep.include({ verdict: 'pass', leftOut: [] });
       expect(explore(experiment(0)).violation?.text).to.match(message);
-      expect((await search(experiment(0), { jobs: 1 })).failure?.text).to.match(message);
+      expect((await search(experiment(0), { jobs: 1, runs: 1 })).failure?.text).to.match(message);
     });
   }
 

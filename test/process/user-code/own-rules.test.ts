@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
 import { run as runExperiment } from '../../../pkg/lab/index.ts';
+import { long } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -52,14 +53,17 @@ describe('custom averaging rules over TCP', () => {
     expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
   });
 
-  it('give the same values as in the simulator if they use settings and random numbers', async () => {
-    const file = join(REPO_ROOT, 'examples/own-rule/failing-links.yaml');
-    const options = { set: { sweep: null, 'agreement.rule.settings.failure': 0.5 } };
-    const simulated = await runExperiment<'agreement'>(file, { engine: 'sim', ...options });
-    const result = await tcpRun(file, join(folder(), 'run'), options);
-    expect([result.verdict, result.engine]).to.deep.equal(['pass', 'tcp']);
-    expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
-  });
+  long(
+    'give the same values as in the simulator if they use settings and random numbers',
+    async () => {
+      const file = join(REPO_ROOT, 'examples/own-rule/failing-links.yaml');
+      const options = { set: { sweep: null, 'agreement.rule.settings.failure': 0.5 } };
+      const simulated = await runExperiment<'agreement'>(file, { engine: 'sim', ...options });
+      const result = await tcpRun(file, join(folder(), 'run'), options);
+      expect([result.verdict, result.engine]).to.deep.equal(['pass', 'tcp']);
+      expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
+    },
+  );
 
   it('fail the run when they throw, and the error names the node and source line', async () => {
     const result = await run(

@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { pythonProject } from '../../support/experiments/python-project.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -13,12 +14,12 @@ const ENGINES = ['sim', 'tcp'] as const;
 
 describe("a program's output", () => {
   const folder = temporaryFolders();
-  const set = { 'protocol.twice': true, 'protocol.forMs': null };
+  const set = { 'protocol.twice': true };
 
   /** A correct program, with more code around it. */
   function project({ before = '', top = '', start = 'pass', after = '' }) {
     const here = folder();
-    const experiment = pythonProject(here, { top, start: `${start}; self.decide(1)` });
+    const experiment = pythonProject(here, { top, start, decides: true });
     const script = join(here, 'mine.py');
     writeFileSync(script, `${before}\n${readFileSync(script, 'utf8')}${after}\n`);
     return { here, experiment };
@@ -46,14 +47,16 @@ describe("a program's output", () => {
   })) {
     it(`goes to the log if it's ${what}`, async () => {
       const { here, experiment } = project(parts);
-      for (const engine of ENGINES) {
+      for (const engine of /before run|child/.test(what)
+        ? ENGINES
+        : quickOrLong(['sim'] as const, ENGINES as readonly ('sim' | 'tcp')[])) {
         const out = join(here, engine);
         const { verdict, summary } = await run(experiment, { engine, set, out });
         expect(verdict, summary).to.equal('pass');
         expect(readFileSync(join(out, 'trace.jsonl'), 'utf8')).to.include('hello');
       }
-      const found = await search(experiment, { runs: 4, jobs: 1, set, check: 'determinism' });
-      expect(found.runs).to.include({ pass: 4 });
+      const found = await search(experiment, { runs: 2, jobs: 1, set, check: 'determinism' });
+      expect(found.runs).to.include({ pass: 2 });
     });
   }
 

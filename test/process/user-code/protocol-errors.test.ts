@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
+import { long } from '../../support/effort.ts';
 import { expectMentions, type Mention } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
@@ -35,7 +36,7 @@ describe('protocol error reports over TCP', () => {
     });
   }
 
-  it('include the line of an endless loop, even if the loop catches errors', async () => {
+  long('include the line of an endless loop, even if the loop catches errors', async () => {
     const file = join(folder(), 'endless.mjs');
     writeFileSync(
       file,
@@ -45,7 +46,7 @@ describe('protocol error reports over TCP', () => {
         },
       };`,
     );
-    const { verdict, checks } = await run({ file, forMs: 500 });
+    const { verdict, checks } = await run({ file });
     const details = checks.map(({ detail }) => detail).join('\n');
     expect(verdict, details).to.equal('fail');
     expect(details).to.include('endless.mjs:3');

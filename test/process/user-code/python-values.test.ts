@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, search } from '../../../pkg/lab/index.ts';
+import { UNTIL_SETTLED } from '../../support/experiments/protocol-files.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -73,7 +74,10 @@ describe('a Python check', () => {
         plan: [{ node: 'n1', afterSends: 1 }],
         schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1200 }],
       } as const;
-      const { checks } = await run({ ...experimentOf(source, [1, 2, 3]), engine, faults });
+      const { checks } = await run(
+        { ...experimentOf(source, [1, 2, 3]), engine, faults },
+        { set: UNTIL_SETTLED },
+      );
       expect(
         checks.find(({ name }) => name === 'equal'),
         JSON.stringify(checks),
@@ -150,14 +154,14 @@ describe('a Python check', () => {
     );
   });
 
-  it("is inconclusive only if a JavaScript check reads a part that's too deep to record", async () => {
-    const checks = join(folder(), 'checks.mjs');
-    for (const [depth, check, expected] of [
-      [3, 'JSON.stringify(nodes[0].state)', 'pass'],
-      [60, `nodes[0].state.x${'.edges[3]'.repeat(59)}.edges`, 'pass'],
-      [260, `nodes[0].state.x${'.edges[3]'.repeat(259)}.edges`, 'unknown'],
-      [260, 'nodes', 'pass'],
-    ] as const) {
+  for (const [depth, check, expected] of [
+    [3, 'JSON.stringify(nodes[0].state)', 'pass'],
+    [60, `nodes[0].state.x${'.edges[3]'.repeat(59)}.edges`, 'pass'],
+    [260, `nodes[0].state.x${'.edges[3]'.repeat(259)}.edges`, 'unknown'],
+    [260, 'nodes', 'pass'],
+  ] as const)
+    it(`gives ${expected} if a JavaScript check reads ${check.length > 40 ? 'the end' : check} of a state ${depth} deep`, async () => {
+      const checks = join(folder(), 'checks.mjs');
       writeFileSync(
         checks,
         `export default { checks: { any: ({ nodes }) => ${check}.length > 0 } };`,
@@ -165,8 +169,7 @@ describe('a Python check', () => {
       const experiment = experimentOf(script(`Vertex(${depth})`, 'True'));
       const result = await run({ ...experiment, protocol: { ...experiment.protocol, checks } });
       expect(result.checks.find(({ name }) => name === 'any')?.verdict).to.equal(expected);
-    }
-  });
+    });
 
   it('records no memory addresses', async () => {
     expect(JSON.stringify(await recorded(script('Lease(lambda: 0)', 'True'))))
@@ -190,7 +193,10 @@ run(Counter, {"counts": lambda run: [it["state"]["count"] for it in run["nodes"]
         plan: [{ node: 'n1', afterSends: 3 }],
         schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1200 }],
       } as const;
-      const { checks } = await run({ ...experimentOf(source, [1, 2, 3]), engine, faults });
+      const { checks } = await run(
+        { ...experimentOf(source, [1, 2, 3]), engine, faults },
+        { set: UNTIL_SETTLED },
+      );
       expect(checks.find(({ name }) => name === 'counts')).to.include({ verdict: 'pass' });
     });
 

@@ -7,9 +7,11 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { settingMismatch, settingsForMaster } from '../../../pkg/lab/control/settings.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
 import { command } from '../../support/processes/command.ts';
 import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
 import { REPO_ROOT, read } from '../../support/repository.ts';
+import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const files = { 'murmuration.py': read('examples/protocol/murmuration.py') };
@@ -65,18 +67,24 @@ describe('user code', () => {
     return cwd;
   }
 
-  for (const [where, name, code] of [
-    ['after await', 'run', 'export default { async start() { await 0;\nfor (;;) {} } };'],
-    ['at the top of its file', 'run', '\nfor (;;) {}\nexport default { start() {} };'],
-    ['in the model checker', 'explore', 'export default { start() {\nfor (;;) {} } };'],
-  ] as const) {
-    it(`is interrupted when it loops forever ${where}`, async () => {
-      const { stdout, stderr } = await lab(experimentWith(code), name, '--config', 'x.yaml');
-      expect(stdout + stderr)
-        .to.include('infinite loop')
-        .and.to.include('mine.mjs:');
-    });
-  }
+  describe('with an infinite loop', () => {
+    useShortUserCodeTimeouts();
+
+    for (const [where, name, code] of [
+      ['after await', 'run', 'export default { async start() { await 0;\nfor (;;) {} } };'],
+      ['at the top of its file', 'run', '\nfor (;;) {}\nexport default { start() {} };'],
+      ['in the model checker', 'explore', 'export default { start() {\nfor (;;) {} } };'],
+    ] as const) {
+      it(`is interrupted ${where}`, async () => {
+        const { stdout, stderr } = await call('murmuration', [name, 'x.yaml'], {
+          cwd: experimentWith(code),
+        });
+        expect(stdout + stderr)
+          .to.include('infinite loop')
+          .and.to.include('mine.mjs:');
+      });
+    }
+  });
 
   it('can have a cycle in its state, but fails if it decides on a sparse array', async () => {
     const code =

@@ -5,6 +5,12 @@ import type { ExperimentInput } from '../../../pkg/config/experiment-input.ts';
 import { REPO_ROOT } from '../repository.ts';
 import { temporaryFolders } from '../temporary.ts';
 
+/** Over TCP, a fixed length races with the machine. These settings end a run after its last request or fault instead. */
+export const UNTIL_SETTLED = { 'protocol.forMs': null, 'protocol.settleMs': 100 };
+
+/** These settings end a run when its nodes have decided. */
+export const UNTIL_DECIDED = { 'protocol.forMs': null };
+
 /** Returns functions that build experiments in temporary folders. */
 export function protocolExperiments() {
   const newFolder = temporaryFolders();

@@ -9,6 +9,8 @@ interface Parts {
   /** The statements of `start` and `message`. `HERE` is the project's folder. */
   readonly start?: string;
   readonly message?: string;
+  /** Whether `start` also decides. A run over TCP should end that way, instead of after a fixed time. */
+  readonly decides?: boolean;
   /** The statement of a check called `own`. */
   readonly check?: string;
   /** The members of the file in `protocol.checks`. */
@@ -17,7 +19,7 @@ interface Parts {
 
 export function pythonProject(
   folder: string,
-  { top = '', start = 'pass', message = 'pass', check, shared }: Parts,
+  { top = '', start = 'pass', message = 'pass', decides, check, shared }: Parts,
 ) {
   const [script, checks] = [join(folder, 'mine.py'), join(folder, 'checks.mjs')];
   copyFileSync(join(REPO_ROOT, 'examples/protocol/murmuration.py'), join(folder, 'murmuration.py'));
@@ -29,7 +31,7 @@ import array, collections, math, os
 from murmuration import Node, run
 HERE = os.path.dirname(__file__)${top && `\n${top}`}
 class Mine(Node):
-    def start(self, saved=None): ${start}
+    def start(self, saved=None): ${start}${decides ? '; self.decide(1)' : ''}
     def message(self, message, sender): ${message}
 def own(run):
     ${check ?? 'pass'}
@@ -43,7 +45,7 @@ run(Mine${check === undefined ? '' : ', {"own": own}'})
     nodes: { count: 2 },
     protocol: {
       program: ['python3', script],
-      forMs: 200,
+      ...(!decides && { forMs: 200 }),
       ...(shared !== undefined && { checks }),
     },
   };

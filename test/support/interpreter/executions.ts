@@ -83,7 +83,11 @@ export function experimentFor(
     {
       experiment: 'protocol',
       engine: 'sim',
-      protocol: { file, f: 1, forMs: 1500 },
+      protocol: {
+        file,
+        f: 1,
+        ...('engine' in fields && fields.engine === 'tcp' ? { settleMs: 500 } : { forMs: 1500 }),
+      },
       nodes: { inputs: Object.values(inputs) },
       network: { delayMs: { min: 0, max: 8 } },
       trace: { level: 'full' },

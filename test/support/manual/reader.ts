@@ -51,11 +51,16 @@ export class Reader {
       writeFileSync(join(folder, '.bin', opener), '#!/bin/sh\n', { mode: 0o755 });
   }
 
-  /** @returns one message for each block that doesn't behave as the page says. */
-  async follow(page: string, includeLong: boolean): Promise<string[]> {
+  /**
+   * @param lines Follows only the blocks from the first of these lines to just before the second.
+   * @returns one message for each block that doesn't behave as the page says.
+   */
+  async follow(page: string, includeLong: boolean, lines = [0, Infinity]): Promise<string[]> {
+    const [from = 0, to = Infinity] = lines;
     const blocks = blocksOf(page);
     const problems: string[] = [];
     for (const [index, block] of blocks.entries()) {
+      if (block.line < from || block.line >= to) continue;
       const isSkipped = hasNote(block, 'skip') || (hasNote(block, 'long') && !includeLong);
       if (block.language === 'sh') this.#output = undefined;
       if (isSkipped) continue;
