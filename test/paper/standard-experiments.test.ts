@@ -57,6 +57,6 @@ describe("the commands in a standard experiment's header comment", () => {
             expect(cells[i]!.measured[metric]!.mean, metric).to.be.closeTo(mean, share * mean);
         }
       },
-    ).timeout(180_000);
+    );
   }
 });

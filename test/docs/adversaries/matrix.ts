@@ -88,15 +88,16 @@ const SEED = 1;
 /** The message delay for runs with random inputs in asynchronous models. */
 const DELAY = { delayMs: { mean: 10 } };
 
-/** Measures every row. This takes several seconds because it runs the simulations. */
+/** The matrix in parts, each of which takes a few seconds at most. */
+export const ROW_GROUPS: Readonly<Record<string, () => Promise<readonly Row[]>>> = {
+  ...Object.fromEntries(STRATEGY_NAMES.map((name) => [name, () => liarRows(columnsOf('lies'), [name])])),
+  'schedulers with Byzantine nodes': () => schedulerRows('lies', columnsOf('lies')),
+  'schedulers with crashes': () => schedulerRows('crashes', columnsOf('crashes')),
+  crashes: () => crashRows(columnsOf('crashes')),
+};
+
 export async function allRows(): Promise<readonly Row[]> {
-  const [lies, crashes] = [columnsOf('lies'), columnsOf('crashes')];
-  return [
-    ...(await liarRows(lies)),
-    ...(await schedulerRows('lies', lies)),
-    ...(await schedulerRows('crashes', crashes)),
-    ...(await crashRows(crashes)),
-  ];
+  return (await inTurn(Object.values(ROW_GROUPS), (rowsOf) => rowsOf())).flat();
 }
 
 /**
@@ -120,8 +121,8 @@ function provenOf(setting: AgreementSetting): GraphRate | undefined {
 }
 
 /** Runs every Byzantine strategy against every algorithm that tolerates Byzantine faults. */
-function liarRows(columns: readonly Column[]): Promise<readonly Row[]> {
-  return inTurn(STRATEGY_NAMES, async (strategy) => ({
+function liarRows(columns: readonly Column[], strategies: readonly (typeof STRATEGY_NAMES)[number][]): Promise<readonly Row[]> {
+  return inTurn(strategies, async (strategy) => ({
     adversary: strategy,
     tolerates: 'lies' as const,
     cells: await inTurn(columns, (column) =>

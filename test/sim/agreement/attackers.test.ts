@@ -73,7 +73,7 @@ describe('a custom attacker', () => {
     const tcp = { engine: 'tcp', set: { 'network.roundMs': 20_000 } };
     expect(await valuesOf(source, '', tcp)).to.deep.equal(simulated);
     expect(await valuesOf(source, '', { seed: 2 })).not.to.deep.equal(simulated);
-  }).timeout(120_000);
+  });
 
   for (const [source, line] of [
     ['() => {}', 2],

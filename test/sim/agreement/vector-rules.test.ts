@@ -8,6 +8,8 @@ import { loadConfig } from '../../../pkg/config/load.ts';
 import { worstProgress } from '../../../pkg/experiment/search/worst-progress.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
+import { failedCheckOf } from '../../support/experiments/search.ts';
+import { long, longIf, quickOrLong } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -129,16 +131,22 @@ describe('a custom rule on points', () => {
     custom: { file: './rule.mjs' },
     'built-in': 'coordinate-wise',
   }))
-    it(`reaches agreement despite loss and restarts, if it's ${name}`, async () => {
-      const vectors = { model: 'async-crash', rule, stop: undefined, validity: 'box' };
-      const more = {
-        network: { loss: 0.2, delayMs: { min: 1, max: 20 } },
-        faults: { random: { restarts: 1 } },
-      };
-      const { verdict, exercised } = await searched(saved(MEAN, { vectors, ...more }), 40);
-      expect(verdict).to.equal('pass');
-      expect(exercised.faults).to.include.keys('restart', 'loss');
-    });
+    longIf(name !== 'custom')(
+      `reaches agreement despite loss and restarts, if it's ${name}`,
+      async () => {
+        const vectors = { model: 'async-crash', rule, stop: undefined, validity: 'box' };
+        const more = {
+          network: { loss: 0.2, delayMs: { min: 1, max: 20 } },
+          faults: { random: { restarts: 1 } },
+        };
+        const { verdict, exercised } = await searched(
+          saved(MEAN, { vectors, ...more }),
+          quickOrLong(5, 40),
+        );
+        expect(verdict).to.equal('pass');
+        expect(exercised.faults).to.include.keys('restart', 'loss');
+      },
+    );
 
   it("fails termination if it's stuck, but not if it's only slow", async () => {
     const slow = `(points, context) => (${MEAN})(points, context).map((x, k) => 0.001 * x + 0.999 * context.own[k])`;
@@ -179,7 +187,7 @@ describe('a custom rule on points', () => {
 });
 
 describe("a search of a rule's worst cases on points", () => {
-  it('reports each one, says that nothing was claimed, and saves runs that reach them', async () => {
+  it('reports each one, and saves runs that reach them', async () => {
     const file = saved(TRIMMED);
     const { verdict, worst, worstCases, out } = await searched(file);
     expect(verdict).to.equal('pass');
@@ -194,11 +202,15 @@ describe("a search of a rule's worst cases on points", () => {
       ['box', '0.0000'],
       ['hull', '1.0000'],
     ]);
-    for (const engine of ['sim', 'tcp']) {
+    for (const engine of quickOrLong(['sim'], ['sim', 'tcp'])) {
       const sets = ['--set', 'vectors.rule.kappa=0.66', '--set', 'network.roundMs=60000'];
       const replay = await json('run', join(out, 'worst-kappa.yaml'), '--engine', engine, ...sets);
       expect(checkIn(replay, 'robustness').verdict).to.equal('fail');
     }
+  });
+
+  it('prints each one, and says that nothing was claimed', async () => {
+    const file = saved(TRIMMED);
     const { stdout } = await call('sim', [file, '--runs', '1', '--out', join(folder(), 'out')]);
     expectMentions(stdout, 'Nothing was claimed', 'Kappa is at least 0.667', 'worst-hull.yaml');
   });
@@ -207,16 +219,19 @@ describe("a search of a rule's worst cases on points", () => {
     ['robustness', { rule: { kappa: 0.66 } }, { rule: { kappa: '2/3' } }],
     ['contraction', { rule: { factor: 0.7 } }, { rule: { factor: 1.2 } }],
     ['validity', { vectors: { validity: 'hull' } }, { vectors: { validity: 'box' } }],
-  ] as const)
-    it(`refutes a false claim within ten seeds, but not a true one, for ${check}`, async () => {
-      expect((await searched(saved(TRIMMED, wrong))).failure).to.include({ check });
-      expect(
-        (await searched(saved(TRIMMED, { ...right, faults: { liars: { nodes: 2 } } }), 60)).verdict,
-      ).to.equal('pass');
+  ] as const) {
+    it(`refutes a false claim within ten seeds, for ${check}`, async () => {
+      expect(await failedCheckOf(saved(TRIMMED, wrong), 10)).to.equal(check);
     });
 
+    longIf(check !== 'robustness')(`passes a true claim, for ${check}`, async () => {
+      const file = saved(TRIMMED, { ...right, faults: { liars: { nodes: 2 } } });
+      expect((await searched(file, quickOrLong(10, 60))).verdict).to.equal('pass');
+    });
+  }
+
   for (const model of ['async-crash', 'async-byzantine', 'sync-graph'])
-    it(`refutes a false factor in ${model}`, async () => {
+    longIf(model !== 'sync-graph')(`refutes a false factor in ${model}`, async () => {
       const [topology, code] = [
         model === 'sync-graph' ? 'wheel' : undefined,
         model === 'async-crash' ? MEAN : TRIMMED,
@@ -225,10 +240,8 @@ describe("a search of a rule's worst cases on points", () => {
       const { worst, verdict } = await searched(saved(code, { vectors }));
       expect(verdict).to.equal('pass');
       if (model === 'async-crash') expect(worst.factor).to.be.closeTo(1 / 6, 1e-6);
-      const { failure } = await searched(
-        saved(code, { vectors, rule: { factor: 0.99 * worst.factor } }),
-      );
-      expect(failure).to.include({ check: 'contraction' });
+      const claimed = saved(code, { vectors, rule: { factor: 0.99 * worst.factor } });
+      expect(await failedCheckOf(claimed, 10)).to.equal('contraction');
     });
 
   it('shrinks to few nodes and coordinates', async () => {
@@ -244,10 +257,8 @@ describe("a search of a rule's worst cases on points", () => {
     'is only wrong in a late coordinate': `(points, context) => (${TRIMMED})(points, context).map((x, k) => k === 10 ? (${MEAN})(points, context)[k] : x)`,
   }))
     it(`refutes a rule that ${flaw}`, async () => {
-      const { failure } = await searched(
-        saved(code, { vectors: { inputs: cube(12), validity: 'box' } }),
-      );
-      expect(failure).to.include({ check: 'validity' });
+      const file = saved(code, { vectors: { inputs: cube(12), validity: 'box' } });
+      expect(await failedCheckOf(file, 10)).to.equal('validity');
     });
 
   for (const [flaw, code] of Object.entries({
@@ -256,12 +267,15 @@ describe("a search of a rule's worst cases on points", () => {
     'copies a random point': '(points) => points[Math.floor(Math.random() * points.length)]',
   }))
     for (const model of ['sync-byzantine', 'async-byzantine'])
-      it(`refutes a rule that ${flaw} in ${model}`, async () => {
-        const { failure } = await searched(saved(code, { vectors: { model, validity: 'box' } }));
-        expect(failure).to.include({ check: 'validity' });
-      });
+      longIf(model.startsWith('async') !== flaw.includes('one node'))(
+        `refutes a rule that ${flaw} in ${model}`,
+        async () => {
+          const file = saved(code, { vectors: { model, validity: 'box' } });
+          expect(await failedCheckOf(file, 10)).to.equal('validity');
+        },
+      );
 
-  it("doesn't shrink to a size or to inputs that a claim wasn't made for", async () => {
+  long("doesn't shrink to a size or to inputs that a claim wasn't made for", async () => {
     const median = perCoordinate(
       'return (xs[(xs.length - 1) >> 1] + xs[xs.length >> 1]) / 2 + 0 * Math.log(xs[f]);',
     );
@@ -279,7 +293,7 @@ describe("a search of a rule's worst cases on points", () => {
   });
 
   for (const max of [1e-9, 1e12])
-    it(`finds the same kappa if the inputs go up to ${max}`, async () => {
+    long(`finds the same kappa if the inputs go up to ${max}`, async () => {
       const { failure, worstCases } = await searched(
         saved(TRIMMED, { rule: { kappa: 0.66 }, vectors: { inputs: cube(3, max) } }),
       );
@@ -290,7 +304,7 @@ describe("a search of a rule's worst cases on points", () => {
   it("doesn't mistake rounding for an escape from the hull", async () => {
     const inputs = { uniform: { dimension: 40, min: 1e6, max: 1e6 + 0.1 } };
     const vectors = { model: 'async-crash', inputs, validity: 'hull', stop: { after: 30 } };
-    expect((await searched(saved(MEAN, { vectors }), 20)).verdict).to.equal('pass');
+    expect((await searched(saved(MEAN, { vectors }), quickOrLong(5, 20))).verdict).to.equal('pass');
   });
 
   it('is inconclusive if it has too few seeds to reach a case that refutes a claim', async () => {
@@ -321,9 +335,10 @@ describe('a sweep of worst cases on points', () => {
   });
 
   it("gives the trimmed mean's kappa as f/(n - 2f), and the worst factor from its own case", async () => {
-    const sweep = { repeat: 1, 'nodes.count': [7, 13, 20] };
+    const counts = quickOrLong([7], [7, 13, 20]);
+    const sweep = { repeat: 1, 'nodes.count': counts };
     const cells = await swept(saved(TRIMMED, { faults: { worstCase: true }, sweep }));
-    for (const [i, n] of [7, 13, 20].entries()) {
+    for (const [i, n] of counts.entries()) {
       const { worstKappa, kappaBound } = cells[i];
       expect(worstKappa.mean).to.be.closeTo(2 / (n - 4), 1e-6);
       expect(kappaBound.mean).to.be.closeTo(2 / (n - 4), 1e-6);
@@ -332,7 +347,7 @@ describe('a sweep of worst cases on points', () => {
     expect([cells[0].leftBox.mean, cells[0].leftHull.mean]).to.deep.equal([0, 1]);
   });
 
-  it('includes the built-in rules', async () => {
+  long('includes the built-in rules', async () => {
     const vectors = { rule: 'coordinate-wise', inputs: cube(2), stop: undefined };
     const cells = await swept(
       saved('0', {

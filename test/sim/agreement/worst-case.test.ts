@@ -7,7 +7,8 @@ import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts
 import { configOf } from '../../../pkg/config/load.ts';
 import { worstProgress } from '../../../pkg/experiment/search/worst-progress.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
+import { failedCheckOf } from '../../support/experiments/search.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -37,7 +38,7 @@ describe("a built-in rule's worst case", () => {
     for (const rule of NOT_TIGHT.has(model) ? [] : rules.filter((name) => name !== 'median'))
       it(`attains the proven factor of ${rule} in ${model}`, async () => {
         for (const f of quickOrLong([1, 2], [1, 2, 3]))
-          for (const more of quickOrLong([1, 4], [1, 2, 3, 4, 7])) {
+          for (const more of quickOrLong([f === 1 ? 4 : 1], [1, 2, 3, 4, 7])) {
             const n = Math.max(2, ALGORITHMS[model].nodesPerFault('master')) * f + more;
             const { metrics, verdict } = await experimentUnderAttack({ model, rule, f }, n);
             expect(verdict).to.equal('pass');
@@ -54,12 +55,15 @@ describe("a built-in rule's worst case", () => {
       });
 
   for (const model of ['sync-byzantine', 'async-byzantine', 'async-witness'] as const)
-    it(`attains the proven factor in ${model} on too many nodes to try every split`, async () => {
-      for (const rule of ALGORITHMS[model].rules.filter((name) => name !== 'median')) {
-        const { metrics } = await experimentUnderAttack({ model, rule, f: 1 }, 26);
-        expect(metrics['worstFactor'], rule).to.be.closeTo(Number(metrics['provenFactor']), 1e-9);
-      }
-    });
+    longIf(model === 'async-witness')(
+      `attains the proven factor in ${model} on too many nodes to try every split`,
+      async () => {
+        for (const rule of ALGORITHMS[model].rules.filter((name) => name !== 'median')) {
+          const { metrics } = await experimentUnderAttack({ model, rule, f: 1 }, 26);
+          expect(metrics['worstFactor'], rule).to.be.closeTo(Number(metrics['provenFactor']), 1e-9);
+        }
+      },
+    );
 
   it('is found in sync-gradecast if only one honest node needs the high input', async () => {
     const { metrics } = await experimentUnderAttack(
@@ -106,7 +110,7 @@ describe("a custom rule's worst case", () => {
   it('is reported by a search, and reached again in either engine', async () => {
     const { worst, out } = await searched(withRule(MIDPOINT, {}), 5);
     expect(worst.factor).to.be.closeTo(1 / 2, 1e-9);
-    for (const engine of ['sim', 'tcp']) {
+    for (const engine of quickOrLong(['sim'], ['sim', 'tcp'])) {
       const { checks } = await json('run', join(out, 'worst.yaml'), '--engine', engine);
       expectMentions(JSON.stringify(checks), 'contraction factor of 0.5');
     }
@@ -119,19 +123,26 @@ describe("a custom rule's worst case", () => {
     ['sync-omission', {}],
     ['async-crash', {}],
     ['async-witness', {}],
-  ] as const)
-    it(`refutes a wrong claim in ${model} with ${JSON.stringify(faults)}, in a run that shows it`, async () => {
-      const [wrong, right] = ['49/100', '1/2'].map((factor) =>
-        withRule(MIDPOINT, { model }, { faults }, { factor }),
-      );
-      const { failure, out } = await searched(wrong!);
-      expect(failure).to.include({ check: 'contraction' });
-      const { checks } = await json('run', join(out, 'shrunk.yaml'));
-      expect(checks.find(({ name }: { name: string }) => name === 'contraction').detail).to.match(
-        /From round \d+ to/,
-      );
-      expect((await searched(right!, 20)).verdict).to.equal('pass');
+  ] as const) {
+    const claiming = (factor: string) => withRule(MIDPOINT, { model }, { faults }, { factor });
+    const where = `in ${model} with ${JSON.stringify(faults)}`;
+
+    it(`refutes a wrong claim ${where}`, async () => {
+      expect(await failedCheckOf(claiming('49/100'), 20)).to.equal('contraction');
     });
+
+    longIf(model !== 'sync-crash')(
+      `shrinks it to a run that shows it, and passes the right claim ${where}`,
+      async () => {
+        const { out } = await searched(claiming('49/100'));
+        const { checks } = await json('run', join(out, 'shrunk.yaml'));
+        expect(checks.find(({ name }: { name: string }) => name === 'contraction').detail).to.match(
+          /From round \d+ to/,
+        );
+        expect((await searched(claiming('1/2'), 20)).verdict).to.equal('pass');
+      },
+    );
+  }
 
   it('refutes a claim that only distinct inputs break, at the size that it was made for', async () => {
     const distinct =
@@ -154,8 +165,8 @@ describe("a custom rule's worst case", () => {
         const kept = heard.filter((x) => x >= low - 1.5 * (high - low) && x <= high + 1.5 * (high - low));
         return kept.reduce((a, b) => a + b) / kept.length;
       }`;
-      const { failure } = await searched(withRule(quartiles, { f }, { nodes: { count: n } }), 10);
-      expect(failure).to.include({ check: 'validity' });
+      const file = withRule(quartiles, { f }, { nodes: { count: n } });
+      expect(await failedCheckOf(file, 10)).to.equal('validity');
     });
 
   it('is reported in sync-omission if the file only has crashes', async () => {
@@ -192,7 +203,7 @@ const attacksOn = async (count: number): Promise<number> => {
 
 describe('a worst case on many nodes', () => {
   it('shows its progress, and tries a number of attacks that grows only linearly', async () => {
-    expect(await attacksOn(40)).to.be.below(1.5 * (await attacksOn(10)));
+    expect(await attacksOn(quickOrLong(28, 40))).to.be.below(1.5 * (await attacksOn(10)));
   });
 
   for (const [own, highs] of [

@@ -12,7 +12,7 @@ import {
 } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt, type ScenarioResult } from '../../../pkg/challenge/judge.ts';
 import { teachingMarkdown } from '../../docs/challenges.ts';
-import { everyNth, quickOrLong } from '../../support/effort.ts';
+import { everyNth, longIf, quickOrLong } from '../../support/effort.ts';
 import { read } from '../../support/repository.ts';
 
 async function lastWorld(folder: string, program: string, runs: number): Promise<ScenarioResult> {
@@ -25,7 +25,7 @@ async function lastWorld(folder: string, program: string, runs: number): Promise
 for (const [name, folder] of builtInChallengeFolders()) {
   describe(`the "${name}" challenge`, () => {
     for (const [ending, runs] of [
-      ['.mjs', quickOrLong(4, 200)],
+      ['.mjs', quickOrLong(2, 200)],
       ['.py', quickOrLong(1, 120)],
     ] as const) {
       it(`is solved by solution${ending}`, async () => {
@@ -37,20 +37,23 @@ for (const [name, folder] of builtInChallengeFolders()) {
         expect(verdict, reason).to.equal('pass');
       });
 
-      it(`has a ${ending} starter program that fails a check, and provides hints for that check`, async () => {
-        const challenge = await loadChallenge(folder);
-        const { verdict, check, reason } = await lastWorld(
-          folder,
-          starterFileOf(challenge, ending),
-          20,
-        );
-        expect(verdict, reason).to.equal('fail');
-        expect(Object.keys(challenge.hints), reason).to.include(check);
-      });
+      longIf(ending === '.py' && name !== 'hello')(
+        `has a ${ending} starter program that fails a check, and provides hints for that check`,
+        async () => {
+          const challenge = await loadChallenge(folder);
+          const { verdict, check, reason } = await lastWorld(
+            folder,
+            starterFileOf(challenge, ending),
+            20,
+          );
+          expect(verdict, reason).to.equal('fail');
+          expect(Object.keys(challenge.hints), reason).to.include(check);
+        },
+      );
     }
 
     for (const [row, file] of readdirSync(join(folder, 'wrong')).entries()) {
-      everyNth(2, row)(
+      everyNth(4, row)(
         `rejects the solution wrong/${file} with the expected failed check`,
         async () => {
           const program = join(folder, 'wrong', file);

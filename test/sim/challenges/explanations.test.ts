@@ -1,8 +1,9 @@
 /** Feedback on a wrong solution: the shrunk run must show the mistake, and the first hint must point to it. */
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { builtInChallengeFolders } from '../../../pkg/challenge/definition.ts';
+import { longIf } from '../../support/effort.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -29,14 +30,17 @@ describe('the explanation of a wrong solution', () => {
     ['rumor', 'asks-all', /gets \{want true\}.*sends \{text/, /already has it/],
     ['suspect', 'too-patient', /only after 1\d\d\d ms[^]*reports dead/, /too late/],
   ] as const) {
-    it(`shows the mistake and gives a relevant first hint for ${name}/${file}`, async () => {
-      const program = join(builtInChallengeFolders().get(name) ?? '', 'wrong', `${file}.mjs`);
-      const args = ['challenge', name, program, '--seed', '1'];
-      const { code, stdout } = await call('murmuration', args, { cwd: folder() });
-      const [story = '', first = ''] = stdout.split('Hint:');
-      expect(code, stdout).to.equal(1);
-      expect(story).to.match(shown).and.not.include('protocol.forMs');
-      expect(first.replaceAll('\n', ' ')).to.match(hint);
-    });
+    longIf(['counts-twice', 'divides-by-peers', 'too-early', 'sorts-as-text'].includes(file))(
+      `shows the mistake and gives a relevant first hint for ${name}/${file}`,
+      async () => {
+        const program = join(builtInChallengeFolders().get(name) ?? '', 'wrong', `${file}.mjs`);
+        const args = ['challenge', name, program, '--seed', '1'];
+        const { code, stdout } = await call('murmuration', args, { cwd: folder() });
+        const [story = '', first = ''] = stdout.split('Hint:');
+        expect(code, stdout).to.equal(1);
+        expect(story).to.match(shown).and.not.include('protocol.forMs');
+        expect(first.replaceAll('\n', ' ')).to.match(hint);
+      },
+    );
   }
 });

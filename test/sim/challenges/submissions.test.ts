@@ -11,6 +11,7 @@ import {
 import { summarizeFailure } from '../../../pkg/challenge/failure-summary.ts';
 import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
 import { itemAt } from '../../../pkg/core/item-at.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -32,7 +33,7 @@ describe('challenge grading', () => {
     ['rumor', 'rumor-once.mjs', 'fail', 'never retries'],
   ] as const) {
     it(`gives a "${verdict}" verdict to a solution that ${behavior} ("${name}" challenge)`, async () => {
-      for (const seed of [4711, 9000])
+      for (const seed of quickOrLong([4711], [4711, 9000]))
         expect(await submit(name, join(FOLDER, file), seed)).to.include({ verdict });
     });
   }

@@ -5,10 +5,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { builtInChallengeFolders, loadChallenge } from '../../../pkg/challenge/definition.ts';
 import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** A description of a mistake, followed by the text replacements that introduce it into the reference solution. */
@@ -75,7 +75,7 @@ for (const [name, source] of builtInChallengeFolders()) {
     const folder = temporaryFolders();
 
     for (const [what, ...edits] of MISTAKES[name]!) {
-      it(`fail a solution that ${what}`, async () => {
+      longIf(what.includes('gives up after 10 s'))(`fail a solution that ${what}`, async () => {
         let code = readFileSync(join(source, 'solution.mjs'), 'utf8');
         for (const [from, to] of edits) {
           expect(code.replace(from, to), String(from)).not.to.equal(code);

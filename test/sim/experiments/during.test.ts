@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random, pick } from '../../../pkg/core/random.ts';
 import { search, type During, type LabError, type RunOptions } from '../../../pkg/lab/index.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import {
   ENGINES,
   example,
@@ -97,31 +97,39 @@ describe('a simulated test', () => {
   }
 
   for (const [name, experiment] of Object.entries(EXPERIMENTS))
-    it(`repeats its trace from its seed and from its stored experiment, for ${name}`, async () => {
-      for (let seed = 1; seed <= quickOrLong(2, 20); seed++) {
-        const options = { seed, during: randomScenario(seed), set: { 'trace.level': 'full' } };
-        const { out, trace } = await traced(experiment, options);
-        expect(trace).to.include('"kind":"fault"');
-        expect((await traced(experiment, options)).trace === trace, `seed ${seed}`).to.equal(true);
-        const replay = await traced(join(out, 'config.yaml'), { seed });
-        expect(replay.trace === trace, `the replay of seed ${seed}`).to.equal(true);
-      }
-    });
+    longIf(name === 'Python')(
+      `repeats its trace from its seed and from its stored experiment, for ${name}`,
+      async () => {
+        for (let seed = 1; seed <= quickOrLong(1, 20); seed++) {
+          const options = { seed, during: randomScenario(seed), set: { 'trace.level': 'full' } };
+          const { out, trace } = await traced(experiment, options);
+          expect(trace).to.include('"kind":"fault"');
+          expect((await traced(experiment, options)).trace === trace, `seed ${seed}`).to.equal(
+            true,
+          );
+          const replay = await traced(join(out, 'config.yaml'), { seed });
+          expect(replay.trace === trace, `the replay of seed ${seed}`).to.equal(true);
+        }
+      },
+    );
 
   for (const engine of ENGINES)
-    it(`repeats and shrinks a fault that came after the nodes had finished (${engine})`, async () => {
-      const forgetful = five({ file: fixture('forgetful.mjs') }, { nodes: { count: 2 } });
-      const { verdict, config } = await runIn(engine)(forgetful, {
-        async during({ until, sleep, restart }) {
-          await until('decision', ({ n1, n2 }) => n1 && n2);
-          await sleep(200);
-          await restart('n2');
-        },
-      });
-      expect(verdict).to.equal('fail');
-      const { failure } = await search(config, { runs: 1, jobs: 1 });
-      expect(failure).to.include({ check: 'integrity' });
-    });
+    longIf(engine === 'tcp')(
+      `repeats and shrinks a fault that came after the nodes had finished (${engine})`,
+      async () => {
+        const forgetful = five({ file: fixture('forgetful.mjs') }, { nodes: { count: 2 } });
+        const { verdict, config } = await runIn(engine)(forgetful, {
+          async during({ until, sleep, restart }) {
+            await until('decision', ({ n1, n2 }) => n1 && n2);
+            await sleep(200);
+            await restart('n2');
+          },
+        });
+        expect(verdict).to.equal('fail');
+        const { failure } = await search(config, { runs: 1, jobs: 1 });
+        expect(failure).to.include({ check: 'integrity' });
+      },
+    );
 
   it('finds a forgotten vote in a loop over seeds, and passes without the bug', async () => {
     const seeds = Array.from({ length: 10 }, (_, i) => i + 151);

@@ -146,7 +146,7 @@ describe('the run() API in the simulator', () => {
     } as const;
     const signal = AbortSignal.timeout(1000);
     await rejection(run(experiment, { baseFolder, signal }));
-  }).timeout(60_000);
+  });
 
   it('writes a run folder to the path in the "out" option, and won\'t overwrite an existing folder', async () => {
     const out = join(folder(), 'kept');

@@ -12,6 +12,7 @@ import { recheckStored } from '../../../pkg/lab/stored/recheck.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { randomExperimentOfKind } from '../../support/experiments/drawn-experiments.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { AGREEMENT, configOf, GOSSIP, store } from '../../support/experiments/stored-runs.ts';
@@ -31,7 +32,7 @@ describe('a stored run', () => {
 
   for (const kind of KIND_NAMES) {
     it(`gives the same result when rechecked, and exports valid CSV, ShiViz, and trace event files (${kind})`, async () => {
-      for (const seed of [1, 2, 3]) {
+      for (const seed of quickOrLong([1], [1, 2, 3])) {
         const run = await store(randomExperimentOfKind(kind, seed), seed, folder());
         expect(JSON.parse(JSON.stringify(recheckStored(run)))).to.deep.equal(run.result);
         for (const file of exportTables(run)) expect(rowsIn(file), file).not.to.deep.equal([]);

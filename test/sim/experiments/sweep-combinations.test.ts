@@ -8,7 +8,7 @@ import { combinationText } from '../../../pkg/config/validate.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { type SweepCell, expandSweep } from '../../../pkg/lab/sweep/expand.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
 import { otherValues, settingsOf } from '../../support/experiments/schema-walk.ts';
 
@@ -42,18 +42,23 @@ const UNSWEEPABLE =
   /^(?:seed|name|sweep|trace|security|protocol\.resimulate|fromFiles|master\.(?:ip|port|joinMs)|network\.\w+BytesMax)/;
 
 describe("a sweep's combinations", () => {
-  for (const [name, base] of Object.entries(BASE_EXPERIMENTS)) {
-    it(`match the equivalent --set overrides for every sweepable setting (${name})`, () => {
-      const random = Random.fromSeed(92).fork(name);
-      for (const setting of settingsOf(load(base)).filter(({ path }) => !UNSWEEPABLE.test(path))) {
-        const values = [
-          setting.value ?? null,
-          null,
-          ...random.shuffle([...otherValues(setting)]).slice(0, quickOrLong(1, 2)),
-        ];
-        expect(compareCombinations(base, { [setting.path]: values })).to.be.above(0);
-      }
-    });
+  for (const [row, [name, base]] of Object.entries(BASE_EXPERIMENTS).entries()) {
+    everyNth(5, row)(
+      `match the equivalent --set overrides for every sweepable setting (${name})`,
+      () => {
+        const random = Random.fromSeed(92).fork(name);
+        for (const setting of settingsOf(load(base)).filter(
+          ({ path }) => !UNSWEEPABLE.test(path),
+        )) {
+          const values = [
+            setting.value ?? null,
+            null,
+            ...random.shuffle([...otherValues(setting)]).slice(0, quickOrLong(1, 2)),
+          ];
+          expect(compareCombinations(base, { [setting.path]: values })).to.be.above(0);
+        }
+      },
+    );
   }
 
   const listed = { experiment: 'agreement', nodes: { inputs: [0, 1, 2, 3] }, agreement: { f: 1 } };

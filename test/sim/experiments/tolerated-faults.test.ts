@@ -58,7 +58,7 @@ describe('a tolerated fault', () => {
           expect(replay.records.slice(1)).to.deep.equal(records.slice(1));
         }
         expect(tested).to.be.above(SEEDS / 5);
-      }).timeout(300_000);
+      });
     }
   }
 });

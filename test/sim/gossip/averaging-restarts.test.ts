@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, type RunOptions } from '../../../pkg/lab/index.ts';
 import { expectPass } from '../../support/experiments/during.ts';
+import { longIf } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const average = (fields: object, options: RunOptions = {}) =>
@@ -62,18 +63,23 @@ describe('averaging with a late restart', () => {
 describe('the variance by cycle under churn', () => {
   for (const protocol of ['pairwise', 'push-pull'])
     for (const awayMs of [1, 200])
-      it(`is within 2% of a replay of the same messages (${protocol}, away for ${awayMs} ms)`, async () => {
-        const fields = {
-          measures: join(REPO_ROOT, 'test/fixtures/restarts/replayed-variance.mjs'),
-          nodes: { count: 25, inputs: { uniform: { min: -0.5, max: 0.5 } } },
-          averaging: { protocol, stop: { after: 40 } },
-          network: { latencyMs: 0 },
-          trace: { level: 'full' },
-          faults: { random: { churn: { stayMs: 400, awayMs }, forMs: 4000 } },
-        };
-        const results = await Promise.all([1, 2, 3, 4, 5].map((seed) => average(fields, { seed })));
-        const total = (name: string) =>
-          results.reduce((sum, { measures }) => sum + Number(measures[name]), 0);
-        expect(total('reported') / total('replayed')).to.be.closeTo(1, 0.02);
-      });
+      longIf((protocol === 'pairwise') === (awayMs === 1))(
+        `is within 2% of a replay of the same messages (${protocol}, away for ${awayMs} ms)`,
+        async () => {
+          const fields = {
+            measures: join(REPO_ROOT, 'test/fixtures/restarts/replayed-variance.mjs'),
+            nodes: { count: 25, inputs: { uniform: { min: -0.5, max: 0.5 } } },
+            averaging: { protocol, stop: { after: 40 } },
+            network: { latencyMs: 0 },
+            trace: { level: 'full' },
+            faults: { random: { churn: { stayMs: 400, awayMs }, forMs: 4000 } },
+          };
+          const results = await Promise.all(
+            [1, 2, 3, 4, 5].map((seed) => average(fields, { seed })),
+          );
+          const total = (name: string) =>
+            results.reduce((sum, { measures }) => sum + Number(measures[name]), 0);
+          expect(total('reported') / total('replayed')).to.be.closeTo(1, 0.02);
+        },
+      );
 });

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { Random, pick } from '../../../pkg/core/random.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 
 const CUT = { schedule: [{ fault: 'cut', edges: ['n4 <> n5'], atMs: 0 }] };
 
@@ -36,21 +36,30 @@ describe('a run that records only totals', () => {
       ),
     ),
   ];
-  for (const setting of settings) {
+  for (const [row, setting] of settings.entries()) {
     const gossip = {
       ...setting,
       ...pick([{}, {}, { topology: 'grid' }], random),
       messages: { count: 1 },
     };
     const network = pick([{}, {}, { loss: 0.2 }, { delayMs: { min: 1, max: 10 } }], random);
-    it(`matches the coverage of a fully traced run: ${JSON.stringify({ ...gossip, ...network })}`, async () => {
-      const fields = { experiment: 'gossip', engine: 'sim', nodes: { count: 25 }, gossip, network };
-      const [[full, a], [counted, b]] = [
-        await coverageAt(fields, 'facts'),
-        await coverageAt(fields, 'sums'),
-      ];
-      expect(counted).to.be.closeTo(full, 4 * Math.sqrt(a + b) + 0.005);
-    });
+    everyNth(3, row)(
+      `matches the coverage of a fully traced run: ${JSON.stringify({ ...gossip, ...network })}`,
+      async () => {
+        const fields = {
+          experiment: 'gossip',
+          engine: 'sim',
+          nodes: { count: 25 },
+          gossip,
+          network,
+        };
+        const [[full, a], [counted, b]] = [
+          await coverageAt(fields, 'facts'),
+          await coverageAt(fields, 'sums'),
+        ];
+        expect(counted).to.be.closeTo(full, 4 * Math.sqrt(a + b) + 0.005);
+      },
+    );
   }
 
   for (const [name, runs, fields] of [

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { checkVerdictText } from '../../support/experiments/own-protocol.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const fileOf = (name: string) => join(REPO_ROOT, `test/fixtures/averaging/${name}.yaml`);
@@ -79,6 +80,8 @@ describe('a custom averaging protocol', () => {
         averaging: { protocol },
         ...faults,
       } as const;
-      expect((await search(experiment, { seed: 1, runs: 60, jobs: 1 })).verdict).to.equal('pass');
+      expect(
+        (await search(experiment, { seed: 1, runs: quickOrLong(10, 60), jobs: 1 })).verdict,
+      ).to.equal('pass');
     });
 });

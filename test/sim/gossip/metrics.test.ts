@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
-import { everyNth } from '../../support/effort.ts';
+import { everyNth, longIf } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const N = 30;
@@ -99,7 +99,7 @@ describe('equivalent rumor experiments', () => {
 
   for (const [row, mode] of ['push', 'pull', 'push-pull'].entries()) {
     for (const [column, stop] of ['never', { counter: 2 }, { coin: 3 }, { heard: 4 }].entries()) {
-      everyNth(3, row + column)(
+      everyNth(5, 4 * row + column)(
         `have the same mean metrics: ${mode}, ${JSON.stringify(stop)}`,
         async () => {
           const samples = [];
@@ -124,27 +124,33 @@ describe('equivalent rumor experiments', () => {
       );
     }
 
-    it(`have exactly the same metrics when they differ only in duration: ${mode}`, async () => {
-      for (const roundsMax of [30, 1000]) {
-        for (const seed of SEEDS.slice(0, 10)) {
-          const gossip = { mode, roundsMax };
-          const short = await rumorsOf(gossip, {}, seed);
-          const long = await rumorsOf(gossip, { forMs: 9000 }, seed);
-          for (const metric of METRICS)
-            expect(short[metric], `${metric}, seed ${seed}`).to.equal(long[metric]);
+    longIf(mode !== 'push')(
+      `have exactly the same metrics when they differ only in duration: ${mode}`,
+      async () => {
+        for (const roundsMax of [30, 1000]) {
+          for (const seed of SEEDS.slice(0, 10)) {
+            const gossip = { mode, roundsMax };
+            const short = await rumorsOf(gossip, {}, seed);
+            const long = await rumorsOf(gossip, { forMs: 9000 }, seed);
+            for (const metric of METRICS)
+              expect(short[metric], `${metric}, seed ${seed}`).to.equal(long[metric]);
+          }
         }
-      }
-    });
+      },
+    );
 
-    it(`have the same cost per rumor with one rumor as with several: ${mode}`, async () => {
-      const [alone, among] = [[] as number[], [] as number[]];
-      for (const seed of SEEDS) {
-        alone.push((await rumorsOf({ mode }, {}, seed)).payloadsUntilAllKnew ?? NaN);
-        const messages = { count: 3, perSecond: 2 };
-        among.push((await rumorsOf({ mode, messages }, {}, seed)).payloadsUntilAllKnew ?? NaN);
-      }
-      expectSameMean(among, alone, 'copies until everyone knew');
-    });
+    longIf(mode !== 'push')(
+      `have the same cost per rumor with one rumor as with several: ${mode}`,
+      async () => {
+        const [alone, among] = [[] as number[], [] as number[]];
+        for (const seed of SEEDS) {
+          alone.push((await rumorsOf({ mode }, {}, seed)).payloadsUntilAllKnew ?? NaN);
+          const messages = { count: 3, perSecond: 2 };
+          among.push((await rumorsOf({ mode, messages }, {}, seed)).payloadsUntilAllKnew ?? NaN);
+        }
+        expectSameMean(among, alone, 'copies until everyone knew');
+      },
+    );
   }
 });
 

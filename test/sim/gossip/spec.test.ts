@@ -4,6 +4,7 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import { longIf } from '../../support/effort.ts';
 import { groupOf, services, type Member } from '../../support/services/cluster.ts';
 import { SimulatedCluster, memberOf } from '../../support/services/simulated.ts';
 
@@ -16,7 +17,7 @@ describe('infect-and-die gossip', () => {
     [20, 3],
     [20, 5],
   ] as const) {
-    it(`reaches the predicted coverage with ${n} nodes and a fan-out of ${k}`, () => {
+    longIf(k === 5)(`reaches the predicted coverage with ${n} nodes and a fan-out of ${k}`, () => {
       const heard = Array.from({ length: TRIALS }, () => 1);
       const { sim } = new SimulatedCluster({ seed: 7 * n + k });
       const members: Member[] = Array.from({ length: n }, () =>

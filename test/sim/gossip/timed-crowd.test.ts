@@ -12,7 +12,7 @@ import { gossipView } from '../../../pkg/kinds/gossip/view/view.ts';
 import type { GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -76,34 +76,37 @@ describe('a large-scale simulation with message delays or a custom protocol', ()
       { delayMs: { min: 1, max: 20 } },
     ],
   ] as const) {
-    it(`matches the metrics of fully traced runs: ${name}`, async () => {
-      const gossip = gossipOf();
-      const samples = [];
-      for (const level of ['facts', 'sums']) {
-        const config = largeScaleOf(gossip, { nodes: { count: 100 }, network, trace: { level } });
-        const runs = [];
-        for (let seed = 1; seed <= quickOrLong(30, 300); seed++) {
-          const trial = await simRunner(true)(config, seed);
-          expect(trial.judgement.verdict, `${level}, seed ${seed}`).to.equal('pass');
-          runs.push(measure(trial).measured);
+    longIf(/flooding|push/.test(name))(
+      `matches the metrics of fully traced runs: ${name}`,
+      async () => {
+        const gossip = gossipOf();
+        const samples = [];
+        for (const level of ['facts', 'sums']) {
+          const config = largeScaleOf(gossip, { nodes: { count: 100 }, network, trace: { level } });
+          const runs = [];
+          for (let seed = 1; seed <= quickOrLong(30, 300); seed++) {
+            const trial = await simRunner(true)(config, seed);
+            expect(trial.judgement.verdict, `${level}, seed ${seed}`).to.equal('pass');
+            runs.push(measure(trial).measured);
+          }
+          samples.push(runs);
         }
-        samples.push(runs);
-      }
-      for (const metric of [
-        'coverage',
-        'sent',
-        name.startsWith('push-pull') ? 'rounds' : 'lastDeliveryMs',
-      ]) {
-        // A rumor has no delivery time if every message from its origin was lost.
-        const [full = [], sums = []] = samples.map((runs) =>
-          runs
-            .filter((run) => metric !== 'lastDeliveryMs' || run['payloadsPerDelivery'] !== null)
-            .map((run) => run[metric] ?? NaN),
-        );
-        const standardError = Math.sqrt(varianceOfMean(full) + varianceOfMean(sums));
-        expect(meanOf(sums), metric).to.be.closeTo(meanOf(full), 3.5 * standardError + 1e-9);
-      }
-    });
+        for (const metric of [
+          'coverage',
+          'sent',
+          name.startsWith('push-pull') ? 'rounds' : 'lastDeliveryMs',
+        ]) {
+          // A rumor has no delivery time if every message from its origin was lost.
+          const [full = [], sums = []] = samples.map((runs) =>
+            runs
+              .filter((run) => metric !== 'lastDeliveryMs' || run['payloadsPerDelivery'] !== null)
+              .map((run) => run[metric] ?? NaN),
+          );
+          const standardError = Math.sqrt(varianceOfMean(full) + varianceOfMean(sums));
+          expect(meanOf(sums), metric).to.be.closeTo(meanOf(full), 3.5 * standardError + 1e-9);
+        }
+      },
+    );
   }
 
   it('fails the coverage check if infect-and-die uses a fan-out one above or below the planned value', async () => {

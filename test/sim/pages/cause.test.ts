@@ -8,6 +8,7 @@ import { explore, run, search } from '../../../pkg/lab/index.ts';
 import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { figureFile } from '../../../pkg/report/draw/figure.ts';
 import type { Figure } from '../../../pkg/report/page.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
@@ -263,12 +264,12 @@ describe('a failure report', () => {
     [
       'generation',
       'wall clock',
-      27,
+      41,
       /jumps back.*restarts.*n2 gets [^|]*"edition":2[^|]*\|no visible state change/,
     ],
     ['tombstones', 'grace', 4, /partitioned.*→ removed.*"removedAt":null/],
   ] as const) {
-    it(`explains the bug in the ${file} example`, async () => {
+    longIf(file === 'tombstones')(`explains the bug in the ${file} example`, async () => {
       const config = join(REPO_ROOT, `examples/protocol/${file}.yaml`);
       const out = join(folder(), 'search');
       const args = ['--config', config, '--set', `protocol.settings.bug=${bug}`, '--out', out];

@@ -25,7 +25,7 @@ describe("a custom protocol's checking code", () => {
   }
 
   const refusalOfSearch = (part: string): Promise<string> =>
-    search(experiment(part), { runs: 2, seed: 1 }).then(() => 'nothing', errorText);
+    search(experiment(part), { runs: 2, seed: 1, jobs: 1 }).then(() => 'nothing', errorText);
 
   it('aborts simulation testing and reports the source line when a "sometimes" condition throws', async () => {
     const refusal = await refusalOfSearch('sometimes: { elected: (run) => run.no.leader }');

@@ -50,7 +50,7 @@ describe('a Python protocol', () => {
       'class P(Node):\n  def start(self, saved):\n    while self.input > 0: pass\nrun(P)',
     );
     const usual = { ...userCodeTimeouts };
-    Object.assign(userCodeTimeouts, { tracebackMs: Infinity, load: Infinity });
+    Object.assign(userCodeTimeouts, { answerMs: 2500, tracebackMs: Infinity, load: Infinity });
     try {
       expectMentions((await run(experiment)).summary ?? '', 'p.py:4');
       userCodeTimeouts.answerMs = Infinity;

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, type Result } from '../../../pkg/lab/index.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
+import { longIf } from '../../support/effort.ts';
 
 const INPUTS = [
   true,
@@ -27,7 +28,7 @@ describe('plain data', () => {
   const DECIDES_INPUT = 'export default { start: (node) => node.decide(node.input) };';
 
   for (const engine of ['sim', 'tcp'] as const) {
-    it(`is accepted as node input (${engine})`, async () => {
+    longIf(engine === 'tcp')(`is accepted as node input (${engine})`, async () => {
       for (const nodes of [{ inputs: INPUTS }, INPUTS.map((input) => ({ input }))]) {
         const result = await run(experimentWith(DECIDES_INPUT, { nodes }), { engine });
         expect(decisionsOf(result)).to.deep.equal(INPUTS);

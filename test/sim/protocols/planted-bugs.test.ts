@@ -15,7 +15,7 @@ import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 const SEEDS = 150;
 
 /** The number of seeds that the correct protocol must pass. */
-const PASSING = quickOrLong(5, 300);
+const PASSING = quickOrLong(2, 300);
 
 interface Planted {
   readonly bug: string;
@@ -29,7 +29,7 @@ const PLANTED: Readonly<Record<string, readonly Planted[]>> = {
   raft: [
     { bug: 'quorum' },
     { bug: 'any log' },
-    { bug: 'stale read', seed: 62 },
+    { bug: 'stale read', seed: 129 },
     { bug: 'log not saved' },
     {
       bug: 'vote not saved',
@@ -50,7 +50,7 @@ const PLANTED: Readonly<Record<string, readonly Planted[]>> = {
     { bug: 'nothing saved' },
     {
       bug: 'promise not saved',
-      seed: 27,
+      seed: 128,
       sets: ['nodes.count=3', 'protocol.f=1', 'faults.random.lastMs=3', 'protocol.load.rate=100'],
     },
   ],

@@ -5,6 +5,7 @@ import { describe, it } from 'mocha';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
 import { readReport } from '../../../pkg/lab/report/report-file.ts';
 import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
+import { quickOrLong } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -31,6 +32,7 @@ const COUNTING = {
 } as const;
 
 const OPTIONS = { seed: 1, runs: 100, jobs: 1 };
+const PASSING = { ...OPTIONS, runs: quickOrLong(20, 100) };
 
 describe('a Byzantine node that repeats its messages', () => {
   const [inline, folder] = [inlineProtocols(), temporaryFolders()];
@@ -46,13 +48,13 @@ describe('a Byzantine node that repeats its messages', () => {
 
     it(`doesn't break ${check} if the protocol counts senders`, async () => {
       const set = { 'protocol.settings.bug': false };
-      expect(await search(experiment, { ...OPTIONS, set })).to.include({ verdict: 'pass' });
+      expect(await search(experiment, { ...PASSING, set })).to.include({ verdict: 'pass' });
     });
   }
 
   it('is left out if the experiment names a strategy or turns repeats off', async () => {
     for (const set of [{ 'faults.liars.strategy': 'alter' }, { 'faults.liars.repeat': false }])
-      expect(await search(COUNTING.validity, { ...OPTIONS, set })).to.include({ verdict: 'pass' });
+      expect(await search(COUNTING.validity, { ...PASSING, set })).to.include({ verdict: 'pass' });
   });
 
   const withLiar = (code: string, liars: object, protocol: object = {}) =>

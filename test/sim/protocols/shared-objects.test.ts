@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
+import { long, longIf } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { expectMentions } from '../../support/facts.ts';
@@ -122,16 +123,19 @@ describe('a state with a DAG', () => {
       ['Python objects', python('SimpleNamespace')],
       ['Python dicts', python('dict', '{"whole": whole}')],
     ] as const) {
-      it(`stays small, and is whole for checks and until: ${name} (${engine}) @slow`, async () => {
-        const result = await run(experimentOf(source), {
-          engine,
-          during: async ({ until }) => {
-            await until('state', ({ n1 }) => depthOf(Object(n1).top) === ROUNDS);
-          },
-        });
-        expect(result.checks.filter(({ verdict }) => verdict !== 'pass')).to.deep.equal([]);
-        expect(JSON.stringify(result).length).to.be.below(300_000);
-      });
+      longIf(engine === 'tcp' && name.startsWith('Python'))(
+        `stays small, and is whole for checks and until: ${name} (${engine}) @slow`,
+        async () => {
+          const result = await run(experimentOf(source), {
+            engine,
+            during: async ({ until }) => {
+              await until('state', ({ n1 }) => depthOf(Object(n1).top) === ROUNDS);
+            },
+          });
+          expect(result.checks.filter(({ verdict }) => verdict !== 'pass')).to.deep.equal([]);
+          expect(JSON.stringify(result).length).to.be.below(300_000);
+        },
+      );
     }
   }
 
@@ -168,23 +172,26 @@ run(Chain)`,
       ['unshift', 'sim'],
       ['unshift', 'tcp'],
     ] as const) {
-      it(`follows parent and child pointers in a long ${language} chain (${add}, ${engine}) @slow`, async () => {
-        const experiment = experimentOf(sourceOf(add), { forMs: 500 });
-        writeFileSync(
-          experiment.protocol.checks,
-          `export default { checks: { whole: ({ nodes }) => (${String(isWholeChain)})(nodes[0].state) } };`,
-        );
-        const result = await run(experiment, {
-          engine,
-          during: async ({ until }) => {
-            await until('state', ({ n1 }) => isWholeChain(Object(n1)));
-          },
-        });
-        expect(
-          result.checks.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name),
-        ).to.include('whole');
-        expect(JSON.stringify(result).length).to.be.below(100_000);
-      });
+      longIf(engine === 'tcp')(
+        `follows parent and child pointers in a long ${language} chain (${add}, ${engine}) @slow`,
+        async () => {
+          const experiment = experimentOf(sourceOf(add), { forMs: 500 });
+          writeFileSync(
+            experiment.protocol.checks,
+            `export default { checks: { whole: ({ nodes }) => (${String(isWholeChain)})(nodes[0].state) } };`,
+          );
+          const result = await run(experiment, {
+            engine,
+            during: async ({ until }) => {
+              await until('state', ({ n1 }) => isWholeChain(Object(n1)));
+            },
+          });
+          expect(
+            result.checks.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name),
+          ).to.include('whole');
+          expect(JSON.stringify(result).length).to.be.below(100_000);
+        },
+      );
     }
   }
 
@@ -253,16 +260,19 @@ run(Chain)`,
     ['saves in Python', starting('self.save(dag(60))')],
     ['decides in Python', starting('self.decide(dag(60))')],
   ] as const)
-    it(`names the cause if JSON can't hold what a node ${name} @slow`, async () => {
-      const { checks } = await run(experimentOf(source), { engine: 'sim' });
-      expectMentions(
-        checks.find((each) => each.name === 'no-errors')?.detail ?? '',
-        'shared',
-        'IDs',
-      );
-    });
+    longIf(name === 'decides in Python')(
+      `names the cause if JSON can't hold what a node ${name} @slow`,
+      async () => {
+        const { checks } = await run(experimentOf(source), { engine: 'sim' });
+        expectMentions(
+          checks.find((each) => each.name === 'no-errors')?.detail ?? '',
+          'shared',
+          'IDs',
+        );
+      },
+    );
 
-  it('still saves and decides a Python matrix whose rows are one list @slow', async () => {
+  long('still saves and decides a Python matrix whose rows are one list @slow', async () => {
     const source = starting('rows = [[0] * 1500] * 1500; self.save(rows); self.decide(rows)');
     const verdicts = await verdictsOf(experimentOf(source), 'any: () => true');
     expect(verdicts).to.include({ 'no-errors': 'pass' });

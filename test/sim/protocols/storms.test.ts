@@ -52,14 +52,17 @@ describe('a message storm', () => {
     expect(String(gaps)).to.include('protocol.sendsMax');
   });
 
-  it('ends at once if thousands of nodes start with a broadcast, but not if a few do', async () => {
+  it('ends at once if thousands of nodes start with a broadcast', async () => {
     const { verdict, cause, traffic } = await run(crowd('true'));
     expect([verdict, traffic.sent]).to.deep.equal(['unknown', 32 * 2499]);
     expect(cause).to.include('a few peers').and.include('protocol.sendsMax');
+  });
+
+  it("isn't expected if only a few of them do", async () => {
     expect((await run(crowd("node.id.endsWith('00')"))).verdict).to.equal('pass');
   });
 
-  it('ends sooner if its messages are large', async () => {
+  long('ends sooner if its messages are large', async () => {
     const { verdict, traffic } = await run(
       experimentWith(`start: (node) => node.broadcast('x'.repeat(100_000)),
         message: (node, text) => node.peers.forEach((peer) => node.send(peer, peer + text.slice(2)))`),

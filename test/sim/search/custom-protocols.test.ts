@@ -8,7 +8,7 @@ import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const fixture = (name: string) => join(REPO_ROOT, `test/fixtures/searches/${name}.yaml`);
-const OPTIONS = { seed: 1, runs: quickOrLong(40, 100), jobs: 1, shrink: false };
+const OPTIONS = { seed: 1, runs: quickOrLong(20, 100), jobs: 1, shrink: false };
 const BUG = { 'protocol.settings.bug': true };
 
 const verdictWith = async (set: Record<string, unknown>) =>

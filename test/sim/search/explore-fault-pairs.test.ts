@@ -4,11 +4,11 @@
  */
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { pick, Random } from '../../../pkg/core/random.ts';
 import { explore, run } from '../../../pkg/lab/index.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 import { viewsDuring } from '../../support/experiments/checked-views.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
@@ -67,36 +67,40 @@ function exploredViews(faults: string[], settings: object) {
   );
 }
 
-describe('the model checker with two kinds of faults', function () {
-  this.timeout(quickOrLong(300_000, 1_800_000));
+describe('the model checker with two kinds of faults', () => {
+  for (const [row, faults] of PAIRS.entries()) {
+    const protocols = quickOrLong(faults.join() === 'twins,restart' ? 10 : 1, 40);
 
-  for (const faults of PAIRS) {
-    const protocols = quickOrLong(faults.join() === 'twins,restart' ? 30 : 1, 40);
+    everyNth(faults.join() === 'twins,restart' ? 1 : 2, row)(
+      `covers every state that the simulator reaches, with ${faults.join(' and ')}`,
+      async () => {
+        for (let seed = 1; seed <= protocols; seed++) {
+          const random = Random.fromSeed(seed);
+          const simulated = await viewsDuring(async () => {
+            for (let i = 1; i <= 12; i++) {
+              const strategy = pick(['twins', { file: 'delays.mjs' }], random);
+              await run(experiment(faults, { seed }, random, strategy), { seed: i });
+            }
+          });
+          expect(simulated.size).to.be.above(1);
+          expect([...(await exploredViews(faults, { seed }))], `seed ${seed}`).to.include.members([
+            ...simulated,
+          ]);
+        }
+      },
+    );
 
-    it(`covers every state that the simulator reaches, with ${faults.join(' and ')}`, async () => {
-      for (let seed = 1; seed <= protocols; seed++) {
-        const random = Random.fromSeed(seed);
-        const simulated = await viewsDuring(async () => {
-          for (let i = 1; i <= 12; i++) {
-            const strategy = pick(['twins', { file: 'delays.mjs' }], random);
-            await run(experiment(faults, { seed }, random, strategy), { seed: i });
-          }
-        });
-        expect(simulated.size).to.be.above(1);
-        expect([...(await exploredViews(faults, { seed }))], `seed ${seed}`).to.include.members([
-          ...simulated,
-        ]);
-      }
-    });
-
-    it(`finds nothing new if a Byzantine node first sends from a timer, with ${faults.join(' and ')}`, async () => {
-      for (let seed = 1; seed <= protocols; seed++) {
-        const all = [...faults, 'twins'];
-        const late = await exploredViews(all, { seed, waits: 'n1' });
-        expect([...(await exploredViews(all, { seed }))], `seed ${seed}`).to.include.members([
-          ...late,
-        ]);
-      }
-    });
+    everyNth(3, row + 2)(
+      `finds nothing new if a Byzantine node first sends from a timer, with ${faults.join(' and ')}`,
+      async () => {
+        for (let seed = 1; seed <= protocols; seed++) {
+          const all = [...faults, 'twins'];
+          const late = await exploredViews(all, { seed, waits: 'n1' });
+          expect([...(await exploredViews(all, { seed }))], `seed ${seed}`).to.include.members([
+            ...late,
+          ]);
+        }
+      },
+    );
   }
 });

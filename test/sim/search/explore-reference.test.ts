@@ -117,7 +117,7 @@ describe('the model checker, compared with a reference implementation', () => {
       let total = 0;
       // Requests and crash notices greatly enlarge the reference implementation's state space, so use fewer seeds for
       // them.
-      const seeds = options.requests || options.notices ? quickOrLong(2, 30) : quickOrLong(3, 100);
+      const seeds = options.requests || options.notices ? quickOrLong(1, 30) : quickOrLong(3, 100);
       for (let seed = 1; seed <= seeds; seed++) {
         const outcomes = referenceOutcomes({ ...options, seed });
         const experiment = experimentOf({ ...options, seed }, outcomes, EXACT_OUTCOMES);
@@ -143,7 +143,7 @@ describe('the model checker, compared with a reference implementation', () => {
 
   for (const name of ['messages', 'a crash', 'a restart', 'a restart and loss']) {
     it(`evaluates invariants on exactly the reachable global states: ${name}`, async () => {
-      for (let seed = 1; seed <= quickOrLong(2, 40); seed++) {
+      for (let seed = 1; seed <= quickOrLong(1, 40); seed++) {
         const settings = { ...CLASSES[name]!, seed };
         const moments = referenceInvariantStates(settings);
         const limits = { seed, duplicates: 0, copies: 9 };

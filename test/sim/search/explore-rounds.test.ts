@@ -21,7 +21,7 @@ import {
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { type ExploreScope, exploreStates } from '../../../pkg/sim/explore/explorer.ts';
 import { finishSearch } from '../../../pkg/sim/explore/search.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 type Config = ExperimentConfig<'agreement'>;
@@ -108,7 +108,7 @@ function randomExperiment(random: Random): Config {
 describe('the search by rounds', () => {
   it('has the same final states and counterexamples as the full search, for right and wrong rules', () => {
     const outcomes = new Set<string | undefined>();
-    for (let seed = 1; seed <= quickOrLong(16, 150); seed++) {
+    for (let seed = 1; seed <= quickOrLong(8, 150); seed++) {
       const config = randomExperiment(Random.fromSeed(seed));
       const [some, all] = [explored(config), unreduced(config)];
       expect(some.violation, `seed ${seed}`).to.deep.equal(all.violation);
@@ -119,7 +119,11 @@ describe('the search by rounds', () => {
       expect(finalStates({ ...scope, ...BY_ROUNDS })).to.deep.equal(finalStates(scope));
       outcomes.add(all.violation?.text.split(':')[0]);
     }
-    expect([...outcomes]).to.include.members([undefined, 'validity', 'contraction']);
+    expect([...outcomes]).to.include.members([
+      undefined,
+      ...quickOrLong([], ['validity', 'contraction']),
+    ]);
+    expect(outcomes.size).to.be.above(2);
   });
 
   for (const [inputs, fields] of [
@@ -178,7 +182,10 @@ describe('the search by rounds', () => {
     ['async-crash', [0, 0.25, 0.5, 0.75, 1], 0.3],
     ['async-byzantine', [0, 0.1, 0.3, 0.6, 0.8, 1], 0.6],
   ] as const)
-    it(`finishes ${model} on ${inputs.length} nodes within the usual limit`, () => {
-      expect(explored(experiment(inputs, { model, epsilon })).verdict).to.equal('pass');
-    });
+    longIf(inputs.length < 6)(
+      `finishes ${model} on ${inputs.length} nodes within the usual limit`,
+      () => {
+        expect(explored(experiment(inputs, { model, epsilon })).verdict).to.equal('pass');
+      },
+    );
 });

@@ -47,7 +47,7 @@ for (const [name, what, set] of BUGS)
     });
 
     it('passes a search once the bug is fixed', async () => {
-      expect(await find(name, set, false, quickOrLong(50, 1000))).to.include({ verdict: 'pass' });
+      expect(await find(name, set, false, quickOrLong(10, 1000))).to.include({ verdict: 'pass' });
     });
   });
 

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { protocolExperiments } from '../../support/experiments/protocol-files.ts';
+import { longIf } from '../../support/effort.ts';
 
 describe('shrinking the cluster', () => {
   const { experimentWith, javascript, python } = protocolExperiments();
@@ -27,7 +28,7 @@ describe('shrinking the cluster', () => {
       expect(ids).to.include(id).and.have.length.below(5);
     });
 
-    it(`keeps ${id} if Python code names it`, async () => {
+    longIf(id === 'n1')(`keeps ${id} if Python code names it`, async () => {
       const code = `INITIATOR = "${id}"\nrun(Node, checks={"never": lambda run: False})`;
       expect(await shrunkIds(python(code, nodes)))
         .to.include(id)

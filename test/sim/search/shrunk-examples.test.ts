@@ -47,12 +47,11 @@ async function shrunkCase(path: string, bug: string) {
   throw new Error("The search didn't find the bug");
 }
 
-describe('shrunk test cases for the example protocols', function () {
-  this.timeout(300_000);
-
+describe('shrunk test cases for the example protocols', () => {
   for (const [path, bugs] of Object.entries(BUGS)) {
     for (const bug of quickOrLong(bugs.slice(0, 1), bugs)) {
-      longIf(path.endsWith('raft'))(
+      // By default, other tests search for the other bugs.
+      longIf(!/offers|bracha/.test(path))(
         `no longer fail once the "${bug}" bug in ${basename(path)} is fixed`,
         async () => {
           const config = await shrunkCase(path, bug);

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { runGroupConvergenceScenario } from '../../support/services/agreement.ts';
 import {
   awaitResponse,
@@ -76,7 +76,7 @@ describe('replicated group state in the simulator', () => {
     ['after thousands of service removals', 4200, 1],
     ["when the services don't fit in one message", 0, 100_000],
   ] as const) {
-    it(`reaches a node spawned by another program ${what}`, async () => {
+    longIf(jobs > 0)(`reaches a node spawned by another program ${what}`, async () => {
       const cluster = new SimulatedCluster({ membership: true });
       const [program] = await crew(cluster, 1);
       const { routes } = services(program, 'crew');

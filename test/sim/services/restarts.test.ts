@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorCode } from '../../../pkg/core/errors.ts';
 import { pick } from '../../../pkg/core/random.ts';
-import { forSeeds, quickOrLong } from '../../support/effort.ts';
+import { forSeeds, longIf, quickOrLong } from '../../support/effort.ts';
 import { groupOf, type Member } from '../../support/services/cluster.ts';
 import { SimCluster } from '../../support/services/sim-cluster.ts';
 import { memberOf } from '../../support/services/simulated.ts';
@@ -95,38 +95,41 @@ describe('a process that replaces another at the same address', () => {
     ['after it was declared dead', 20_000],
     ['after its tombstone has expired', 1_500_000],
   ] as const) {
-    it(`rejoins its groups and recovers their services ${when}, even if its clock went backward`, () => {
-      forSeeds(downMs > 60_000 ? quickOrLong(1, 30) : 30, (seed, random) => {
-        let clockMs = DAY_MS;
-        // Each process boots with a clock reading that's no later than its predecessor's.
-        const sim: SimCluster = new SimCluster({
-          seed,
-          membership: true,
-          aheadMs: ({ port }) => (port === 3 ? clockMs - bootedAt : DAY_MS),
-        });
-        let bootedAt = 0;
-        const boot = (port: number): Member => memberOf(sim.start({ ip: '10.0.0.1', port }));
-        const [home, other, first] = [boot(1), boot(2), boot(3)];
-        for (const { local } of [home, other])
-          void local.groups.put('crew', groupOf([home, other, first]));
-        wait(sim, 100);
-        void home.group('crew')!.routes.put({ hello: () => 'hello' }, 'greeter');
-        wait(sim, 3000);
-        for (let restart = 0; restart < 2; restart++) {
-          sim.kill(first.node);
-          wait(sim, downMs);
-          [bootedAt, clockMs] = [sim.now, clockMs - pick([0, 1, 60_000], random)];
-          void boot(3).local.groups.put('home', groupOf([home]));
-          wait(sim, 5000);
-          const seen: unknown[] = [];
+    longIf(downMs > 60_000)(
+      `rejoins its groups and recovers their services ${when}, even if its clock went backward`,
+      () => {
+        forSeeds(downMs > 60_000 ? quickOrLong(1, 30) : 30, (seed, random) => {
+          let clockMs = DAY_MS;
+          // Each process boots with a clock reading that's no later than its predecessor's.
+          const sim: SimCluster = new SimCluster({
+            seed,
+            membership: true,
+            aheadMs: ({ port }) => (port === 3 ? clockMs - bootedAt : DAY_MS),
+          });
+          let bootedAt = 0;
+          const boot = (port: number): Member => memberOf(sim.start({ ip: '10.0.0.1', port }));
+          const [home, other, first] = [boot(1), boot(2), boot(3)];
           for (const { local } of [home, other])
-            local.groups.get('crew', (_, crew) => seen.push(Object.keys(crew ?? {}).length));
-          const remote = { node: first.node, service: 'greeter', method: 'hello' };
-          home.local.comm.send([], remote, (error, value) => seen.push(error ?? value));
+            void local.groups.put('crew', groupOf([home, other, first]));
           wait(sim, 100);
-          expect(seen).to.deep.equal([3, 3, 'hello']);
-        }
-      });
-    });
+          void home.group('crew')!.routes.put({ hello: () => 'hello' }, 'greeter');
+          wait(sim, 3000);
+          for (let restart = 0; restart < 2; restart++) {
+            sim.kill(first.node);
+            wait(sim, downMs);
+            [bootedAt, clockMs] = [sim.now, clockMs - pick([0, 1, 60_000], random)];
+            void boot(3).local.groups.put('home', groupOf([home]));
+            wait(sim, 5000);
+            const seen: unknown[] = [];
+            for (const { local } of [home, other])
+              local.groups.get('crew', (_, crew) => seen.push(Object.keys(crew ?? {}).length));
+            const remote = { node: first.node, service: 'greeter', method: 'hello' };
+            home.local.comm.send([], remote, (error, value) => seen.push(error ?? value));
+            wait(sim, 100);
+            expect(seen).to.deep.equal([3, 3, 'hello']);
+          }
+        });
+      },
+    );
   }
 });

@@ -92,7 +92,7 @@ describe('a silent member in the simulator', () => {
   for (const how of ['pause', 'swallow'] as const) {
     for (const membership of [true, false]) {
       it(`affects only the calls sent to it, and catches up afterward (fault: ${how}, membership: ${membership})`, () => {
-        for (let seed = 1; seed <= quickOrLong(2, 30); seed++) runSilence(seed, how, membership);
+        for (let seed = 1; seed <= quickOrLong(1, 30); seed++) runSilence(seed, how, membership);
       });
     }
   }

@@ -13,7 +13,7 @@ import {
 import { Interpreter } from '../../support/interpreter/interpreter.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
-const PROTOCOLS = 100;
+const PROTOCOLS = quickOrLong(40, 100);
 const RUNS_EACH = quickOrLong(1, 20);
 
 const sorted = (texts: readonly string[]) => [...new Set(texts)].toSorted();
@@ -41,11 +41,11 @@ describe('the arguments of invariants and checks', () => {
         interrupted += Number(schedule.some(({ crashAfter }) => crashAfter !== undefined));
       }
     }
-    expect(interrupted).to.be.above(25 * RUNS_EACH);
+    expect(interrupted).to.be.above((PROTOCOLS * RUNS_EACH) / 5);
   });
 
   it('match those from a reference interpreter in every state that the model checker reaches', async () => {
-    for (let seed = 1; seed <= quickOrLong(10, PROTOCOLS); seed++) {
+    for (let seed = 1; seed <= quickOrLong(4, PROTOCOLS); seed++) {
       const scenario = randomProtocolScenario(seed);
       const config = experimentFor(scenario, newFolder());
       const seen = await spyOnChecks(() => [

@@ -6,6 +6,7 @@ import { describe, it } from 'mocha';
 import { type ExperimentInput, run, search } from '../../../pkg/lab/index.ts';
 import { type InlineFields, inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 import { loadWithFiles } from '../../support/experiments/with-files.ts';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -212,18 +213,21 @@ describe('a search', () => {
     ['expire', /Longest outage: 1\d\d s/],
     ['jump', /Largest clock jump: \d{3,} s/],
   ] as const)
-    it(`outlasts the polled timeout in ${name}.yaml, and says how far a passing one went`, async () => {
-      expect((await searchOf(fixture(name))).verdict).to.equal('fail');
-      const args = ['--seed', '1', '--runs', '200', '--jobs', '1', '--out', temporary()];
-      const { code, stdout } = await call('sim', [
-        fixture(name),
-        ...args,
-        '--set',
-        'protocol.settings.fixed=true',
-      ]);
-      expect(stdout).to.match(length);
-      expect(code).to.equal(0);
-    });
+    longIf(name === 'jump')(
+      `outlasts the polled timeout in ${name}.yaml, and says how far a passing one went`,
+      async () => {
+        expect((await searchOf(fixture(name))).verdict).to.equal('fail');
+        const args = ['--seed', '1', '--runs', '200', '--jobs', '1', '--out', temporary()];
+        const { code, stdout } = await call('sim', [
+          fixture(name),
+          ...args,
+          '--set',
+          'protocol.settings.fixed=true',
+        ]);
+        expect(stdout).to.match(length);
+        expect(code).to.equal(0);
+      },
+    );
 
   it('draws a graph for each seed, unless the graph has its own', async () => {
     expect((await searchOf(fixture('flood'))).verdict).to.equal('fail');

@@ -7,6 +7,7 @@ import { loadConfig, configOf } from '../../../pkg/config/load.ts';
 import { pageOf } from '../../../pkg/lab/report/page.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 import { compareSentences } from '../../random/sentences.ts';
+import { long } from '../../support/effort.ts';
 import { expectMentions, type Mention } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
@@ -136,15 +137,18 @@ describe("a run's result", () => {
     expect((await run('over-budget')).check('crash-budget').skipped).to.equal(true);
   });
 
-  it('has a verdict in the playground even if there are too many messages to display', async () => {
-    const clocks = { f: 3, rounds: 100, offsetsMs: { uniform: { min: 0, max: 10 } } };
-    const config = configOf(
-      { experiment: 'clocks', engine: 'sim', nodes: { count: 46 }, clocks },
-      { folder: '.' },
-    );
-    const { crowded, result } = await play(config, { seed: 1 });
-    expect([crowded, result.verdict]).to.deep.equal([true, 'pass']);
-  });
+  long(
+    'has a verdict in the playground even if there are too many messages to display',
+    async () => {
+      const clocks = { f: 3, rounds: 100, offsetsMs: { uniform: { min: 0, max: 10 } } };
+      const config = configOf(
+        { experiment: 'clocks', engine: 'sim', nodes: { count: 46 }, clocks },
+        { folder: '.' },
+      );
+      const { crowded, result } = await play(config, { seed: 1 });
+      expect([crowded, result.verdict]).to.deep.equal([true, 'pass']);
+    },
+  );
 
   it("is a configuration error when a cut names an edge that isn't in the graph", () => {
     expect(() => load('no-such-edge')).to.throw(/no edge between n1 and n5/);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { expectPass } from '../../support/experiments/during.ts';
 import { expectMentions } from '../../support/facts.ts';
@@ -15,7 +16,7 @@ import { planRun } from '../../../pkg/lab/planner.ts';
 import type { LinesFigure } from '../../../pkg/report/page.ts';
 
 const fixture = (name: string): string => join(REPO_ROOT, 'test/fixtures/joins', name);
-const SEEDS = [1, 2, 3, 4, 5];
+const SEEDS = quickOrLong([1, 2], [1, 2, 3, 4, 5]);
 
 const simulate = (name: string, set: Record<string, unknown> = {}, seed = 1, out?: string) =>
   run<'gossip'>(fixture(`${name}.yaml`), { engine: 'sim', seed, set, ...(out && { out }) });
@@ -100,7 +101,7 @@ describe('the rumors of an open population', () => {
   });
 
   for (const mode of ['spec', 'push-pull'])
-    it(`have a presentCoverage that matches the trace (${mode})`, async () => {
+    longIf(mode !== 'spec')(`have a presentCoverage that matches the trace (${mode})`, async () => {
       for (const seed of SEEDS) {
         const out = join(folder(), `${seed}`);
         const result = await simulate('open', { 'gossip.mode': mode }, seed, out);
