@@ -119,11 +119,8 @@ describe('the search by rounds', () => {
       expect(finalStates({ ...scope, ...BY_ROUNDS })).to.deep.equal(finalStates(scope));
       outcomes.add(all.violation?.text.split(':')[0]);
     }
-    expect([...outcomes]).to.include.members([
-      undefined,
-      ...quickOrLong([], ['validity', 'contraction']),
-    ]);
-    expect(outcomes.size).to.be.above(2);
+    expect([...outcomes]).to.include.members(['validity', 'contraction']);
+    expect(outcomes).to.include(quickOrLong('epsilon-agreement', undefined));
   });
 
   for (const [inputs, fields] of [
