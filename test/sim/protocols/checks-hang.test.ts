@@ -10,7 +10,7 @@ import { errorText } from '../../../pkg/core/errors.ts';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { findWithTimeLimit } from '../../../pkg/user-code/sandbox/loop-guard.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/sandbox/timeouts.ts';
-import { long } from '../../support/effort.ts';
+import { long, quickOrLong } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { useShortUserCodeTimeouts } from '../../support/sim-patience.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -67,8 +67,8 @@ describe("a custom protocol's checking code", () => {
 
     it('aborts simulation testing when a "sometimes" condition hangs', async () => {
       const refusal = await refusalOfSearch('sometimes: { endless() { for (;;); } }');
-      // Expect 3,000 ms, because simulation workers use the default time limit instead of this suite's shorter one.
-      expectMentions(refusal, 'sometimes', 'endless', 3000);
+      // Real workers use the default time limit instead of this suite's shorter one.
+      expectMentions(refusal, 'sometimes', 'endless', quickOrLong(userCodeTimeouts.stepMs, 3000));
     });
 
     it('causes the experiment to be rejected when needs() hangs', async () => {
