@@ -6,7 +6,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
-import { long } from '../../support/effort.ts';
+import { long, quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -65,7 +65,8 @@ describe('a clone in a folder with a space and an accent', () => {
   });
 
   it('runs the main job twice, and prints commands that can be pasted back', async () => {
-    await paste(await type('node cmd/run.js --config config.yaml --out "runs/à moi"'));
+    const small = quickOrLong('--engine sim', '');
+    await paste(await type(`node cmd/run.js --config config.yaml ${small} --out "runs/à moi"`));
   });
 
   it('points runs/latest to each new run', async function () {
@@ -76,7 +77,7 @@ describe('a clone in a folder with a space and an accent', () => {
     }
   });
 
-  it('runs the launch scripts', async () => {
+  long('runs the launch scripts', async () => {
     const sets = '--set nodes.count=3 --set protocol.f=1 --set faults=null';
     await type(`node cmd/run.js examples/protocol/start.yaml ${sets} --print-scripts by-hand`);
     const scripts = ['master', 'n1', 'n2', 'n3'].map((id) => id + (IS_WINDOWS ? '.cmd' : '.sh'));

@@ -82,38 +82,41 @@ describe('the challenge and grade commands', () => {
     );
   });
 
-  it("accept folders, zip files, and unusual file names, and mark submissions that can't run as inconclusive", async () => {
-    const cwd = withHello();
-    const [js, py] = ['mjs', 'py'].map((ending) =>
-      readFileSync(join(REPO_ROOT, `examples/challenges/1-hello/solution.${ending}`)),
-    );
-    const files = {
-      'UPPER.MJS': js!,
-      'ada.py': py!,
-      'json.py': py!,
-      'mine.txt': py!,
-      'bob/src/node.js': js!,
-      'cem.zip': zipSync({ 'cem/a.py': py!, '__MACOSX/cem/._a.py': new Uint8Array(9) }),
-      'dee.zip': zipSync(
-        { 'a.mjs': js!, 'node_modules/x': new Uint8Array(21 * 2 ** 20) },
-        { level: 0 },
-      ),
-      'notes.pdf': '%PDF-1.4',
-      'typo.mjs': 'export default { start( }',
-      'typo.py': 'def (',
-    };
-    for (const [name, content] of Object.entries(files)) {
-      mkdirSync(join(cwd, name, '..'), { recursive: true });
-      writeFileSync(join(cwd, name), content);
-    }
-    const names = Object.keys(files).map((name) => name.split('/')[0]!);
-    await lab(cwd, 'grade', HELLO, ...names, '--seed', '1', '--out', 'out');
-    expect(gradesIn(cwd).map(({ verdict }) => verdict)).to.deep.equal([
-      ...Array(7).fill('pass'),
-      ...Array(3).fill('unknown'),
-    ]);
-    expectMentions(gradesIn(cwd)[9]!.reason, 'typo.py:1', 'SyntaxError');
-  });
+  long(
+    "accept folders, zip files, and unusual file names, and mark submissions that can't run as inconclusive",
+    async () => {
+      const cwd = withHello();
+      const [js, py] = ['mjs', 'py'].map((ending) =>
+        readFileSync(join(REPO_ROOT, `examples/challenges/1-hello/solution.${ending}`)),
+      );
+      const files = {
+        'UPPER.MJS': js!,
+        'ada.py': py!,
+        'json.py': py!,
+        'mine.txt': py!,
+        'bob/src/node.js': js!,
+        'cem.zip': zipSync({ 'cem/a.py': py!, '__MACOSX/cem/._a.py': new Uint8Array(9) }),
+        'dee.zip': zipSync(
+          { 'a.mjs': js!, 'node_modules/x': new Uint8Array(21 * 2 ** 20) },
+          { level: 0 },
+        ),
+        'notes.pdf': '%PDF-1.4',
+        'typo.mjs': 'export default { start( }',
+        'typo.py': 'def (',
+      };
+      for (const [name, content] of Object.entries(files)) {
+        mkdirSync(join(cwd, name, '..'), { recursive: true });
+        writeFileSync(join(cwd, name), content);
+      }
+      const names = Object.keys(files).map((name) => name.split('/')[0]!);
+      await lab(cwd, 'grade', HELLO, ...names, '--seed', '1', '--out', 'out');
+      expect(gradesIn(cwd).map(({ verdict }) => verdict)).to.deep.equal([
+        ...Array(7).fill('pass'),
+        ...Array(3).fill('unknown'),
+      ]);
+      expectMentions(gradesIn(cwd)[9]!.reason, 'typo.py:1', 'SyntaxError');
+    },
+  );
 
   long(
     "grade a course platform's export with one row per student, and name the file that was graded",

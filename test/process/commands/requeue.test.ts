@@ -2,7 +2,8 @@
 import { readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { afterEach, beforeEach, describe, it } from 'mocha';
+import { afterEach, beforeEach, describe } from 'mocha';
+import { longIf } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import {
   ProcessWorkspace,
@@ -33,35 +34,38 @@ describe('the folder of an interrupted run', () => {
   }
 
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
-    it(`stays locked until ${signal} stops the run, and can then be reused`, async () => {
-      const out = bench.path('out');
-      const first = run('tcp', 20_000);
-      await first.said(/nodes joined/);
-      await expectRefusal(`${first.pid}`);
-      process.kill(first.pid, signal);
-      await first.end();
-      await until('the nodes have exited', () => running(first).length === 0);
-      await bench.lab('murmuration', ['report', out, '--to', 'csv']).end();
-      writeFileSync(join(out, 'slurm.out'), '');
+    longIf(signal === 'SIGINT')(
+      `stays locked until ${signal} stops the run, and can then be reused`,
+      async () => {
+        const out = bench.path('out');
+        const first = run('tcp', 20_000);
+        await first.said(/nodes joined/);
+        await expectRefusal(`${first.pid}`);
+        process.kill(first.pid, signal);
+        await first.end();
+        await until('the nodes have exited', () => running(first).length === 0);
+        await bench.lab('murmuration', ['report', out, '--to', 'csv']).end();
+        writeFileSync(join(out, 'slurm.out'), '');
 
-      const trace = readFileSync(join(out, 'trace.jsonl'), 'utf8');
+        const trace = readFileSync(join(out, 'trace.jsonl'), 'utf8');
 
-      const second = run('tcp', 20_000);
-      await second.said(/nodes joined/);
-      process.kill(second.pid, 'SIGTERM');
-      await second.end();
-      expectMentions(second.stderr, 'out/interrupted');
-      expect(readFileSync(join(out, 'interrupted/trace.jsonl'), 'utf8')).to.equal(trace);
-      expect(readdirSync(out)).to.have.members([
-        '.murmuration.json',
-        'config.yaml',
-        'interrupted',
-        'logs',
-        'report.html',
-        'result.json',
-        'slurm.out',
-        'trace.jsonl',
-      ]);
-    });
+        const second = run('tcp', 20_000);
+        await second.said(/nodes joined/);
+        process.kill(second.pid, 'SIGTERM');
+        await second.end();
+        expectMentions(second.stderr, 'out/interrupted');
+        expect(readFileSync(join(out, 'interrupted/trace.jsonl'), 'utf8')).to.equal(trace);
+        expect(readdirSync(out)).to.have.members([
+          '.murmuration.json',
+          'config.yaml',
+          'interrupted',
+          'logs',
+          'report.html',
+          'result.json',
+          'slurm.out',
+          'trace.jsonl',
+        ]);
+      },
+    );
   }
 });

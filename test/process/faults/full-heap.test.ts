@@ -1,7 +1,7 @@
 /** Simulated runs whose trace would outgrow the heap. `lag.test.ts` has the same test for TCP. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
-import { afterEach, beforeEach, describe, it } from 'mocha';
+import { afterEach, beforeEach, describe } from 'mocha';
 import { EXIT } from '../../../pkg/cli/shell/exit-codes.ts';
 import { everyNth, long } from '../../support/effort.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
@@ -60,7 +60,7 @@ describe('a run with a small heap', () => {
     expect(cause).to.include('--max-old-space-size=256');
   });
 
-  it('passes if its events fit', async () => {
+  long('passes if its events fit', async () => {
     const members =
       "Array.from({ length: 20 }, (_, i) => ({ sequenceNumber: i, lastHeartbeatTime: n, memberStatus: 'alive' }))";
     expect((await emit(members, 3300)).code).to.equal(EXIT.pass);

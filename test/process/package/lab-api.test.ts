@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
+import { long } from '../../support/effort.ts';
 import { ProcessWorkspace, HANG_TIMEOUT_MS, until } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
@@ -44,7 +45,7 @@ describe('the run() API over TCP', () => {
   });
   afterEach(() => bench.clear());
 
-  it('prints nothing and leaks no files or listeners across many concurrent runs', async () => {
+  long('prints nothing and leaks no files or listeners across many concurrent runs', async () => {
     const file = bench.path('program.mjs');
     writeFileSync(file, PROGRAM);
     const home = bench.path('home');

@@ -57,7 +57,7 @@ describe('a defenseless rule under a custom attack', () => {
   const folder = temporaryFolders();
   for (const [g, [graph, offsets]] of Object.entries(GRAPHS).entries())
     for (const [a, [name, attack]] of Object.entries(ATTACKS).entries())
-      everyNth(3, g + a)(
+      everyNth(4, g + a)(
         `has the right values in both engines (${name} attacker, ${graph} graph)`,
         async () => {
           const baseFolder = folder();

@@ -45,7 +45,7 @@ describe('custom averaging rules over TCP', () => {
     for (const value of values) expect(value).to.be.oneOf([1, 1.5, 2]);
   });
 
-  it('give the same values as in the simulator if they keep state between rounds', async () => {
+  long('give the same values as in the simulator if they keep state between rounds', async () => {
     const file = join(REPO_ROOT, 'test/fixtures/verdicts/distrust.yaml');
     const simulated = await runExperiment<'agreement'>(file, { engine: 'sim' });
     const result = await tcpRun(file, join(folder(), 'run'));

@@ -47,7 +47,7 @@ describe("a program's output", () => {
   })) {
     it(`goes to the log if it's ${what}`, async () => {
       const { here, experiment } = project(parts);
-      for (const engine of /before run|child/.test(what)
+      for (const engine of /child/.test(what)
         ? ENGINES
         : quickOrLong(['sim'] as const, ENGINES as readonly ('sim' | 'tcp')[])) {
         const out = join(here, engine);

@@ -58,7 +58,7 @@ describe('a message storm', () => {
     expect(cause).to.include('a few peers').and.include('protocol.sendsMax');
   });
 
-  it("isn't expected if only a few of them do", async () => {
+  long("isn't expected if only a few of them do", async () => {
     expect((await run(crowd("node.id.endsWith('00')"))).verdict).to.equal('pass');
   });
 
