@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { long } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
+import { readPage } from '../../support/pages/pages.ts';
 import { ProcessWorkspace } from '../../support/processes/lab-process.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
@@ -39,6 +40,10 @@ describe('the explore command', () => {
     expect(command.stdout).to.match(/^FAIL .*\n$/);
     expect(command.stderr).to.match(/^.*--engine tcp.*\n$/);
     expect(readFileSync(bench.path('found/counterexample.txt'), 'utf8')).not.to.equal('');
+    // The same search must write the same page, so the page can't say how long the search took.
+    expect(readPage(bench.path('found')).about.join('\n'))
+      .to.include('states')
+      .and.not.match(/\d s\b/);
   });
 
   long('shows its progress, and reports an inconclusive result after Ctrl-C', async () => {
