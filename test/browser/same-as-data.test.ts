@@ -9,7 +9,7 @@ import type { Browser, Locator, Page } from 'playwright-core';
 import { duration, formatRoundedUp, formatShort } from '../../pkg/core/rounding.ts';
 import type { Summary } from '../../pkg/lab/sweep/stats.ts';
 import type { CheckLine } from '../../pkg/report/page.ts';
-import { long } from '../support/effort.ts';
+import { long, longIf } from '../support/effort.ts';
 import { openPage, startBrowser } from '../support/pages/browser.ts';
 import { REPO_ROOT } from '../support/repository.ts';
 import { temporaryFolders } from '../support/temporary.ts';
@@ -277,25 +277,28 @@ describe('a page', () => {
   const run = (verdict: string, ...args: readonly string[]) =>
     visit(verdict, 'run', ...args, '--engine', 'sim', '--seed', '7');
 
-  for (const [kind, verdict, args, quoted] of RUNS) {
-    it(`shows what result.json says about ${kind} (${verdict}), and saves every figure's data`, async () => {
-      const { page, json, main, complaints } = await run(verdict, ...args);
-      const result = json('result.json');
-      const { summary, checks } = result;
-      await expectQuoted(page, quoted(result));
-      expect(await page.locator('h1').textContent()).to.equal(summary);
-      const failed = checks.filter((check: CheckLine) => check.verdict === 'fail');
-      expect(await page.locator('.check.fail').count()).to.equal(failed.length);
-      for (const { detail } of checks) expect(await main()).to.include(detail);
-      for (const figure of await page.locator('.figure').all()) {
-        const [shown, file] = [await rowsOf(figure), await saved(figure, 'CSV')];
-        expect(file.split('\r\n').length - 1).to.be.at.least(shown.length);
-        expect(shown.length).to.be.above(1);
-        expect(file).to.not.match(/undefined|NaN/);
-      }
-      expect(await labelsOutside(page)).to.deep.equal([]);
-      expect(complaints).to.deep.equal([]);
-    });
+  for (const [row, [kind, verdict, args, quoted]] of RUNS.entries()) {
+    longIf(row % 2 === 1 || row > 16)(
+      `shows what result.json says about ${kind} (${verdict}), and saves every figure's data`,
+      async () => {
+        const { page, json, main, complaints } = await run(verdict, ...args);
+        const result = json('result.json');
+        const { summary, checks } = result;
+        await expectQuoted(page, quoted(result));
+        expect(await page.locator('h1').textContent()).to.equal(summary);
+        const failed = checks.filter((check: CheckLine) => check.verdict === 'fail');
+        expect(await page.locator('.check.fail').count()).to.equal(failed.length);
+        for (const { detail } of checks) expect(await main()).to.include(detail);
+        for (const figure of await page.locator('.figure').all()) {
+          const [shown, file] = [await rowsOf(figure), await saved(figure, 'CSV')];
+          expect(file.split('\r\n').length - 1).to.be.at.least(shown.length);
+          expect(shown.length).to.be.above(1);
+          expect(file).to.not.match(/undefined|NaN/);
+        }
+        expect(await labelsOutside(page)).to.deep.equal([]);
+        expect(complaints).to.deep.equal([]);
+      },
+    );
   }
 
   it('lists each node as result.json does, and offers a command that works outside the project', async () => {
@@ -340,14 +343,17 @@ describe('a page', () => {
     ['a small', ['examples/averaging.yaml', ...set('averaging.cycles=19')]],
     ['a large-scale', ['examples/million-average.yaml', ...LARGE, ...set('averaging.cycles=28')]],
   ] as const) {
-    it(`gives the same error in the headline of ${size} averaging run as in its check`, async () => {
-      const { page, json } = await run('pass', ...args);
-      const result = json('result.json');
-      const { error } = result.measures.averaging;
-      expect(formatRoundedUp(error)).to.not.equal(formatShort(error, 2));
-      const [checked] = numbersInCheck(result, 'average');
-      expect(valuesIn((await page.locator('h1').textContent())!).at(-1)).to.equal(checked);
-    });
+    longIf(size !== 'a small')(
+      `gives the same error in the headline of ${size} averaging run as in its check`,
+      async () => {
+        const { page, json } = await run('pass', ...args);
+        const result = json('result.json');
+        const { error } = result.measures.averaging;
+        expect(formatRoundedUp(error)).to.not.equal(formatShort(error, 2));
+        const [checked] = numbersInCheck(result, 'average');
+        expect(valuesIn((await page.locator('h1').textContent())!).at(-1)).to.equal(checked);
+      },
+    );
   }
 
   long('keeps the labels of a sweep with tiny values inside their figures', async () => {
@@ -450,32 +456,35 @@ describe('a page', () => {
     ['pass', '[async-crash, sync-crash]'],
     ['fail', undefined],
   ] as const) {
-    it(`lists a sweep's means and intervals by name, and saves sweep.csv (${verdict})`, async () => {
-      const args =
-        models === undefined
-          ? [
-              'examples/controls/median.yaml',
-              ...set('sweep={repeat: 3, faults.liars.strategy: [split-brain, constant]}'),
-            ]
-          : ['config.yaml', ...set(`sweep={repeat: 3, agreement.model: ${models}}`)];
-      const { page, json, text, figure } = await run(verdict, ...args);
-      const { cells, repeat } = json('sweep.json');
-      const passed = cells.filter(({ verdicts }: Data) => verdicts.pass === repeat);
-      const plots = await page.locator('.figure.lines').count();
-      expect(plots).to.be.above(0);
-      // A plot's heading has no numbers, and its caption says how many runs a point stands for.
-      await expectQuoted(page, [
-        [verdict === 'pass' ? cells.length * repeat : passed.length, cells.length],
-        ...Array.from({ length: plots }, () => [repeat]),
-      ]);
-      const rows = await rowsOf(figure(/^Total messages/));
-      expect(rows.slice(1).map((row) => row.slice(1))).to.deep.equal(
-        cells.map(({ values, sent }: { values: object; sent: Summary }) =>
-          [...Object.values(values), sent.mean, sent.low ?? '', sent.high ?? ''].map(String),
-        ),
-      );
-      expect(await saved(figure('All combinations'), 'CSV')).to.equal(text('sweep.csv'));
-    });
+    longIf(verdict === 'fail')(
+      `lists a sweep's means and intervals by name, and saves sweep.csv (${verdict})`,
+      async () => {
+        const args =
+          models === undefined
+            ? [
+                'examples/controls/median.yaml',
+                ...set('sweep={repeat: 3, faults.liars.strategy: [split-brain, constant]}'),
+              ]
+            : ['config.yaml', ...set(`sweep={repeat: 3, agreement.model: ${models}}`)];
+        const { page, json, text, figure } = await run(verdict, ...args);
+        const { cells, repeat } = json('sweep.json');
+        const passed = cells.filter(({ verdicts }: Data) => verdicts.pass === repeat);
+        const plots = await page.locator('.figure.lines').count();
+        expect(plots).to.be.above(0);
+        // A plot's heading has no numbers, and its caption says how many runs a point stands for.
+        await expectQuoted(page, [
+          [verdict === 'pass' ? cells.length * repeat : passed.length, cells.length],
+          ...Array.from({ length: plots }, () => [repeat]),
+        ]);
+        const rows = await rowsOf(figure(/^Total messages/));
+        expect(rows.slice(1).map((row) => row.slice(1))).to.deep.equal(
+          cells.map(({ values, sent }: { values: object; sent: Summary }) =>
+            [...Object.values(values), sent.mean, sent.low ?? '', sent.high ?? ''].map(String),
+          ),
+        );
+        expect(await saved(figure('All combinations'), 'CSV')).to.equal(text('sweep.csv'));
+      },
+    );
   }
 
   long('calls a counterexample the shortest only if the terminal does', async () => {

@@ -32,7 +32,7 @@ describe('a failure in a terminal', () => {
     ['run mine.yaml', /throws an error at init\.py:28/],
     ['sim mine.yaml', /throws an error at init\.py:28/],
   ] as const)
-    longIf(command === 'sim mine.yaml')(
+    longIf(command.endsWith('mine.yaml'))(
       `fits in 45 rows, and its verdict on one screen: ${command}`,
       async () => {
         const rows = await rowsInTerminal([...command.split(' '), '--seed', '1'], studentFolder());

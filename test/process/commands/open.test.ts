@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { readReport } from '../../../pkg/lab/report/report-file.ts';
+import { long } from '../../support/effort.ts';
 import { freePort } from '../../support/network/ports.ts';
 import {
   ProcessWorkspace,
@@ -55,7 +56,7 @@ describe('--open', () => {
     expect(readReport(report).verdict).to.equal(['pass', 'fail', 'unknown'][code ?? -1]);
   }
 
-  it('is an option of exactly the commands that this file tests', async () => {
+  long('is an option of exactly the commands that this file tests', async () => {
     const withFlag: string[] = [];
     for (const name of (await help()).match(/(?<=^ {2})[a-z]+/gm) ?? [])
       if (/^ +--open /m.test(await help(name))) withFlag.push(name);

@@ -90,7 +90,7 @@ describe('overwrite protection', () => {
   });
 
   for (const [command, canRepeat] of COMMANDS) {
-    longIf(/--shard|--survey/.test(command))(
+    longIf(/--shard|--survey|^grade/.test(command))(
       `preserves the user's files in DIR when running "${command} DIR"`,
       async () => {
         const own = newFolder();

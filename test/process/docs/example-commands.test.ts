@@ -11,7 +11,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const COMMAND = /^(?:#|\/\/) +(?:[A-Z][\w ]*: +)?((?:for .* do )?(?:node cmd\/|npx ).*[^&\n])$/gm;
 
 /** A header of each form. `test/sim/experiments/examples.test.ts` simulates every example. */
-const QUICK = /^config\.yaml$|controls\/vectors-liar\.|model-checking\/echo\.yaml|protocol\/start\./;
+const QUICK = /^config\.yaml$|protocol\/start\./;
 
 /** A folder that looks like a clone, so that the commands' output stays out of the real one. */
 function cloneIn(folder: string): string {

@@ -26,7 +26,7 @@ const RUNNERS = {
 for (const [runner, args] of Object.entries(RUNNERS))
   describe(runner, () => {
     for (const engine of ENGINES)
-      longIf(engine === 'tcp' && runner !== Object.keys(RUNNERS)[0])(
+      longIf(engine === 'tcp')(
         `fails the right tests, and shows the line, the seed, and the failed check (${engine})`,
         () => {
           const { MOCHA_OPTIONS: _, ...inherited } = process.env;

@@ -15,6 +15,8 @@ import {
 import { freePorts } from '../../support/network/ports.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
+const SIMILAR = ['short-pauses', 'down-twice', 'crash-at-end', 'pause-with-traffic', 'frame-setup'];
+
 describe('a run over TCP', () => {
   let bench: ProcessWorkspace;
   beforeEach(() => void (bench = new ProcessWorkspace()));
@@ -49,17 +51,14 @@ describe('a run over TCP', () => {
     ['when a trace record is larger than a frame', 'frame-state'],
   ] as const;
   for (const [title, name, ...sets] of cases) {
-    longIf(sets.length > 0 || ['crash-at-end', 'pause-with-traffic', 'frame-setup'].includes(name))(
-      `passes ${title}`,
-      async () => {
-        const { code, out, said } = await run(name, ...sets);
-        expect(code, said).to.equal(0);
-        const unplanned = readTrace(out).filter(
-          ({ kind, planned }) => kind === 'gone' && planned !== true,
-        );
-        expect(unplanned).to.deep.equal([]);
-      },
-    );
+    longIf(sets.length > 0 || SIMILAR.includes(name))(`passes ${title}`, async () => {
+      const { code, out, said } = await run(name, ...sets);
+      expect(code, said).to.equal(0);
+      const unplanned = readTrace(out).filter(
+        ({ kind, planned }) => kind === 'gone' && planned !== true,
+      );
+      expect(unplanned).to.deep.equal([]);
+    });
   }
 
   it('restarts a node on its fixed port when the node is killed during startup', async () => {
@@ -86,7 +85,7 @@ describe('a run over TCP', () => {
   });
 
   for (const kind of SMALL_KINDS.filter((each) => each !== 'clocks')) {
-    longIf(!['agreement', 'protocol'].includes(kind))(
+    longIf(kind !== 'protocol')(
       `matches the simulator on a random ${kind} experiment`,
       async () => {
         expect((await runPair(drawPair(kind, 1), true)).faults).to.deep.equal([]);

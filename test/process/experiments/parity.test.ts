@@ -1,11 +1,11 @@
 /** Replays TCP runs without a network. The same deliveries must produce the same values and decisions. */
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
 import { MASTER } from '../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { readTrace } from '../../support/processes/lab-process.ts';
 import { factsByNode, replay } from '../../support/experiments/replay.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
@@ -82,18 +82,21 @@ describe('replaying a TCP run in delivery order', () => {
 
   for (const [name, occurs, experiment] of CASES) {
     for (const seed of SEEDS) {
-      it(`reproduces each node's trace for ${name} (seed ${seed})`, async () => {
-        const records = await runOverTcp(experiment, seed);
-        const plan = planOf(records);
-        const recorded = factsByNode(plan, records);
-        const replayed = replay(plan, recorded);
-        for (const id of plan.ids) expect(replayed.get(id), id).to.deep.equal(recorded.get(id));
-        const kinds = [...recorded.values()].flat().map(({ kind }) => kind);
-        expect(kinds).to.include.members(['round', 'decide', 'send', 'receive', ...occurs]);
-        // As a control, check that a replay with a different averaging rule diverges from the recording.
-        const rule = plan.rule === 'mean' ? 'midpoint' : 'mean';
-        expect(replay({ ...plan, rule }, recorded)).not.to.deep.equal(recorded);
-      });
+      longIf(name.includes('stop: local'))(
+        `reproduces each node's trace for ${name} (seed ${seed})`,
+        async () => {
+          const records = await runOverTcp(experiment, seed);
+          const plan = planOf(records);
+          const recorded = factsByNode(plan, records);
+          const replayed = replay(plan, recorded);
+          for (const id of plan.ids) expect(replayed.get(id), id).to.deep.equal(recorded.get(id));
+          const kinds = [...recorded.values()].flat().map(({ kind }) => kind);
+          expect(kinds).to.include.members(['round', 'decide', 'send', 'receive', ...occurs]);
+          // As a control, check that a replay with a different averaging rule diverges from the recording.
+          const rule = plan.rule === 'mean' ? 'midpoint' : 'mean';
+          expect(replay({ ...plan, rule }, recorded)).not.to.deep.equal(recorded);
+        },
+      );
     }
   }
 });

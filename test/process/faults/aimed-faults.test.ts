@@ -5,6 +5,7 @@ import { describe, it } from 'mocha';
 import { run } from '../../../pkg/lab/index.ts';
 import { readTrace } from '../../../pkg/trace/read.ts';
 import { protocolExperiments, UNTIL_DECIDED } from '../../support/experiments/protocol-files.ts';
+import { longIf } from '../../support/effort.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** n2 emits an event and tells n3, which emits another and decides. The others decide when n3 tells them to. */
@@ -54,13 +55,20 @@ describe('an aimed fault', () => {
 
   for (const language of ['javascript', 'python'] as const)
     for (const engine of ['sim', 'tcp'] as const)
-      it(`hits the node that last emitted an event, and repeats (${language}, ${engine})`, async () => {
-        const [out, again] = [join(newFolder(), 'run'), join(newFolder(), 'run')];
-        await run(experimentOf(language, { whenDecided: 1 }), { engine, out, set: UNTIL_DECIDED });
-        expect(pausedIn(out)).to.deep.equal(['n3']);
-        await run(join(out, 'config.yaml'), { engine: 'sim', out: again });
-        expect(pausedIn(again)).to.deep.equal(['n3']);
-      });
+      longIf(language === 'python' && engine === 'tcp')(
+        `hits the node that last emitted an event, and repeats (${language}, ${engine})`,
+        async () => {
+          const [out, again] = [join(newFolder(), 'run'), join(newFolder(), 'run')];
+          await run(experimentOf(language, { whenDecided: 1 }), {
+            engine,
+            out,
+            set: UNTIL_DECIDED,
+          });
+          expect(pausedIn(out)).to.deep.equal(['n3']);
+          await run(join(out, 'config.yaml'), { engine: 'sim', out: again });
+          expect(pausedIn(again)).to.deep.equal(['n3']);
+        },
+      );
 
   it('hits the node in the schedule if no node has emitted an event', async () => {
     const out = join(newFolder(), 'run');

@@ -46,12 +46,15 @@ describe('a custom protocol over TCP', () => {
     ['a crash', { nodes: { count: 3 }, ...on({ fault: 'crash', atMs: 0 }) }],
     ['a restart', on({ fault: 'restart', atMs: 50, forMs: 50 })],
   ] as const)
-    longIf(name === 'no faults')(`ends at a deadlock after ${name}`, async () => {
-      const { verdict, summary, cause } = await resultOf('never', more);
-      expect(verdict).to.equal('fail');
-      expect(summary).to.match(/^Deadlock/);
-      expect(cause).to.include('ran out of events');
-    });
+    longIf(name === 'no faults' || name === 'a restart')(
+      `ends at a deadlock after ${name}`,
+      async () => {
+        const { verdict, summary, cause } = await resultOf('never', more);
+        expect(verdict).to.equal('fail');
+        expect(summary).to.match(/^Deadlock/);
+        expect(cause).to.include('ran out of events');
+      },
+    );
 
   for (const [name, event, more] of [
     ['a timer', 'timer', {}],

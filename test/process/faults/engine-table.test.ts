@@ -87,7 +87,7 @@ const ROWS: Record<string, Row> = {
 
 /** The rows that differ from another only in a setting that both engines hand to the same code. */
 const SIMILAR =
-  /incoming|outgoing|a cut|duplication|a delay|a hold$|after a send|a response|^a split/;
+  /incoming|outgoing|a cut|duplication|a delay|a hold$|after a send|a response|^a split|a hold of|after three|after two/;
 
 const { TIMED_ROWS }: { TIMED_ROWS: Record<string, Row> } = await import(
   pathToFileURL(join(TABLE_FOLDER, 'timed-rows.mjs')).href

@@ -53,12 +53,15 @@ describe('a hold fault', () => {
       expect(n2!.firstAt).to.be.at.least(600);
     });
 
-    it(`reorders messages only if the links aren't ordered (${engine})`, async () => {
-      const [, loose] = await listen(engine, [hold({ share: 0.5 })]);
-      const [, ordered] = await listen(engine, [hold({ share: 0.5 })], { ordered: true });
-      expect(loose!.heard).to.have.members(NUMBERS).but.not.ordered.members(NUMBERS);
-      expect(ordered!.heard).to.deep.equal(NUMBERS);
-    });
+    longIf(engine === 'tcp')(
+      `reorders messages only if the links aren't ordered (${engine})`,
+      async () => {
+        const [, loose] = await listen(engine, [hold({ share: 0.5 })]);
+        const [, ordered] = await listen(engine, [hold({ share: 0.5 })], { ordered: true });
+        expect(loose!.heard).to.have.members(NUMBERS).but.not.ordered.members(NUMBERS);
+        expect(ordered!.heard).to.deep.equal(NUMBERS);
+      },
+    );
   }
 
   it('keeps an ordered link in order when the shorter of two holds ends', async () => {

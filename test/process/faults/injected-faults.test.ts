@@ -9,7 +9,7 @@ import type { RunControl } from '../../../pkg/lab/run-control.ts';
 import { RunFolder } from '../../../pkg/lab/folder/run-folder.ts';
 import { runExperiment } from '../../../pkg/lab/run.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { everyNth } from '../../support/effort.ts';
+import { everyNth, longIf } from '../../support/effort.ts';
 import { fiveNodes } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import type { Result } from '../../../pkg/experiment/experiment.ts';
@@ -97,7 +97,7 @@ describe('faults injected during a run', () => {
   };
   for (const [row, [name, experiment]] of Object.entries(experiments).entries())
     for (const [column, fault] of ['crash', 'restart', 'pause', 'partition'].entries()) {
-      everyNth(3, row + column + 1)(
+      everyNth(5, row + 2 * column)(
         `pass ${name} after the ${fault} and heal buttons, as the same schedule does`,
         async () => {
           const counts = { n2: 0, others: 0 };
@@ -123,29 +123,36 @@ describe('faults injected during a run', () => {
 
   const random = { crashes: 2, restarts: 0, partitions: 0, pauses: 0, fromMs: 200, forMs: 100 };
   for (const faults of [{ crash: { probability: 0.02 } }, { random }])
-    it(`replace a crash from faults.${Object.keys(faults)[0]}, in the run and in its stored experiment`, async () => {
-      const experiment = {
-        ...experiments['agreement']!(),
-        agreement: { f: 2, rule: 'mean', stop: { after: 25 } },
-        faults,
-      };
-      const { setup, schedule } = planRun(configOf(experiment, { folder: '.' }), 1);
-      const drawn = [
-        ...setup.plan.crashes.map(({ node }) => node),
-        ...schedule.flatMap(({ nodes }) => nodes),
-      ];
-      const victim = setup.plan.ids.find((id) => !drawn.includes(id))!;
-      expect(drawn).to.have.lengthOf(2);
+    longIf('random' in faults)(
+      `replace a crash from faults.${Object.keys(faults)[0]}, in the run and in its stored experiment`,
+      async () => {
+        const experiment = {
+          ...experiments['agreement']!(),
+          agreement: { f: 2, rule: 'mean', stop: { after: 25 } },
+          faults,
+        };
+        const { setup, schedule } = planRun(configOf(experiment, { folder: '.' }), 1);
+        const drawn = [
+          ...setup.plan.crashes.map(({ node }) => node),
+          ...schedule.flatMap(({ nodes }) => nodes),
+        ];
+        const victim = setup.plan.ids.find((id) => !drawn.includes(id))!;
+        expect(drawn).to.have.lengthOf(2);
 
-      const { result, path } = await run(experiment, ({ node, seq }, control) => {
-        if (node === victim && seq === 0) void control.inject({ kind: 'crash' }, [victim]);
-      });
+        const { result, path } = await run(experiment, ({ node, seq }, control) => {
+          if (node === victim && seq === 0) void control.inject({ kind: 'crash' }, [victim]);
+        });
 
-      for (const each of [result, await runFile(join(path, 'config.yaml'), { engine: 'sim' })]) {
-        expect(each).to.include({ verdict: 'pass' }).and.not.have.property('outsideModel');
-        expect(each.exercised!.faults.crash).to.deep.equal({ planned: 2, began: 2, effective: 2 });
-      }
-    });
+        for (const each of [result, await runFile(join(path, 'config.yaml'), { engine: 'sim' })]) {
+          expect(each).to.include({ verdict: 'pass' }).and.not.have.property('outsideModel');
+          expect(each.exercised!.faults.crash).to.deep.equal({
+            planned: 2,
+            began: 2,
+            effective: 2,
+          });
+        }
+      },
+    );
 
   it('mark the result as outsideModel when they exceed the fault budget', async () => {
     const few = fiveNodes({

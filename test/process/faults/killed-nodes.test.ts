@@ -124,22 +124,25 @@ describe('a killed node', () => {
     expect(result.faults.map(({ kind }) => kind)).to.deep.equal(['killed', 'killed', 'killed']);
   });
 
-  it('counts toward the same fault budget as planned crashes, so the run ends when their total exceeds it', async () => {
-    // The planned crashes come after the kill, in about round 4 of 7, with each round taking 250 ms.
-    const plan = [
-      { node: 'n1', afterSends: 18 },
-      { node: 'n2', afterSends: 18 },
-    ];
-    const run = await runningLab({ faults: { plan } });
-    process.kill(pidOf(run, 'n3'), 'SIGKILL');
-    // The two survivors are stuck waiting for a third node. If the master didn't end the run, it would last for all of
-    // master.runMs (two minutes).
-    const result = await ending(run, 2);
+  long(
+    'counts toward the same fault budget as planned crashes, so the run ends when their total exceeds it',
+    async () => {
+      // The planned crashes come after the kill, in about round 4 of 7, with each round taking 250 ms.
+      const plan = [
+        { node: 'n1', afterSends: 18 },
+        { node: 'n2', afterSends: 18 },
+      ];
+      const run = await runningLab({ faults: { plan } });
+      process.kill(pidOf(run, 'n3'), 'SIGKILL');
+      // The two survivors are stuck waiting for a third node. If the master didn't end the run, it would last for all of
+      // master.runMs (two minutes).
+      const result = await ending(run, 2);
 
-    expectMentions(result.cause, 'n3', 3, 'limit: 2');
-    const kinds = result.faults.map(({ kind, node }) => `${node} ${kind}`);
-    expect(kinds).to.deep.equal(['n1 crash', 'n2 crash', 'n3 killed']);
-  });
+      expectMentions(result.cause, 'n3', 3, 'limit: 2');
+      const kinds = result.faults.map(({ kind, node }) => `${node} ${kind}`);
+      expect(kinds).to.deep.equal(['n1 crash', 'n2 crash', 'n3 killed']);
+    },
+  );
 });
 
 describe("a node that's frozen by an external SIGSTOP", () => {

@@ -63,7 +63,7 @@ describe('a TCP run on a slow machine', () => {
     );
   }
 
-  it("still reports an invariant violation if the nodes can't catch up", async () => {
+  long("still reports an invariant violation if the nodes can't catch up", async () => {
     const file = experimentWith(
       'broken',
       `export default {

@@ -102,14 +102,14 @@ describe('a fault that waits for an action', () => {
       expect(checks.find(({ name }) => name === 'integrity')).to.include({ verdict: 'fail' });
     });
 
-    it(`starts at latestMs if the node never acts (${engine})`, async () => {
+    longIf(engine === 'tcp')(`starts at latestMs if the node never acts (${engine})`, async () => {
       const schedule = [{ fault: 'crash', nodes: ['n2'], atMs: 0, after: 'save', latestMs: 50 }];
       const experiment = experiments.javascript(PROGRAMS.javascript, { faults: { schedule } });
       const fates = (await nodesOf(experiment, engine)).map(({ fate }) => fate);
       expect(fates).to.deep.equal(['correct', 'crashed', 'correct']);
     });
 
-    it(`ignores actions before atMs (${engine})`, async () => {
+    longIf(engine === 'tcp')(`ignores actions before atMs (${engine})`, async () => {
       const schedule = [{ fault: 'crash', nodes: ['n1'], atMs: 400, after: 'send' }];
       const experiment = experiments.javascript(PROGRAMS.javascript, { faults: { schedule } });
       const requests = [{ atMs: 900, node: 'n1', name: 'go' }];

@@ -220,7 +220,7 @@ describe("a fault that comes while a newcomer's process is starting", () => {
     { fault: 'restart', forMs: 2 },
     { fault: 'pause', forMs: 1500 },
   ] as const)
-    longIf(fault.fault === 'pause')(
+    longIf(fault.fault !== 'restart')(
       `hits the node once it has joined (${fault.fault})`,
       async () => {
         const { verdict, summary, nodes, exercised } = await run(experiment(fault), {

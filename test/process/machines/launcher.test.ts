@@ -109,7 +109,7 @@ describe('a source tree without dist/', () => {
     await expectRun(run(top, 'b'), { builds: false });
   });
 
-  it('builds atomically, so two commands can start at the same time', async () => {
+  long('builds atomically, so two commands can start at the same time', async () => {
     const top = unbuiltTree();
     const runs = [run(top, 'a'), run(top, 'b')];
     const lib = join(top, 'dist', 'lib');

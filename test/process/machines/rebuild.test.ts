@@ -76,7 +76,7 @@ describe("a clone that's already built", () => {
   });
   after(() => bench.clear());
 
-  it("doesn't rebuild or take the build lock after it's copied to another folder", async () => {
+  long("doesn't rebuild or take the build lock after it's copied to another folder", async () => {
     writeFileSync(join(top, 'dist/lock'), '');
     const { stdout, stderr } = await succeeded(start());
     expect([stdout.split('\n')[0], stderr]).to.deep.equal(['one', '']);

@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, search } from '../../../pkg/lab/index.ts';
 import { UNTIL_SETTLED } from '../../support/experiments/protocol-files.ts';
+import { longIf } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -178,8 +179,10 @@ describe('a Python check', () => {
   });
 
   for (const engine of ['sim', 'tcp'] as const)
-    it(`sees the latest version of a large state, on live and crashed nodes (${engine})`, async () => {
-      const source = `from murmuration import Node, run
+    longIf(engine === 'tcp')(
+      `sees the latest version of a large state, on live and crashed nodes (${engine})`,
+      async () => {
+        const source = `from murmuration import Node, run
 class Counter(Node):
     def start(self, saved):
         self.data, self.count = list(range(10_000)), 0
@@ -189,16 +192,17 @@ class Counter(Node):
         self.send(self.peers[0], 0)
         if self.count < 5: self.after(1, "tick")
 run(Counter, {"counts": lambda run: [it["state"]["count"] for it in run["nodes"]] == [3, 5, 5]})`;
-      const faults = {
-        plan: [{ node: 'n1', afterSends: 3 }],
-        schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1200 }],
-      } as const;
-      const { checks } = await run(
-        { ...experimentOf(source, [1, 2, 3]), engine, faults },
-        { set: UNTIL_SETTLED },
-      );
-      expect(checks.find(({ name }) => name === 'counts')).to.include({ verdict: 'pass' });
-    });
+        const faults = {
+          plan: [{ node: 'n1', afterSends: 3 }],
+          schedule: [{ fault: 'crash', nodes: ['n2'], atMs: 1200 }],
+        } as const;
+        const { checks } = await run(
+          { ...experimentOf(source, [1, 2, 3]), engine, faults },
+          { set: UNTIL_SETTLED },
+        );
+        expect(checks.find(({ name }) => name === 'counts')).to.include({ verdict: 'pass' });
+      },
+    );
 
   it('handles a graph with a trillion paths', async () => {
     expect(

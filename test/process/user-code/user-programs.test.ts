@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { settingMismatch, settingsForMaster } from '../../../pkg/lab/control/settings.ts';
+import { longIf } from '../../support/effort.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { command } from '../../support/processes/command.ts';
 import { protocolRunner, checkVerdictText } from '../../support/experiments/own-protocol.ts';
@@ -75,7 +76,7 @@ describe('user code', () => {
       ['at the top of its file', 'run', '\nfor (;;) {}\nexport default { start() {} };'],
       ['in the model checker', 'explore', 'export default { start() {\nfor (;;) {} } };'],
     ] as const) {
-      it(`is interrupted ${where}`, async () => {
+      longIf(where === 'after await')(`is interrupted ${where}`, async () => {
         const { stdout, stderr } = await call('murmuration', [name, 'x.yaml'], {
           cwd: experimentWith(code),
         });

@@ -11,7 +11,7 @@ import {
   type ExperimentInput,
   type RunOptions,
 } from '../../../pkg/lab/index.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { errorOf, expectPass } from '../../support/experiments/during.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
@@ -33,30 +33,35 @@ const agree = (count: number, agreement: object, liars?: object, options: RunOpt
 describe('a graph that could change, but never does', () => {
   for (const rule of ['w-msr', 'iabc'])
     for (const topology of ['complete', { kind: 'chord', offsets: [1, 2, 3] }])
-      it(`gives the fixed graph's results against every strategy (${rule}, ${JSON.stringify(topology)})`, async () => {
-        let compared = 0;
-        for (const strategy of STRATEGY_NAMES)
-          for (const seed of quickOrLong([1], SEEDS)) {
-            const valuesOn = async (graph: object) => {
-              const fields = { rule, f: 1, stop: { after: 8 }, ...graph };
-              const { rounds, nodes } = await agree(8, fields, { nodes: 1, strategy }, { seed });
-              return [rounds.map(({ spread }) => spread), nodes.map(({ decision }) => decision)];
-            };
-            // Some strategies belong to other models.
-            const fixed = await valuesOn({ topology }).catch(
-              (error) => void expect(error).to.be.instanceOf(ConfigError),
-            );
-            if (fixed === undefined) continue;
-            expect(await valuesOn({ topology, edgeProbability: 0.999999 }), strategy).to.deep.equal(
-              fixed,
-            );
-            expect(await valuesOn({ topology: { sequence: [topology] } }), strategy).to.deep.equal(
-              fixed,
-            );
-            compared += 1;
-          }
-        expect(compared).to.be.at.least(10);
-      });
+      longIf((rule === 'iabc') === (topology === 'complete'))(
+        `gives the fixed graph's results against every strategy (${rule}, ${JSON.stringify(topology)})`,
+        async () => {
+          let compared = 0;
+          for (const strategy of STRATEGY_NAMES)
+            for (const seed of quickOrLong([1], SEEDS)) {
+              const valuesOn = async (graph: object) => {
+                const fields = { rule, f: 1, stop: { after: 8 }, ...graph };
+                const { rounds, nodes } = await agree(8, fields, { nodes: 1, strategy }, { seed });
+                return [rounds.map(({ spread }) => spread), nodes.map(({ decision }) => decision)];
+              };
+              // Some strategies belong to other models.
+              const fixed = await valuesOn({ topology }).catch(
+                (error) => void expect(error).to.be.instanceOf(ConfigError),
+              );
+              if (fixed === undefined) continue;
+              expect(
+                await valuesOn({ topology, edgeProbability: 0.999999 }),
+                strategy,
+              ).to.deep.equal(fixed);
+              expect(
+                await valuesOn({ topology: { sequence: [topology] } }),
+                strategy,
+              ).to.deep.equal(fixed);
+              compared += 1;
+            }
+          expect(compared).to.be.at.least(10);
+        },
+      );
 });
 
 describe('a custom rule', () => {

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run, type RunOptions } from '../../../pkg/lab/index.ts';
 import { errorOf } from '../../support/experiments/during.ts';
+import { long } from '../../support/effort.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { readTrace } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -72,7 +73,7 @@ describe('edges that fail at random', () => {
     expect(new Set(graphs.map((graph) => JSON.stringify(graph))).size).to.be.above(1450);
   });
 
-  it('depend on the seed, but not on the engine or on how the graph is written', async () => {
+  long('depend on the seed, but not on the engine or on how the graph is written', async () => {
     const file = join(folder(), 'ring.edges');
     writeFileSync(file, INPUTS.map((_, i) => `n${i + 1} n${((i + 1) % 8) + 1}\n`).join(''));
     const ring = { ...failing(10), topology: 'ring', weights: 'metropolis' };

@@ -95,19 +95,25 @@ describe('a custom rule on points', () => {
     expect(decisionsIn(result)).to.deep.equal([[0.5, 25], [3, 15], [3, 15], null]);
   });
 
-  it('gives the same decisions over TCP, under an attacker that sees every honest point', async () => {
-    const strategy = { file: example('little-is-enough'), symmetric: true, settings: { z: 1.5 } };
-    const file = saved('0', {
-      rule: { file: example('mixing') },
-      vectors: { f: 1, inputs: { normal: { dimension: 300, mean: 0, deviation: 1 } } },
-      nodes: { count: 4 },
-      network: { roundMs: 60_000 },
-      faults: { liars: { nodes: 1, strategy } },
-    });
-    const [simulated, real] = [await json('run', file), await json('run', file, '--engine', 'tcp')];
-    expect([simulated.verdict, real.verdict]).to.deep.equal(['pass', 'pass']);
-    expect(decisionsIn(real)).to.deep.equal(decisionsIn(simulated));
-  });
+  long(
+    'gives the same decisions over TCP, under an attacker that sees every honest point',
+    async () => {
+      const strategy = { file: example('little-is-enough'), symmetric: true, settings: { z: 1.5 } };
+      const file = saved('0', {
+        rule: { file: example('mixing') },
+        vectors: { f: 1, inputs: { normal: { dimension: 300, mean: 0, deviation: 1 } } },
+        nodes: { count: 4 },
+        network: { roundMs: 60_000 },
+        faults: { liars: { nodes: 1, strategy } },
+      });
+      const [simulated, real] = [
+        await json('run', file),
+        await json('run', file, '--engine', 'tcp'),
+      ];
+      expect([simulated.verdict, real.verdict]).to.deep.equal(['pass', 'pass']);
+      expect(decisionsIn(real)).to.deep.equal(decisionsIn(simulated));
+    },
+  );
 
   it("gets only its neighbors' points on a changing graph, while an attacker gets all", async () => {
     const files = { 'lie.mjs': 'export default ({ heard }) => [heard.length, 0];' };

@@ -28,7 +28,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
       ['.mjs', quickOrLong(2, 200)],
       ['.py', quickOrLong(1, 120)],
     ] as const) {
-      it(`is solved by solution${ending}`, async () => {
+      longIf(ending === '.py' && name !== 'hello')(`is solved by solution${ending}`, async () => {
         const { verdict, reason } = await lastWorld(
           folder,
           join(folder, `solution${ending}`),
@@ -53,7 +53,7 @@ for (const [name, folder] of builtInChallengeFolders()) {
     }
 
     for (const [row, file] of readdirSync(join(folder, 'wrong')).entries()) {
-      everyNth(4, row)(
+      everyNth(4, file === 'counts-twice.mjs' ? 1 : row)(
         `rejects the solution wrong/${file} with the expected failed check`,
         async () => {
           const program = join(folder, 'wrong', file);

@@ -30,7 +30,7 @@ describe('the explanation of a wrong solution', () => {
     ['rumor', 'asks-all', /gets \{want true\}.*sends \{text/, /already has it/],
     ['suspect', 'too-patient', /only after 1\d\d\d ms[^]*reports dead/, /too late/],
   ] as const) {
-    longIf(['counts-twice', 'divides-by-peers', 'too-early', 'sorts-as-text'].includes(file))(
+    longIf(/counts-twice|divides-by-peers|too-early|sorts-as-text|untrimmed/.test(file))(
       `shows the mistake and gives a relevant first hint for ${name}/${file}`,
       async () => {
         const program = join(builtInChallengeFolders().get(name) ?? '', 'wrong', `${file}.mjs`);

@@ -94,7 +94,7 @@ for (const [name, source] of builtInChallengeFolders()) {
       ['pass', RIGHT[name]!, quickOrLong(3, Infinity)],
     ] as const) {
       for (const [row, mutation] of mutations.entries()) {
-        everyNth(2, row)(
+        everyNth(4, row)(
           `gives a "${verdict}" verdict to a solution that ${mutation[0]}`,
           async () => {
             const result = await judge(mutation, runsMax);

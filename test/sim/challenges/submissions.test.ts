@@ -11,7 +11,7 @@ import {
 import { summarizeFailure } from '../../../pkg/challenge/failure-summary.ts';
 import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
 import { itemAt } from '../../../pkg/core/item-at.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -32,10 +32,13 @@ describe('challenge grading', () => {
     ['stop', 'stop-adopt.mjs', 'fail', 'adopts any final value'],
     ['rumor', 'rumor-once.mjs', 'fail', 'never retries'],
   ] as const) {
-    it(`gives a "${verdict}" verdict to a solution that ${behavior} ("${name}" challenge)`, async () => {
-      for (const seed of quickOrLong([4711], [4711, 9000]))
-        expect(await submit(name, join(FOLDER, file), seed)).to.include({ verdict });
-    });
+    longIf(name === 'stop' && verdict === 'pass')(
+      `gives a "${verdict}" verdict to a solution that ${behavior} ("${name}" challenge)`,
+      async () => {
+        for (const seed of quickOrLong([4711], [4711, 9000]))
+          expect(await submit(name, join(FOLDER, file), seed)).to.include({ verdict });
+      },
+    );
   }
 
   it('hints that a link is cut when a solution waits for every peer to confirm a crash', async () => {

@@ -75,23 +75,26 @@ for (const [name, source] of builtInChallengeFolders()) {
     const folder = temporaryFolders();
 
     for (const [what, ...edits] of MISTAKES[name]!) {
-      longIf(what.includes('gives up after 10 s'))(`fail a solution that ${what}`, async () => {
-        let code = readFileSync(join(source, 'solution.mjs'), 'utf8');
-        for (const [from, to] of edits) {
-          expect(code.replace(from, to), String(from)).not.to.equal(code);
-          code = code.replace(from, to);
-        }
-        const program = join(folder(), 'mine.mjs');
-        writeFileSync(program, code);
-        const challenge = await loadChallenge(source);
-        for (let i = 0; i < quickOrLong(1, 5); i++) {
-          let last;
-          for await (last of judgeAttempt({ challenge, program, seed: 1 + 1000 * i }));
-          expect(last?.verdict, last?.reason).to.equal('fail');
-          // Make sure that the solution didn't simply throw, as it would if the edits contained a typo.
-          expect(last?.check, last?.reason).not.to.equal('no-errors');
-        }
-      });
+      longIf(/gives up after 10 s|\d+ rounds/.test(what))(
+        `fail a solution that ${what}`,
+        async () => {
+          let code = readFileSync(join(source, 'solution.mjs'), 'utf8');
+          for (const [from, to] of edits) {
+            expect(code.replace(from, to), String(from)).not.to.equal(code);
+            code = code.replace(from, to);
+          }
+          const program = join(folder(), 'mine.mjs');
+          writeFileSync(program, code);
+          const challenge = await loadChallenge(source);
+          for (let i = 0; i < quickOrLong(1, 5); i++) {
+            let last;
+            for await (last of judgeAttempt({ challenge, program, seed: 1 + 1000 * i }));
+            expect(last?.verdict, last?.reason).to.equal('fail');
+            // Make sure that the solution didn't simply throw, as it would if the edits contained a typo.
+            expect(last?.check, last?.reason).not.to.equal('no-errors');
+          }
+        },
+      );
     }
   });
 }

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { settingNotes } from '../../../pkg/config/setting-notes.ts';
 import { isSameJson } from '../../../pkg/core/json.ts';
@@ -18,6 +18,7 @@ import {
   settingsOf,
   type Setting,
 } from '../../support/experiments/schema-walk.ts';
+import { everyNth, long } from '../../support/effort.ts';
 
 /**
  * Explicit values to try for some settings. We need these when the schema yields no values, or only values that are too
@@ -254,24 +255,31 @@ async function pathsWith(wanted: Outcome, bases: typeof BASES): Promise<readonly
 }
 
 describe('changing one setting', () => {
-  for (const one of BASES) {
-    it(`changes the result, is rejected, or triggers an accurate no-effect warning (${one.name})`, async () => {
-      expect(settingNotes(load(one.base)), 'warnings about the base experiment').to.deep.equal([]);
-      const exempt = EXEMPTIONS.filter(({ bases }) => bases.test(one.name)).map(({ path }) => path);
-      const silent = await pathsWith('silent', [one]);
-      expect({
-        ignoredWithoutWarning: silent.filter(
-          (path) => !exempt.some((section) => isWithin(path, section)),
-        ),
-        falseWarnings: await pathsWith('false warning', [one]),
-        missingFromValues: await pathsWith('no values', [one]),
-      }).to.deep.equal({ ignoredWithoutWarning: [], falseWarnings: [], missingFromValues: [] });
-      expect(await pathsWith('changes', [one])).to.include('nodes.count');
-    });
+  for (const [row, one] of BASES.entries()) {
+    everyNth(3, row)(
+      `changes the result, is rejected, or triggers an accurate no-effect warning (${one.name})`,
+      async () => {
+        expect(settingNotes(load(one.base)), 'warnings about the base experiment').to.deep.equal(
+          [],
+        );
+        const exempt = EXEMPTIONS.filter(({ bases }) => bases.test(one.name)).map(
+          ({ path }) => path,
+        );
+        const silent = await pathsWith('silent', [one]);
+        expect({
+          ignoredWithoutWarning: silent.filter(
+            (path) => !exempt.some((section) => isWithin(path, section)),
+          ),
+          falseWarnings: await pathsWith('false warning', [one]),
+          missingFromValues: await pathsWith('no values', [one]),
+        }).to.deep.equal({ ignoredWithoutWarning: [], falseWarnings: [], missingFromValues: [] });
+        expect(await pathsWith('changes', [one])).to.include('nodes.count');
+      },
+    );
   }
 
   for (const [kind] of KIND_LIST) {
-    it(`is tested for every setting of ${kind} experiments`, async () => {
+    long(`is tested for every setting of ${kind} experiments`, async () => {
       const bases = BASES.filter(({ base }) => base.experiment === kind);
       const reached = new Set<string>();
       for (const { outcomes } of bases)
@@ -289,10 +297,13 @@ describe('changing one setting', () => {
   }
 
   for (const { path, bases } of EXEMPTIONS) {
-    it(`has no effect in an exempt experiment, but changes the result of another experiment (${path})`, async () => {
-      const matching = BASES.filter(({ name }) => bases.test(name));
-      expect(await pathsWith('silent', matching)).to.include(path);
-      expect(await pathsWith('changes', BASES)).to.include(path);
-    });
+    long(
+      `has no effect in an exempt experiment, but changes the result of another experiment (${path})`,
+      async () => {
+        const matching = BASES.filter(({ name }) => bases.test(name));
+        expect(await pathsWith('silent', matching)).to.include(path);
+        expect(await pathsWith('changes', BASES)).to.include(path);
+      },
+    );
   }
 });

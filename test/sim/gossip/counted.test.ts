@@ -43,7 +43,7 @@ describe('a run that records only totals', () => {
       messages: { count: 1 },
     };
     const network = pick([{}, {}, { loss: 0.2 }, { delayMs: { min: 1, max: 10 } }], random);
-    everyNth(3, row)(
+    everyNth(5, row)(
       `matches the coverage of a fully traced run: ${JSON.stringify({ ...gossip, ...network })}`,
       async () => {
         const fields = {

@@ -99,7 +99,7 @@ describe('equivalent rumor experiments', () => {
 
   for (const [row, mode] of ['push', 'pull', 'push-pull'].entries()) {
     for (const [column, stop] of ['never', { counter: 2 }, { coin: 3 }, { heard: 4 }].entries()) {
-      everyNth(5, 4 * row + column)(
+      everyNth(10, 4 * row + column)(
         `have the same mean metrics: ${mode}, ${JSON.stringify(stop)}`,
         async () => {
           const samples = [];

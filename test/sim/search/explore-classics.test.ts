@@ -43,22 +43,28 @@ function expectViolation({ verdict, violation }: Explored, check: string): void 
 describe('model checking classic protocols', () => {
   for (const [name, bugs] of Object.entries(BUGS)) {
     if (name !== 'rpc') {
-      longIf(['lamport', 'dolev'].includes(name))(`passes the correct "${name}" protocol`, () => {
-        expect(exploreClassic(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
-      });
+      longIf(['lamport', 'dolev', 'ricart'].includes(name))(
+        `passes the correct "${name}" protocol`,
+        () => {
+          expect(exploreClassic(name)).to.deep.include({ verdict: 'pass', leftOut: [] });
+        },
+      );
     }
 
     for (const [bug, check] of Object.entries(bugs)) {
-      it(`finds the "${bug}" bug in the "${name}" protocol`, () => {
+      longIf(name === 'dolev')(`finds the "${bug}" bug in the "${name}" protocol`, () => {
         expectViolation(exploreClassic(name, { set: { 'protocol.settings.bug': bug } }), check);
       });
     }
   }
 
   for (const [name, check] of Object.entries(NEED_ORDER)) {
-    it(`finds a violation in the "${name}" protocol when messages can be reordered`, () => {
-      expectViolation(exploreClassic(name, { set: { 'network.ordered': false } }), check);
-    });
+    longIf(name === 'lamport')(
+      `finds a violation in the "${name}" protocol when messages can be reordered`,
+      () => {
+        expectViolation(exploreClassic(name, { set: { 'network.ordered': false } }), check);
+      },
+    );
   }
 
   it('stops at the state limit for the "rpc" protocol, and names its unbounded counter', () => {

@@ -71,7 +71,7 @@ describe('the model checker with two kinds of faults', () => {
   for (const [row, faults] of PAIRS.entries()) {
     const protocols = quickOrLong(faults.join() === 'twins,restart' ? 10 : 1, 40);
 
-    everyNth(faults.join() === 'twins,restart' ? 1 : 2, row)(
+    everyNth(2, row)(
       `covers every state that the simulator reaches, with ${faults.join(' and ')}`,
       async () => {
         for (let seed = 1; seed <= protocols; seed++) {

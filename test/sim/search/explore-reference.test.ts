@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { explore, run, type ExperimentInput } from '../../../pkg/lab/index.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 import {
   referenceInvariantStates,
   referenceOutcomes,
@@ -112,33 +112,37 @@ describe('the model checker, compared with a reference implementation', () => {
     };
   }
 
-  for (const [name, options] of Object.entries(CLASSES)) {
-    it(`reaches exactly the reference's outcomes, which include the simulator's outcome: ${name}`, async () => {
-      let total = 0;
-      // Requests and crash notices greatly enlarge the reference implementation's state space, so use fewer seeds for
-      // them.
-      const seeds = options.requests || options.notices ? quickOrLong(1, 30) : quickOrLong(3, 100);
-      for (let seed = 1; seed <= seeds; seed++) {
-        const outcomes = referenceOutcomes({ ...options, seed });
-        const experiment = experimentOf({ ...options, seed }, outcomes, EXACT_OUTCOMES);
-        const duplicates = Number(options.duplicate === true);
-        const { verdict, violation, leftOut } = explore(experiment, {
-          seed,
-          duplicates,
-          copies: 9,
-        });
-        expect({ seed, verdict, invented: violation?.text, missed: leftOut }).to.deep.equal({
-          seed,
-          verdict: 'pass',
-          invented: undefined,
-          missed: [],
-        });
-        const simulated = await run(experiment, { seed, engine: 'sim' });
-        expect(simulated.verdict, `seed ${seed}: ${simulated.summary}`).not.to.equal('fail');
-        total += outcomes.length;
-      }
-      expect(total).to.be.above(seeds);
-    });
+  for (const [row, [name, options]] of Object.entries(CLASSES).entries()) {
+    everyNth(2, row)(
+      `reaches exactly the reference's outcomes, which include the simulator's outcome: ${name}`,
+      async () => {
+        let total = 0;
+        // Requests and crash notices greatly enlarge the reference implementation's state space, so use fewer seeds for
+        // them.
+        const seeds =
+          options.requests || options.notices ? quickOrLong(1, 30) : quickOrLong(3, 100);
+        for (let seed = 1; seed <= seeds; seed++) {
+          const outcomes = referenceOutcomes({ ...options, seed });
+          const experiment = experimentOf({ ...options, seed }, outcomes, EXACT_OUTCOMES);
+          const duplicates = Number(options.duplicate === true);
+          const { verdict, violation, leftOut } = explore(experiment, {
+            seed,
+            duplicates,
+            copies: 9,
+          });
+          expect({ seed, verdict, invented: violation?.text, missed: leftOut }).to.deep.equal({
+            seed,
+            verdict: 'pass',
+            invented: undefined,
+            missed: [],
+          });
+          const simulated = await run(experiment, { seed, engine: 'sim' });
+          expect(simulated.verdict, `seed ${seed}: ${simulated.summary}`).not.to.equal('fail');
+          total += outcomes.length;
+        }
+        expect(total).to.be.above(seeds);
+      },
+    );
   }
 
   for (const name of ['messages', 'a crash', 'a restart', 'a restart and loss']) {

@@ -90,7 +90,7 @@ describe('the model checker', () => {
     ['bracha', 'one value', bug('few echoes')],
     ['ben-or', 'agreement', bug('always toss')],
   ] as const) {
-    longIf(['ben-or', 'approximate'].includes(name))(
+    longIf(['ben-or', 'approximate'].includes(name) || sets.join().includes('nothing saved'))(
       `finds and replays a violation in ${[name, ...sets].join(', ')}`,
       () => {
         const { violation, states } = explored(name, sets);

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import { longIf } from '../../support/effort.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
@@ -137,7 +138,7 @@ describe('a time scale of 100', () => {
       expect(slow.exercised.faults).to.deep.equal(fast.exercised.faults);
     });
 
-    it(`doesn't change a sweep of ${name}`, async () => {
+    longIf(name.includes('large scale'))(`doesn't change a sweep of ${name}`, async () => {
       const sweep = { repeat: 5 };
       const [fast] = (await outputOf({ ...of(1), sweep })).cells;
       const [slow] = (await outputOf({ ...of(100), sweep })).cells;

@@ -2,12 +2,12 @@
  * One of four group members stops responding for 40 to 120 s, while the others keep sending large and small messages.
  */
 import { expect } from 'chai';
-import { describe, it } from 'mocha';
+import { describe } from 'mocha';
 import { errorCode } from '../../../pkg/core/errors.ts';
 import { millis } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { asGroupServices, asLocalServices } from '../../../pkg/runtime/public-types.ts';
-import { quickOrLong } from '../../support/effort.ts';
+import { longIf, quickOrLong } from '../../support/effort.ts';
 import { SimCluster } from '../../support/services/sim-cluster.ts';
 
 const ignore = (): void => undefined;
@@ -91,9 +91,12 @@ function runSilence(seed: number, how: 'pause' | 'swallow', membership: boolean)
 describe('a silent member in the simulator', () => {
   for (const how of ['pause', 'swallow'] as const) {
     for (const membership of [true, false]) {
-      it(`affects only the calls sent to it, and catches up afterward (fault: ${how}, membership: ${membership})`, () => {
-        for (let seed = 1; seed <= quickOrLong(1, 30); seed++) runSilence(seed, how, membership);
-      });
+      longIf((how === 'pause') !== membership)(
+        `affects only the calls sent to it, and catches up afterward (fault: ${how}, membership: ${membership})`,
+        () => {
+          for (let seed = 1; seed <= quickOrLong(1, 30); seed++) runSilence(seed, how, membership);
+        },
+      );
     }
   }
 });

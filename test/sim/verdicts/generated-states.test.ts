@@ -22,7 +22,7 @@ describe('predicates on generated states', () => {
   for (const [name, engine, seedCount] of [
     ['run', singleRun('sim'), quickOrLong(2 * SEEDS_FOR_ALL_SHAPES, 40 * SEEDS_FOR_ALL_SHAPES)],
     ['search', randomSearch, quickOrLong(2, 12 * SEEDS_FOR_ALL_SHAPES)],
-    ['explore', modelChecker, quickOrLong(4, 12 * SEEDS_FOR_ALL_SHAPES)],
+    ['explore', modelChecker, quickOrLong(2, 12 * SEEDS_FOR_ALL_SHAPES)],
     ['report --check', storedRun, quickOrLong(2, 12 * SEEDS_FOR_ALL_SHAPES)],
   ] as const) {
     it(`get the same verdict from "${name}" as when they're evaluated directly on the node's state`, async () => {

@@ -7,6 +7,7 @@ import { ConfigError, type ConfigIssue } from '../../../pkg/core/errors.ts';
 import { suggestedChanges, type Change } from '../../support/experiments/advice.ts';
 import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
 import { otherValues, settingsOf, type Setting } from '../../support/experiments/schema-walk.ts';
+import { everyNth } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const LIAR = { liars: { nodes: 1, strategy: 'split-brain' } };
@@ -59,35 +60,38 @@ function mistakes(setting: Setting): readonly unknown[] {
 describe('the fix that a configuration error suggests @slow', () => {
   let followed = 0;
 
-  for (const [name, base] of Object.entries(BASES)) {
-    it(`resolves the error without causing another, starting from the "${name}" experiment`, () => {
-      const settings = settingsOf(configOf(base, { folder: REPO_ROOT }));
-      const failures = new Map<string, string>();
-      for (const setting of settings)
-        for (const value of mistakes(setting)) {
-          const broken = changed(base, { [setting.path]: value });
-          const issues = issuesOf(broken);
-          for (const issue of issues)
-            for (const change of suggestedChanges(issue, [setting, ...settings])) {
-              followed++;
-              // Allow new errors after correcting a percentage or setting `outsideModel: label`, because either fix can
-              // reveal problems that weren't checked before.
-              const mayReveal =
-                Object.values(change).includes('label') || issue.message.includes('%');
-              const [left] = issuesOf(changed(broken, change)).filter(
-                ({ path, message }) =>
-                  message === issue.message ||
-                  !(mayReveal || issues.some((other) => other.path === path)),
-              );
-              if (left !== undefined)
-                failures.set(
-                  issue.message,
-                  `With ${setting.path}=${JSON.stringify(value)}: ${issue.message} After ${JSON.stringify(change)}: ${left.path}: ${left.message}`,
+  for (const [row, [name, base]] of Object.entries(BASES).entries()) {
+    everyNth(3, row)(
+      `resolves the error without causing another, starting from the "${name}" experiment`,
+      () => {
+        const settings = settingsOf(configOf(base, { folder: REPO_ROOT }));
+        const failures = new Map<string, string>();
+        for (const setting of settings)
+          for (const value of mistakes(setting)) {
+            const broken = changed(base, { [setting.path]: value });
+            const issues = issuesOf(broken);
+            for (const issue of issues)
+              for (const change of suggestedChanges(issue, [setting, ...settings])) {
+                followed++;
+                // Allow new errors after correcting a percentage or setting `outsideModel: label`, because either fix can
+                // reveal problems that weren't checked before.
+                const mayReveal =
+                  Object.values(change).includes('label') || issue.message.includes('%');
+                const [left] = issuesOf(changed(broken, change)).filter(
+                  ({ path, message }) =>
+                    message === issue.message ||
+                    !(mayReveal || issues.some((other) => other.path === path)),
                 );
-            }
-        }
-      expect([...failures.values()]).to.deep.equal([]);
-    });
+                if (left !== undefined)
+                  failures.set(
+                    issue.message,
+                    `With ${setting.path}=${JSON.stringify(value)}: ${issue.message} After ${JSON.stringify(change)}: ${left.path}: ${left.message}`,
+                  );
+              }
+          }
+        expect([...failures.values()]).to.deep.equal([]);
+      },
+    );
   }
 
   it('is applied and checked in more than 1,500 cases across this suite', () => {

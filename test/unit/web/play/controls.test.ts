@@ -5,38 +5,43 @@ import { playSceneOf } from '../../../../pkg/lab/play/scene.ts';
 import { applyChoice, controlsOf, type Control } from '../../../../pkg/web/play/controls.ts';
 import { STARTERS } from '../../../../pkg/web/play/starters.ts';
 import { playgroundConfigOf, simulate } from '../../../../pkg/web/simulate.ts';
-import { quickOrLong } from '../../../support/effort.ts';
+import { everyNth, quickOrLong } from '../../../support/effort.ts';
 
 function crashCounterOf(text: string): Control | undefined {
   return controlsOf(playgroundConfigOf(text)).find(({ counts }) => counts === 'crash');
 }
 
 describe('the playground @slow', () => {
-  for (const { name, text } of STARTERS) {
+  for (const [row, { name, text }] of STARTERS.entries()) {
     it(`gives the expected verdict for the starter experiment "${name}"`, async () => {
       const { result } = await simulate(text);
       expect(result.verdict).to.equal(name.includes('too early') ? 'unknown' : 'pass');
     });
 
-    it(`either applies each option of each control or throws a ConfigError, in the experiment "${name}"`, () => {
-      let refused = 0;
-      let done = 0;
-      for (const { field, value, choices } of controlsOf(playgroundConfigOf(text))) {
-        expect(choices.map((choice) => choice.value)).to.include(value);
-        for (const choice of choices) {
-          try {
-            const controls = controlsOf(playgroundConfigOf(applyChoice(text, field, choice.value)));
-            const now = controls.find((control) => control.field === field);
-            expect(now?.value ?? choice.value).to.equal(choice.value);
-            done += 1;
-          } catch (error) {
-            expect(error).to.be.instanceOf(ConfigError);
-            refused += 1;
+    everyNth(2, row)(
+      `either applies each option of each control or throws a ConfigError, in the experiment "${name}"`,
+      () => {
+        let refused = 0;
+        let done = 0;
+        for (const { field, value, choices } of controlsOf(playgroundConfigOf(text))) {
+          expect(choices.map((choice) => choice.value)).to.include(value);
+          for (const choice of choices) {
+            try {
+              const controls = controlsOf(
+                playgroundConfigOf(applyChoice(text, field, choice.value)),
+              );
+              const now = controls.find((control) => control.field === field);
+              expect(now?.value ?? choice.value).to.equal(choice.value);
+              done += 1;
+            } catch (error) {
+              expect(error).to.be.instanceOf(ConfigError);
+              refused += 1;
+            }
           }
         }
-      }
-      expect(refused).to.be.below(done / 3);
-    });
+        expect(refused).to.be.below(done / 3);
+      },
+    );
   }
 
   for (const { name, text } of STARTERS) {
