@@ -3,12 +3,13 @@ import type { Experiment } from '../experiment/experiment.ts';
 import { faultsOf, kindSetting } from '../experiment/schema/nodes.ts';
 import type { Path } from '../experiment/schema/problem.ts';
 import type { ScheduleEntry } from '../experiment/schema/schedule-entry.ts';
+import { handlersOwnNode } from '../kinds/kind-lookup.ts';
 
 function isEmpty({ nodes }: ScheduleEntry, experiment: Experiment): boolean {
   // A custom protocol's f defaults to 0, so there, `nodes: f` without any nodes is more likely a mistake.
   return (
     nodes === 0 ||
-    (nodes === 'f' && experiment.experiment !== 'protocol' && kindSetting(experiment, 'f') === 0)
+    (nodes === 'f' && !handlersOwnNode(experiment) && kindSetting(experiment, 'f') === 0)
   );
 }
 

@@ -14,6 +14,7 @@ import { asRecord } from '../wire/schema.ts';
 import { joinNumbers } from './number-commas.ts';
 import { setAt } from './overrides.ts';
 import type { SplitList, YamlSource } from './yaml-source.ts';
+import { KIND_LIST } from '../kinds/kind-lookup.ts';
 
 /** A piece of YAML in an experiment: the file itself, or the value of a `--set` option. */
 export interface YamlPiece {
@@ -95,7 +96,8 @@ function validityTest(data: unknown, problemsIn: Validator): (path: Path) => boo
 
 /** A custom protocol accepts any input, so a typo such as `4 7` or `1_000` would reach it as a string. */
 function stringsAmongNumbers(data: unknown): readonly Problem[] {
-  if (valueAt(data, ['experiment']) !== 'protocol') return [];
+  const [, kind] = KIND_LIST.find(([name]) => name === valueAt(data, ['experiment'])) ?? [];
+  if (kind?.handlers?.ownsNode !== true) return [];
   return inputGroupsOf(data).flatMap((paths) => {
     const inputs = paths.map((path) => ({ path, value: valueAt(data, path) }));
     if (!inputs.some(({ value }) => looksNumeric(value))) return [];

@@ -11,7 +11,7 @@ export function topologiesOf(experiment: Experiment): readonly TopologyConfig[] 
   // Byzantine nodes that forge points also hear from nodes that aren't their neighbors.
   if (experiment.experiment === 'vectors')
     return experiment.faults.liars ? [] : topologiesIn(experiment.vectors.topology);
-  if (experiment.experiment === 'protocol') return [experiment.protocol.topology];
+  if ('protocol' in experiment) return [experiment.protocol.topology];
   if (experiment.experiment !== 'gossip') return [];
   return [experiment.gossip, experiment.averaging].flatMap((section) =>
     [section?.topology].filter((graph) => graph !== undefined),

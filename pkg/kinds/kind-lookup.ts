@@ -2,7 +2,7 @@
  * Looks up an experiment's kind in the registry. This file loads every kind, so the kinds themselves must not import
  * it. To add a kind, follow the steps in `registry.ts`.
  */
-import type { Kind } from '../experiment/kind.ts';
+import { type Kind, type RunLengths } from '../experiment/kind.ts';
 import type { Metric, Metrics } from '../experiment/search/kind-search.ts';
 import type { Experiment, ExperimentConfig, KindName } from '../experiment/experiment.ts';
 import * as registry from './registry.ts';
@@ -24,6 +24,18 @@ export const KIND_NAMES: readonly KindName[] = KIND_LIST.map(
 /** Explains how an experiment exceeds its fault model. Returns undefined if it fits the model or there's no model. */
 export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): string | undefined {
   return kindOf<K>(experiment).outsideModel?.(experiment);
+}
+
+/** See `UserHandlers.ownsNode`. */
+export function handlersOwnNode(of: { readonly experiment: KindName }): boolean {
+  return kindOf(of).handlers?.ownsNode === true;
+}
+
+/** Returns undefined unless the nodes run a user's handlers. */
+export function handlerLengthsOf<K extends KindName>(
+  experiment: Experiment<K>,
+): RunLengths | undefined {
+  return kindOf<K>(experiment).handlers?.lengthsOf(experiment);
 }
 
 export function externalProgramOf<K extends KindName>(

@@ -3,6 +3,7 @@ import { LabError } from '../core/errors.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { nodeAddresses } from '../experiment/schema/nodes.ts';
 import { assertStartable } from '../user-code/programs/startable.ts';
+import { externalProgramOf } from '../kinds/kind-lookup.ts';
 
 /**
  * A lower bound on the private memory of a node's process. In a 4-node run on Node.js 26, each process has 20 MB of
@@ -15,7 +16,7 @@ const NODE_BYTES_MIN = 14e6;
  * @throws {LabError} `ERR_PROTOCOL` if their program can't start, or `ERR_MEMORY` if they can't fit in memory.
  */
 export function assertLocalNodesCanRun(config: ExperimentConfig, memoryBytes?: () => number): void {
-  const program = config.experiment === 'protocol' ? config.protocol.program : undefined;
+  const program = externalProgramOf(config);
   if (program !== undefined && localNodeCount(config) > 0) assertStartable(program);
   assertLocalNodesFit(config, memoryBytes);
 }

@@ -12,12 +12,14 @@ import type { Reduction } from './kind-search.ts';
 /**
  * Returns all of a kind's reductions, in the order in which they're tried.
  * @param own The reductions for the kind's own sections.
+ * @param nodesMin The size of the smallest cluster to try.
  */
 export function reductionsWith<K extends KindName>(
   own: readonly Reduction<K>[],
+  nodesMin = 1,
 ): readonly Reduction<K>[] {
   return [
-    withOtherSeeds(fewerNodes),
+    withOtherSeeds((config) => fewerNodes(config, nodesMin)),
     smallerF,
     withOtherSeeds(fewerEntries),
     withOtherSeeds(fewerFaults),
@@ -96,14 +98,13 @@ function* earlierCrashes<C extends CommonExperiment>(config: C): Generator<C, vo
 }
 
 /** Removes half the nodes, then a quarter, and so on down to a single node. Also tries each result with a lower f. */
-function* fewerNodes<C extends CommonExperiment>(config: C): Generator<C, void> {
+function* fewerNodes<C extends CommonExperiment>(config: C, nodesMin: number): Generator<C, void> {
   const ids = nodeIds(config);
   const f = kindSetting(config, 'f') ?? 0;
   for (let size = Math.floor(ids.length / 2); size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < ids.length; from += size) {
       const keep = new Set(ids.toSpliced(from, size));
-      // Keep at least two nodes, because many protocols hang without a peer, and that would be a different failure.
-      if (keep.size < 2 && config.experiment === 'protocol') continue;
+      if (keep.size < nodesMin) continue;
       for (let less = 0; less <= Math.min(f, size); less++)
         yield restrictToNodes(config, keep, f - less);
     }

@@ -14,7 +14,7 @@ import {
   type ConfigRule,
   resilienceOptions,
 } from '../../experiment/schema/rules/rule.ts';
-import { commonScheduleRules, checkTimedSchedule } from '../../experiment/schema/rules/schedule.ts';
+import { scheduleRules, checkTimedSchedule } from '../../experiment/schema/rules/schedule.ts';
 import { RANDOM_KILLS_RULE, toleranceCheck } from '../../experiment/schema/rules/tolerance.ts';
 import { type FaultType, effectOf } from '../../faults/traits.ts';
 import { TIME_MS_MAX } from '../../experiment/schema/sections/values.ts';
@@ -145,7 +145,7 @@ export const CLOCKS_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   ...nodeRules,
   ...OWN_RULES,
   ...networkRules,
-  ...commonScheduleRules,
+  ...scheduleRules(),
 ];
 
 /** Selects the only engine that works, and lengthens a default period that's too short. This runs before validation. */

@@ -57,7 +57,7 @@ export function* exploreExperiment<K extends KindName>(
   };
   const leftOut = [
     ...(prefix === undefined || found.violation !== undefined ? [] : [replayText(prefix, found)]),
-    ...faultsLeftOut(config, found.covered, settings),
+    ...faultsLeftOut(config, found.covered, settings, kindOf<K>(config).handlers),
     ...doubts,
   ];
   if (found.violation !== undefined) return { verdict: 'fail', ...found, leftOut };

@@ -151,14 +151,14 @@ export function assertPlanHasRoom(
   fault: ScheduledFault,
 ): void {
   if (faultsOf(plan.config).allowOverBudget === true) return;
-  const { experiment, crashes } = plan.setup.plan;
+  const { crashes } = plan.setup.plan;
   const others = [...liars, ...crashes.map(({ node }) => node)];
   others.push(...killedBy('crash', [...plan.schedule, ...injected]));
-  if (experiment !== 'protocol')
+  if (!plan.setup.ownsNode)
     others.push(...faultyNodesOf(plan.schedule), ...killedBy('restart', injected));
   const { points, entries } = randomCrashesOf(plan);
   const advice = ' To choose the crashes yourself, set faults.crash.probability=0.';
-  assertWithinF(experiment, f, others, fault, points.length + entries.length > 0 ? advice : '');
+  assertWithinF(plan.setup, f, others, fault, points.length + entries.length > 0 ? advice : '');
 }
 
 /**

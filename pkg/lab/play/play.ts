@@ -114,6 +114,6 @@ export async function play(
 /** Makes a custom protocol record its states even if no invariant reads them, so that the page can chart them. */
 function withStates(run: RunPlan): RunPlan {
   const { plan } = run.setup;
-  if (plan.experiment !== 'protocol' || plan.watched) return run;
+  if (!('watched' in plan) || plan.watched) return run;
   return { ...run, setup: { ...run.setup, plan: { ...plan, watched: true } } };
 }

@@ -26,10 +26,8 @@ export async function withoutSideEffects<T>(
 ): Promise<Guarded<T>> {
   const { config, setup } = run;
   const { plan } = setup;
-  if (config.experiment !== 'protocol' || plan.experiment !== 'protocol')
-    return { value: await simulate(run) };
-  const { resimulate } = config.protocol;
-  const { program } = plan;
+  if (!('protocol' in config && 'program' in plan)) return { value: await simulate(run) };
+  const [{ resimulate }, { program }] = [config.protocol, plan];
   if (program === undefined || resimulate === true) return { value: await simulate(run) };
   if (resimulate === false) return { skipped: TURNED_OFF };
   const interpreter = pythonInterpreterOf(program);

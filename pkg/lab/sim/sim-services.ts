@@ -66,7 +66,7 @@ export class SimServices {
   #fieldsOf(id: NodeId): ReadonlyMap<string, () => unknown> {
     const { plan, machines, queue } = this.#sim;
     const [status, host] = [this.#statuses.get(id), machines.get(id)?.host];
-    const fields = status && host && statusFieldsOf(plan.config.experiment, status, host);
+    const fields = status && host && statusFieldsOf(plan.setup, status, host);
     return new Map(Object.entries({ ...fields, clock: () => queue.now }));
   }
 }

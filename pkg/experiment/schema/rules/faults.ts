@@ -27,16 +27,19 @@ export function checkFaultyNodes(experiment: Experiment, refuse: Reject): void {
   for (const [i, { node }] of plan.entries()) add(node, ['faults', 'plan', i, 'node']);
 }
 
-/** Like `checkFaultyNodes`, but also requires at most f faulty nodes. A custom protocol's schedule doesn't count. */
+/**
+ * Like `checkFaultyNodes`, but also requires at most f faulty nodes.
+ * @param scheduled How many nodes the schedule makes faulty.
+ */
 export function checkFaultBudget(
   experiment: Experiment,
   refuse: Reject,
   fix = 'Use fewer faulty nodes',
+  scheduled = scheduledCrashes(experiment),
 ): void {
   checkFaultyNodes(experiment, refuse);
   const f = kindSetting(experiment, 'f') ?? 0;
   const liars = byzantineIds(experiment).length;
-  const scheduled = experiment.experiment === 'protocol' ? 0 : scheduledCrashes(experiment);
   const crashes = (experiment.faults.plan?.length ?? 0) + scheduled;
   if (liars + crashes <= f) return;
   const text = overBudgetText(crashes, liars, `${experiment.experiment}.f = ${f}`);

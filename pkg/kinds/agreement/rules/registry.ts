@@ -13,7 +13,7 @@ import { nodeRules, inputRules } from '../../../experiment/schema/rules/nodes.ts
 import { modelRules, ownRulesOfModels } from './model.ts';
 import { networkRules } from '../../../experiment/schema/rules/network.ts';
 import { adversaryRules } from './adversaries.ts';
-import { commonScheduleRules } from '../../../experiment/schema/rules/schedule.ts';
+import { scheduleRules } from '../../../experiment/schema/rules/schedule.ts';
 import { numberRules } from './numbers.ts';
 
 export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
@@ -25,7 +25,7 @@ export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...networkRules,
   ...faultRules,
   ...adversaryRules,
-  ...commonScheduleRules,
+  ...scheduleRules(),
   ...timingRules('agreement'),
   RANDOM_KILLS_RULE,
   ...numberRules,

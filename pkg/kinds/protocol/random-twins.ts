@@ -1,9 +1,9 @@
 /** Generates the network splits for `faults.liars.strategy: twins` from the seed. */
-import type { Random } from '../core/random.ts';
-import type { ScheduledFault } from '../faults/schedule.ts';
-import { delayBounds, usedDelays } from './delays.ts';
-import type { Experiment } from './experiment.ts';
-import { rosterOf } from './schema/nodes.ts';
+import type { Random } from '../../core/random.ts';
+import type { ScheduledFault } from '../../faults/schedule.ts';
+import { delayBounds, usedDelays } from '../../experiment/delays.ts';
+import type { ProtocolExperiment } from './schema.ts';
+import { rosterOf } from '../../experiment/schema/nodes.ts';
 
 const SPLITS_MAX = 24;
 
@@ -14,8 +14,10 @@ const [MEAN_DELAYS_MAX, MEAN_MS_MAX] = [30, 300];
  * Returns back-to-back splits, each with new random sides. Each seed draws their mean duration on a log scale, so users
  * don't have to say how long their protocol's rounds are.
  */
-export function drawTwinSplits(experiment: Experiment, random: Random): readonly ScheduledFault[] {
-  if (experiment.experiment !== 'protocol') return [];
+export function drawTwinSplits(
+  experiment: ProtocolExperiment,
+  random: Random,
+): readonly ScheduledFault[] {
   const { faults, protocol, network, master } = experiment;
   if (faults.liars?.strategy !== 'twins') return [];
   const isListed = faults.schedule.some(({ fault }) => fault === 'twins');
