@@ -7,7 +7,7 @@ import { ConfigError, type ConfigIssue } from '../../../pkg/core/errors.ts';
 import { suggestedChanges, type Change } from '../../support/experiments/advice.ts';
 import { BASE_EXPERIMENTS } from '../../support/experiments/base-experiments.ts';
 import { otherValues, settingsOf, type Setting } from '../../support/experiments/schema-walk.ts';
-import { everyNth } from '../../support/effort.ts';
+import { everyNth, quickOrLong } from '../../support/effort.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 
 const LIAR = { liars: { nodes: 1, strategy: 'split-brain' } };
@@ -94,7 +94,7 @@ describe('the fix that a configuration error suggests @slow', () => {
     );
   }
 
-  it('is applied and checked in more than 1,500 cases across this suite', () => {
-    expect(followed).to.be.above(1500);
+  it('is applied and checked in hundreds of cases across this suite', () => {
+    expect(followed).to.be.above(quickOrLong(500, 1500));
   });
 });
