@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import threads, { type WorkerOptions } from 'node:worker_threads';
 import type { Context } from 'mocha';
 import { externalProgramOf } from '../../pkg/kinds/kind-lookup.ts';
-import { rememberPilots } from '../../pkg/lab/pilot/aim.ts';
+import { rememberPilots } from '../../pkg/lab/pilot/pilot-run.ts';
 import { runBatch } from '../../pkg/lab/search/batches.ts';
 import { runJob, runnerFor, type Job } from '../../pkg/lab/search/job.ts';
 import { quickOrLong } from './effort.ts';

@@ -6,9 +6,9 @@ import { type Finding, worstOf } from '../../checkers/check.ts';
 import { duration } from '../../core/rounding.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
-import type { RunPlan } from '../../experiment/plan.ts';
 import { resolvedOf } from '../planner.ts';
 import type { Runner, Trial } from './trial.ts';
+import { lastHealMs } from '../../faults/schedule.ts';
 
 export function mayNeedTimeToRecover<K extends KindName>(config: ExperimentConfig<K>): boolean {
   return kindOf<K>(config).search.lengthening?.mayBeNeeded(config) === true;
@@ -20,7 +20,8 @@ export async function withTimeToRecover(first: Trial, run: Runner): Promise<Tria
   if (judgement.verdict === 'pass' || !mayNeedTimeToRecover(plan.config)) return first;
   const listed = resolvedOf(plan);
   const { seed } = plan.setup;
-  const longer = kindOf(listed).search.lengthening?.apply(listed, lastHealMs(plan)) ?? listed;
+  const healMs = lastHealMs(plan.schedule.slice(plan.config.faults.schedule.length));
+  const longer = kindOf(listed).search.lengthening?.apply(listed, healMs) ?? listed;
   const later = await run(longer, seed);
   if (later.judgement.verdict !== 'fail') return later;
 
@@ -59,14 +60,4 @@ export function lengtheningText(
   return after > before
     ? `The search lengthened the run from ${duration(before)} to ${duration(after)}, to give the nodes time to recover from its faults.`
     : undefined;
-}
-
-function lastHealMs({ schedule, config }: RunPlan): number {
-  const drawn = schedule.slice(config.faults.schedule.length);
-  return Math.max(
-    0,
-    ...drawn.map(({ when, forMs = 0 }) =>
-      when.kind === 'time' ? (when.latestMs ?? when.ms) + forMs : 0,
-    ),
-  );
 }

@@ -8,6 +8,7 @@ import type { GossipHistory } from './history.ts';
 import { strandedExcuse } from './joins.ts';
 import { RumorDeadline } from './rumor-deadline.ts';
 import { type RumorSpread, spreadsOf } from './rumor-spread.ts';
+import { duration } from '../../../core/rounding.ts';
 
 /** It's acceptable for a rumor to die out if its origin and all its recipients failed, because no node can forward it. */
 export function hasDiedOut(
@@ -47,6 +48,11 @@ export function customMisses(history: GossipHistory): readonly Miss[] | undefine
     spread.delivered.size + spread.missed.length > 0 && !hasDiedOut(history, spread);
   if (!spreads.some(isTested)) return undefined;
   if (history.timeline.end?.quiescent === true) return missesOf(history, spreads, () => undefined);
+  if (history.timeline.end?.timedOut === true)
+    return missesOf(history, spreads, () => undefined).map(({ what, excuse }) => ({
+      what: `${what} in ${duration(history.endsAt)}. If the nodes are only slow, raise gossip.settleMs`,
+      excuse,
+    }));
   const deadline = new RumorDeadline(history);
   const excuse = noDeadlineExcuse(history.plan, history.endsAt);
   return missesOf(history, spreads, (at) => excuse ?? deadline.excuseFor(at));

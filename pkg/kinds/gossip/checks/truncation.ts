@@ -16,6 +16,8 @@ export interface FinalRumor {
   readonly telling: number;
   /** When the last node stopped spreading the rumor, or 0 if none did. */
   readonly lastStopAt: number;
+  /** When a custom protocol last sent any rumor. */
+  readonly toldAt: number;
   /** Whether `roundsMax` stopped a node before its stop rule did. */
   readonly atLimit: boolean;
 }
@@ -60,10 +62,13 @@ export function ranOutOfTime(
 ): boolean {
   const { spreading, delayMs = 0, rumors: { mode = 'spec', roundMs = 0 } = {} } = plan;
   if (spreading === undefined || endsAt === Infinity) return false;
-  // A custom protocol's pending timer may still send the rumor.
-  const timerMs = timeline.end?.longestTimerMs ?? 0;
-  const isWaiting = ({ reachable, telling, lastHeardAt }: FinalRumor): boolean =>
-    reachable > 0 && telling > 0 && lastHeardAt + 2 * timerMs > endsAt;
+  // A custom protocol hasn't finished if it's still sending, or if a pending or polled timer may still make it send.
+  const { longestTimerMs: timerMs = 0, isWaitCut = false } = timeline.end ?? {};
+  const newsAt = rumors.reduce((last, { lastHeardAt }) => Math.max(last, lastHeardAt), 0);
+  const isWaiting = ({ reachable, telling, lastHeardAt, toldAt }: FinalRumor): boolean =>
+    reachable > 0 &&
+    telling > 0 &&
+    (isWaitCut || lastHeardAt + 2 * timerMs > endsAt || toldAt > (newsAt + endsAt) / 2);
   if (timerMs > 0 && rumors.some(isWaiting)) return true;
   if (spreading.limit === 'none') return false;
   // Spreading ends when the last node stops, unless delays are so long that messages could still be in flight.

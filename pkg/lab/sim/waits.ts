@@ -1,0 +1,110 @@
+/**
+ * The simulator's waits for a user's handlers: past the default time limit (`master.overtime`), and after a restart.
+ * Virtual time is free, so both count heartbeats and events, which don't depend on the protocol's time scale.
+ */
+import { POLLED_BEATS, STUCK_BEATS } from '../../core/heartbeats.ts';
+import { formatInteger } from '../../core/wording.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import type { RunPlan } from '../../experiment/plan.ts';
+import type { EventQueue } from '../../sim/event-queue.ts';
+
+/**
+ * `short` cuts the wait after a restart, and `none` also takes any timeout for a livelock. Both are only for runs whose
+ * failures are then confirmed with the full waits.
+ */
+type Waits = 'short' | 'none';
+
+export function withWaits<C extends ExperimentConfig>(config: C, waits: Waits): C {
+  return { ...config, waits };
+}
+
+/** The most events that a wait can take: in all, or if that's more, for each node. */
+const [EVENTS_MAX, NODE_EVENTS_MAX] = [1_000_000, 1000];
+
+/** An external program's events cost far more, so it gets this share of the budget and of `STUCK_BEATS`. */
+const PROGRAM_SHARE = 1 / 5;
+
+/** If a fault would excuse the timeout anyway, overtime gets this share of the budget. */
+const EXCUSED_SHARE = 1 / 20;
+
+/** Ends a wait before an endless backoff can overflow. It's about 30 years. */
+const WAIT_MS_MAX = 1e12;
+
+/** The heartbeats after a restart, and the events within its grace period and after it, which reach a slow timer. */
+const RECOVERY = {
+  full: { beats: POLLED_BEATS, inGrace: 20_000, later: 5000 },
+  short: { beats: 0, inGrace: 1000, later: 100 },
+};
+
+abstract class Wait {
+  readonly fromMs: number;
+  /** Whether the wait has used up its events. */
+  isSpent = false;
+  protected readonly waits: Waits | undefined;
+  protected readonly share: number;
+  protected eventsMax: number;
+  readonly #queue: EventQueue;
+  readonly #nodes: number;
+  readonly #before: { readonly events: number; readonly beats: number };
+
+  constructor(queue: EventQueue, { config, setup: { plan } }: RunPlan) {
+    const hurried: ExperimentConfig & { readonly waits?: Waits } = config;
+    this.waits = hurried.waits;
+    this.fromMs = queue.now;
+    this.share = 'program' in plan ? PROGRAM_SHARE : 1;
+    this.#queue = queue;
+    this.#nodes = plan.ids.length;
+    this.#before = { events: queue.events, beats: queue.beats };
+    this.eventsMax = this.share * Math.max(EVENTS_MAX, NODE_EVENTS_MAX * this.#nodes);
+  }
+
+  /** A clause for a run that can't be judged, because the wait used up its events too soon. */
+  get spentText(): string {
+    return `${formatInteger(this.events)} events covered only ${formatInteger(Math.floor(this.beats))} heartbeats`;
+  }
+
+  protected get events(): number {
+    return this.#queue.events - this.#before.events;
+  }
+
+  /** Without timers, a heartbeat is as many events as it takes for every node to send to every other. */
+  protected get beats(): number {
+    return Math.max(this.#queue.beats - this.#before.beats, this.events / this.#nodes ** 2);
+  }
+
+  /** Whether the event at this time can still happen. */
+  allows(atMs: number): boolean {
+    this.isSpent = this.events >= this.eventsMax;
+    return !this.isSpent && atMs <= WAIT_MS_MAX;
+  }
+}
+
+/** Tells slow handlers from stuck ones. They get the whole budget, because a timeout can fail the run. */
+export class Overtime extends Wait {
+  constructor(queue: EventQueue, plan: RunPlan, isExcused: boolean) {
+    super(queue, plan);
+    this.eventsMax *= this.waits === 'none' ? 0 : isExcused ? EXCUSED_SHARE : 1;
+    this.#needsBeats = !isExcused && this.waits !== 'none';
+  }
+
+  readonly #needsBeats: boolean;
+
+  /** Whether the handlers didn't get their heartbeats. A large cluster can use up its events before that. */
+  get isTooShort(): boolean {
+    return this.#needsBeats && this.isSpent && this.beats < this.share * STUCK_BEATS;
+  }
+}
+
+/** Keeps a run whose work is done going after a restart or a join, so that a bug in the node's recovery can show. */
+export class RecoveryWait extends Wait {
+  /** Whether the wait ended with events left. */
+  isCut = false;
+
+  /** @param graceEndsAt When the wait would end over TCP. */
+  continuesTo(atMs: number, graceEndsAt: number): boolean {
+    const { beats, inGrace, later } = RECOVERY[this.waits === undefined ? 'full' : 'short'];
+    const isOwed = this.events < (atMs < graceEndsAt ? inGrace : later) || this.beats < beats;
+    this.isCut = atMs < Infinity && !(isOwed && this.allows(atMs));
+    return atMs < Infinity && !this.isCut;
+  }
+}
