@@ -12,8 +12,8 @@ jobs:
   test:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm ci
       - run: npx mocha --timeout 60000 test/lease/lease.test.mjs
@@ -22,5 +22,5 @@ jobs:
           npx --no-install murmuration sim --config lease.yaml --swarm
           --runs 20000 --seed ${{ github.run_number }}00000 --out runs/nightly
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with: { name: failure, path: runs/nightly }
