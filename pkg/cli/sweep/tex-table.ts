@@ -24,6 +24,12 @@ export function texTable(
   const fields = sweptFields(report.cells, parseLabelOptions({ label }, report.cells)).filter(
     (field) => labelsIn(cells, field).length > 1,
   );
+  // Only what the user typed in `--label` can be math, so a dollar sign in the data stays text.
+  const typed = String(label).match(MATH) ?? [];
+  const withMath = (text: string): string =>
+    text.replaceAll(new RegExp(`${MATH.source}|[^]`, 'gu'), (part) =>
+      typed.some((math) => math === part) ? part : escapeTex(part),
+    );
   const measures = names.map((name) => namedMeasure(report, name));
   const notesOf = (cell: CellReport): readonly string[] => [
     ...new Set([
@@ -52,14 +58,14 @@ export function texTable(
     ),
     measures.map((_, i) => `\\cmidrule(lr){${first(i)}-${first(i) + 1}}`).join(' '),
     row(
-      fields.map((field) => escapeTex(axisTitle({ ...field, name: field.symbol }))),
+      fields.map((field) => withMath(axisTitle({ ...field, name: field.symbol }))),
       measures.flatMap(() => ['Mean', '95\\% CI']),
       'Notes',
     ),
     '\\midrule',
     ...cells.map((cell) =>
       row(
-        fields.map(({ labelOf }) => escapeTex(labelOf(cell))),
+        fields.map(({ labelOf }) => withMath(labelOf(cell))),
         measures.flatMap(({ of }) => estimateCells(of(cell))),
         notesOf(cell).join('; '),
       ),
@@ -119,6 +125,8 @@ const SYMBOLS = new Map(
     .split(/\s+/)
     .map((word) => [word.charAt(0), `$\\${word.slice(1)}$`]),
 );
+
+const MATH = /\$[^$]+\$/g;
 
 function escapeTex(text: string): string {
   return text.replaceAll(
