@@ -1,9 +1,10 @@
 /** Applies command-line overrides to an experiment: `--set`, `--seed`, and `--engine`. */
 import { stringify } from 'yaml';
 import type { ConfigIssue } from '../core/errors.ts';
-import { type Path, pathText, valueText } from '../experiment/schema/problem.ts';
+import { type Path, pathText, valueText, isUnder, valueAt } from '../experiment/schema/problem.ts';
 import { parseYaml, type YamlSource } from './yaml-source.ts';
 import { withPeriod } from '../core/wording.ts';
+import { isArray, propertiesOf } from '../core/json.ts';
 
 /** Command-line options that add or replace settings in the experiment file. */
 export interface Overrides {
@@ -55,7 +56,7 @@ export function applyOverrides(value: unknown, overrides: Overrides): Overridden
     if (outcome.problem !== undefined) {
       issues.push({ source: entry.source, path: pathText(entry.path), message: outcome.problem });
     } else {
-      result = outcome.value;
+      result = withSweptFilesChanged(outcome.value, entry);
       applied.push(entry);
     }
   }
@@ -151,4 +152,29 @@ function withValue(data: unknown, path: Path, depth: number, value: unknown): Se
   const below = withValue(entries.get(key), path, depth + 1, value);
   if (below.problem !== undefined) return below;
   return { value: Object.fromEntries(entries.set(key, below.value)) };
+}
+
+/** A sweep's `repeat.yaml` holds what each combination read from its files, which would otherwise undo the override. */
+function withSweptFilesChanged(data: unknown, { path, value }: Override): unknown {
+  const combinations = valueAt(data, ['fromFiles', 'combinations']);
+  if (!isArray(combinations)) return data;
+  const changed = combinations.map((combination) => {
+    const { values, fields } = propertiesOf(combination);
+    const isSwept = Object.keys(propertiesOf(values)).some((name) =>
+      isUnder(parsePath(name) ?? [], path),
+    );
+    const kept = Object.entries(propertiesOf(fields)).flatMap(([name, own]) => {
+      const field = parsePath(name) ?? [];
+      if (isUnder(field, path)) return [];
+      const inner = isUnder(path, field)
+        ? withValue(own, path, field.length, value)
+        : { value: own };
+      return [[name, 'value' in inner ? inner.value : own]];
+    });
+    return isSwept ? combination : { values, fields: Object.fromEntries(kept) };
+  });
+  return {
+    ...propertiesOf(data),
+    fromFiles: { ...propertiesOf(valueAt(data, ['fromFiles'])), combinations: changed },
+  };
 }

@@ -4,8 +4,9 @@ import { mapPaths } from '../../config/paths.ts';
 import { experimentDocument } from '../../config/yaml-text.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { bundle } from '../../experiment/user-code/bundle.ts';
-import { isSameJson, propertiesOf } from '../../core/json.ts';
+import { isSameJson, propertiesOf, type UnknownRecord } from '../../core/json.ts';
 import { asWritten } from '../../config/written-settings.ts';
+import { isMapping } from '../../experiment/schema/problem.ts';
 
 export const SWEEP_FILE = 'repeat.yaml';
 
@@ -49,13 +50,28 @@ export function portableSweep(
 /** Returns the settings that each combination got from its data files. Those that never vary stay in their usual place. */
 function sweptFilesOf({ fromFiles }: ExperimentConfig): object {
   const { combinations: all = [] } = fromFiles ?? {};
-  const combinations = all.map(({ values, fields }) => ({
-    values,
-    fields: Object.fromEntries(
-      Object.entries(fields).filter(([name, value]) =>
-        all.some((other) => !isSameJson(other.fields[name], value)),
-      ),
-    ),
-  }));
+  const varying = varyingParts(all.map(({ fields }) => fields));
+  const combinations = all.map(({ values }, i) => ({ values, fields: varying[i] }));
   return all.length === 0 ? {} : { fromFiles: { notes: [], combinations } };
+}
+
+/** Returns the smallest parts of each section that differ from another section's, by their paths. */
+function varyingParts(sections: readonly UnknownRecord[], prefix = ''): readonly UnknownRecord[] {
+  const parts = sections.map((): Record<string, unknown> => ({}));
+  for (const name of new Set(sections.flatMap(Object.keys))) {
+    const values = sections.map((section) => section[name]);
+    if (values.every((value) => isSameJson(value, values[0]))) continue;
+    const keys = values.map((value) => Object.keys(propertiesOf(value)).join());
+    // The keys of a table of regions are the user's names, which might not work in a path.
+    const isSection =
+      name !== 'regions' &&
+      values.every(isMapping) &&
+      new Set(keys).size === 1 &&
+      /^[\w,]+$/.test(keys.join());
+    const inner = isSection
+      ? varyingParts(values.map(propertiesOf), `${prefix}${name}.`)
+      : values.map((value) => ({ [prefix + name]: value }));
+    for (const [i, part] of parts.entries()) Object.assign(part, inner[i]);
+  }
+  return parts;
 }
