@@ -76,7 +76,7 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
         refusal ??
         unsupportedProgramError(
           bin,
-          `it doesn't call runNode from '${NODE_LIBRARY}' when it's loaded`,
+          `it doesn't call runNode from '${NODE_LIBRARY}' when it's loaded (the simulator imports it, so a guard such as import.meta.main is false)`,
         )
       );
     return {
