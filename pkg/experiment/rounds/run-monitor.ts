@@ -20,6 +20,7 @@ export class RoundsMonitor implements RunMonitor {
   readonly endsAt = millis(Infinity);
   readonly budget: FaultBudget;
   readonly quorum: number;
+  readonly isTimeless: boolean;
   readonly #oracle: Oracle | undefined;
   readonly #undecided: Set<NodeId>;
   /** Live nodes that gave up at `maxRounds`. They can still decide if the master announces a stop round. */
@@ -30,6 +31,7 @@ export class RoundsMonitor implements RunMonitor {
   constructor(plan: RoundPlan, agrees: Agrees) {
     this.budget = roundsBudget(plan);
     this.quorum = roundQuorum(plan);
+    this.isTimeless = !isSynchronous(plan);
     this.#oracle = plan.stop === 'master' ? new Oracle(plan, agrees) : undefined;
     this.#undecided = new Set(plan.ids.filter((id) => !this.budget.byzantine.includes(id)));
   }
