@@ -134,5 +134,5 @@ function isZero(cell = 'absent'): boolean {
 }
 
 function isUnlikelyName(cell: string): boolean {
-  return roughValue(cell) < 0 || roughValue(cell) % 1 > 0;
+  return /^inf(?:inity)?$/i.test(cell) || roughValue(cell) < 0 || roughValue(cell) % 1 > 0;
 }

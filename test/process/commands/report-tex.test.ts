@@ -40,6 +40,14 @@ describe('report --to tex', () => {
     return out;
   }
 
+  it('keeps the math in a label', () => {
+    const folder = sweep('config.yaml', '{repeat: 1, agreement.epsilon: [0.1, 0.01]}');
+    const label = String.raw`agreement.epsilon=$\epsilon_1$ (50%)`;
+    expect(exported(folder, '--y', 'rounds', '--label', label)).to.include(
+      String.raw`$\epsilon_1$ (50\%)`,
+    );
+  });
+
   it("has sweep.json's means and intervals, escapes names, and compiles", () => {
     const folder = sweep('config.yaml', '{repeat: 4, agreement.model: [async-crash, sync-crash]}');
     const text = exported(

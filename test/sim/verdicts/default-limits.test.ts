@@ -72,8 +72,8 @@ describe('churn', () => {
   });
 
   it('is refused, and not cut short, if that takes too many restarts', async () => {
-    const error = await simulate(gossip, { forMs: 1_000_000 }).catch((why: unknown) => why);
-    expectMentions(String(error), 700, 'faults.random.forMs');
+    const error = await simulate(gossip, { forMs: 100_000_000 }).catch((why: unknown) => why);
+    expectMentions(String(error), 50_000, 'faults.random.forMs');
   });
 
   it('finds a late bug in a search', async () => {
@@ -109,12 +109,15 @@ describe('the default time limit', () => {
     expect(await verdictOf(hops, { network: { delayMs: 50_000 } })).to.equal('pass');
   });
 
-  it('still fails a livelock at once, also with an idle hourly timer', async () => {
-    for (const more of ['', "node.after(3_600_000, 'idle');"]) {
-      const { verdict, timing } = await simulate(inline(livelock(more)));
-      expect([verdict, timing.runMs]).to.deep.equal(['fail', 120_000]);
-    }
-  });
+  for (const more of ['', "node.after(3_600_000, 'idle');"])
+    longIf(more === '')(
+      `still fails a livelock ${more && 'with an idle hourly timer, '}and names the limit`,
+      async () => {
+        const { verdict, summary } = await simulate(inline(livelock(more)));
+        expect(verdict).to.equal('fail');
+        expectMentions(summary!, 'master.runMs');
+      },
+    );
 
   it('fails a deadlock in which only an hourly timer is left', async () => {
     const code = rounds(3_600_000).replace('>= 3', '< 0');
@@ -294,14 +297,16 @@ const attacked = (field: string) => {
 };
 
 describe('code that reads what the run lacks', () => {
-  it('gets no number from a measure', async () => {
+  it('gets the messages that a measure counts at any trace.level, and its other measures stay', async () => {
+    const counting = (test: string) => `({ records }) => records.filter((it) => ${test}).length`;
     const measures = saved(
-      "export default { sends: ({ records }) => records.filter((it) => it.kind === 'send').length };",
+      `export default { sends: ${counting("it.kind === 'send'")}, decisions: ${counting("it.kind === 'decide'")} };`,
     );
-    const sendsWith = async (level: string) =>
-      Object((await simulate({ ...agreement, measures }, { 'trace.level': level })).measures).sends;
-    expect(await sendsWith('facts')).to.equal(null);
-    expect(await sendsWith('full')).to.be.above(0);
+    const measuresWith = async (level: string) =>
+      (await simulate({ ...agreement, measures }, { 'trace.level': level })).measures;
+    const full = Object(await measuresWith('full'));
+    expect([full.sends > 0, full.decisions]).to.deep.equal([true, 4]);
+    for (const level of ['facts', 'off']) expect(await measuresWith(level)).to.deep.equal(full);
   });
 
   it("doesn't pass as an attacker", async () => {

@@ -18,6 +18,59 @@ describe("Gephi's edge list", () => {
   });
 });
 
+describe("a file's arrows", () => {
+  for (const [lines, ways] of [
+    ['a -> b|b -> c|c <-> a', [false, false, true]],
+    ['a->b|b->c', [false, false]],
+    ['a -> b, c|b -> c', [false, false, false]],
+    ['# Directed graph: web.txt|1\t2|2\t3', [false, false]],
+    ['% asym unweighted|1 2|2 3', [false, false]],
+    ['# Undirected graph: roads.txt|1\t2|2\t3', [true, true]],
+    ['a -- b|b -- c', [true, true]],
+    ['a b|b c', [true, true]],
+  ] as const)
+    it(`decide which edges are two-way in ${JSON.stringify(lines)}, unless the user says otherwise`, () => {
+      const waysOf = (options = {}) => read(lines, options).edges.map(({ both }) => both);
+      expect(waysOf()).to.deep.equal(ways);
+      expect(waysOf({ directed: false })).to.not.include(false);
+    });
+});
+
+describe('a matrix with inf for "no edge"', () => {
+  const rowsOf = (n: number, diagonal: string, missing: string): string[][] =>
+    Array.from({ length: n }, (_, i) =>
+      Array.from({ length: n }, (_, j) =>
+        i === j ? diagonal : [1, n - 1].includes(Math.abs(i - j)) ? `${2 + i + j}` : missing,
+      ),
+    );
+  const textOf = (rows: readonly string[][]) => rows.map((row) => row.join()).join('|');
+  const shapes = [5, 8, 30].flatMap((n) =>
+    ['inf', 'Inf', 'Infinity'].flatMap((missing) =>
+      ['0', missing].map((diagonal) => rowsOf(n, diagonal, missing)),
+    ),
+  );
+
+  it('keeps its nodes', () => {
+    for (const rows of shapes)
+      expect(sizeOf(read(textOf(rows))), textOf(rows)).to.deep.equal([rows.length, rows.length]);
+  });
+
+  it("isn't read as an edge list if it's damaged", () => {
+    for (const rows of shapes)
+      for (const damaged of [
+        rows.slice(0, -1),
+        rows.slice(0, -3),
+        rows.with(2, rows[2]!.slice(0, -1)),
+        rows.with(2, rows[2]!.with(3, 'oops')),
+      ])
+        expect(() => read(textOf(damaged)), textOf(damaged)).to.throw();
+  });
+
+  it("isn't seen in an edge list with a node named infra", () => {
+    expect(sizeOf(read('infra,web|infra,db|web,db'))).to.deep.equal([3, 3]);
+  });
+});
+
 describe('an ambiguous edge list', () => {
   for (const [what, lines, size, advice] of [
     ['a weighted ring', '0,1,4|1,2,7|2,3,5|3,4,9|4,5,2|5,0,6', [6, 6], 'endpoints'],

@@ -182,6 +182,40 @@ describe('blame()', () => {
     );
   });
 
+  for (const [last, isCutOff] of [
+    [{ k: [[0, 8]] }, true],
+    [{}, false],
+  ] as const)
+    it(`${isCutOff ? 'says' : "doesn't say"} that time ran out if the last final poll returned ${JSON.stringify(last)}`, () => {
+      const history = historyOf([
+        ...call(
+          'n0',
+          'send',
+          [1, 2],
+          [
+            ['k', 8],
+            ['k', [0, 8]],
+          ],
+        ),
+        ...call(
+          'n0',
+          'send',
+          [3, 4],
+          [
+            ['k', 9],
+            ['k', [1, 9]],
+          ],
+        ),
+        ...call('n1', 'poll', [5, 6], [null, { k: [[0, 8]] }]),
+        ...call('n1', 'poll', [7, 8], [null, last]),
+      ]).map((op, i) => (i >= 6 ? { ...op, final: true as const } : op));
+      const [sentence = ''] = linesFor('kafka', { history });
+      expect([sentence.includes('unseen'), sentence.includes('10 seconds')]).to.deep.equal([
+        true,
+        isCutOff,
+      ]);
+    });
+
   it('reports whether a timed-out request reached the node', () => {
     const steps: readonly Step[] = [
       { process: 0, node: 'n0', type: 'invoke', f: 'broadcast', value: 3, ms: 10 },
