@@ -15,14 +15,14 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const [folder, inline] = [temporaryFolders(), inlineProtocols()];
 
-describe("a custom protocol's crash probability", () => {
-  const load = (protocol: string, more = '') =>
-    loadWithFiles(
-      folder(),
-      `experiment: protocol\nnodes: {count: 3}\nprotocol: {file: p.mjs${protocol}}\nfaults: {crash: {probability: 0.3}}\n${more}`,
-      { 'p.mjs': 'export default { start() {} };' },
-    );
+const load = (protocol: string, more = '') =>
+  loadWithFiles(
+    folder(),
+    `experiment: protocol\nnodes: {count: 3}\nprotocol: {file: p.mjs${protocol}}\nfaults: {crash: {probability: 0.3}}\n${more}`,
+    { 'p.mjs': 'export default { start() {} };' },
+  );
 
+describe("a custom protocol's crash probability", () => {
   it('is refused if the default f would turn it off', () => {
     expect(() => load('')).to.throw('protocol.f');
   });
@@ -33,26 +33,27 @@ describe("a custom protocol's crash probability", () => {
   });
 });
 
-describe("a sweep's repeat.yaml", () => {
-  function repeated(): { readonly file: string; readonly text: string } {
-    const here = folder();
-    const config = loadWithFiles(
-      here,
-      `experiment: agreement\nnodes: {count: 4}\nagreement: {f: 1}
+function repeated(): { readonly file: string; readonly text: string } {
+  const here = folder();
+  const config = loadWithFiles(
+    here,
+    `experiment: agreement\nnodes: {count: 4}\nagreement: {f: 1}
       network: {delayMs: {regions: near.csv, jitter: 0.1}}
       sweep: {network.delayMs.regions: [near.csv, far.csv], nodes.inputs: [a.csv, b.csv]}`,
-      {
-        'near.csv': 'from,eu,us\neu,1,40\nus,40,1\n',
-        'far.csv': 'from,eu,us\neu,1,90\nus,90,1\n',
-        'a.csv': '1\n2\n3\n4\n',
-        'b.csv': '5\n6\n7\n8\n',
-      },
-    );
-    return { file: join(folder(), 'repeat.yaml'), text: portableSweep(config, new Map(), here) };
-  }
-  const valuesAt = (path: string, options: Parameters<typeof loadConfig>[0]) =>
-    combinationsOf(loadConfig(options)).map(({ data }) => valueAt(data, path.split('.')));
+    {
+      'near.csv': 'from,eu,us\neu,1,40\nus,40,1\n',
+      'far.csv': 'from,eu,us\neu,1,90\nus,90,1\n',
+      'a.csv': '1\n2\n3\n4\n',
+      'b.csv': '5\n6\n7\n8\n',
+    },
+  );
+  return { file: join(folder(), 'repeat.yaml'), text: portableSweep(config, new Map(), here) };
+}
 
+const valuesAt = (path: string, options: Parameters<typeof loadConfig>[0]) =>
+  combinationsOf(loadConfig(options)).map(({ data }) => valueAt(data, path.split('.')));
+
+describe("a sweep's repeat.yaml", () => {
   it('obeys --set, and an edit, next to a swept file', () => {
     const { file, text } = repeated();
     const overrides = { sets: ['network.delayMs.jitter=0.9'] };

@@ -78,21 +78,22 @@ describe('random faults', () => {
     const lengths = [];
     for (let seed = 1; seed <= 10; seed++)
       lengths.push(
-        ...(await faultsOf(rumors({ count: 1 }, { mode }), true, seed)).map((it) => it.forMs!),
+        ...(await faultsOf(rumors({ count: 1 }, { mode }), true, seed)).map((each) => each.forMs!),
       );
     expect(Math.max(...lengths)).to.be.above(2000);
   });
 });
 
+const churning = (count: number, churn: object, forMs?: number) =>
+  ({
+    ...rumors({ count: 1 }, { mode: 'spec', fanOut: 2 }),
+    nodes: { count },
+    engine: 'sim',
+    faults: { random: { churn, ...(forMs && { forMs }) } },
+  }) as ExperimentInput;
+
 describe('churn', () => {
   const folder = temporaryFolders();
-  const churning = (count: number, churn: object, forMs?: number) =>
-    ({
-      ...rumors({ count: 1 }, { mode: 'spec', fanOut: 2 }),
-      nodes: { count },
-      engine: 'sim',
-      faults: { random: { churn, ...(forMs && { forMs }) } },
-    }) as ExperimentInput;
 
   it('saves a config.yaml that can be run, however many nodes come and go', async () => {
     const out = folder();

@@ -296,9 +296,10 @@ const attacked = (field: string) => {
   return simulate({ ...agreement, faults: { liars: { nodes: 1, strategy: { file } } } });
 };
 
+const counting = (test: string) => `({ records }) => records.filter((it) => ${test}).length`;
+
 describe('code that reads what the run lacks', () => {
   it('gets the messages that a measure counts at any trace.level, and its other measures stay', async () => {
-    const counting = (test: string) => `({ records }) => records.filter((it) => ${test}).length`;
     const measures = saved(
       `export default { sends: ${counting("it.kind === 'send'")}, decisions: ${counting("it.kind === 'decide'")} };`,
     );

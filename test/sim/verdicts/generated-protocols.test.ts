@@ -27,7 +27,7 @@ async function labelsOf(
   const labels = [];
   for (let seed = 1; seed <= quickOrLong(seeds, 20 * seeds); seed++) {
     const random = Random.fromSeed(seed);
-    labels.push(await test(seed, (...options) => pick(options, random)!, random));
+    labels.push(await test(seed, (...options) => pick(options, random), random));
   }
   return labels;
 }
@@ -35,13 +35,14 @@ async function labelsOf(
 const simulate = (experiment: object, seed: number, out?: string) =>
   run(experiment as ExperimentInput, { engine: 'sim', seed, ...(out && { out }) });
 
-describe('averaging that claims to be reliable', () => {
-  const collecting = (estimate: string) => `{
+const collecting = (estimate: string) => `{
     state: ({ id, input }) => ({ known: { [id]: input } }),
     cycle(node) { for (const peer of node.sample(1)) node.send(peer, node.state); },
     message(node, { known }) { Object.assign(node.state.known, known); },
     estimate({ state, input, ids }) { const xs = Object.values(state.known), mean = xs.reduce((a, b) => a + b) / xs.length; return ${estimate}; },
   }`;
+
+describe('averaging that claims to be reliable', () => {
   const LOSES_MASS = `{
     state: ({ input }) => ({ s: input, w: 1 }),
     cycle(node) { node.send(node.sample(1)[0], { s: (node.state.s /= 2), w: (node.state.w /= 2) }); },
@@ -167,10 +168,10 @@ describe('a rule on points, with faults', () => {
       const { checks } = await simulate(experiment, seed, out);
       const rounds = Map.groupBy(
         readTrace(out).filter(({ kind }) => kind === 'round'),
-        (it) => it['round'],
+        (each) => each['round'],
       );
       const held = [0, 1, 2, 3, 4].map((round) =>
-        (rounds.get(round) ?? []).map((it) => it['value'] as Point),
+        (rounds.get(round) ?? []).map((each) => each['value'] as Point),
       );
       const isOutside = (x: number, k: number) =>
         inputs.every((input) => x < input[k]! - 1e-9) ||
@@ -183,7 +184,7 @@ describe('a rule on points, with faults', () => {
         ),
       ].map((isBroken) => (isBroken ? 'fail' : 'pass'));
       const found = ['validity', 'contraction'].map(
-        (name) => checks.find((it) => it.name === name)?.verdict,
+        (name) => checks.find((each) => each.name === name)?.verdict,
       );
       expect(found, `seed ${seed}`).to.deep.equal(expected);
       return expected.join();

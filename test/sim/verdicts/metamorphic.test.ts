@@ -40,6 +40,11 @@ describe('verdicts after irrelevant changes', () => {
   }
 });
 
+const averaging = (file: string) => ({
+  experiment: 'gossip',
+  averaging: { protocol: { file, reliable: true } },
+});
+
 describe('verdicts that depend on a long wait', () => {
   const newFolder = temporaryFolders();
 
@@ -63,13 +68,9 @@ describe('verdicts that depend on a long wait', () => {
       });
 
   it('remain "pass" for averaging that waits 300 cycles, with idle nodes', async () => {
-    const experiment = (file: string) => ({
-      experiment: 'gossip',
-      averaging: { protocol: { file, reliable: true } },
-    });
     for (const length of [3, 60]) {
       const inputs = Array.from({ length }, () => 5);
-      expect((await simulate(SLOW_AVERAGING, experiment, { inputs })).verdict).to.equal('pass');
+      expect((await simulate(SLOW_AVERAGING, averaging, { inputs })).verdict).to.equal('pass');
     }
   });
 });

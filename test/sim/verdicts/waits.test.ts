@@ -58,7 +58,7 @@ describe('overtime', () => {
       timer: (node) => (node.state.ms < 0 ? node.decide(1) : node.after((node.state.ms *= 2), 'retry')),
     };`;
     const { checks } = await simulate(inline(code));
-    expect(checks.flatMap((it) => (it.verdict === 'fail' ? it.name : []))).to.deep.equal([
+    expect(checks.flatMap((each) => (each.verdict === 'fail' ? each.name : []))).to.deep.equal([
       'termination',
     ]);
   });
@@ -119,24 +119,26 @@ describe('the wait after a restart', () => {
   });
 });
 
-describe('the wait for a rumor', () => {
-  const gossip = (file: string, count: number, mode = {}, more = {}) => ({
-    experiment: 'gossip',
-    nodes: { count },
-    gossip: { mode: { file, ...mode }, messages: { count: 1, from: ['n1'] }, ...more },
-  });
-  const onlyToN2 = () =>
-    saved(`export default {
+const gossip = (file: string, count: number, mode = {}, more = {}) => ({
+  experiment: 'gossip',
+  nodes: { count },
+  gossip: { mode: { file, ...mode }, messages: { count: 1, from: ['n1'] }, ...more },
+});
+
+const onlyToN2 = () =>
+  saved(`export default {
       learned: (node, rumor, from) => from === undefined && node.after(100, rumor),
       timer: (node, rumor) => node.tell('n2', (node.after(100, rumor), rumor)),
     };`);
-  const ticking = () =>
-    saved(`export default {
+
+const ticking = () =>
+  saved(`export default {
       start: (node) => node.after(100, 'tick'),
       timer: (node) => node.after(100, 'tick'),
       learned: (node, rumor, from) => from === undefined && node.tell('n2', rumor),
     };`);
 
+describe('the wait for a rumor', () => {
   for (const level of ['facts', 'sums']) {
     const set = { 'trace.level': level };
 
@@ -179,14 +181,14 @@ describe('the wait for a rumor', () => {
   });
 });
 
-describe("an averaging protocol's patience", () => {
-  const summing = (file: string) => ({
-    experiment: 'gossip',
-    nodes: { count: 12, inputs: { uniform: { min: 0, max: 100 } } },
-    averaging: { protocol: { file }, topology: 'line' },
-    network: { delayMs: 1500 },
-  });
+const summing = (file: string) => ({
+  experiment: 'gossip',
+  nodes: { count: 12, inputs: { uniform: { min: 0, max: 100 } } },
+  averaging: { protocol: { file }, topology: 'line' },
+  network: { delayMs: 1500 },
+});
 
+describe("an averaging protocol's patience", () => {
   it('follows its graph and delays', async () => {
     expect((await simulate(summing(fixture('far.mjs')))).verdict).to.equal('pass');
   });

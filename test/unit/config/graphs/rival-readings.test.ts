@@ -30,20 +30,24 @@ describe("a file's arrows", () => {
     ['a b|b c', [true, true]],
   ] as const)
     it(`decide which edges are two-way in ${JSON.stringify(lines)}, unless the user says otherwise`, () => {
-      const waysOf = (options = {}) => read(lines, options).edges.map(({ both }) => both);
-      expect(waysOf()).to.deep.equal(ways);
-      expect(waysOf({ directed: false })).to.not.include(false);
+      const [own, chosen] = [{}, { directed: false }].map((options) =>
+        read(lines, options).edges.map(({ both }) => both),
+      );
+      expect(own).to.deep.equal(ways);
+      expect(chosen).to.not.include(false);
     });
 });
 
+const rowsOf = (n: number, diagonal: string, missing: string): string[][] =>
+  Array.from({ length: n }, (_, i) =>
+    Array.from({ length: n }, (__, j) =>
+      i === j ? diagonal : [1, n - 1].includes(Math.abs(i - j)) ? `${2 + i + j}` : missing,
+    ),
+  );
+
+const textOf = (rows: readonly string[][]) => rows.map((row) => row.join()).join('|');
+
 describe('a matrix with inf for "no edge"', () => {
-  const rowsOf = (n: number, diagonal: string, missing: string): string[][] =>
-    Array.from({ length: n }, (_, i) =>
-      Array.from({ length: n }, (_, j) =>
-        i === j ? diagonal : [1, n - 1].includes(Math.abs(i - j)) ? `${2 + i + j}` : missing,
-      ),
-    );
-  const textOf = (rows: readonly string[][]) => rows.map((row) => row.join()).join('|');
   const shapes = [5, 8, 30].flatMap((n) =>
     ['inf', 'Inf', 'Infinity'].flatMap((missing) =>
       ['0', missing].map((diagonal) => rowsOf(n, diagonal, missing)),

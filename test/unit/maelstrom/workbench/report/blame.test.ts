@@ -209,7 +209,7 @@ describe('blame()', () => {
         ...call('n1', 'poll', [5, 6], [null, { k: [[0, 8]] }]),
         ...call('n1', 'poll', [7, 8], [null, last]),
       ]).map((op, i) => (i >= 6 ? { ...op, final: true as const } : op));
-      const [sentence = ''] = linesFor('kafka', { history });
+      const sentence = linesFor('kafka', { history }).join(' ');
       expect([sentence.includes('unseen'), sentence.includes('10 seconds')]).to.deep.equal([
         true,
         isCutOff,
