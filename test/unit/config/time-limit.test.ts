@@ -1,9 +1,11 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 const limitOf = (fields: object) =>
-  configOf({ engine: 'sim', nodes: { count: 4 }, ...fields }, { folder: '.' }).master.runMs;
+  planRun(configOf({ engine: 'sim', nodes: { count: 4 }, ...fields }, { folder: '.' }), 1).setup
+    .runMs;
 const gossip = (fields: object) => ({ experiment: 'gossip', ...fields });
 const protocol = (fields: object) => ({
   experiment: 'protocol',
@@ -15,10 +17,9 @@ const LATE = {
 const RARE = { messages: { count: 20, perSecond: 0.1 } };
 
 describe('the default master.runMs', () => {
-  it("covers a protocol's random faults, unless the run has a length or a limit", () => {
+  it("covers a protocol's random faults, unless the user set a limit", () => {
     const faults = { random: { churn: { stayMs: 9000, awayMs: 100 }, forMs: 300_000 } };
     expect(limitOf({ ...protocol({}), faults })).to.be.above(300_000);
-    expect(limitOf({ ...protocol({ forMs: 1000 }), faults })).to.equal(120_000);
     expect(limitOf({ ...protocol({}), faults, master: { runMs: 5000 } })).to.equal(5000);
   });
 

@@ -169,9 +169,11 @@ describe('planRun with a schedule', () => {
 
   it('generates the same random inputs and crashes as it does without the schedule', () => {
     const faults = { crash: { probability: 0.1 } };
-    const without = planRun(load({ faults, schedule: [] }), 3).setup;
-    expect(without.plan.crashes).to.have.length(2);
-    expect(planRun(load({ faults, schedule: [pause('one')] }), 3).setup).to.deep.equal(without);
+    const without = planRun(load({ faults, schedule: [] }), 3).setup.plan;
+    expect(without.crashes).to.have.length(2);
+    expect(planRun(load({ faults, schedule: [pause('one')] }), 3).setup.plan).to.deep.equal(
+      without,
+    );
   });
 
   it('limits random crashes to the budget left after scheduled crashes and permanent faults', () => {

@@ -206,9 +206,8 @@ describe('blame()', () => {
             ['k', [1, 9]],
           ],
         ),
-        ...call('n1', 'poll', [5, 6], [null, { k: [[0, 8]] }]),
-        ...call('n1', 'poll', [7, 8], [null, last]),
-      ]).map((op, i) => (i >= 6 ? { ...op, final: true as const } : op));
+        ...call('n1', 'poll', [5, 6], [null, last]),
+      ]).map((op, i) => (i >= 4 ? { ...op, final: true as const } : op));
       const sentence = linesFor('kafka', { history }).join(' ');
       expect([sentence.includes('unseen'), sentence.includes('10 seconds')]).to.deep.equal([
         true,
