@@ -429,28 +429,33 @@ describe('a page', () => {
     expect(await main()).to.include(`at least ${worst.factor}`);
   });
 
-  it("names a failing search's operations and message types, and filters the table with the diagram", async () => {
-    const { page, json, main, figure } = await visit(
-      'fail',
-      'sim',
-      'examples/protocol/primary-backup.yaml',
-      '--seed',
-      '20',
-      ...set('faults.random.partitions=1'),
-    );
-    expect(await main()).to.include(`seed ${json('search.json').failure.seed}`);
-    const operations = await rowsOf(figure(/operations/));
-    expect(operations.map(([name]) => name).join()).to.match(/^Operation,n\d: .*,n\d: /);
-    const diagram = page.locator('.figure.messages');
-    const messages = diagram.getByRole('region', { name: 'Messages in view' });
-    expect((await rowsOf(messages)).some((row) => row[3]!.startsWith('copy view'))).to.equal(true);
-    await diagram.getByLabel('Lost messages only').check();
-    await messages
-      .locator('td', { hasText: /^received$/ })
-      .first()
-      .waitFor({ state: 'detached' });
-    expect((await rowsOf(messages)).length).to.be.above(1);
-  });
+  long(
+    "names a failing search's operations and message types, and filters the table with the diagram",
+    async () => {
+      const { page, json, main, figure } = await visit(
+        'fail',
+        'sim',
+        'examples/protocol/primary-backup.yaml',
+        '--seed',
+        '20',
+        ...set('faults.random.partitions=1'),
+      );
+      expect(await main()).to.include(`seed ${json('search.json').failure.seed}`);
+      const operations = await rowsOf(figure(/operations/));
+      expect(operations.map(([name]) => name).join()).to.match(/^Operation,n\d: .*,n\d: /);
+      const diagram = page.locator('.figure.messages');
+      const messages = diagram.getByRole('region', { name: 'Messages in view' });
+      expect((await rowsOf(messages)).some((row) => row[3]!.startsWith('copy view'))).to.equal(
+        true,
+      );
+      await diagram.getByLabel('Lost messages only').check();
+      await messages
+        .locator('td', { hasText: /^received$/ })
+        .first()
+        .waitFor({ state: 'detached' });
+      expect((await rowsOf(messages)).length).to.be.above(1);
+    },
+  );
 
   for (const [verdict, models] of [
     ['pass', '[async-crash, sync-crash]'],

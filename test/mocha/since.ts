@@ -2,6 +2,7 @@
  * Runs the slow tests that are most likely to notice what has changed since a commit, for `npm run check:since`. Almost
  * every test imports almost all of `pkg`, so a dependency graph would select everything, and we map folders instead.
  */
+import { availableParallelism } from 'node:os';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -85,7 +86,8 @@ if (import.meta.main) {
   ]);
   console.log(`Test files for the changes since ${commit}: ${files.length}`);
   const mocha = createRequire(import.meta.url).resolve('mocha/bin/mocha.js');
-  const args = [mocha, '--config', 'test/mocha/base.cjs', '--parallel', '-R', 'dot', ...files];
+  const parallel = availableParallelism() > 1 ? ['--parallel'] : [];
+  const args = [mocha, '--config', 'test/mocha/base.cjs', ...parallel, '-R', 'dot', ...files];
   if (files.length > 0)
     process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
 }

@@ -45,7 +45,7 @@ describe('the challenge and grade commands', () => {
     return cwd;
   }
 
-  it("give a hint when the starter file fails, and report a pass once it's fixed", async () => {
+  it('give a hint when the starter file fails', async () => {
     const cwd = withCopy();
     expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(0);
     const failed = await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1');
@@ -53,6 +53,11 @@ describe('the challenge and grade commands', () => {
     expectMentions(failed.stdout, '5 nodes', 'dies', 'Hint', '--hint 2');
     const [, shrunk = ''] = /--config (\S+)/.exec(failed.stdout) ?? [];
     expect((await lab(cwd, 'run', '--config', shrunk, '--quiet')).code).to.equal(1);
+  });
+
+  it("keep an edited starter file, and report a pass once it's fixed", async () => {
+    const cwd = withCopy();
+    expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(0);
     edit(join(cwd, 'mine.ts'), 'node.ids.length', 'node.ids.length - node.f');
     expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(64);
     expect((await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1')).code).to.equal(0);

@@ -281,7 +281,7 @@ describe('a TCP run on a slow machine', () => {
     expect((await runWith({}, fixture('drain.yaml'))).verdict).to.equal('pass');
   });
 
-  it("doesn't pass an endless chain of messages to self", async () => {
+  long("doesn't pass an endless chain of messages to self", async () => {
     const { verdict, details } = await runWith({}, fixture('forward.yaml'));
     expect(verdict, details).to.equal('unknown');
     expect(details).to.include('failed in the simulator').and.include('sent itself');

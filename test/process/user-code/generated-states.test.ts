@@ -14,7 +14,7 @@ describe('predicates on generated states over TCP', () => {
   const folder = temporaryFolders();
 
   it("give the same verdict for the master's copy of a state as for the original object", async () => {
-    const seeds = seedsUpTo(quickOrLong(5, 12 * SEEDS_FOR_ALL_SHAPES));
+    const seeds = seedsUpTo(quickOrLong(3, 12 * SEEDS_FOR_ALL_SHAPES));
     expectCorrectVerdicts(await compareVerdicts(singleRun('tcp'), seeds, folder));
   });
 });
