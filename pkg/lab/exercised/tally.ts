@@ -88,7 +88,6 @@ export function addTotals(a: Totals, b: Totals): Totals {
       idle: addCounts(a.exercised.idle, b.exercised.idle),
       checks: addCounts(a.exercised.checks, b.exercised.checks),
       ...longestFaults([a.exercised, b.exercised]),
-      ...addRecoveries(a.exercised, b.exercised),
     },
     unreported: a.unreported + b.unreported,
     seen: addCounts(a.seen, b.seen),
@@ -116,15 +115,6 @@ export function longestFaults(parts: readonly LongestFaults[]): LongestFaults {
     ...(outageMs > 0 && { longestOutageMs: Math.round(outageMs) }),
     ...(jumpMs > 0 && { longestJumpMs: jumpMs }),
   };
-}
-
-function addRecoveries(
-  { recoveries: a }: Exercised,
-  { recoveries: b }: Exercised,
-): Pick<Exercised, 'recoveries'> {
-  if (a === undefined || b === undefined) return (a ?? b) ? { recoveries: a ?? b } : {};
-  const shortestMs = Math.min(a.shortestMs, b.shortestMs);
-  return { recoveries: { unfinished: a.unfinished + b.unfinished, shortestMs } };
 }
 
 function addCounts(a: Counts, b: Counts): Counts {

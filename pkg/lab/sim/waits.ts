@@ -74,20 +74,21 @@ abstract class Wait {
 
   /** Whether the event at this time can still happen. */
   allows(atMs: number): boolean {
+    if (atMs > WAIT_MS_MAX) return false;
     this.isSpent = this.events >= this.eventsMax;
-    return !this.isSpent && atMs <= WAIT_MS_MAX;
+    return !this.isSpent;
   }
 }
 
 /** Tells slow handlers from stuck ones. They get the whole budget, because a timeout can fail the run. */
 export class Overtime extends Wait {
+  readonly #needsBeats: boolean;
+
   constructor(queue: EventQueue, plan: RunPlan, isExcused: boolean) {
     super(queue, plan);
     this.eventsMax *= this.waits === 'none' ? 0 : isExcused ? EXCUSED_SHARE : 1;
     this.#needsBeats = !isExcused && this.waits !== 'none';
   }
-
-  readonly #needsBeats: boolean;
 
   /** Whether the handlers didn't get their heartbeats. A large cluster can use up its events before that. */
   get isTooShort(): boolean {
@@ -97,14 +98,10 @@ export class Overtime extends Wait {
 
 /** Keeps a run whose work is done going after a restart or a join, so that a bug in the node's recovery can show. */
 export class RecoveryWait extends Wait {
-  /** Whether the wait ended with events left. */
-  isCut = false;
-
   /** @param graceEndsAt When the wait would end over TCP. */
   continuesTo(atMs: number, graceEndsAt: number): boolean {
     const { beats, inGrace, later } = RECOVERY[this.waits === undefined ? 'full' : 'short'];
     const isOwed = this.events < (atMs < graceEndsAt ? inGrace : later) || this.beats < beats;
-    this.isCut = atMs < Infinity && !(isOwed && this.allows(atMs));
-    return atMs < Infinity && !this.isCut;
+    return isOwed && this.allows(atMs);
   }
 }
