@@ -8,14 +8,15 @@ import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import type { RunPlan } from '../../experiment/plan.ts';
 import type { EventQueue } from '../../sim/event-queue.ts';
 
-/**
- * `short` cuts the wait after a restart, and `none` also takes any timeout for a livelock. Both are only for runs whose
- * failures are then confirmed with the full waits.
- */
-type Waits = 'short' | 'none';
+/** The share of the overtime that's enough for nearly every slow protocol, and that a timeout with an excuse gets. */
+export const SOME_OVERTIME = 1 / 20;
 
-export function withWaits<C extends ExperimentConfig>(config: C, waits: Waits): C {
-  return { ...config, waits };
+/**
+ * Cuts the wait after a restart, and takes any timeout for a livelock. Confirm such a run's failure with the full waits.
+ * @param overtimeShare How much of the overtime the run gets.
+ */
+export function hurried<C extends ExperimentConfig>(config: C, overtimeShare: number): C {
+  return { ...config, overtimeShare };
 }
 
 /** The most events that a wait can take: in all, or if that's more, for each node. */
@@ -24,23 +25,21 @@ const [EVENTS_MAX, NODE_EVENTS_MAX] = [1_000_000, 1000];
 /** An external program's events cost far more, so it gets this share of the budget and of `STUCK_BEATS`. */
 const PROGRAM_SHARE = 1 / 5;
 
-/** If a fault would excuse the timeout anyway, overtime gets this share of the budget. */
-const EXCUSED_SHARE = 1 / 20;
-
 /** Ends a wait before an endless backoff can overflow. It's about 30 years. */
 const WAIT_MS_MAX = 1e12;
 
 /** The heartbeats after a restart, and the events within its grace period and after it, which reach a slow timer. */
 const RECOVERY = {
   full: { beats: POLLED_BEATS, inGrace: 20_000, later: 5000 },
-  short: { beats: 0, inGrace: 1000, later: 100 },
+  hurried: { beats: 0, inGrace: 1000, later: 100 },
 };
 
 abstract class Wait {
   readonly fromMs: number;
   /** Whether the wait has used up its events. */
   isSpent = false;
-  protected readonly waits: Waits | undefined;
+  /** Set if the run is `hurried`. */
+  protected readonly overtimeShare: number | undefined;
   protected readonly share: number;
   protected eventsMax: number;
   readonly #queue: EventQueue;
@@ -48,8 +47,8 @@ abstract class Wait {
   readonly #before: { readonly events: number; readonly beats: number };
 
   constructor(queue: EventQueue, { config, setup: { plan } }: RunPlan) {
-    const hurried: ExperimentConfig & { readonly waits?: Waits } = config;
-    this.waits = hurried.waits;
+    const given: ExperimentConfig & { readonly overtimeShare?: number } = config;
+    this.overtimeShare = given.overtimeShare;
     this.fromMs = queue.now;
     this.share = 'program' in plan ? PROGRAM_SHARE : 1;
     this.#queue = queue;
@@ -86,8 +85,8 @@ export class Overtime extends Wait {
 
   constructor(queue: EventQueue, plan: RunPlan, isExcused: boolean) {
     super(queue, plan);
-    this.eventsMax *= this.waits === 'none' ? 0 : isExcused ? EXCUSED_SHARE : 1;
-    this.#needsBeats = !isExcused && this.waits !== 'none';
+    this.eventsMax *= Math.min(this.overtimeShare ?? 1, isExcused ? SOME_OVERTIME : 1);
+    this.#needsBeats = !isExcused && this.overtimeShare === undefined;
   }
 
   /** Whether the handlers didn't get their heartbeats. A large cluster can use up its events before that. */
@@ -100,7 +99,8 @@ export class Overtime extends Wait {
 export class RecoveryWait extends Wait {
   /** @param graceEndsAt When the wait would end over TCP. */
   continuesTo(atMs: number, graceEndsAt: number): boolean {
-    const { beats, inGrace, later } = RECOVERY[this.waits === undefined ? 'full' : 'short'];
+    const { beats, inGrace, later } =
+      RECOVERY[this.overtimeShare === undefined ? 'full' : 'hurried'];
     const isOwed = this.events < (atMs < graceEndsAt ? inGrace : later) || this.beats < beats;
     return isOwed && this.allows(atMs);
   }
