@@ -3,8 +3,9 @@
  * every test imports almost all of `pkg`, so a dependency graph would select everything, and we map folders instead.
  */
 import { availableParallelism } from 'node:os';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { globSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { parse } from 'node:path';
 import { createRequire } from 'node:module';
 
 /** The tests for each path, relative to `test`. The longest matching path counts. Each row takes a few minutes at most. */
@@ -54,7 +55,7 @@ export const TESTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   'pkg/sim': ['sim/search/explore*', 'sim/experiments/@(determinism|examples)*'],
   'pkg/syntax': ['sim/verdicts'],
   'pkg/trace': ['sim/experiments', 'process/package/stored-data*'],
-  'pkg/user-code': ['sim/protocols', 'process/user-code'],
+  'pkg/user-code': ['sim/protocols', 'process/user-code', 'process/faults/program-exit.test.ts'],
   'pkg/web': ['browser'],
   'pkg/wire': ['process/services'],
 };
@@ -64,10 +65,23 @@ function testsIn(pattern: string): string[] {
   return files.filter((file) => file.endsWith('.test.ts'));
 }
 
+/** Returns the tests that name a helper or a fixture. Some helpers are everywhere, so it returns only the first few. */
+function usersOf(path: string): readonly string[] {
+  const name = path.startsWith('test/fixtures/') ? parse(path).name : `/${parse(path).base}`;
+  const users = testsIn('!(hosts)').filter((file) => readFileSync(file, 'utf8').includes(name));
+  return users
+    .toSorted()
+    .slice(0, USERS_MAX)
+    .map((file) => file.slice(5));
+}
+
+const USERS_MAX = 10;
+
 /** A changed test runs itself, and a changed source file also runs its folder's unit tests, for their `@slow` cases. */
 export function testsFor(changed: readonly string[]): readonly string[] {
   const patterns = changed.flatMap((path) => {
-    if (path.startsWith('test/')) return path.startsWith('test/hosts/') ? [] : path.slice(5);
+    if (path.startsWith('test/hosts/')) return [];
+    if (path.startsWith('test/')) return path.endsWith('.test.ts') ? path.slice(5) : usersOf(path);
     const row = Object.keys(TESTS_BY_PATH).findLast((key) => `${path}/`.startsWith(`${key}/`));
     const unit = path.startsWith('pkg/') ? [path.replace(/^pkg(.*)\/.*/, 'unit$1/*')] : [];
     return [...unit, ...(TESTS_BY_PATH[row ?? ''] ?? [])];
@@ -75,8 +89,29 @@ export function testsFor(changed: readonly string[]): readonly string[] {
   return [...new Set([...new Set(patterns)].flatMap(testsIn))].toSorted();
 }
 
-const git = (...args: string[]): string[] =>
-  execFileSync('git', args, { encoding: 'utf8' }).split('\0').slice(0, -1);
+function git(...args: string[]): string[] {
+  const { status, stdout } = spawnSync('git', args, {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  if (status !== 0) process.exit(status ?? 1);
+  return stdout.split('\0').slice(0, -1);
+}
+
+const require = createRequire(import.meta.url);
+
+function passes(files: readonly string[], ...options: readonly string[]): boolean {
+  const args = [
+    require.resolve('mocha/bin/mocha.js'),
+    '--config',
+    'test/mocha/base.cjs',
+    '-R',
+    'dot',
+    ...options,
+    ...files,
+  ];
+  return files.length === 0 || spawnSync(process.execPath, args, { stdio: 'inherit' }).status === 0;
+}
 
 if (import.meta.main) {
   const commit = process.argv[2] ?? 'HEAD';
@@ -85,9 +120,13 @@ if (import.meta.main) {
     ...git('ls-files', '-z', '--others', '--exclude-standard'),
   ]);
   console.log(`Test files for the changes since ${commit}: ${files.length}`);
-  const mocha = createRequire(import.meta.url).resolve('mocha/bin/mocha.js');
-  const parallel = availableParallelism() > 1 ? ['--parallel'] : [];
-  const args = [mocha, '--config', 'test/mocha/base.cjs', ...parallel, '-R', 'dot', ...files];
-  if (files.length > 0)
-    process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
+  const serial = new Set(globSync(require('./serial.cjs').spec));
+  const results = [
+    passes(
+      files.filter((file) => !serial.has(file)),
+      ...(availableParallelism() > 1 ? ['--parallel'] : []),
+    ),
+    passes(files.filter((file) => serial.has(file))),
+  ];
+  process.exitCode = Number(results.includes(false));
 }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { DOCUMENTS, blocksOf } from '../../support/documents.ts';
 import { quickOrLong } from '../../support/effort.ts';
-import { Reader } from '../../support/manual/reader.ts';
+import { hasNote, Reader } from '../../support/manual/reader.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const TUTORIAL = DOCUMENTS.filter((page) => page.startsWith('docs/tutorial/')).toSorted();
@@ -20,13 +20,15 @@ describe('the manual', () => {
   for (const pages of [TUTORIAL, ...OTHERS.map((page) => [page])]) {
     let reader: Reader | undefined;
     for (const page of pages) {
-      const lines = blocksOf(page).flatMap(({ language, line }) => (language === 'sh' ? line : []));
-      for (const [i, line] of lines.entries())
-        it(`has a working command and current output at ${page}:${line}`, async () => {
+      const commands = blocksOf(page).filter(({ language }) => language === 'sh');
+      for (const [i, block] of commands.entries())
+        it(`has a working command and current output at ${page}:${block.line}`, async function () {
           reader ??= new Reader(folder());
-          const part = [i === 0 ? 0 : line, lines[i + 1] ?? Infinity];
+          const part = [i === 0 ? 0 : block.line, commands[i + 1]?.line ?? Infinity];
           const problems = await reader.follow(page, quickOrLong(false, true), part);
           expect(problems.join('\n')).to.equal('');
+          // The reader has only saved the files that later commands need.
+          if (hasNote(block, 'skip') || quickOrLong(hasNote(block, 'long'), false)) this.skip();
         });
     }
   }

@@ -54,7 +54,7 @@ describe('a TCP run compared with the simulator', () => {
       });
       const { verdict: expected } = await run(file, { engine: 'sim' });
       expect(expected).to.equal(bug ? 'fail' : 'pass');
-      for (const [name, env] of Object.entries({ busy: BUSY, ...quickOrLong({}, { quiet: {} }) })) {
+      for (const [name, env] of Object.entries({ quiet: {}, busy: BUSY })) {
         const out = bench.path(`${i}-${name}`);
         const { verdict, checks } = await bench
           .lab('run', [file, '--json', '--out', out], { env })

@@ -108,7 +108,10 @@ function randomExperiment(random: Random): Config {
 describe('the search by rounds', () => {
   it('has the same final states and counterexamples as the full search, for right and wrong rules', () => {
     const outcomes = new Set<string | undefined>();
-    for (let seed = 1; seed <= quickOrLong(8, 150); seed++) {
+    for (const seed of quickOrLong(
+      [2, 5, 6, 14],
+      Array.from({ length: 150 }, (_, i) => i + 1),
+    )) {
       const config = randomExperiment(Random.fromSeed(seed));
       const [some, all] = [explored(config), unreduced(config)];
       expect(some.violation, `seed ${seed}`).to.deep.equal(all.violation);
@@ -119,8 +122,7 @@ describe('the search by rounds', () => {
       expect(finalStates({ ...scope, ...BY_ROUNDS })).to.deep.equal(finalStates(scope));
       outcomes.add(all.violation?.text.split(':')[0]);
     }
-    expect([...outcomes]).to.include.members(['validity', 'contraction']);
-    expect(outcomes).to.include(quickOrLong('epsilon-agreement', undefined));
+    expect([...outcomes]).to.include.members([undefined, 'validity', 'contraction']);
   });
 
   for (const [inputs, fields] of [

@@ -167,7 +167,8 @@ export class Reader {
 const noteValue = ({ notes }: Block, name: string): string | undefined =>
   notes.find((note) => `${note} `.startsWith(`${name} `))?.slice(name.length + 1);
 
-const hasNote = (block: Block, name: string): boolean => noteValue(block, name) !== undefined;
+export const hasNote = (block: Block, name: string): boolean =>
+  noteValue(block, name) !== undefined;
 
 /** Returns the output that the page quotes between a block and the next command. */
 function quotesAfter(blocks: readonly Block[], index: number): string {
