@@ -36,8 +36,8 @@ const RECOVERY = {
 
 abstract class Wait {
   readonly fromMs: number;
-  /** Whether the wait has used up its events. */
-  isSpent = false;
+  /** Set if the wait has used up its events or its time. */
+  spent: 'events' | 'time' | undefined;
   /** Set if the run is `hurried`. */
   protected readonly overtimeShare: number | undefined;
   protected readonly share: number;
@@ -73,9 +73,9 @@ abstract class Wait {
 
   /** Whether the event at this time can still happen. */
   allows(atMs: number): boolean {
-    if (atMs > WAIT_MS_MAX) return false;
-    this.isSpent = this.events >= this.eventsMax;
-    return !this.isSpent;
+    if (atMs > WAIT_MS_MAX) this.spent = 'time';
+    else this.spent = this.events < this.eventsMax ? undefined : 'events';
+    return this.spent === undefined;
   }
 }
 
@@ -91,7 +91,7 @@ export class Overtime extends Wait {
 
   /** Whether the handlers didn't get their heartbeats. A large cluster can use up its events before that. */
   get isTooShort(): boolean {
-    return this.#needsBeats && this.isSpent && this.beats < this.share * STUCK_BEATS;
+    return this.#needsBeats && this.spent === 'events' && this.beats < this.share * STUCK_BEATS;
   }
 }
 

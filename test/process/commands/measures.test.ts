@@ -147,6 +147,14 @@ describe('a measures file', () => {
     expect(project.read('merged/curves.csv')).to.equal(project.read('resumed/curves.csv'));
   });
 
+  it('gets the messages that it counts, at any trace level', async () => {
+    const { customMeasures, traffic } = await measured(
+      { experiment: 'gossip', nodes: { count: 3 }, gossip: {} },
+      "sends: (run) => run.records.filter(({ kind }) => kind === 'send').length",
+    ).run();
+    expect(customMeasures.sends).to.equal(traffic.messages);
+  });
+
   for (const [body, reason] of [
     ['run.config.nothing.length', 'm.mjs:1'],
     ['(1).toFixed(2)', 'string'],
@@ -154,7 +162,6 @@ describe('a measures file', () => {
     ['{}', 'undefined'],
     ['run.values.length', "didn't record values"],
     ['run.metrics.snt', 'snt'],
-    ["run.records.filter(({ kind }) => kind === 'send').length", 'trace.level'],
   ] as const)
     it(`warns about ${body}`, async () => {
       const { verdict, warnings } = await measured(

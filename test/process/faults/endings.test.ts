@@ -175,9 +175,10 @@ describe("a TCP run that's interrupted or hits an error", () => {
   });
 
   it('reports the node and signal when a node is killed during startup', async () => {
-    const run = start(ENDLESS);
-    await until('n3 is launched', () => running(run).some(({ node }) => node === 'n3'));
-    process.kill(pidOf(run, 'n3'), 'SIGKILL');
+    writeFileSync(bench.path('kill.cjs'), KILL_N3);
+    const file = bench.experiment('test.yaml', fiveNodes(ENDLESS));
+    const env = { NODE_OPTIONS: `--require ${bench.path('kill.cjs')}` };
+    const run = bench.lab('run', ['--config', file, '--out', 'out'], { env });
     await expectUnknown(run, 'n3', 'SIGKILL');
   });
 
@@ -215,6 +216,10 @@ describe("a TCP run that's interrupted or hits an error", () => {
     expect(readResult(bench.path('out')).verdict).to.equal('unknown');
   });
 });
+
+/** A preload script that kills n3 before it can join. */
+const KILL_N3 = `
+if (/"node":{[^}]*"id":"n3"/.test(process.env.MURMURATION_INVITATION)) process.kill(process.pid, 'SIGKILL');`;
 
 /** A preload script that throws an uncaught error as soon as the command prints that the run has started. */
 const THROW_WHEN_RUNNING = `

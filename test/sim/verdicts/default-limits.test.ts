@@ -72,7 +72,7 @@ describe('churn', () => {
   });
 
   it('is refused, and not cut short, if that takes too many restarts', async () => {
-    const error = await simulate(gossip, { forMs: 100_000_000 }).catch((why: unknown) => why);
+    const error = await simulate(gossip, { forMs: 80_000_000 }).catch((why: unknown) => why);
     expectMentions(String(error), 50_000, 'faults.random.forMs');
   });
 
@@ -113,9 +113,9 @@ describe('the default time limit', () => {
     longIf(more === '')(
       `still fails a livelock ${more && 'with an idle hourly timer, '}and names the limit`,
       async () => {
-        const { verdict, summary } = await simulate(inline(livelock(more)));
+        const { verdict, checks } = await simulate(inline(livelock(more)));
         expect(verdict).to.equal('fail');
-        expectMentions(summary!, 'master.runMs');
+        expectMentions(checks.map(({ detail }) => detail).join(), 'master.runMs');
       },
     );
 

@@ -44,11 +44,9 @@ describe('overtime', () => {
   });
 
   it("is inconclusive if its events don't cover enough heartbeats, which ends a search", async () => {
-    const { verdict, unknownReason, runs } = Object(
-      await search(beating(-1, 30), { seed: 1, jobs: 1 }),
-    );
+    const { verdict, gaps, runs } = await search(beating(-1, 30), { seed: 1, jobs: 1 });
     expect([verdict, runs]).to.deep.equal(['unknown', { pass: 0, fail: 0, unknown: 1 }]);
-    expectMentions(unknownReason, 'heartbeats', 'master.runMs');
+    expectMentions(gaps[0]!, 'heartbeats', 'master.runMs');
   });
 
   it('fails a protocol whose backoff never ends, instead of overflowing its timers', async () => {
@@ -125,10 +123,10 @@ const gossip = (file: string, count: number, mode = {}, more = {}) => ({
   gossip: { mode: { file, ...mode }, messages: { count: 1, from: ['n1'] }, ...more },
 });
 
-const onlyToN2 = () =>
+const onlyToN2 = (retryMs = '100') =>
   saved(`export default {
       learned: (node, rumor, from) => from === undefined && node.after(100, rumor),
-      timer: (node, rumor) => node.tell('n2', (node.after(100, rumor), rumor)),
+      timer: (node, rumor) => node.tell('n2', (node.after(${retryMs}, rumor), rumor)),
     };`);
 
 const ticking = () =>
@@ -169,7 +167,8 @@ describe('the wait for a rumor', () => {
   }
 
   it('fails a claim after the overtime, and names the limit', async () => {
-    const result = await simulate(gossip(onlyToN2(), 3, { reliable: true }));
+    const file = onlyToN2(quickOrLong('node.now', '100'));
+    const result = await simulate(gossip(file, 3, { reliable: true }));
     expect(result.verdict).to.equal('fail');
     expectMentions(detailsOf(result), 'never reached n3', 'gossip.settleMs');
   });
