@@ -248,7 +248,8 @@ describe('a TCP run on a slow machine', () => {
 
   for (const [problem, action] of [
     ["couldn't run", 'sys.exit(1)'],
-    ['ran out of memory', 'os.kill(os.getppid(), signal.SIGABRT)'],
+    // The program's parent is the shell that reports its exit status.
+    ['ran out of memory', 'os.system(f"kill -ABRT $(ps -o ppid= -p {os.getppid()})")'],
   ] as const)
     longIf(problem === "couldn't run")(
       `keeps a late pass if the simulation ${problem}`,
@@ -260,7 +261,7 @@ describe('a TCP run on a slow machine', () => {
           '    effects = []',
           `$&
     if '"init"' in line and os.path.getsize(os.environ["JOURNAL"]):
-        import signal; ${action}`,
+        ${action}`,
         );
         const file = bench.experiment('once.yaml', {
           experiment: 'protocol',
