@@ -1,4 +1,4 @@
-// Averaging on a ring. Each node averages its value with its successor's, which preserves the sum of all values.
+// Averaging on a ring. Each node and its successor move their values toward each other, which preserves the sum of all values.
 /** @satisfies {import('murmuration/protocol').Protocol<{ value: number, round: number }, { kind: string, value: number }>} */
 export default {
   state: ({ input }) => ({ value: input, round: 0 }),
@@ -21,7 +21,8 @@ export default {
     if (kind === 'give') {
       state.value += value;
     } else {
-      const moved = (state.value - value) / 2;
+      // If all offers arrived at once, moving half of the difference would only swap alternating values.
+      const moved = (state.value - value) / 4;
       state.value -= moved;
       node.send(from, { kind: 'give', value: moved });
     }

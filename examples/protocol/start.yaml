@@ -13,4 +13,3 @@ network:
   ordered: true # messages on each link arrive in order, as they do over TCP
 faults:
   crash: { probability: 0.01 } # chance that a node crashes after each send
-  random: { all: 2, restarts: 0, partitions: 0, splits: 0, forMs: 200, lastMs: 200 } # once your nodes resend lost messages, remove the three zeros

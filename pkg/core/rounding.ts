@@ -40,6 +40,17 @@ export function formatRoundedUp(value: number, digits = 2): string {
   return formatShort(rounded + unit, digits);
 }
 
+/** Formats a positive lower bound. If it's above `limit`, it gets enough digits to show that. */
+export function formatRoundedDown(value: number, limit = 0, digits = 3): string {
+  const nearest = Number(value.toPrecision(digits));
+  const unit = 10 ** (Math.floor(Math.log10(value)) - digits + 1);
+  const rounded =
+    nearest > value * (1 + 1e-12) ? Number((nearest - unit).toPrecision(digits)) : nearest;
+  return value > limit && rounded <= limit && digits < 17
+    ? formatRoundedDown(value, limit, digits + 1)
+    : formatShort(rounded, digits);
+}
+
 /**
  * Formats the number with the fewest digits between `low` and `high`. Use it to summarize values that are too close
  * together to list. The result is within `high - low` of each value. If `low` equals `high`, `low` is rounded instead.

@@ -4,7 +4,7 @@ import { spread } from '../algorithms/agreement/spread.ts';
 import type { Evidence } from '../checkers/check.ts';
 import type { Json } from '../core/json.ts';
 import { add, compare, type Rational, toNumber, ZERO } from '../core/rational.ts';
-import { formatRoundedUp } from '../core/rounding.ts';
+import { formatRoundedDown, formatRoundedUp } from '../core/rounding.ts';
 import { count, equalDecisionsText, formatExact, interval, quote } from '../core/wording.ts';
 
 export const VALIDITY = 'validity';
@@ -34,12 +34,16 @@ export function agreementEvidence(
 ): Required<Pick<Evidence, 'violations' | 'confirmed'>> {
   const [first, last] = [decisions[0], decisions.at(-1)];
   const apart = spread(decisions.map(({ exact }) => exact));
+  const apartText =
+    typeof first?.value === 'number'
+      ? formatRoundedDown(toNumber(apart), toNumber(epsilon), 6)
+      : formatExact(apart);
   const tolerance = `(tolerance: ${formatExact(epsilon)}).`;
   return {
     violations: [
       compare(apart, add(epsilon, rounding)) > 0 &&
         `${first?.node.id} decided ${quote(first?.value)} and ${last?.node.id} decided ${quote(last?.value)}. ` +
-          `The decisions differ by ${formatExact(apart)} ${tolerance}`,
+          `The decisions differ by ${apartText} ${tolerance}`,
     ],
     confirmed:
       compare(apart, ZERO) === 0

@@ -6,6 +6,7 @@ import { type Kind, type RunLengths } from '../experiment/kind.ts';
 import type { Metric, Metrics } from '../experiment/search/kind-search.ts';
 import type { Experiment, ExperimentConfig, KindName } from '../experiment/experiment.ts';
 import * as registry from './registry.ts';
+import { valueAt } from '../experiment/schema/problem.ts';
 
 export const KINDS: { readonly [K in KindName]: Kind<K> } = registry;
 
@@ -29,6 +30,11 @@ export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): s
 /** See `UserHandlers.ownsNode`. */
 export function handlersOwnNode(of: { readonly experiment: KindName }): boolean {
   return kindOf(of).handlers?.ownsNode === true;
+}
+
+/** Whether the experiment has a `faults.worstCase` that only running its handlers can find. A rule's is planned. */
+export function takesRunsToAttack(experiment: Experiment): boolean {
+  return handlersOwnNode(experiment) && valueAt(experiment, ['faults', 'worstCase']) === true;
 }
 
 /** Returns undefined unless the nodes run a user's handlers. */

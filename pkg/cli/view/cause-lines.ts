@@ -1,8 +1,8 @@
 /** Formats the last steps before a failure, and the resulting node states, for the terminal. */
 import { stripVTControlCharacters } from 'node:util';
 import { ellipsize } from '../../core/wording.ts';
-import type { Figure, Page, SequenceStep } from '../../report/page.ts';
-import { STATE_CELL_CHARS } from '../../experiment/view/state-table.ts';
+import { ALWAYS_SHOWN, type Figure, type Page, type SequenceStep } from '../../report/page.ts';
+import { isStateTable, STATE_CELL_CHARS } from '../../experiment/view/state-table.ts';
 import { hangingIndent, truncate } from '../../experiment/view/text.ts';
 import { printableData } from './printable.ts';
 import { fittedTable } from './table.ts';
@@ -22,7 +22,7 @@ interface Screen {
 }
 
 /**
- * Returns '' if the page has no sequence diagram or can't be built. `tryWriteReport` prints any build errors.
+ * Returns '' if the page has no steps or states, or can't be built. `tryWriteReport` prints any build errors.
  * @param verdict The text that's printed next.
  */
 export async function causeOf(
@@ -35,10 +35,10 @@ export async function causeOf(
     figure.kind === 'sequence' && figure.isDetailed !== true ? [figure] : [],
   );
   const [last] = diagrams;
-  if (last === undefined) return '';
+  const states = statesLines(figures, columns);
+  if (last === undefined) return states.map((line) => `${line}\n`).join('');
   // Reverse the diagrams to get chronological order, because the page lists the last steps first.
   const steps = printableData(diagrams.toReversed().flatMap((figure) => figure.steps));
-  const states = statesLines(figures, columns);
   const takenRows = OTHER_ROWS + rowsIn([...states, verdict.trimEnd()], columns);
   const shown =
     columns === undefined || details === true
@@ -48,7 +48,7 @@ export async function causeOf(
   return ['', `${last.title}${more}:`, ...stepLines(shown, columns), ...states, ''].join('\n');
 }
 
-/** Leaves out the least important steps until the rest fit. The faults always stay. */
+/** Leaves out the least important steps until the rest fit. The faults and a few requests always stay. */
 function keySteps(
   steps: readonly SequenceStep[],
   rowsMax: number,
@@ -57,9 +57,11 @@ function keySteps(
   const fits = (some: readonly SequenceStep[]): boolean =>
     stepLines(some, columns).length <= rowsMax;
   if (fits(steps)) return steps;
-  let kept = steps.filter(({ role }) => role === 'fault' || role === 'violation');
+  let kept = steps.filter(
+    ({ role, rank }) => role === 'fault' || role === 'violation' || rank === ALWAYS_SHOWN,
+  );
   const ranked = steps
-    .filter(({ role }) => role === 'step')
+    .filter(({ role, rank }) => role === 'step' && rank !== ALWAYS_SHOWN)
     .toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
   for (const [place, next] of ranked.entries()) {
     const before = new Set(kept);
@@ -99,8 +101,8 @@ export function statesLines(
   figures: readonly Figure[],
   columns: number | undefined,
 ): readonly string[] {
-  const table = figures.find((figure) => figure.kind === 'table' && figure.columns[0] === 'state');
-  if (table?.kind !== 'table') return [];
+  const table = figures.find(isStateTable);
+  if (table === undefined) return [];
   const { title, columns: head, rows } = printableData(table);
   const cells = rows.map((row) => row.map((cell) => truncate(String(cell), STATE_CELL_CHARS)));
   const byField = fittedTable(head, cells, 1, columns, false);

@@ -1,22 +1,38 @@
-/** The hill climb that looks for a rule's worst round. A number is a point with one coordinate. */
+/** The hill climb that looks for a worst case, and its moves in a rule's round. A number is a point with one coordinate. */
 import { type Random, pick } from '../../core/random.ts';
 import { distanceOf, isSameVector, type Vector } from '../../algorithms/vectors/vector.ts';
 import { itemAt } from '../../core/item-at.ts';
 
-/** Takes each random step that doesn't lose height, so it also wanders across plateaus. Stops at `summit`. */
+/**
+ * Takes each step that doesn't lose height, so it also wanders across plateaus, and stops at `summit`. It yields where
+ * it is, and is sent the case to try next, so that the caller can wait for a case's height.
+ */
+export function* climbing<Case>(
+  start: Case,
+  steps: number,
+  heightOf: (at: Case) => number,
+  summit = Infinity,
+): Generator<Case, Case, Case> {
+  let current = start;
+  for (let step = 0; step < steps && heightOf(current) < summit; step++) {
+    const candidate = yield current;
+    if (heightOf(candidate) >= heightOf(current)) current = candidate;
+  }
+  return current;
+}
+
+/** Runs `climbing` to its end. */
 export function climb<Case>(
   start: Case,
   steps: number,
   next: (from: Case) => Case,
   heightOf: (at: Case) => number,
-  summit = Infinity,
+  summit?: number,
 ): Case {
-  let current = start;
-  for (let step = 0; step < steps && heightOf(current) < summit; step++) {
-    const candidate = next(current);
-    if (heightOf(candidate) >= heightOf(current)) current = candidate;
-  }
-  return current;
+  const walk = climbing(start, steps, heightOf, summit);
+  let at = walk.next();
+  while (at.done !== true) at = walk.next(next(at.value));
+  return at.value;
 }
 
 /** A round's points, in groups. The first group has the honest inputs, and each other one has the lies to one node. */

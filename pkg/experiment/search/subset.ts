@@ -146,9 +146,14 @@ function networkOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | un
   if (typeof delayMs === 'number' || !('regions' in delayMs)) return network;
   const nodes = [...regionsOf(delayMs, nodeIds(config))].flatMap(([id, region]) => {
     const name = rename(id);
-    return name === undefined ? [] : [[name, region] as const];
+    // A node is in the region with its name by default.
+    return name === undefined || name === region ? [] : [[name, region] as const];
   });
-  return { ...network, delayMs: { ...delayMs, nodes: Object.fromEntries(nodes) } };
+  const { nodes: _, ...table } = delayMs;
+  return {
+    ...network,
+    delayMs: { ...table, ...(nodes.length > 0 && { nodes: Object.fromEntries(nodes) }) },
+  };
 }
 
 /** Returns the `requests` setting, if any, with the new node IDs. Requests to removed nodes are dropped. */

@@ -1,7 +1,7 @@
 /** Builds the table that compares node states after a failed run or a counterexample. */
 import { objectOf } from '../../checkers/record-fields.ts';
 import { isSameJson, type Json, type JsonObject } from '../../core/json.ts';
-import type { TableFigure } from '../../report/page.ts';
+import type { Figure, TableFigure } from '../../report/page.ts';
 import { truncate } from './text.ts';
 
 type Format = (value: unknown) => string;
@@ -28,10 +28,18 @@ export function statesFigures(
   const fields = partsOf(['', shown.map(([, state]) => objectOf(state) ?? { state })]);
   if (fields.length === 0) return [];
   const rows = fields.flatMap((field) => {
-    const parts = differencesIn(field, format);
-    const more = parts.length - DIFFERENCES_MAX;
-    const cells = parts.slice(0, DIFFERENCES_MAX).map((part) => cellsOf(part, format));
-    return more > 0 ? [...cells, [`${field[0]} (${more} more)`, ...shown.map(() => '…')]] : cells;
+    const differences = differencesIn(field, format);
+    if (differences[0] === field) return [cellsOf(field, format)];
+    // The last part is usually the newest, so it's shown even if it's the same everywhere.
+    const [all, parts] = [partsOf(field), differences.slice(0, DIFFERENCES_MAX)];
+    const isShown = ([path]: Field): boolean =>
+      parts.some(([part]) => part.startsWith(path) && !/^\w/.test(part.slice(path.length)));
+    parts.push(...all.slice(-1).filter((part) => !isShown(part)));
+    const { length: more } = all.filter((part) => !isShown(part));
+    const cells = parts.map((part) => cellsOf(part, format));
+    return more > 0 || differences.length > DIFFERENCES_MAX
+      ? [...cells, [`${field[0]} (${more || 'and'} more)`, ...shown.map(() => '…')]]
+      : cells;
   });
   const share =
     shown.length < states.length ? ` for ${shown.length} of ${states.length} nodes` : '';
@@ -39,11 +47,15 @@ export function statesFigures(
     {
       kind: 'table',
       title,
-      caption: `Fields of node.state${share}. For long values, only the parts that differ between nodes are shown.`,
+      caption: `Fields of node.state${share}. For long values, only the last part and those that differ between nodes are shown.`,
       columns: ['state', ...shown.map(([node]) => node)],
       rows,
     },
   ];
+}
+
+export function isStateTable(figure: Figure): figure is TableFigure {
+  return figure.kind === 'table' && figure.columns[0] === 'state';
 }
 
 function cellsOf(field: Field, format: Format): readonly string[] {

@@ -29,6 +29,8 @@ import {
   measuresTable,
 } from '../../experiment/view/measure-figures.ts';
 import { withPeriod } from '../../core/wording.ts';
+import type { RunOutcome } from '../engine.ts';
+import { isStateTable } from '../../experiment/view/state-table.ts';
 
 /**
  * @param records The trace, in order for each node. Records from different nodes can be interleaved in any way.
@@ -64,24 +66,64 @@ export function pageOf(
   };
 }
 
-/** Builds the page for a finished run. Replays a failed simulation if the experiment kind can explain the failure. */
+/**
+ * Builds the page for a finished run. If the experiment kind can explain a failure, the steps come from the simulator,
+ * because a TCP trace has little more than the faults, which would then look like the cause.
+ */
 export async function explainedPageOf(
   result: Result,
   run: RunPlan,
   records: readonly TraceRecord[],
+  findCauses?: RunOutcome['findCauses'],
 ): Promise<Page> {
   const { plan } = run.setup;
   const about = aboutOf(result, records, run.config);
-  if (!canExplain(result) || result.engine !== 'sim')
-    return { ...pageOf(result, plan, records), about };
+  if (!canExplain(result)) return { ...pageOf(result, plan, records), about };
+  if (result.engine === 'sim') {
+    // If a replay could repeat an external program's side effects, the page shows only what the trace recorded.
+    const { value: details } = await simulateAgain(run, (safe) => replay(result, safe, records));
+    return { ...pageOf(result, plan, records, details), about };
+  }
+  const page = pageOf(result, plan, records);
+  const failed = result.checks.flatMap(({ name, verdict }) => (verdict === 'fail' ? name : []));
+  const causes = (await findCauses?.(failed)) ?? [];
+  const simulated = causes.map((figure) => ({
+    ...figure,
+    title: figure.title.replace(/(?= \(|$)/, ' in the simulator'),
+  }));
+  return { ...page, about, figures: [...simulated, ...page.figures] };
+}
+
+/** What a failure's explanation needs from a result. */
+type FailedRun = Pick<Result, 'verdict' | 'checks'> & {
+  readonly timing: { readonly runMs: number };
+};
+
+/** Returns the steps and states that led to a simulated run's failure. */
+export async function causesOf(
+  result: FailedRun,
+  run: RunPlan,
+  records: readonly TraceRecord[],
+): Promise<readonly Figure[]> {
+  const { plan } = run.setup;
   const violation = firstViolation(result, violationsOf(result, plan, records));
+  const annotatedTrace = await replay(result, run, records);
+  const figures =
+    violation &&
+    annotatedTrace &&
+    kindOf(plan).view.failureFigures?.(plan, records, { violation, annotatedTrace });
+  return (figures ?? []).filter((figure) => figure.kind === 'sequence' || isStateTable(figure));
+}
+
+function replay(
+  result: FailedRun,
+  run: RunPlan,
+  records: readonly TraceRecord[],
+): Promise<AnnotatedTrace | undefined> {
+  const violation = firstViolation(result, violationsOf(result, run.setup.plan, records));
   // A liveness violation is dated at its request but only becomes visible later, so replay the whole run.
   const untilMs = violation?.check === LIVENESS ? result.timing.runMs + 1 : (violation?.atMs ?? 0);
-  const replay = (safe: RunPlan): Promise<AnnotatedTrace | undefined> =>
-    replayWithDetails(safe, records, untilMs);
-  // If a replay could repeat an external program's side effects, the page shows only what the trace recorded.
-  const { value: details } = await simulateAgain(run, replay);
-  return { ...pageOf(result, plan, records, details), about };
+  return replayWithDetails(run, records, untilMs);
 }
 
 /** Whether this run's page starts with the steps that led to a failure. */
@@ -91,7 +133,7 @@ export function canExplain(result: Result): boolean {
 
 /** Returns the earliest safety violation, or the liveness violation if there's no safety violation. */
 function firstViolation(
-  { checks, timing }: Result,
+  { checks, timing }: FailedRun,
   marks: readonly ViolationMark[],
 ): FirstViolation | undefined {
   const all = checks
@@ -121,7 +163,7 @@ const VIOLATIONS_MAX = 3;
 
 /** Finds the steps that violated a check, so that they can be marked in the space-time diagram. */
 function violationsOf(
-  { verdict, checks }: Result,
+  { verdict, checks }: FailedRun,
   plan: ExperimentPlan,
   records: readonly TraceRecord[],
 ): readonly ViolationMark[] {

@@ -4,7 +4,7 @@ import { validate } from '../../config/validate.ts';
 import { experimentDocument } from '../../config/yaml-text.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
-import { type UnknownRecord, isRecord } from '../../core/json.ts';
+import { type UnknownRecord, isRecord, propertiesOf } from '../../core/json.ts';
 import { withDependentDefaults } from '../../config/dependent-defaults.ts';
 
 /** The configuration sections that all experiment kinds share. Each can be omitted partly or entirely. */
@@ -20,7 +20,8 @@ export function minimalYaml(config: ExperimentConfig): string {
   let data: UnknownRecord = { ...config };
   const attempt = (candidate: UnknownRecord): void => {
     // Loading the file applies the defaults that depend on other settings, which can differ from the schema's.
-    const forms = [candidate, withDependentDefaults(candidate)].map(canonicalForm);
+    const master = { overtime: config.master.overtime, ...propertiesOf(candidate['master']) };
+    const forms = [{ ...candidate, master }, withDependentDefaults(candidate)].map(canonicalForm);
     if (canonical !== undefined && forms.every((form) => form === canonical)) data = candidate;
   };
   for (const name of ['nodes', ...sections, ...COMMON_SECTIONS]) {

@@ -14,6 +14,7 @@ import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts'
 interface ShrinkOptions<K extends KindName> {
   /** The resolved experiment, with its seed and its randomly chosen inputs and crashes filled in. */
   readonly config: ExperimentConfig<K>;
+  readonly check?: string;
   /** Reports whether a valid experiment fails in the same way. Must be deterministic. */
   readonly fails: (config: ExperimentConfig<K>) => Promise<boolean>;
   readonly admits?: ((config: ExperimentConfig<K>) => boolean) | undefined;
@@ -35,6 +36,7 @@ interface ShrinkResult<K extends KindName> {
 /** Shrinks an experiment. The same experiment and predicate always give the same result. */
 export async function shrink<K extends KindName>({
   config,
+  check,
   fails,
   triesMax,
   signal,
@@ -45,7 +47,7 @@ export async function shrink<K extends KindName>({
   let current = withExplicitNodes(config);
   let tries = 0;
   const known = new Set([JSON.stringify(current)]);
-  const { reductions, admits = () => true } = kindOf<K>(config).search.shrinking(current);
+  const { reductions, admits = () => true } = kindOf<K>(config).search.shrinking(current, check);
   const step = async (reduce: Reduction<K>): Promise<boolean> => {
     const offered = new Map<string, ExperimentConfig<K>>();
     function* candidates(): Generator<ExperimentConfig<K>, void> {
