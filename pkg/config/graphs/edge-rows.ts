@@ -57,6 +57,11 @@ export function edgeTable(text: string, layout: FileLayout = {}): Table {
     cells: cellsIn(own, NEIGHBOR_LIST.test(own) ? LIST_SEPARATOR : separator).map(plainInteger),
   });
   const rows = bare.map(split);
+  const chain = rows.find((row) => separator === ARROW && filledWidth(row.cells) > 2);
+  if (chain !== undefined)
+    throw new DataFileError(
+      `Line ${chain.line} has more than one arrow. Put each edge on its own line, or save the graph as a DOT file.`,
+    );
   const odd = rows.find(
     ({ cells }, i) => cells.length !== 2 && ATTRIBUTES.test(content[i]?.text ?? ''),
   );

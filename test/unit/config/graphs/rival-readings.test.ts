@@ -28,6 +28,7 @@ describe("a file's arrows", () => {
     ['# Undirected graph: roads.txt|1\t2|2\t3', [true, true]],
     ['a -- b|b -- c', [true, true]],
     ['a b|b c', [true, true]],
+    ['source,target,speed|a,b,1G|b,c,up to >10G', [true, true]],
   ] as const)
     it(`decide which edges are two-way in ${JSON.stringify(lines)}, unless the user says otherwise`, () => {
       const [own, chosen] = [{}, { directed: false }].map((options) =>
@@ -36,6 +37,10 @@ describe("a file's arrows", () => {
       expect(own).to.deep.equal(ways);
       expect(chosen).to.not.include(false);
     });
+
+  it('are refused if they form a chain', () => {
+    expect(() => read('a -> b -> c|c -> a', {})).to.throw('more than one arrow');
+  });
 });
 
 const rowsOf = (n: number, diagonal: string, missing: string): string[][] =>
