@@ -150,7 +150,7 @@ describe('a measures file', () => {
   it('gets the messages that it counts, at any trace level', async () => {
     const { customMeasures, traffic } = await measured(
       { experiment: 'gossip', nodes: { count: 3 }, gossip: {} },
-      "sends: (run) => run.records.filter(({ kind }) => kind === 'send').length",
+      'sends: (run) => Object.groupBy(run.records, ({ kind }) => kind).send?.length ?? 0',
     ).run();
     expect(customMeasures.sends).to.equal(traffic.messages);
   });
