@@ -121,8 +121,10 @@ function replay(
   records: readonly TraceRecord[],
 ): Promise<AnnotatedTrace | undefined> {
   const violation = firstViolation(result, violationsOf(result, run.setup.plan, records));
-  // A liveness violation is dated at its request but only becomes visible later, so replay the whole run.
-  const untilMs = violation?.check === LIVENESS ? result.timing.runMs + 1 : (violation?.atMs ?? 0);
+  // A liveness violation is dated at its request but only becomes visible later, so replay the run, apart from its overtime.
+  const overtimeFromMs = records.findLast(({ kind }) => kind === 'end')?.['overtimeFromMs'];
+  const endMs = typeof overtimeFromMs === 'number' ? overtimeFromMs : result.timing.runMs;
+  const untilMs = violation?.check === LIVENESS ? endMs + 1 : (violation?.atMs ?? 0);
   return replayWithDetails(run, records, untilMs);
 }
 

@@ -6,7 +6,7 @@ import { worstProgress } from '../../experiment/search/worst-progress.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import { yieldToEventLoop } from '../engine.ts';
 import { drawsOf, planRun } from '../planner.ts';
-import { hurried, SOME_OVERTIME } from '../sim/waits.ts';
+import { paced } from '../sim/waits.ts';
 import { type Job, runJob, type SeedResult } from './job.ts';
 import type { SeedSearchOptions } from './search.ts';
 import { keepsExperiment, withSearchDefaults } from './seed-experiment.ts';
@@ -95,7 +95,7 @@ function simulatorFor(config: ExperimentConfig, seed: number, signal?: AbortSign
     await yieldToEventLoop();
     if (unfinished >= UNFINISHED_MAX || signal?.aborted === true) return undefined;
     const whole = withSearchDefaults({ ...attack.config, engine: 'sim' });
-    const cheap = hurried(leanOf(whole, []) ?? whole, SOME_OVERTIME);
+    const cheap = paced(leanOf(whole, []) ?? whole, 'hurried');
     const { outcome, reader, judgement } = await run(cheap, seed);
     for (const { name, verdict } of judgement.checks)
       if (verdict === 'fail' && !failing.has(name)) failing.set(name, attack);

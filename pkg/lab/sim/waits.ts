@@ -9,37 +9,49 @@ import type { RunPlan } from '../../experiment/plan.ts';
 import type { EventQueue } from '../../sim/event-queue.ts';
 
 /** The share of the overtime that's enough for nearly every slow protocol, and that a timeout with an excuse gets. */
-export const SOME_OVERTIME = 1 / 20;
+const SOME_OVERTIME = 1 / 20;
 
 /**
- * Cuts the wait after a restart, and takes any timeout for a livelock. Confirm such a run's failure with the full waits.
- * @param overtimeShare How much of the overtime the run gets.
+ * How long a run waits. `overtime` is its share of that budget. After a restart, it waits for `beats` heartbeats, and
+ * for some events: `inGrace` within the grace period, `toTimers` while a timer from the restart is pending, and `later`
+ * in any case. All but the first two paces take any timeout for a livelock, so their failures have to be confirmed.
  */
-export function hurried<C extends ExperimentConfig>(config: C, overtimeShare: number): C {
-  return { ...config, overtimeShare };
+const FULL = { overtime: 1, beats: POLLED_BEATS, inGrace: 20_000, toTimers: 100_000, later: 5000 };
+const SHORT = { beats: 0, inGrace: 1000, toTimers: 5000, later: 100 };
+const PACES = {
+  full: FULL,
+  /** Also ends any external programs, instead of keeping them for the next run, to read their exit status. */
+  thorough: FULL,
+  hurried: { ...SHORT, overtime: SOME_OVERTIME },
+  shrinking: { ...SHORT, overtime: 0 },
+  /** For measuring a run, because an idle wait would dominate its costs and figures. */
+  measuring: { ...SHORT, overtime: 1, toTimers: 0, later: 0 },
+};
+
+export type Pace = keyof typeof PACES;
+
+export function paced<C extends ExperimentConfig>(config: C, pace: Pace): C {
+  return { ...config, pace };
+}
+
+export function paceOf(config: ExperimentConfig & { readonly pace?: Pace }): Pace {
+  return config.pace ?? 'full';
 }
 
 /** The most events that a wait can take: in all, or if that's more, for each node. */
 const [EVENTS_MAX, NODE_EVENTS_MAX] = [1_000_000, 1000];
 
-/** An external program's events cost far more, so it gets this share of the budget and of `STUCK_BEATS`. */
+/** An external program's events cost far more, so it gets this share of the events and heartbeats. */
 const PROGRAM_SHARE = 1 / 5;
 
 /** Ends a wait before an endless backoff can overflow. It's about 30 years. */
 const WAIT_MS_MAX = 1e12;
 
-/** The heartbeats after a restart, and the events within its grace period and after it, which reach a slow timer. */
-const RECOVERY = {
-  full: { beats: POLLED_BEATS, inGrace: 20_000, later: 5000 },
-  hurried: { beats: 0, inGrace: 1000, later: 100 },
-};
-
 abstract class Wait {
   readonly fromMs: number;
   /** Set if the wait has used up its events or its time. */
   spent: 'events' | 'time' | undefined;
-  /** Set if the run is `hurried`. */
-  protected readonly overtimeShare: number | undefined;
+  protected readonly pace: typeof FULL;
   protected readonly share: number;
   protected eventsMax: number;
   readonly #queue: EventQueue;
@@ -47,8 +59,7 @@ abstract class Wait {
   readonly #before: { readonly events: number; readonly beats: number };
 
   constructor(queue: EventQueue, { config, setup: { plan } }: RunPlan) {
-    const given: ExperimentConfig & { readonly overtimeShare?: number } = config;
-    this.overtimeShare = given.overtimeShare;
+    this.pace = PACES[paceOf(config)];
     this.fromMs = queue.now;
     this.share = 'program' in plan ? PROGRAM_SHARE : 1;
     this.#queue = queue;
@@ -85,8 +96,8 @@ export class Overtime extends Wait {
 
   constructor(queue: EventQueue, plan: RunPlan, isExcused: boolean) {
     super(queue, plan);
-    this.eventsMax *= Math.min(this.overtimeShare ?? 1, isExcused ? SOME_OVERTIME : 1);
-    this.#needsBeats = !isExcused && this.overtimeShare === undefined;
+    this.eventsMax *= Math.min(this.pace.overtime, isExcused ? SOME_OVERTIME : 1);
+    this.#needsBeats = !isExcused && this.pace === FULL;
   }
 
   /** Whether the handlers didn't get their heartbeats. A large cluster can use up its events before that. */
@@ -97,11 +108,21 @@ export class Overtime extends Wait {
 
 /** Keeps a run whose work is done going after a restart or a join, so that a bug in the node's recovery can show. */
 export class RecoveryWait extends Wait {
+  readonly #timersEndAt: number;
+
+  constructor(queue: EventQueue, plan: RunPlan) {
+    super(queue, plan);
+    this.#timersEndAt = queue.latestAt;
+  }
+
   /** @param graceEndsAt When the wait would end over TCP. */
   continuesTo(atMs: number, graceEndsAt: number): boolean {
-    const { beats, inGrace, later } =
-      RECOVERY[this.overtimeShare === undefined ? 'full' : 'hurried'];
-    const isOwed = this.events < (atMs < graceEndsAt ? inGrace : later) || this.beats < beats;
+    const { beats, inGrace, toTimers, later } = this.pace;
+    const events = Math.max(
+      atMs < graceEndsAt ? inGrace : later,
+      atMs <= this.#timersEndAt ? this.share * toTimers : 0,
+    );
+    const isOwed = this.events < events || this.beats < this.share * beats;
     return isOwed && this.allows(atMs);
   }
 }

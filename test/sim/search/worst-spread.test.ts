@@ -201,9 +201,7 @@ describe('a failing worst case', () => {
     });
     await command('run', 'a.yaml', '--jobs', '1', '--out', 'out');
     const { cells, gaps } = JSON.parse(read('out/sweep.json'));
-    expect([cells[0].finalSpread.mean, cells[1].finalSpread.mean]).to.deep.equal([
-      4, 2,
-    ]);
+    expect([cells[0].finalSpread.mean, cells[1].finalSpread.mean]).to.deep.equal([4, 2]);
     expect(gaps ?? []).to.deep.equal([]);
     await command('report', 'out', '--to', 'svg', '--y', 'finalSpread', '--out', 'a.svg');
     expect(read('a.svg')).to.include('>epsilon<');
@@ -221,9 +219,7 @@ describe('random crashes', () => {
   const found = (bug: string) => search(inline(code(bug), fields), { ...BRIEF, runs: 40 });
 
   it("don't hide a bug in every seed", async () => {
-    const { failure } = await found(
-      "node.id === 'n4' && node.state.heard === 3",
-    );
+    const { failure } = await found("node.id === 'n4' && node.state.heard === 3");
     expect(failure?.drawn).to.deep.equal(['faults.crash.probability=0']);
   });
 

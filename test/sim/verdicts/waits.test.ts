@@ -9,6 +9,9 @@ import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
 import { expectMentions } from '../../support/facts.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { runJob } from '../../../pkg/lab/search/job.ts';
+import { simRunner } from '../../../pkg/lab/search/trial.ts';
+import { configOf } from '../../../pkg/config/load.ts';
 
 const [inline, temporary] = [inlineProtocols(), temporaryFolders()];
 const fixture = (name: string) => join(REPO_ROOT, 'test/fixtures/limits', name);
@@ -99,7 +102,43 @@ describe('the wait after a restart', () => {
     expect((await simulate(restarted(3), { 'protocol.sendsMax': 20 })).verdict).to.equal('pass');
   });
 
-  it('is long in enough seeds of a search to find a late bug behind heartbeats', async () => {
+  it("doesn't show in the costs of a run that passes", async () => {
+    const { verdict, timing } = await simulate(restarted(3));
+    expect(verdict).to.equal('pass');
+    expect(timing.runMs).to.be.within(2500, 5000);
+  });
+
+  const lateTimer = (tickMs: number, waitMs: number) =>
+    inline(
+      `export default {
+        start(node, saved) { node.after(${tickMs}, 'beat'); node.save(1); saved ? node.after(${waitMs}, 'bug') : node.decide(1); },
+        message() {},
+        timer: (node, name) => name === 'bug' ? node.decide(2) : node.broadcast(node.after(${tickMs}, name) ?? 0),
+      };`,
+      {
+        nodes: { count: 5 },
+        faults: { schedule: [{ ...faults.schedule[0], atMs: 0, after: 'decide' }] },
+      },
+    );
+
+  it('reaches a timer that was set at the restart, behind many heartbeats', async () => {
+    expect((await simulate(lateTimer(10, 8000))).verdict).to.equal('fail');
+  });
+
+  it('reaches a nearer timer in every seed of a search', async () => {
+    const job = {
+      seeds: [1],
+      swarm: false,
+      isSearch: true,
+      fast: true,
+      measured: false,
+      untilFailure: true,
+    };
+    const config = configOf(lateTimer(100, 3000), { folder: REPO_ROOT, overrides: {} });
+    expect((await runJob({ ...job, config }, simRunner(true)))[0]?.verdict).to.equal('fail');
+  });
+
+  it("is long in a search's first seed, which finds a late bug behind heartbeats", async () => {
     const code = `export default {
       state: () => ({ beats: 0 }),
       start(node, saved) { node.state.isBack = saved !== undefined; node.after(100, 'beat'); if (!node.state.isBack) node.decide(1); },
@@ -111,7 +150,7 @@ describe('the wait after a restart', () => {
     };`;
     const schedule = [{ fault: 'restart', nodes: ['n1'], atMs: 0, after: 'decide', forMs: 5 }];
     const experiment = inline(code, { nodes: { count: 3 }, faults: { schedule } });
-    const { failure } = await search(experiment, { seed: 1, jobs: 1 });
+    const { failure } = await search(experiment, { seed: 1, jobs: 1, runs: 1 });
     expect(failure?.check).to.equal('integrity');
     expect((await run(failure!.experiment)).verdict).to.equal('fail');
   });
