@@ -27,7 +27,7 @@ const SHAPES = ['plain', 'graded', 'crossed'] as const;
 /** How many times its mean an exponential delay gets, and how many times the shortest delay the longest is, if it can be 0. */
 const [MEANS_MAX, SLOWDOWN] = [3, 20];
 
-export interface Attack {
+export interface SpreadAttack {
   /** For each group, where its inputs lie in the file's range, from 0 to 1. It's ignored if the file has no range. */
   readonly heights: readonly number[];
   /** For each receiving group, how slow each sending group's links are, from 0 to 1. */
@@ -35,6 +35,8 @@ export interface Attack {
   readonly crashes: readonly CrashPoint[];
   /** How many honest nodes the Byzantine nodes pull up. */
   readonly highSide: number;
+  /** Whether the run keeps the file's lossy links and random faults, which usually only mix the values. */
+  readonly isNoisy: boolean;
 }
 
 type Range = readonly [min: number, max: number];
@@ -59,11 +61,15 @@ export class AttackSpace {
     const { crash, random, plan, schedule } = config.faults;
     const [ids, given, liars] = [nodeIds(config), inputsIfAny(config), byzantineIds(config)];
     const range = given !== undefined && 'uniform' in given ? given.uniform : undefined;
-    const mayCrash = crash.probability > 0 || faultCount(random, 'crashes') > 0;
+    // We place a crash by its sends, so we couldn't keep it within a window of time.
+    const isAnyTime = random?.fromMs === 0 && random.forMs === undefined;
+    const allowed =
+      crash.probability > 0 ? Infinity : isAnyTime ? faultCount(random, 'crashes') : 0;
     this.#config = config;
     this.#ids = ids;
     this.#inputRange = range && [range.min, range.max];
-    this.#crashesMax = mayCrash && !plan && schedule.length === 0 ? roomForCrashes(config) : 0;
+    this.#crashesMax =
+      !plan && schedule.length === 0 ? Math.min(allowed, roomForCrashes(config)) : 0;
     this.#honest = ids
       .map((id, i) => ({ id, input: range ? 0 : Number(inputs[i]) || 0 }))
       .toSorted((a, b) => a.input - b.input)
@@ -78,7 +84,7 @@ export class AttackSpace {
   }
 
   /** The attacks from the lower-bound proofs. The plainest come first, because they also replay best over TCP. */
-  starts(): readonly [Attack, ...Attack[]] {
+  starts(): readonly [SpreadAttack, ...SpreadAttack[]] {
     const [{ f }, count] = [this.#config.protocol, this.#honestGroups];
     const ends = [f, this.#honest.length - f].map((nodes) => this.#groupsWithin(nodes));
     const splits = SHAPES.flatMap((shape) =>
@@ -89,11 +95,18 @@ export class AttackSpace {
       ),
     );
     const ladders = this.#crashesMax === 0 ? [] : [this.#ladder(false), this.#ladder(true)];
-    return [this.#even(count >> 1), ...splits, ...ladders];
+    const even = this.#even(count >> 1);
+    const noisy = this.#hasNoise ? [even, ...splits.slice(0, count)] : [];
+    return [even, ...splits, ...ladders, ...noisy.map((attack) => ({ ...attack, isNoisy: true }))];
+  }
+
+  get #hasNoise(): boolean {
+    const [{ loss, duplicate, reorder }, { random }] = [this.#config.network, this.#config.faults];
+    return loss + duplicate + reorder > 0 || random !== undefined;
   }
 
   /** Changes one thing, or sometimes a few. */
-  changed(attack: Attack, random: Random): Attack {
+  changed(attack: SpreadAttack, random: Random): SpreadAttack {
     const { heights, slowness } = attack;
     const { length } = this.#groups;
     const [to, from, other] = [
@@ -102,7 +115,7 @@ export class AttackSpace {
       random.integer(length),
     ];
     const [links, level] = [itemAt(slowness, to), pick([0, 1, random.float()], random)];
-    const heard = (row: readonly number[]): Partial<Attack> => ({
+    const heard = (row: readonly number[]): Partial<SpreadAttack> => ({
       slowness: slowness.with(to, row),
     });
     const moves = [
@@ -114,16 +127,18 @@ export class AttackSpace {
       this.#inputRange && (() => ({ heights: heights.with(to, level) })),
       this.#honestGroups < length &&
         (() => ({ highSide: 1 + random.integer(this.#honest.length) })),
+      this.#hasNoise && (() => ({ isNoisy: !attack.isNoisy })),
       this.#crashesMax > 0 && (() => ({ crashes: this.#withMovedCrash(attack.crashes, random) })),
     ].filter((move) => typeof move === 'function');
     const next = { ...attack, ...pick(moves, random)() };
     return random.chance(1 / 2) ? this.changed(next, random) : next;
   }
 
-  /** Leaves out every random fault and delay, because they'd only mix the values. */
-  experimentOf({ heights, slowness, crashes, highSide }: Attack): ProtocolConfig {
+  experimentOf({ heights, slowness, crashes, highSide, isNoisy }: SpreadAttack): ProtocolConfig {
     const [{ nodes, network, faults }, range] = [this.#config, this.#inputRange];
-    const { liars, plan = crashes, schedule } = faults;
+    const random = isNoisy ? faults.random : undefined;
+    // The file's random faults may already have all of the crashes that it allows.
+    const { liars, plan = random ? [] : crashes, schedule } = faults;
     const { deliveries: _, ...links } = network;
     const strategy = liars?.strategy ?? 'split-brain';
     const inputs = range && this.#ids.map((id) => within(range, itemAt(heights, this.#group(id))));
@@ -134,14 +149,13 @@ export class AttackSpace {
         ...links,
         delayMs: this.#delayTable(slowness),
         latencyMs: 0,
-        loss: 0,
-        duplicate: 0,
-        reorder: 0,
+        ...(!isNoisy && { loss: 0, duplicate: 0, reorder: 0 }),
       },
       faults: {
         crash: { probability: 0 },
         plan,
         schedule,
+        ...(random && { random }),
         ...(liars && { liars: { ...liars, strategy } }),
         ...(liars && strategy === 'split-brain' && { highSide: faults.highSide ?? highSide }),
       },
@@ -149,7 +163,7 @@ export class AttackSpace {
   }
 
   /** Each group is a region that's named after its first node. */
-  #delayTable(slowness: Attack['slowness']): ProtocolConfig['network']['delayMs'] {
+  #delayTable(slowness: SpreadAttack['slowness']): ProtocolConfig['network']['delayMs'] {
     const nameOf = (id: NodeId): NodeId => itemAt(itemAt(this.#groups, this.#group(id)), 0);
     const names = this.#ids.filter((id) => nameOf(id) === id);
     const delayMs = (from: number, to: number): number =>
@@ -190,17 +204,18 @@ export class AttackSpace {
   }
 
   /** Every link is fast, and the first `low` groups have the lowest input. */
-  #even(low: number): Attack {
+  #even(low: number): SpreadAttack {
     return {
       heights: this.#groups.map((_, i) => Number(i >= low)),
       slowness: this.#groups.map(() => this.#groups.map(() => 0)),
       crashes: [],
       highSide: 1,
+      isNoisy: false,
     };
   }
 
   /** The first `low` groups hear the highest values last, and the others hear the lowest values last. */
-  #split(low: number, shape: (typeof SHAPES)[number]): Pick<Attack, 'slowness' | 'highSide'> {
+  #split(low: number, shape: (typeof SHAPES)[number]): Pick<SpreadAttack, 'slowness' | 'highSide'> {
     const [{ f }, honest] = [this.#config.protocol, this.#groups.slice(0, this.#honestGroups)];
     const slowness = this.#groups.map((_, to) => {
       const isLow = to < low || to >= honest.length;
@@ -223,7 +238,7 @@ export class AttackSpace {
   }
 
   /** An extreme value passes down a chain of nodes. Each crashes during a broadcast, once that has reached the next. */
-  #ladder(isHigh: boolean): Attack {
+  #ladder(isHigh: boolean): SpreadAttack {
     const [ids, first] = [this.#ids, this.#honest.at(isHigh ? -1 : 0)];
     const others = ids.filter((id) => id !== first && this.#group(id) < this.#honestGroups);
     const chain = first === undefined ? others : [first, ...others];
@@ -237,7 +252,7 @@ export class AttackSpace {
   }
 
   /** The first crash is in the first broadcast, the second one in the second, and so on. */
-  #withMovedCrash(crashes: Attack['crashes'], random: Random): Attack['crashes'] {
+  #withMovedCrash(crashes: SpreadAttack['crashes'], random: Random): SpreadAttack['crashes'] {
     const [place, peers] = [random.integer(this.#crashesMax), this.#ids.length - 1];
     const other = pick(this.#honest, random);
     const node = pick([other, crashes[place]?.node ?? other], random);

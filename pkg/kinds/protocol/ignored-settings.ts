@@ -15,6 +15,11 @@ export const PROTOCOL_IGNORED: readonly IgnoredSettings<ProtocolExperiment>[] = 
       faults.liars?.strategy !== 'twins' && 'unless the Byzantine strategy is twins',
   },
   {
+    paths: ['faults.highSide'],
+    when: ({ faults }) =>
+      faults.liars?.strategy !== 'split-brain' && 'unless the Byzantine strategy is split-brain',
+  },
+  {
     paths: ['faults.liars.placement'],
     when: ({ faults }) =>
       typeof faults.liars?.nodes !== 'number' && 'unless faults.liars.nodes is a count',

@@ -9,7 +9,7 @@ import type {
   WorstSearch,
 } from '../../experiment/search/kind-search.ts';
 import { worstProgress } from '../../experiment/search/worst-progress.ts';
-import { type Attack, AttackSpace } from './attack-space.ts';
+import { type SpreadAttack, AttackSpace } from './attack-space.ts';
 import { withPlacedLiars } from './byzantine-variants.ts';
 import type { ProtocolConfig } from './schema.ts';
 
@@ -25,7 +25,7 @@ const CLIMB_STEPS = 500;
 const GAIN_MIN = 1 + 1e-6;
 
 interface Scored {
-  readonly attack: Attack;
+  readonly attack: SpreadAttack;
   /** -1 if the run has no final spread. */
   readonly spread: number;
 }
@@ -38,13 +38,13 @@ async function findWorstSpread(
   // Any other bug that an ordinary run shows is easier to understand there.
   if (bound === undefined || failedCheck !== EPSILON_AGREEMENT) return [];
   const space = new AttackSpace(withPlacedLiars(config, seed), inputs());
-  const variantOf = (attack: Attack): Variant<'protocol'> => ({
+  const variantOf = (attack: SpreadAttack): Variant<'protocol'> => ({
     config: space.experimentOf(attack),
     sets: ['faults.worstCase=true'],
   });
   const starts = space.starts();
   let [best, tried] = [{ attack: starts[0], spread: -1 }, 0];
-  const score = async (attack: Attack): Promise<Scored> => {
+  const score = async (attack: SpreadAttack): Promise<Scored> => {
     worstProgress.line?.show(
       `Looking for the worst spread: ${++tried} of ${starts.length + steps} attacks`,
     );

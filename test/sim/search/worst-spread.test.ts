@@ -95,6 +95,7 @@ describe("a protocol's worst spread", () => {
     const { failure } = await search(fixture('mean.yaml'), { ...BRIEF, set, shrink: true });
     const shrunk = failure!.experiment as ExperimentInput;
     expect((await run(shrunk)).verdict).to.equal('fail');
+    expect(Object(shrunk).network.delayMs).not.to.equal(0);
     const fixed = await run(shrunk, { set: { 'protocol.settings.rounds': 8 } });
     expect([fixed.verdict, Object(fixed).nodes.length]).to.deep.equal(['pass', 7]);
   });
@@ -116,14 +117,15 @@ describe("a protocol's worst spread", () => {
       expect(formatRoundedDown(value, limit)).to.equal(text));
 });
 
+const lockstep = (network: object, faults = {}) => ({
+  experiment: 'protocol' as const,
+  protocol: { file: fixture('lockstep.mjs'), epsilon: 1e-9, f: 2, settings: { rounds: 1 } },
+  nodes: { inputs: [7, 1, 9, 4] },
+  network,
+  faults,
+});
+
 describe('an attack', () => {
-  const lockstep = (network: object, faults = {}) => ({
-    experiment: 'protocol' as const,
-    protocol: { file: fixture('lockstep.mjs'), epsilon: 1e-9, f: 2, settings: { rounds: 1 } },
-    nodes: { inputs: [7, 1, 9, 4] },
-    network,
-    faults,
-  });
   const OPTIONS = { ...BRIEF, runs: 30 };
 
   for (const network of [
@@ -133,6 +135,55 @@ describe('an attack', () => {
   ])
     it(`adds no crash, and keeps to ${JSON.stringify(network)}`, async () => {
       expect((await search(lockstep(network), OPTIONS)).verdict).to.equal('pass');
+    });
+
+  const crashing = (random: object) => ({
+    ...lockstep({ delayMs: 1 }, { random }),
+    protocol: { ...lockstep({}).protocol, settings: { rounds: 2 } },
+  });
+
+  for (const [random, verdict] of [
+    [{ crashes: 2 }, 'fail'],
+    [{ crashes: 1 }, 'pass'],
+    [{ crashes: 2, fromMs: 60, forMs: 10 }, 'pass'],
+  ] as const)
+    it(`gives ${verdict} within random faults of ${JSON.stringify(random)}`, async () => {
+      expect((await search(crashing(random), OPTIONS)).verdict).to.equal(verdict);
+    });
+
+  it('keeps lossy links if they make the spread larger', async () => {
+    const { verdict } = await run(lockstep({ loss: 0.5 }, { worstCase: true }), { seed: 1 });
+    expect(verdict).to.equal('fail');
+  });
+
+  for (const [style, sent, read] of [
+    [
+      'moves to another field',
+      'r ? { type: "update", r, x } : { type: "init", r, input: x }',
+      'm.x ?? m.input',
+    ],
+    ['moves to another kind', '{ kind: r ? "update" : "init", r, x }', 'm.x'],
+    ['ends a growing list', '{ r, all: [...Array(r).fill(0.3), x] }', 'm.all.at(-1)'],
+  ] as const)
+    it(`lies about a value that ${style}`, async () => {
+      const code = `const go = (node, { r, x } = node.state) => { node.broadcast(${sent}); node.after(50, 'round'); };
+      export default {
+        state: ({ input }) => ({ r: 0, x: input, got: {} }),
+        start: (node) => go(node),
+        message({ state }, m, from) { if (m.r === state.r) state.got[from] = ${read}; },
+        timer(node, _, { state } = node) {
+          const all = [state.x, ...node.peers.map((id) => state.got[id] ?? 0)].sort((a, b) => a - b);
+          Object.assign(state, { r: state.r + 1, x: (all[1] + all[2]) / 2, got: {} });
+          if (state.r === 4) node.decide(state.x); else go(node);
+        },
+      };`;
+      const experiment = inline(code, {
+        protocol: { f: 1, epsilon: 0.06 },
+        nodes: { count: 4, inputs: { uniform: { min: 0, max: 1 } } },
+        network: { delayMs: { min: 1, max: 20 } },
+        faults: { liars: { nodes: 1 } },
+      });
+      expect((await search(experiment, BRIEF)).worstSpread).to.equal(1 / 16);
     });
 
   it('uses the longest delay', async () => {
@@ -160,9 +211,9 @@ describe('an attack', () => {
   });
 });
 
-describe('a failing worst case', () => {
-  const project = (more = {}) => projectIn(folder(), midpoint(6, more));
+const project = (more = {}) => projectIn(folder(), midpoint(6, more));
 
+describe('a failing worst case', () => {
   it('is saved, and its steps say who heard whom last', async () => {
     const { command } = project();
     const { stdout } = await command('sim', 'a.yaml', '--runs', '1', '--jobs', '1', '--out', 'out');
@@ -208,15 +259,16 @@ describe('a failing worst case', () => {
   });
 });
 
+const failingIf = (bug: string) => `export default {
+  state: () => ({ heard: 0 }),
+  start(node) { node.broadcast(0); node.after(50, 'end'); },
+  message: (node) => void node.state.heard++,
+  timer(node) { if (${bug}) throw new Error('bug'); node.decide(1); },
+};`;
+
 describe('random crashes', () => {
-  const code = (bug: string) => `export default {
-    state: () => ({ heard: 0 }),
-    start(node) { node.broadcast(0); node.after(50, 'end'); },
-    message: (node) => void node.state.heard++,
-    timer(node) { if (${bug}) throw new Error('bug'); node.decide(1); },
-  };`;
   const fields = { protocol: { f: 1 }, nodes: { count: 4 }, faults: { crash: { probability: 1 } } };
-  const found = (bug: string) => search(inline(code(bug), fields), { ...BRIEF, runs: 40 });
+  const found = (bug: string) => search(inline(failingIf(bug), fields), { ...BRIEF, runs: 40 });
 
   it("don't hide a bug in every seed", async () => {
     const { failure } = await found("node.id === 'n4' && node.state.heard === 3");
