@@ -80,7 +80,7 @@ describe('the experiment file reference', () => {
   it('marks the settings that apply only to some kinds of experiments', () => {
     const network = sectionOf(PAGE, '`network`');
     expect(rowOf(network, 'roundMs')).to.include('Only for agreement and vectors');
-    expect(rowOf(sectionOf(PAGE, '`faults`'), 'highSide')).to.include('†');
+    expect(rowOf(sectionOf(PAGE, '`faults`'), 'crash.ladder')).to.include('†');
     expect(rowOf(network, 'ordered')).to.include('Not for agreement');
     expect(rowOf(network, 'loss')).not.to.match(/[†‡]|(?:Only|Not) for/);
     expect(rowOf(sectionOf(PAGE, 'Top level'), 'forMs')).to.include('Only for gossip');

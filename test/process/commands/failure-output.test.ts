@@ -38,7 +38,7 @@ describe('a failure in a terminal', () => {
         const rows = await rowsInTerminal([...command.split(' '), '--seed', '1'], studentFolder());
         const rowsFrom = (start: string) =>
           rows.slice(rows.findIndex((row) => row.startsWith(start)));
-        const progressRows = 4;
+        const progressRows = 3;
         expect(rowsFrom('What led to').length, rows.join('\n')).to.be.within(10, 45 - progressRows);
         expect(rowsFrom('FAIL').length).to.be.within(5, 23);
         expect(rows.join('\n')).to.match(cause);

@@ -313,12 +313,12 @@ describe("a search of a rule's worst cases on points", () => {
     expect((await searched(saved(MEAN, { vectors }), quickOrLong(5, 20))).verdict).to.equal('pass');
   });
 
-  it('is inconclusive if it has too few seeds to reach a case that refutes a claim', async () => {
-    const { verdict, refuted } = await searched(
+  it('fails a false claim, however few seeds it has', async () => {
+    const { verdict, failedCheck } = await searched(
       saved(TRIMMED, { seed: 5, rule: { kappa: 0.66 } }),
       2,
     );
-    expect([verdict, refuted]).to.deep.equal(['unknown', 'robustness']);
+    expect([verdict, failedCheck]).to.deep.equal(['fail', 'robustness']);
   });
 });
 

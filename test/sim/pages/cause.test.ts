@@ -294,15 +294,16 @@ describe('a failure report', () => {
     expect(left.map(({ atMs }) => atMs < 100)).to.deep.equal([true, true]);
   });
 
-  it('uses the recorded trace for a TCP run, and suggests --engine sim', async () => {
+  it('has only the recorded trace if a TCP run may not be simulated, and suggests --engine sim', async () => {
     // End the run when every node decides. On a busy machine, a run of fixed length could end before the token arrives.
     const untilPassed = TOKEN.replace(
       'start(node) {',
       "$& if (node.self !== 'n2') node.decide();",
     ).replace('node.state.has = true;', '{ $& node.decide(); }');
-    const { steps, caption } = sequenceIn(
-      await figuresOf(experimentOf(untilPassed, {}), { engine: 'tcp' }),
-    );
+    const experiment = experimentOf(untilPassed, { resimulate: false });
+    const figures = await figuresOf(experiment, { engine: 'tcp' });
+    const { steps, caption, title } = sequenceIn(figures.filter(({ kind }) => kind === 'sequence'));
+    expect(title).to.equal('The steps that the trace recorded');
     expect(steps.at(-2)).to.deep.include({
       event: 'n2 handles message from n1',
       changes: ['state.has: false → true'],

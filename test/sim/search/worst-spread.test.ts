@@ -125,6 +125,11 @@ const lockstep = (network: object, faults = {}) => ({
   faults,
 });
 
+const crashing = (random: object) => ({
+  ...lockstep({ delayMs: 1 }, { random }),
+  protocol: { ...lockstep({}).protocol, settings: { rounds: 2 } },
+});
+
 describe('an attack', () => {
   const OPTIONS = { ...BRIEF, runs: 30 };
 
@@ -136,11 +141,6 @@ describe('an attack', () => {
     it(`adds no crash, and keeps to ${JSON.stringify(network)}`, async () => {
       expect((await search(lockstep(network), OPTIONS)).verdict).to.equal('pass');
     });
-
-  const crashing = (random: object) => ({
-    ...lockstep({ delayMs: 1 }, { random }),
-    protocol: { ...lockstep({}).protocol, settings: { rounds: 2 } },
-  });
 
   for (const [random, verdict] of [
     [{ crashes: 2 }, 'fail'],

@@ -11,6 +11,7 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { CheckModule } from '../../../pkg/user-code/sandbox/check-module.ts';
 import { textOf, type Action, type Scenario, type SeenArguments } from './interpreter.ts';
 import { pick, Random } from '../../../pkg/core/random.ts';
+import { paced } from '../../../pkg/lab/sim/waits.ts';
 
 const STATEMENTS = [
   'node.state.count += 1;',
@@ -134,7 +135,8 @@ export async function observeRun(
   const seen = await spyOnChecks(
     () =>
       runExperiment({
-        config,
+        // At the full pace, a run with a restart is simulated more than once.
+        config: paced(config, 'hurried'),
         seed,
         engine,
         signal,
