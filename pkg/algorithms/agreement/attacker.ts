@@ -15,6 +15,8 @@ export interface AttackContext<Settings = unknown> {
   readonly heard: readonly number[];
   /** The same values, by sender. */
   readonly heardFrom: Readonly<Record<string, number>>;
+  /** For each node, the nodes that it hears from in this round. */
+  readonly graph: Readonly<Record<string, readonly string[]>>;
   readonly n: number;
   readonly f: number;
   /** The value of `faults.liars.strategy.settings`. */

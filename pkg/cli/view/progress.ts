@@ -6,7 +6,7 @@ import { nodeCount } from '../../experiment/schema/nodes.ts';
 import { NODES_MAX } from '../../experiment/node-limits.ts';
 import type { RunEvent } from '../../experiment/run-event.ts';
 import { canRedraw, fitText, knownWidth } from './terminal.ts';
-import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { type ExperimentConfig, type KindName } from '../../experiment/experiment.ts';
 import { printable, printableData } from './printable.ts';
 import { runHeading } from '../../experiment/view/text.ts';
 import { settingNotes } from '../../config/setting-notes.ts';
@@ -55,9 +55,21 @@ export function createProgressView(options: ProgressViewOptions): ProgressView {
 }
 
 /** Formats the notes about data loaded from the experiment's files, one per line. */
-export function notesText(config: ExperimentConfig, warnings = settingNotes(config)): string {
-  const notes = [...(config.fromFiles?.notes ?? []), ...warnings.map((text) => `Warning: ${text}`)];
+export function notesText(
+  config: ExperimentConfig,
+  warnings = settingNotes(config),
+  variants: readonly ExperimentConfig[] = [config],
+): string {
+  const notes = [
+    ...(config.fromFiles?.notes ?? []),
+    ...new Set(variants.flatMap(codeNotesOf)),
+    ...warnings.map((text) => `Warning: ${text}`),
+  ];
   return notes.map((note) => `${printable(note)}\n`).join('');
+}
+
+function codeNotesOf<K extends KindName>(config: ExperimentConfig<K>): readonly string[] {
+  return kindOf<K>(config).codeNotes?.(config) ?? [];
 }
 
 function hasUserText(event: RunEvent): boolean {

@@ -30,6 +30,8 @@ export class RoundNodeHistory extends ProcessHistory {
   exhausted = false;
   /** The error that the custom rule threw on this node, if any. */
   failure: string | undefined;
+  /** Whether the custom rule returned 32-bit floats on this node. */
+  isSingle = false;
 
   constructor(id: NodeId, plan: RoundPlan) {
     super(id);
@@ -51,6 +53,7 @@ export class RoundNodeHistory extends ProcessHistory {
   }
 
   protected override read(record: TraceRecord): boolean {
+    if (record.kind === 'single-precision') return (this.isSingle = true);
     if (record.kind === 'threw') {
       const thrown = USER_CODE_FACTS.read(record);
       if (thrown?.kind === 'threw') this.failure = thrown.text;
@@ -100,6 +103,11 @@ export class RoundsHistory<
     );
     this.plan = plan;
     this.agrees = agrees;
+  }
+
+  /** Whether the checks have to allow for the rounding of 32-bit floats. */
+  get isSingle(): boolean {
+    return this.honest.some(({ isSingle }) => isSingle);
   }
 
   protected override observeMaster(record: TraceRecord): boolean {

@@ -3,6 +3,9 @@ import type { PathChange } from '../kind.ts';
 import { type RoundsExperiment, roundsSectionOf } from './settings.ts';
 import { withStrategyFile } from '../schema/nodes.ts';
 import type { RoundPlan } from '../../algorithms/agreement/plan.ts';
+import { tryRead } from '../../core/errors.ts';
+import { bundle } from '../user-code/bundle.ts';
+import type { ValueFunction } from '../../user-code/rules/value-function.ts';
 
 /** The names under which the user's code is saved in the run folder. */
 const [RULE_FILE, ATTACKER_FILE] = ['rule.js', 'attacker.js'];
@@ -39,6 +42,22 @@ export function codeFilesOf({ code, attacker }: RoundPlan):
         (_, { field }) => `./${field === ATTACKER_FIELD ? ATTACKER_FILE : RULE_FILE}`,
       ),
   };
+}
+
+/** Says which arguments a rule or an attacker in Python gets. */
+export function argumentNotes(
+  experiment: RoundsExperiment,
+  load: (noun: 'rule' | 'attacker', code: string, file: string) => ValueFunction,
+): readonly string[] {
+  const notes: string[] = [];
+  withCodePaths(experiment, (file, { field }) => {
+    const noun = field === ATTACKER_FIELD ? 'attacker' : 'rule';
+    // Planning the run reports any errors.
+    const note = tryRead(() => load(noun, bundle(file, field), file).argumentsText);
+    if (note !== undefined) notes.push(note);
+    return file;
+  });
+  return notes;
 }
 
 export function withCode<P extends RoundPlan>(plan: P, change: (code: string) => string): P {

@@ -21,9 +21,16 @@ import { type AgreementMessage, isSynchronous } from '../../algorithms/agreement
 import { AGREEMENT_IGNORED } from './ignored-settings.ts';
 import { withDrawnGraph } from './drawn-graph.ts';
 import { expandWorstCaseSetting } from './search/worst-case.ts';
-import { withCodePaths, codeFilesOf, withCode } from '../../experiment/rounds/user-code.ts';
+import {
+  withCodePaths,
+  codeFilesOf,
+  withCode,
+  argumentNotes,
+} from '../../experiment/rounds/user-code.ts';
 import { RoundsMonitor } from '../../experiment/rounds/run-monitor.ts';
 import { scalarsAgree } from '../../algorithms/agreement/spread.ts';
+import { loadRule } from './user-rule.ts';
+import { loadAttacker } from './user-attacker.ts';
 
 declare module '../../experiment/experiment.ts' {
   interface KindTypes {
@@ -60,6 +67,10 @@ export const agreement: Kind<'agreement'> = {
     return { plan, adversary: adversaryPlan(config, plan) };
   },
   mapUserCode: withCode,
+  codeNotes: (experiment) =>
+    argumentNotes(experiment, (noun, ...source) =>
+      (noun === 'rule' ? loadRule : loadAttacker)(...source),
+    ),
   inputsOf: ({ inputs }) => inputs,
   monitor: (plan) => new RoundsMonitor(plan, scalarsAgree(plan)),
   report: ({ plan, adversary }, records) => reportAgreement(plan, records, adversary?.strategy),

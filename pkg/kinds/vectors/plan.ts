@@ -24,6 +24,8 @@ import { mapValues } from '../../core/maps.ts';
 import { buildTopology } from '../../algorithms/topology/build.ts';
 import { topologySpec } from '../../experiment/schema/topology.ts';
 import { generateInput } from '../../core/generated-inputs.ts';
+import { sendersOf } from '../../algorithms/agreement/plan.ts';
+import { itemAt } from '../../core/item-at.ts';
 
 export const RULE_FIELD = 'vectors.rule.file';
 
@@ -122,22 +124,25 @@ function attackFields({
 function graphFields(
   config: VectorsConfig,
   { ids, liars, random }: PlanContext,
-): Pick<VectorsPlan, 'speaksTo' | 'sequence' | 'failingEdges'> {
+): Pick<VectorsPlan, 'speaksTo' | 'sequence' | 'liarsHear' | 'failingEdges'> {
   const { model, topology, edgeProbability = 1 } = config.vectors;
   if (!isOnGraph({ model })) return {};
-  const sequence = topologiesIn(drawnTopology(topology, random)).map((graph) => ({
-    speaksTo: mapValues(
-      speaksToOf(config, buildTopology(topologySpec(graph, config), ids.length)),
-      (receivers, from) =>
+  const sequence = topologiesIn(drawnTopology(topology, random)).map((graph) => {
+    const speaksTo = speaksToOf(config, buildTopology(topologySpec(graph, config), ids.length));
+    const given = { ids, speaksTo };
+    return {
+      speaksTo: mapValues(speaksTo, (receivers, from) =>
         liars.some((id) => id === from) ? receivers : [...new Set([...receivers, ...liars])],
-    ),
-  }));
+      ),
+      liarsHear: Object.fromEntries(liars.map((id) => [id, sendersOf(id, given)])),
+    };
+  });
   const receiversIn = (id: NodeId): NodeId[] => [
     ...new Set(sequence.flatMap(({ speaksTo }) => speaksTo[id] ?? [])),
   ];
   return {
     speaksTo: Object.fromEntries(ids.map((id) => [id, receiversIn(id)])),
-    ...(sequence.length > 1 && { sequence }),
+    ...(sequence.length > 1 ? { sequence } : { liarsHear: itemAt(sequence, 0).liarsHear }),
     ...(edgeProbability < 1 && {
       failingEdges: {
         probability: edgeProbability,

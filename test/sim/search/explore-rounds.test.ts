@@ -57,7 +57,7 @@ const scopeOf = (config: Config): Scope => scopeFor(planRun(config, 1).setup.pla
 /** Calls a custom rule without the cache. */
 function scopeFor(plan: AgreementPlan): Scope {
   const { resendMs: _nothingIsLost, ...rest } = plan;
-  const rule = plan.code === undefined ? undefined : UserRule.of(plan.code).apply;
+  const rule = plan.code === undefined ? undefined : new UserRule(plan, { self: '' }).apply;
   return agreementScope(rest, { make: (id) => agreementProcess(id, rest, undefined, rule) });
 }
 

@@ -156,7 +156,8 @@ function graphRateOf(experiment: AgreementExperiment): GraphRate | undefined {
 }
 
 /** Reports sequences of consecutive rounds that shrank the spread more slowly than the proven rate. */
-function slowBlocks({ plan }: AgreementHistory, rows: readonly RoundRow[]): string[] {
+function slowBlocks(history: AgreementHistory, rows: readonly RoundRow[]): string[] {
+  const { plan } = history;
   const pace = provenGraphRate(plan);
   if (pace === undefined) return [];
   const { rounds, factor } = pace;
@@ -164,7 +165,7 @@ function slowBlocks({ plan }: AgreementHistory, rows: readonly RoundRow[]): stri
     const after = rows[index + rounds];
     if (after === undefined) return [];
     const rounding =
-      plan.arithmetic === 'float' ? mul(fraction(BigInt(rounds)), roundingOf(row)) : ZERO;
+      plan.arithmetic === 'float' ? mul(fraction(BigInt(rounds)), roundingOf(row, history)) : ZERO;
     if (compare(after.spread, add(mul(factor, row.spread), rounding)) <= 0) return [];
     return [
       `From round ${row.round} to ${after.round}, the spread went from ${formatExact(row.spread)} to ` +
