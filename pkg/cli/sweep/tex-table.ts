@@ -1,4 +1,4 @@
-/** Formats a sweep as a LaTeX table, with a row for each combination and two columns for each metric. */
+/** Formats a sweep as a LaTeX table, with a row for each combination and a mean and its interval for each metric. */
 import type { CellReport, SweepReport } from '../../lab/sweep/formats.ts';
 import { capitalize, count } from '../../core/wording.ts';
 import { axisTitle } from '../../report/draw/axes.ts';
@@ -7,6 +7,7 @@ import { UsageError } from '../shell/command.ts';
 import { flawsOf, missingNoteOf, partialNoteOf } from './caveats.ts';
 import { type Estimate, namedMeasure, parseLabelOptions } from './plots.ts';
 import { labelsIn, selectCells, sweptFields } from './swept-fields.ts';
+import { metricText } from './table.ts';
 
 /**
  * @returns the file's lines.
@@ -34,6 +35,7 @@ export function texTable(
   const notesOf = (cell: CellReport): readonly string[] => [
     ...new Set([
       ...flawsOf([cell]),
+      ...(cell.runs < report.repeat ? [`only ${cell.runs} of ${report.repeat} runs`] : []),
       ...measures.flatMap(({ key, name }) =>
         [...missingNoteOf([cell], key), ...partialNoteOf([cell], key)].map(
           (note) => `${name}: ${note}`,
@@ -45,28 +47,33 @@ export function texTable(
   const row = (settings: readonly string[], metrics: readonly string[], note: string): string =>
     `${[...settings, ...metrics, ...(hasNotes ? [escapeTex(note)] : [])].join(' & ')} \\\\`;
   const alignments = fields.map(({ numberOf }) => (numberOf === undefined ? 'l' : 'r'));
-  const first = (i: number): number => fields.length + 2 * i + 1;
+  const heads = measures.map(({ of }) =>
+    cells.every((cell) => of(cell).worst !== undefined) ? ['Worst case'] : ['Mean', '95\\% CI'],
+  );
+  const first = (i: number): number => fields.length + heads.slice(0, i).flat().length + 1;
   return [
     '% This table needs \\usepackage{booktabs}.',
     `% Each row summarizes ${count(report.repeat, 'run')}, from seed ${report.seed}.`,
-    `\\begin{tabular}{${alignments.join('')}${'rc'.repeat(measures.length)}${hasNotes ? 'l' : ''}}`,
+    `\\begin{tabular}{${alignments.join('')}${heads.map(({ length }) => 'rc'.slice(0, length)).join('')}${hasNotes ? 'l' : ''}}`,
     '\\toprule',
     row(
       fields.map(() => ''),
-      measures.map((it) => `\\multicolumn{2}{c}{${escapeTex(capitalize(axisTitle(it)))}}`),
+      measures.map(
+        (it, i) => `\\multicolumn{${heads[i]?.length}}{c}{${escapeTex(capitalize(axisTitle(it)))}}`,
+      ),
       '',
     ),
-    measures.map((_, i) => `\\cmidrule(lr){${first(i)}-${first(i) + 1}}`).join(' '),
+    measures.map((_, i) => `\\cmidrule(lr){${first(i)}-${first(i + 1) - 1}}`).join(' '),
     row(
       fields.map((field) => withMath(axisTitle({ ...field, name: field.symbol }))),
-      measures.flatMap(() => ['Mean', '95\\% CI']),
+      heads.flat(),
       'Notes',
     ),
     '\\midrule',
     ...cells.map((cell) =>
       row(
         fields.map(({ labelOf }) => withMath(labelOf(cell))),
-        measures.flatMap(({ of }) => estimateCells(of(cell))),
+        measures.flatMap(({ of }, i) => estimateCells(of(cell)).slice(0, heads[i]?.length)),
         notesOf(cell).join('; '),
       ),
     ),
@@ -76,7 +83,10 @@ export function texTable(
 }
 
 /** Rounds to the second digit of the interval's width, so that its ends differ. An exact value gets six digits, and any other at least two. */
-function estimateCells({ value, interval }: Estimate): readonly string[] {
+function estimateCells({ value, interval, worst }: Estimate): readonly string[] {
+  if (worst === 'unbounded') return [worst, '--'];
+  if (worst !== undefined)
+    return [`$\\geq ${numberTex(Number(metricText(worst)), undefined)}$`, '--'];
   if (value === null) return ['--', '--'];
   const [low, high] = interval ?? [value, value];
   const place = low < high ? powerOf(high - low) - 1 : undefined;

@@ -49,7 +49,10 @@ function flowText(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-export const WORST_CASE_NODES_MAX = 100;
+/** The share of its attacks that the search for a worst case tries. An attack's cost grows with the square of n. */
+export function effortFor(n: number): number {
+  return Math.min(1, (100 / n) ** 2);
+}
 
 /** @param namedIn Returns the kind's own settings under `faults` that would conflict with the worst case. */
 export function worstCaseRule<E extends RoundsExperiment>(
@@ -57,17 +60,13 @@ export function worstCaseRule<E extends RoundsExperiment>(
   namedIn: (experiment: E) => UnknownRecord,
 ): ConfigRule<E> {
   return {
-    doc: `\`faults.worstCase\` chooses all of the faults, and supports up to ${WORST_CASE_NODES_MAX} nodes.`,
+    doc: '`faults.worstCase` chooses all of the faults.',
     reads: ['nodes', `${kind}.model`, `${kind}.f`, 'faults'],
     check(experiment, refuse) {
       const { worstCase = false, scheduler, plan, schedule, random } = experiment.faults;
       if (worstCase === false) return;
-      const n = nodeCount(experiment);
-      if (n > WORST_CASE_NODES_MAX || n < roundsSectionOf(experiment).f + 2)
-        refuse(
-          'faults.worstCase',
-          `The worst case requires from f + 2 to ${WORST_CASE_NODES_MAX} nodes.`,
-        );
+      if (nodeCount(experiment) < roundsSectionOf(experiment).f + 2)
+        refuse('faults.worstCase', 'The worst case requires at least f + 2 nodes.');
       const named = { ...namedIn(experiment), schedule: schedule[0], scheduler, plan, random };
       for (const [name, value] of Object.entries(named))
         if (value !== undefined)

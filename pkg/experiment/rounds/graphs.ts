@@ -2,12 +2,14 @@
 import type { ConfigRule } from '../schema/rules/rule.ts';
 import { type RoundsKind, type RoundsExperiment, roundsSectionOf } from './settings.ts';
 import { topologiesIn, isSequence, type ChangingTopology } from '../schema/sections/topology.ts';
-import { checkTopology, withGraphSeed } from '../schema/topology.ts';
+import { checkTopology, withGraphSeed, topologySpec } from '../schema/topology.ts';
 import type { Random } from '../../core/random.ts';
 import type { Experiment } from '../experiment.ts';
 import type { Graph } from '../../algorithms/topology/graph.ts';
 import type { RoundPlan } from '../../algorithms/agreement/plan.ts';
-import { nodeIds } from '../schema/nodes.ts';
+import { nodeIds, nodeCount } from '../schema/nodes.ts';
+import { type TopologySpec, type Edge } from '../../algorithms/topology/spec.ts';
+import { buildTopology, topologyProblem } from '../../algorithms/topology/build.ts';
 
 export function topologyRule(kind: RoundsKind): ConfigRule<RoundsExperiment> {
   return {
@@ -23,6 +25,20 @@ export function topologyRule(kind: RoundsKind): ConfigRule<RoundsExperiment> {
         );
     },
   };
+}
+
+/** Returns one topology with the edges of all of a sequence's graphs, or else the first of them that's invalid. */
+export function unionOf(
+  topology: ChangingTopology,
+  experiment: Pick<Experiment, 'nodes'>,
+): TopologySpec {
+  if (!isSequence(topology)) return topologySpec(topology, experiment);
+  const n = nodeCount(experiment);
+  const specs = topology.sequence.map((graph) => topologySpec(graph, experiment));
+  const edgesOf = (spec: TopologySpec): Edge[] =>
+    buildTopology(spec, n).flatMap((row, from) => row.map((to): Edge => [from, to]));
+  const invalid = specs.find((spec) => topologyProblem(spec, n) !== undefined);
+  return invalid ?? { kind: 'edges', edges: specs.flatMap(edgesOf) };
 }
 
 /** Fills in the seeds that this run's graphs get. */

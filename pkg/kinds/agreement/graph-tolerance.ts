@@ -139,22 +139,6 @@ function localWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   return cut && `The honest nodes aren't ${f + 1}-robust. ${describeCut(cut, ids, f + 1)}`;
 }
 
-/** Reports an honest node that has more than f Byzantine neighbors, if there is one. */
-export function localBudgetExcess(experiment: AgreementExperiment): string | undefined {
-  const { f } = experiment.agreement;
-  const [ids, liars] = [nodeIds(experiment), byzantineIds(experiment)];
-  if (f === 0 && liars.length > 0) return "agreement.f = 0 doesn't allow Byzantine nodes";
-  for (const [node, senders] of inNeighbours(agreementGraphOf(experiment) ?? []).entries()) {
-    const [id, lying] = [
-      ids[node],
-      senders.flatMap((sender) => liars.filter((liar) => liar === ids[sender])),
-    ];
-    if (id !== undefined && !liars.includes(id) && lying.length > f)
-      return `${id} has ${count(lying.length, 'Byzantine neighbor')} (${abbreviateIds(lying)}), which exceeds agreement.f = ${f}`;
-  }
-  return undefined;
-}
-
 function undecidedText(n: number, f: number, per = 'graph'): Weakness {
   const size = 2 * f + 1;
   const core = `${size} nodes that send to and receive from all others, as in {kind: core, size: ${size}}, or `;

@@ -8,29 +8,18 @@ import { propagationRounds } from '../../algorithms/topology/propagation.ts';
 import type { Edge, TopologySpec } from '../../algorithms/topology/spec.ts';
 import { nodeCount } from '../../experiment/schema/nodes.ts';
 import { isSequence } from '../../experiment/schema/sections/topology.ts';
-import { topologySpec } from '../../experiment/schema/topology.ts';
 import type { AgreementExperiment } from './schema.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
 import type { Rational } from '../../core/rational.ts';
 import { exactMatrix } from './weight-matrix.ts';
-import { speaksToOf } from '../../experiment/rounds/graphs.ts';
+import { speaksToOf, unionOf } from '../../experiment/rounds/graphs.ts';
 
 /** Returns the experiment's topology, with the nodes numbered in file order. A sequence gives its union. */
 export function topologyOf(experiment: WithTopology): TopologySpec {
   const { agreement, nodes } = experiment;
   const [rows, n] = [matrixOf(experiment), nodeCount(experiment)];
-  if (isSequence(agreement.topology)) {
-    const specs = agreement.topology.sequence.map((graph) => topologySpec(graph, { nodes }));
-    const edgesOf = (spec: TopologySpec): Edge[] =>
-      buildTopology(spec, n).flatMap((row, from) => row.map((to): Edge => [from, to]));
-    return (
-      specs.find((spec) => topologyProblem(spec, n) !== undefined) ?? {
-        kind: 'edges',
-        edges: specs.flatMap(edgesOf),
-      }
-    );
-  }
-  if (rows === undefined) return topologySpec(agreement.topology, { nodes });
+  if (rows === undefined || isSequence(agreement.topology))
+    return unionOf(agreement.topology, { nodes });
   const edges = rows.flatMap((row, to) =>
     row.flatMap((weight, from): Edge[] =>
       weight.n === 0n || Math.max(from, to) >= n ? [] : [[from, to]],

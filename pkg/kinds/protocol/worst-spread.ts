@@ -15,6 +15,7 @@ import type { ProtocolConfig } from './schema.ts';
 
 export const protocolAttacks: Attacks<'protocol'> = {
   worst: findWorstSpread,
+  peakMetrics: ({ protocol }) => (protocol.epsilon === undefined ? [] : ['finalSpread']),
   isBinding: ({ protocol }) => protocol.epsilon !== undefined,
 };
 

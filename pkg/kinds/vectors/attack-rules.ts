@@ -7,6 +7,8 @@ import { isSynchronous } from '../../algorithms/agreement/protocol.ts';
 import { nodeIds, byzantineIds } from '../../experiment/schema/nodes.ts';
 import { abbreviateIds } from '../../experiment/schema/rules/nodes.ts';
 import { hasKappa } from '../../algorithms/vectors/plan.ts';
+import { isVector } from '../../algorithms/vectors/vector.ts';
+import { valueAt } from '../../experiment/schema/problem.ts';
 
 export const ATTACK_RULES: readonly ConfigRule<VectorsExperiment>[] = [
   worstCaseRule<VectorsExperiment>('vectors', ({ faults: { liars } }) => ({
@@ -26,7 +28,7 @@ export const ATTACK_RULES: readonly ConfigRule<VectorsExperiment>[] = [
     },
   },
   {
-    reads: ['nodes', 'vectors.inputs', 'faults.liars'],
+    reads: ['nodes', 'vectors.inputs', 'vectors.rule', 'faults.liars'],
     check(experiment, refuse) {
       const [ids, liars, d] = [
         nodeIds(experiment),
@@ -38,6 +40,11 @@ export const ATTACK_RULES: readonly ConfigRule<VectorsExperiment>[] = [
         if (!liars.includes(from))
           refuse([...path, 'from'], "This node isn't in faults.liars.nodes.");
         if (!ids.includes(to)) refuse([...path, 'to'], `The nodes are ${abbreviateIds(ids)}.`);
+        if (!isVector(point) && valueAt(experiment.vectors.rule, ['handlesNonFinite']) !== true)
+          refuse.withoutValue(
+            [...path, 'point'],
+            'A lie with NaN or an infinity requires a custom rule with vectors.rule.handlesNonFinite: true.',
+          );
         if (point.length !== d)
           refuse.withoutValue(
             [...path, 'point'],

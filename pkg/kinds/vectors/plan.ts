@@ -4,8 +4,7 @@ import { bundle } from '../../experiment/user-code/bundle.ts';
 import type { Random } from '../../core/random.ts';
 import { type VectorsConfig, inputDimension, settingNumber } from './schema.ts';
 import { type VectorsPlan, isOnGraph } from '../../algorithms/vectors/plan.ts';
-import { outsideModelLabel, conditionsBroken } from '../../experiment/schema/rules/rule.ts';
-import { VECTORS_RULES } from './rules.ts';
+import { outsideModel } from './rules.ts';
 import { faultyNodesOf } from '../../experiment/schedule.ts';
 import { timingFieldsOf } from '../../experiment/rounds/settings.ts';
 import type { AdversaryPlan } from '../../faults/adversaries/plan.ts';
@@ -35,12 +34,14 @@ export function vectorsPlan(config: VectorsConfig, context: PlanContext): Vector
   const { ids, liars, random } = context;
   const inputs = drawPoints(config, context);
   const rounds = stop?.after ?? provenRounds(config, Object.values(inputs));
-  const reason = outsideModelLabel(conditionsBroken(VECTORS_RULES, config));
+  const topology = drawnTopology(config.vectors.topology, random);
+  const drawn = { ...config, vectors: { ...config.vectors, topology } };
+  const reason = outsideModel(drawn);
   const faulty = new Set([...liars, ...faultyNodesOf(context.schedule)]);
   return {
     experiment: 'vectors',
     ids,
-    ...graphFields(config, context),
+    ...graphFields(drawn, context),
     inputs,
     model,
     ...(typeof rule === 'string' ? { rule } : ownRuleFields(rule, random)),
@@ -88,9 +89,19 @@ function provenRounds(config: VectorsConfig, inputs: readonly PointJson[]): numb
 }
 
 function ownRuleFields(
-  { file, factor, kappa, seed, settings }: Exclude<VectorsConfig['vectors']['rule'], string>,
+  {
+    file,
+    factor,
+    kappa,
+    handlesNonFinite,
+    seed,
+    settings,
+  }: Exclude<VectorsConfig['vectors']['rule'], string>,
   random: Random,
-): Pick<VectorsPlan, 'rule' | 'code' | 'ruleSettings' | 'ruleSeed' | 'factor' | 'kappa'> {
+): Pick<
+  VectorsPlan,
+  'rule' | 'code' | 'ruleSettings' | 'ruleSeed' | 'factor' | 'kappa' | 'handlesNonFinite'
+> {
   const code = bundle(file, RULE_FIELD);
   loadFunction('rule', code, file);
   return {
@@ -100,6 +111,7 @@ function ownRuleFields(
     ruleSeed: seed ?? random.fork('rule').uint32(),
     ...(factor !== undefined && { factor: settingNumber(factor) }),
     ...(kappa !== undefined && { kappa: settingNumber(kappa) }),
+    ...(handlesNonFinite === true && { handlesNonFinite }),
   };
 }
 
@@ -124,10 +136,10 @@ function attackFields({
 function graphFields(
   config: VectorsConfig,
   { ids, liars, random }: PlanContext,
-): Pick<VectorsPlan, 'speaksTo' | 'sequence' | 'liarsHear' | 'failingEdges'> {
-  const { model, topology, edgeProbability = 1 } = config.vectors;
+): Pick<VectorsPlan, 'speaksTo' | 'sequence' | 'liarsHear' | 'failingEdges' | 'fPer'> {
+  const { model, topology, edgeProbability = 1, fPer } = config.vectors;
   if (!isOnGraph({ model })) return {};
-  const sequence = topologiesIn(drawnTopology(topology, random)).map((graph) => {
+  const sequence = topologiesIn(topology).map((graph) => {
     const speaksTo = speaksToOf(config, buildTopology(topologySpec(graph, config), ids.length));
     const given = { ids, speaksTo };
     return {
@@ -143,6 +155,7 @@ function graphFields(
   return {
     speaksTo: Object.fromEntries(ids.map((id) => [id, receiversIn(id)])),
     ...(sequence.length > 1 ? { sequence } : { liarsHear: itemAt(sequence, 0).liarsHear }),
+    ...(fPer === 'neighbourhood' && { fPer }),
     ...(edgeProbability < 1 && {
       failingEdges: {
         probability: edgeProbability,

@@ -1,7 +1,12 @@
 /** A search's first step: it finds the experiment's worst cases, and makes one that doesn't pass its first seed. */
 import { warningsField } from '../../checkers/check.ts';
 import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
-import type { Variant, WorstRun, WorstSearch } from '../../experiment/search/kind-search.ts';
+import {
+  type Variant,
+  type WorstRun,
+  type WorstSearch,
+  SEEDS_PER_CLIMB,
+} from '../../experiment/search/kind-search.ts';
 import { worstProgress } from '../../experiment/search/worst-progress.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import { yieldToEventLoop } from '../engine.ts';
@@ -42,12 +47,14 @@ export async function findWorstCases(
   const failedCheck = own?.verdict === 'fail' ? checkOf(own, task) : undefined;
   const { search, failing } = simulatorFor(config, seed, signal);
   const steps = Math.floor(STEPS_PER_SEED * task.runs);
-  const worstRuns = await attacks.worst(config, { ...search, failedCheck, steps });
+  const climbSeeds = (): AsyncIterable<number> => climbSeedsOf(task);
+  const worstRuns = await attacks.worst(config, { ...search, failedCheck, steps, climbSeeds });
   worstProgress.line?.clear();
   if (!isBinding || signal?.aborted === true) return { worstRuns };
 
   let found: WorstCases = { worstRuns };
-  for (const attack of [...worstRuns.flatMap((it) => it.attack ?? []), ...failing.values()]) {
+  const claimed = worstRuns.filter(({ isUnclaimed }) => !isUnclaimed);
+  for (const attack of [...claimed.flatMap((it) => it.attack ?? []), ...failing.values()]) {
     const result = await resultOf(attack);
     const standIn = { ...attack, seed };
     // The seed keeps a failure of another check, so that `--seed` finds what an earlier search reported for it.
@@ -69,10 +76,22 @@ export async function underWorstAttack(
     ...simulatorFor(config, seed).search,
     failedCheck: undefined,
     steps: SETTING_STEPS,
+    climbSeeds: () => climbSeedsOf({ firstSeed: seed, runs: 1 }),
   };
   const [worst] = (await kindOf(config).search.attacks?.worst(config, search)) ?? [];
   worstProgress.line?.clear();
   return worst?.attack?.config;
+}
+
+async function* climbSeedsOf({
+  firstSeed,
+  runs,
+  signal,
+}: Pick<SeedSearchOptions, 'firstSeed' | 'runs' | 'signal'>): AsyncGenerator<number> {
+  for (let offset = 0; offset < runs && signal?.aborted !== true; offset += SEEDS_PER_CLIMB) {
+    yield firstSeed + offset;
+    await yieldToEventLoop();
+  }
 }
 
 function checkOf(

@@ -1,5 +1,6 @@
 /** Computes the mean, confidence interval, and quantiles of a metric across one combination's runs. */
 import { intervalOfMean } from './intervals.ts';
+import { itemAt } from '../../core/item-at.ts';
 
 export interface Summary {
   /** The number of runs that have a value. */
@@ -17,6 +18,8 @@ export interface Summary {
   readonly median: number | null;
   readonly q75: number | null;
   readonly q95: number | null;
+  /** The highest value, if any run has one. Sweeps from 0.14.0 and earlier lack it. */
+  readonly max?: number;
   /** The mean over only the runs that have a value. Null if no run has one. */
   readonly meanOfCounted: number | null;
 }
@@ -47,6 +50,7 @@ export function summarize(values: readonly number[], missing = 0): Summary | und
     median: at(0.5),
     q75: at(0.75),
     q95: at(0.95),
+    ...(sorted.length > 0 && { max: itemAt(sorted, sorted.length - 1) }),
     meanOfCounted,
   };
 }

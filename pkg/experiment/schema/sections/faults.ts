@@ -88,7 +88,7 @@ const faults = z.strictObject({
     .meta({
       summary: 'Allows more than f faulty nodes, without guarantees.',
       description:
-        'Allows `plan`, `crash.ladder`, `liars`, and the crashes in `schedule` to affect more than `agreement.f` ' +
+        'Allows `plan`, `crash.ladder`, `liars`, and the crashes in `schedule` to affect more than f ' +
         'nodes. The result is labeled to show that no guarantees apply.',
     }),
 });
@@ -118,7 +118,7 @@ export const POINT_GOALS = ['factor', 'kappa', 'box', 'hull'] as const;
 
 /** Allows crashes and Byzantine nodes. */
 export const vectorsFaultsSchema = faults
-  .pick({ plan: true, schedule: true, random: true })
+  .pick({ plan: true, schedule: true, random: true, allowOverBudget: true })
   .extend({
     crash: drawnCrash,
     liars: pointLiarsSchema,

@@ -25,7 +25,7 @@ import type { Reject } from '../../../experiment/schema/rules/rule.ts';
 import type { AgreementHistory } from '../checks/history.ts';
 import { roundingOf } from '../checks/rounding.ts';
 import type { RoundRow } from '../checks/rounds-table.ts';
-import { localBudgetExcess, graphWeakness, hasGraphCondition } from '../graph-tolerance.ts';
+import { graphWeakness, hasGraphCondition } from '../graph-tolerance.ts';
 import { graphFieldsOf, matrixOf, agreementGraphOf, stagesOf } from '../graph.ts';
 import { goalSpread, inputSpread, invalidStringPaths } from '../numbers.ts';
 import { settingOf, type AgreementExperiment } from '../schema.ts';
@@ -34,6 +34,7 @@ import { settingOfPlan, type AgreementPlan } from '../../../algorithms/agreement
 import { mixingRateText, slowMixing } from '../checks/limit.ts';
 import { plannedWeights, weightRules, weightsProblem } from '../mixing-weights.ts';
 import { speaksToOf } from '../../../experiment/rounds/graphs.ts';
+import { localBudgetExcess } from '../../../experiment/rounds/budget-rules.ts';
 
 export const syncGraphSupport: ModelSupport = {
   ...PLAIN,
@@ -97,7 +98,7 @@ export const syncGraphSupport: ModelSupport = {
         const isRefusedAnyway =
           weightsProblem(experiment) !== undefined ||
           (experiment.agreement.fPer === 'neighbourhood' &&
-            localBudgetExcess(experiment) !== undefined);
+            localBudgetExcess(experiment, agreementGraphOf) !== undefined);
         const reason = isRefusedAnyway ? undefined : graphWeakness(experiment);
         if (reason === undefined) return;
         if (matrixOf(experiment) === undefined) refuse('agreement.topology', reason);

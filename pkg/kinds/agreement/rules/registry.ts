@@ -5,7 +5,7 @@ import {
   outsideModelLabel,
 } from '../../../experiment/schema/rules/rule.ts';
 import { RANDOM_KILLS_RULE } from '../../../experiment/schema/rules/tolerance.ts';
-import { faultRules, overBudget } from './faults.ts';
+import { faultRules } from './faults.ts';
 import type { AgreementExperiment } from '../schema.ts';
 import { topologyRule } from '../../../experiment/rounds/graphs.ts';
 import { timingRules } from '../../../experiment/rounds/timing-rules.ts';
@@ -15,6 +15,8 @@ import { networkRules } from '../../../experiment/schema/rules/network.ts';
 import { adversaryRules } from './adversaries.ts';
 import { scheduleRules } from '../../../experiment/schema/rules/schedule.ts';
 import { numberRules } from './numbers.ts';
+import { overBudget } from '../../../experiment/rounds/budget-rules.ts';
+import { agreementGraphOf } from '../graph.ts';
 
 export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...nodeRules,
@@ -34,6 +36,6 @@ export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
 /** Describes how an experiment deliberately violates its fault model. Returns undefined if it doesn't. */
 export function outsideModel(experiment: AgreementExperiment): string | undefined {
   const broken = conditionsBroken(AGREEMENT_RULES, experiment);
-  const excess = overBudget(experiment);
+  const excess = overBudget(experiment, agreementGraphOf);
   return outsideModelLabel(excess === undefined ? broken : [...broken, `faults: ${excess}`]);
 }

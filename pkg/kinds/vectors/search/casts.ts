@@ -2,7 +2,7 @@
 import { Random } from '../../../core/random.ts';
 import { sendersOf } from '../../../algorithms/agreement/plan.ts';
 import { type VectorsPlan, isOnGraph } from '../../../algorithms/vectors/plan.ts';
-import type { Cast } from './worst-round.ts';
+import type { Cast } from './starting-cases.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { itemAt } from '../../../core/item-at.ts';
 import { drawNodes } from '../../../experiment/single-faults.ts';

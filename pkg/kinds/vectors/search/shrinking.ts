@@ -4,16 +4,15 @@ import type { Shrinking } from '../../../experiment/search/kind-search.ts';
 import { type VectorsConfig, inputDimension, settingNumber } from '../schema.ts';
 import { reductionsWith } from '../../../experiment/search/reductions.ts';
 import { nodeCount, nodeIds } from '../../../experiment/schema/nodes.ts';
-import { inputRangeOf, worstPoints, claimOf, worstRatio } from './worst-case.ts';
+import { inputRangeOf, worstPoints, claimOf } from './worst-case.ts';
 import { restrictToNodes, withExplicitNodes } from '../../../experiment/search/subset.ts';
 import { POINT_GOALS } from '../../../experiment/schema/sections/faults.ts';
 import { DIMENSIONS } from '../../../algorithms/vectors/point.ts';
-import type { Vector } from '../../../algorithms/vectors/vector.ts';
+import { type LiePoint } from '../../../algorithms/vectors/vector.ts';
 import { isSameJson } from '../../../core/json.ts';
 import { exactValue } from '../../../algorithms/agreement/spread.ts';
 import { isOnGraph } from '../../../algorithms/vectors/plan.ts';
 import { RATIOS } from '../checks/yardstick.ts';
-import { WORST_CASE_NODES_MAX } from '../../../experiment/rounds/attack-settings.ts';
 
 export function vectorsShrinking(failing: VectorsConfig): Shrinking<'vectors'> {
   const { rule } = failing.vectors;
@@ -39,21 +38,16 @@ function keepsSizeOf(failing: VectorsConfig, config: VectorsConfig): boolean {
     return false;
   const claimed = RATIOS.filter((goal) => claimOf(failing, goal) !== undefined);
   if (claimed.length === 0) return true;
-  if (
-    n > SCOPE_MAX ||
-    n < f + 2 ||
-    isOnGraph(config.vectors) ||
-    nodeCount(failing) > WORST_CASE_NODES_MAX
-  )
-    return false;
+  if (n > SCOPE_MAX || n < f + 2 || isOnGraph(config.vectors)) return false;
   const smaller = restrictToNodes(
     withExplicitNodes(failing),
     new Set(nodeIds(failing).slice(0, n)),
     f,
   );
-  return claimed.every(
-    (goal) => worstRatio(smaller, goal) <= worstRatio(failing, goal) * (1 + 1e-6),
-  );
+  return claimed.every((goal) => {
+    const [its = 0, ours = 0] = [smaller, failing].map((one) => worstPoints(one, goal)?.height);
+    return its <= ours * (1 + 1e-4);
+  });
 }
 
 /** A custom rule may only work within the range of its inputs, give or take less than their first digit. */
@@ -91,7 +85,7 @@ function* smallerWorstCases(config: VectorsConfig): Generator<VectorsConfig, voi
         };
         for (const goal of POINT_GOALS) {
           const worst = worstPoints(resized, goal);
-          if (worst !== undefined) yield worst;
+          if (worst !== undefined) yield worst.config;
         }
       }
 }
@@ -120,7 +114,7 @@ function* fewerCoordinates(config: VectorsConfig): Generator<VectorsConfig, void
 /** Beyond this many coordinates, nobody reads the points. */
 const SIMPLIFIED_MAX = 16;
 
-function withLies(config: VectorsConfig, change: (point: Vector) => Vector): VectorsConfig {
+function withLies(config: VectorsConfig, change: (point: LiePoint) => LiePoint): VectorsConfig {
   const { liars } = config.faults;
   if (liars?.sends === undefined) return config;
   const sends = liars.sends.map((lie) => ({ ...lie, point: change(lie.point) }));
@@ -143,7 +137,9 @@ function* simplerLies(config: VectorsConfig): Generator<VectorsConfig, void> {
       yield { ...config, faults: { ...config.faults, liars: { ...liars, sends } } };
   }
   for (const digits of DECIMALS) {
-    const rounded = withLies(config, (point) => point.map((x) => Number(x.toFixed(digits)) + 0));
+    const rounded = withLies(config, (point) =>
+      point.map((x) => (typeof x === 'number' ? Number(x.toFixed(digits)) + 0 : x)),
+    );
     if (isSameJson(rounded.faults.liars?.sends ?? [], liars.sends)) return;
     yield rounded;
   }

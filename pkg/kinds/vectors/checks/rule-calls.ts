@@ -1,0 +1,132 @@
+/** Finds the calls of a custom rule that broke a claim, and describes them. */
+import {
+  centroidOf,
+  COORDINATES_SHOWN,
+  distanceOf,
+  isVector,
+  overflowClause,
+  type Vector,
+} from '../../../algorithms/vectors/vector.ts';
+import { compareNodeIds, type NodeId } from '../../../core/ids.ts';
+import { isArray, type Json } from '../../../core/json.ts';
+import { capitalize, joinWords, names, shortList } from '../../../core/wording.ts';
+import type { VectorsHistory } from '../history.ts';
+import type { Ratio } from './yardstick.ts';
+
+export interface ReceivedPoint {
+  readonly from: NodeId;
+  readonly isLie: boolean;
+  /** Of a long lie, the trace may have only the start. */
+  readonly point: Vector;
+}
+
+export interface RuleCall {
+  readonly id: NodeId;
+  readonly round: number;
+  readonly received: readonly ReceivedPoint[];
+  readonly result: Vector;
+}
+
+/** Lists the honest nodes' calls in a round. */
+export function callsIn(history: VectorsHistory, round: number): readonly RuleCall[] {
+  const { plan, nodes } = history;
+  return history.honest.flatMap(({ id, rounds }) => {
+    const fact = rounds.find((it) => it.round === round + 1);
+    if (fact === undefined) return [];
+    const wholeFrom = (from: NodeId): Json | undefined =>
+      plan.liars.includes(from)
+        ? plan.lies?.find((it) => round === 0 && it.from === from && it.to === id)?.point
+        : nodes.get(from)?.heldIn(round);
+    const received = fact.heard.map(([from, start]) => {
+      const json = wholeFrom(from) ?? start;
+      return {
+        from,
+        isLie: plan.liars.includes(from),
+        point: isArray(json) ? json.map(Number) : [],
+      };
+    });
+    return history.vectors([fact.value]).map((result) => ({ id, round, received, result }));
+  });
+}
+
+/** Returns the first call whose result is outside a region. */
+export function firstEscape(
+  history: VectorsHistory,
+  isOutside: (point: Vector) => boolean,
+): readonly RuleCall[] {
+  const lastRound = Math.max(...history.honest.map((node) => node.lastRound));
+  for (let round = 0; round < lastRound; round++) {
+    const call = callsIn(history, round).find(({ result }) => isOutside(result));
+    if (call !== undefined) return [call];
+  }
+  return [];
+}
+
+/** Returns the call that set a round's kappa, or the two that set its factor. */
+export function callsBehind(
+  history: VectorsHistory,
+  ratio: Ratio,
+  round: number,
+): readonly RuleCall[] {
+  const calls = callsIn(history, round);
+  if (ratio === 'factor') {
+    const pairs = calls.flatMap((a, i) => calls.slice(i + 1).map((b) => [a, b] as const));
+    return highest(pairs, ([a, b]) => distanceOf(a.result, b.result)).flat();
+  }
+  const mean = centroidOf(history.vectors(history.pointsIn(round, history.correct)));
+  const counted = calls.filter(({ id }) => history.correct.some((node) => node.id === id));
+  return highest(counted, ({ result }) => distanceOf(result, mean));
+}
+
+function highest<T>(items: readonly T[], heightOf: (item: T) => number): readonly T[] {
+  const heights = items.map(heightOf);
+  const place = heights.indexOf(heights.reduce((a, b) => Math.max(a, b), 0));
+  return items.slice(place, place + 1);
+}
+
+/** Ranks the coordinates by how far the calls' results are from the honest points that the nodes got. */
+export function keyAxes(calls: readonly RuleCall[]): readonly number[] {
+  const received = calls.flatMap((call) => call.received);
+  const mean = centroidOf(received.filter(({ isLie }) => !isLie).map(({ point }) => point));
+  const gap = (k: number): number =>
+    Math.max(...calls.map(({ result }) => Math.abs((result[k] ?? 0) - (mean[k] ?? 0))));
+  return [...mean.keys()].toSorted((a, b) => gap(b) - gap(a));
+}
+
+const GROUPS_MAX = 12;
+
+/** Says what each node got, lies first, and what it returned. The text continues a sentence that has no period yet. */
+export function callsText(calls: readonly RuleCall[]): string {
+  const ranked = keyAxes(calls);
+  const axes = ranked.slice(0, COORDINATES_SHOWN).toSorted((a, b) => a - b);
+  const textOf = (point: Vector): string =>
+    `(${axes.map((k) => (point[k] === undefined ? '?' : coordinateText(point[k]))).join(', ')})`;
+  const sentences = calls.map(({ id, round, received, result }) => {
+    const groups = Map.groupBy(
+      received.toSorted((a, b) => Number(b.isLie) - Number(a.isLie)),
+      ({ isLie, point }) => `${textOf(point)} from${isLie ? ' Byzantine' : ''}`,
+    );
+    const given = [...groups].map(
+      ([text, same]) =>
+        `${text} ${names([...new Set(same.map(({ from }) => from))].toSorted(compareNodeIds))}`,
+    );
+    return `In round ${round}, ${id}'s rule returned ${textOf(result)} for ${shortList(given, GROUPS_MAX)}`;
+  });
+  const points = calls.flatMap(({ received }) => received.map(({ point }) => point));
+  const overflow = overflowClause(points.filter(isVector));
+  return [
+    '',
+    ...sentences,
+    ...(axes.length < ranked.length
+      ? [`These are coordinates ${joinWords(axes.map((k) => `${k + 1}`))}`]
+      : []),
+    ...(overflow === undefined ? [] : [capitalize(overflow)]),
+  ].join('. ');
+}
+
+function coordinateText(x: number): string {
+  const rounded = Number(x.toPrecision(4));
+  return Math.abs(x) < 1e6 || !Number.isFinite(x)
+    ? String(rounded)
+    : rounded.toExponential().replace('+', '');
+}
