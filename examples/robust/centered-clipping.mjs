@@ -1,6 +1,6 @@
 // Pulls every point to within `settings.radius` of the node's own point and averages them, then repeats around the
-// result, for `settings.steps` steps in all. Karimireddy et al. (2021), as defined in the ByzFL library
-// (github.com/LPD-EPFL/byzfl).
+// result, for `settings.steps` steps in all. Karimireddy et al. (2021). The ByzFL library
+// (github.com/LPD-EPFL/byzfl) starts from zero instead, and then from its last result.
 import { direction, distance, mean } from './points.mjs';
 
 function clip(point, center, radius) {

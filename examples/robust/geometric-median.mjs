@@ -1,5 +1,5 @@
-// Finds the point with the smallest sum of distances to all points, as defined in the ByzFL library
-// (github.com/LPD-EPFL/byzfl). Weiszfeld's method repeats an average with weights of 1 / distance. Here, the closest
+// Finds the point with the smallest sum of distances to all points. Weiszfeld's method repeats an average with weights
+// of 1 / distance, which the ByzFL library (github.com/LPD-EPFL/byzfl) does only three times by default. Here, the closest
 // point is handled separately, which avoids dividing by 0 and lets the search land exactly on one of the points.
 import median from './median.mjs';
 import { direction, distance, mean, nearest } from './points.mjs';

@@ -50,8 +50,8 @@ function flowText(value: unknown): string {
 }
 
 /** The share of its attacks that the search for a worst case tries. An attack's cost grows with the square of n. */
-export function effortFor(n: number): number {
-  return Math.min(1, (100 / n) ** 2);
+export function effortFor(n: number, fullUpTo = 100): number {
+  return Math.min(1, (fullUpTo / n) ** 2);
 }
 
 /** @param namedIn Returns the kind's own settings under `faults` that would conflict with the worst case. */

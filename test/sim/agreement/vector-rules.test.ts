@@ -1,9 +1,8 @@
 /** Custom rules on points: how they run, what a search finds, and what a sweep measures. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { parse } from 'yaml';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { worstProgress } from '../../../pkg/experiment/search/worst-progress.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
@@ -14,74 +13,21 @@ import { expectMentions } from '../../support/facts.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { REPO_ROOT } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import {
+  checkIn,
+  cube,
+  decisionsIn,
+  MEAN,
+  perCoordinate,
+  pointRulesIn,
+  shrunkIn,
+  TRIMMED,
+} from '../../support/experiments/point-rules.ts';
 
 const folder = temporaryFolders();
+const { saved, json, swept, searched } = pointRulesIn(folder);
 
 const example = (name: string): string => join(REPO_ROOT, 'examples/robust', `${name}.mjs`);
-
-const perCoordinate = (body: string): string =>
-  `(points, { f }) => points[0].map((_, k) => { const xs = points.map((p) => p[k]).sort((a, b) => a - b); ${body} })`;
-
-const TRIMMED = perCoordinate(
-  'const kept = xs.slice(f, xs.length - f); return kept.reduce((a, b) => a + b) / kept.length;',
-);
-const MEAN = perCoordinate('return xs.reduce((a, b) => a + b / xs.length, 0);');
-
-interface Setup {
-  readonly rule?: object;
-  readonly vectors?: object;
-  readonly files?: Record<string, string>;
-  readonly [section: string]: unknown;
-}
-
-/** Saves an experiment with a custom rule, and returns its path. */
-function saved(code: string, { rule, vectors, files, ...more }: Setup = {}): string {
-  const here = folder();
-  for (const [name, text] of Object.entries({ 'rule.mjs': `export default ${code};`, ...files }))
-    writeFileSync(join(here, name), text);
-  const experiment = {
-    experiment: 'vectors',
-    engine: 'sim',
-    seed: 1,
-    nodes: { count: 7 },
-    vectors: {
-      f: 2,
-      rule: { file: './rule.mjs', ...rule },
-      inputs: cube(3),
-      stop: { after: 3 },
-      ...vectors,
-    },
-    ...more,
-  };
-  writeFileSync(join(here, 'x.yaml'), JSON.stringify(experiment));
-  return join(here, 'x.yaml');
-}
-
-const cube = (dimension: number, max = 1) => ({ uniform: { dimension, min: 0, max } });
-
-async function json(command: 'sim' | 'run', file: string, ...args: string[]) {
-  const out = join(folder(), 'out');
-  const { stdout, stderr } = await call(command, [file, '--json', '--out', out, ...args]);
-  expect(stdout, stderr).not.to.equal('');
-  return { out, ...JSON.parse(stdout) };
-}
-
-async function swept(file: string) {
-  const { out } = await json('run', file);
-  return JSON.parse(readFileSync(join(out, 'sweep.json'), 'utf8')).cells;
-}
-
-const searched = (file: string, runs = 10) => json('sim', file, '--runs', `${runs}`, '--jobs', '1');
-
-const checkIn = (
-  { checks }: { checks: { name: string; verdict: string; detail: string }[] },
-  wanted: string,
-) => checks.find(({ name }) => name === wanted)!;
-
-const decisionsIn = ({ nodes }: { nodes: { decision: unknown }[] }) =>
-  nodes.map(({ decision }) => decision);
-
-const shrunkIn = (out: string) => parse(readFileSync(join(out, 'shrunk.yaml'), 'utf8'));
 
 describe('a custom rule on points', () => {
   it('gives the decisions that we computed by hand, with inputs from a table', async () => {

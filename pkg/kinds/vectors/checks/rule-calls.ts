@@ -1,24 +1,11 @@
 /** Finds the calls of a custom rule that broke a claim, and describes them. */
-import {
-  centroidOf,
-  COORDINATES_SHOWN,
-  distanceOf,
-  isVector,
-  overflowClause,
-  type Vector,
-} from '../../../algorithms/vectors/vector.ts';
-import { compareNodeIds, type NodeId } from '../../../core/ids.ts';
+import { centroidOf, distanceOf, type Vector } from '../../../algorithms/vectors/vector.ts';
+import { type NodeId } from '../../../core/ids.ts';
 import { isArray, type Json } from '../../../core/json.ts';
-import { capitalize, joinWords, names, shortList } from '../../../core/wording.ts';
+import { capitalize } from '../../../core/wording.ts';
 import type { VectorsHistory } from '../history.ts';
 import type { Ratio } from './yardstick.ts';
-
-export interface ReceivedPoint {
-  readonly from: NodeId;
-  readonly isLie: boolean;
-  /** Of a long lie, the trace may have only the start. */
-  readonly point: Vector;
-}
+import { pointWriter, type ReceivedPoint } from '../received-points.ts';
 
 export interface RuleCall {
   readonly id: NodeId;
@@ -93,40 +80,15 @@ export function keyAxes(calls: readonly RuleCall[]): readonly number[] {
   return [...mean.keys()].toSorted((a, b) => gap(b) - gap(a));
 }
 
-const GROUPS_MAX = 12;
-
-/** Says what each node got, lies first, and what it returned. The text continues a sentence that has no period yet. */
+/** Says what each node got and returned. The text continues a sentence that has no period yet. */
 export function callsText(calls: readonly RuleCall[]): string {
-  const ranked = keyAxes(calls);
-  const axes = ranked.slice(0, COORDINATES_SHOWN).toSorted((a, b) => a - b);
-  const textOf = (point: Vector): string =>
-    `(${axes.map((k) => (point[k] === undefined ? '?' : coordinateText(point[k]))).join(', ')})`;
-  const sentences = calls.map(({ id, round, received, result }) => {
-    const groups = Map.groupBy(
-      received.toSorted((a, b) => Number(b.isLie) - Number(a.isLie)),
-      ({ isLie, point }) => `${textOf(point)} from${isLie ? ' Byzantine' : ''}`,
-    );
-    const given = [...groups].map(
-      ([text, same]) =>
-        `${text} ${names([...new Set(same.map(({ from }) => from))].toSorted(compareNodeIds))}`,
-    );
-    return `In round ${round}, ${id}'s rule returned ${textOf(result)} for ${shortList(given, GROUPS_MAX)}`;
-  });
-  const points = calls.flatMap(({ received }) => received.map(({ point }) => point));
-  const overflow = overflowClause(points.filter(isVector));
-  return [
-    '',
-    ...sentences,
-    ...(axes.length < ranked.length
-      ? [`These are coordinates ${joinWords(axes.map((k) => `${k + 1}`))}`]
-      : []),
-    ...(overflow === undefined ? [] : [capitalize(overflow)]),
-  ].join('. ');
-}
-
-function coordinateText(x: number): string {
-  const rounded = Number(x.toPrecision(4));
-  return Math.abs(x) < 1e6 || !Number.isFinite(x)
-    ? String(rounded)
-    : rounded.toExponential().replace('+', '');
+  const { pointText, receivedText, remarks } = pointWriter(
+    keyAxes(calls),
+    calls.flatMap(({ received }) => received),
+  );
+  const sentences = calls.map(
+    ({ id, round, received, result }) =>
+      `In round ${round}, ${id}'s rule returned ${pointText(result)} for ${receivedText(received)}`,
+  );
+  return ['', ...sentences, ...remarks.map(capitalize)].join('. ');
 }

@@ -25,7 +25,36 @@ describe('pointsIn', () => {
       ]);
     });
 
+  const PLANTS = 'note,x,y,kind\ntall,0.5,2,rose\ntall,-1,4,iris\n';
+
+  for (const columns of [['x', 'y'], [2, 3], { from: 'x', to: 3 }])
+    it(`reads the columns ${JSON.stringify(columns)}`, () => {
+      expect(pointsIn(PLANTS, { columns })).to.deep.include({
+        points: [
+          ['0.5', '2'],
+          ['-1', '4'],
+        ],
+        labels: undefined,
+      });
+    });
+
+  for (const [columns, advice] of [
+    [['x', 'z'], 'note, x, y, kind'],
+    [{ from: 'y', to: 'x' }, 'to the left'],
+    [['x', 'kind'], 'must be a number'],
+  ] as const)
+    it(`refuses the columns ${JSON.stringify(columns)}`, () => {
+      expect(() => read(PLANTS, { columns })).to.throw(advice);
+    });
+
+  it('reads a column of whole numbers as a coordinate', () => {
+    expect(read('x,y,z\n0.5,2,1\n-1,4,0\n')[0]).to.deep.equal([0.5, 2, 1]);
+  });
+
   for (const [problem, text, advice] of [
+    ['a column of text', PLANTS, 'columns:'],
+    ['a column of labels', 'x,y,label\n0.5,2,1\n-1,4,0\n', 'columns:'],
+    ['a later column of IDs', 'x,y,point_id\n0.5,2,1\n-1,4,0\n', 'columns:'],
     ['a first row that counts the columns', '0,1,2\n5,5,5\n7,8,9\n', 'header: false'],
     ['a first column that counts the rows', '1,5,5\n2,7,8\n3,9,9\n', 'rowLabels: false'],
     ['a missing value', 'x,y\n1,5\n7,NaN\n', 'line 3'],
