@@ -18,15 +18,18 @@ interface Starter {
   readonly templates: Readonly<Record<string, string>>;
   /** The command to try first. */
   readonly command: 'run' | 'sim';
+  /** Whether its Python version runs as a program of its own, instead of being imported. */
+  readonly isPythonProgram?: true;
 }
 
 const SCRIPTS = { '.mjs': 'start.mjs', '.js': 'start.mjs' };
 
-export const STARTERS: Readonly<Record<StarterName, Starter>> = {
+export const CODE_STARTERS: Readonly<Record<StarterName, Starter>> = {
   protocol: {
     folder: 'protocol',
     templates: { ...SCRIPTS, '.ts': 'start.ts', '.mts': 'start.ts', '.py': 'start.py' },
     command: 'run',
+    isPythonProgram: true,
   },
   rule: { folder: 'robust', templates: { ...SCRIPTS, '.py': 'start.py' }, command: 'sim' },
 };
@@ -44,7 +47,10 @@ export function starterFiles(
   file: string,
   runText: (experiment: string) => string,
 ): readonly [experiment: NewFile, code: NewFile, ...others: NewFile[]] {
-  const [{ folder, templates }, extension] = [STARTERS[starter], extname(file)];
+  const [{ folder, templates, isPythonProgram }, extension] = [
+    CODE_STARTERS[starter],
+    extname(file),
+  ];
   const example = templates[extension];
   if (example === undefined) {
     const extensions = Object.keys(templates).join(', ');
@@ -55,7 +61,7 @@ export function starterFiles(
   const experiment = `${file.slice(0, -extension.length)}.yaml`;
   const name = basename(file);
   const path = /^[\w.-]+$/.test(name) ? `./${name}` : JSON.stringify(`./${name}`);
-  const isProgram = starter === 'protocol' && extension === '.py';
+  const isProgram = isPythonProgram && extension === '.py';
   const text = read('start.yaml')
     .replace(/node cmd\/\w+\.js .*/, () => runText(experiment))
     .replace('start.mjs', () => name)

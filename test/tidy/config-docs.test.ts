@@ -31,8 +31,10 @@ function isDocumented(page: string, name: string): boolean {
   if (steps.length === 1)
     return name.includes('*') || rowOf(sectionOf(page, 'Top level'), name) !== undefined;
   const parent = name.slice(0, -key.length - 1);
-  if (allSettings().has(`${parent}.delimiter`) && mentions(sectionOf(page, 'Data files'), key))
-    return true;
+  const isOfFile = steps.some((_, length) =>
+    allSettings().has(`${steps.slice(0, length).join('.')}.delimiter`),
+  );
+  if (isOfFile && mentions(sectionOf(page, 'Data files'), key)) return true;
   if (parent.includes('.topology')) return mentions(sectionOf(page, 'Topologies'), key);
   const depth = sectionOf(page, `\`${steps.slice(0, 2).join('.')}\``) === '' ? 1 : 2;
   const section = sectionOf(page, `\`${steps.slice(0, depth).join('.')}\``);

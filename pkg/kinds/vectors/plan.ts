@@ -4,7 +4,7 @@ import { bundle } from '../../experiment/user-code/bundle.ts';
 import type { Random } from '../../core/random.ts';
 import { type VectorsConfig, inputDimension, settingNumber } from './schema.ts';
 import { type VectorsPlan, isOnGraph } from '../../algorithms/vectors/plan.ts';
-import { outsideModel } from './rules.ts';
+import { brokenModel } from './rules.ts';
 import { faultyNodesOf } from '../../experiment/schedule.ts';
 import { timingFieldsOf } from '../../experiment/rounds/settings.ts';
 import type { AdversaryPlan } from '../../faults/adversaries/plan.ts';
@@ -36,7 +36,7 @@ export function vectorsPlan(config: VectorsConfig, context: PlanContext): Vector
   const rounds = stop?.after ?? provenRounds(config, Object.values(inputs));
   const topology = drawnTopology(config.vectors.topology, random);
   const drawn = { ...config, vectors: { ...config.vectors, topology } };
-  const reason = outsideModel(drawn);
+  const reason = brokenModel(drawn);
   const faulty = new Set([...liars, ...faultyNodesOf(context.schedule)]);
   return {
     experiment: 'vectors',

@@ -88,7 +88,8 @@ async function* climbSeedsOf({
   runs,
   signal,
 }: Pick<SeedSearchOptions, 'firstSeed' | 'runs' | 'signal'>): AsyncGenerator<number> {
-  for (let offset = 0; offset < runs && signal?.aborted !== true; offset += SEEDS_PER_CLIMB) {
+  for (let offset = 0; offset < runs; offset += SEEDS_PER_CLIMB) {
+    if (signal?.aborted) return;
     yield firstSeed + offset;
     await yieldToEventLoop();
   }

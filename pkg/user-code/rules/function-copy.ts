@@ -31,7 +31,7 @@ export interface FunctionSource extends Signature {
   readonly file: string;
 }
 
-export interface Call {
+export interface FunctionCall {
   /** The node that calls. */
   readonly self: string;
   /** Returns new arguments each time, because the function might modify them. The last one is the context. */
@@ -69,7 +69,7 @@ export interface FunctionCopy {
   /** @param exported The default export from a fresh evaluation of a script. */
   copy(exported?: unknown): FunctionCopy;
   /** @throws {FunctionFailure} */
-  call(call: Call): Returned;
+  call(call: FunctionCall): Returned;
   /** Repeats a call that the simulator had to stop, and returns the line where it loops. */
-  findLoop?(call: Call): string | undefined;
+  findLoop?(call: FunctionCall): string | undefined;
 }

@@ -5,7 +5,7 @@ import { findLoopLine } from '../sandbox/loop-guard.ts';
 import { NO_STEP, Realm } from '../sandbox/realm.ts';
 import { runWithStepLimit } from '../sandbox/step-limit.ts';
 import {
-  type Call,
+  type FunctionCall,
   type FunctionCopy,
   FunctionFailure,
   type FunctionSource,
@@ -40,7 +40,7 @@ export class ScriptFunction implements FunctionCopy {
     return new ScriptFunction(this.#source, this.#realm, exported);
   }
 
-  call(call: Call): Returned {
+  call(call: FunctionCall): Returned {
     try {
       const value = runWithStepLimit(() => this.#run(call));
       // The realm has its own classes, so `instanceof` wouldn't work.
@@ -52,13 +52,13 @@ export class ScriptFunction implements FunctionCopy {
     }
   }
 
-  findLoop(call: Call): string | undefined {
+  findLoop(call: FunctionCall): string | undefined {
     // Load a fresh copy, because the profiler can't report lines in code that's already optimized.
     const fresh = new ScriptFunction(this.#source, Realm.fresh(this.#source.code));
     return fresh.#realm.lineOf((file) => findLoopLine(() => fresh.#run(call), file));
   }
 
-  #run({ args, stream, log = ignore }: Call): unknown {
+  #run({ args, stream, log = ignore }: FunctionCall): unknown {
     const exported = this.#exported;
     invariant(
       typeof exported === 'function',

@@ -31,6 +31,16 @@ function python(
   return saved(TRIMMED, { rule: { file: './mine.py', ...Object(rule) }, files: all, ...more });
 }
 
+const attacked = (name: string, code: string) => ({
+  files: { [name]: code },
+  faults: { liars: { nodes: 2, strategy: { file: `./${name}` } } },
+});
+
+const middle = (type: string) =>
+  onNumbers(`def rule(values): return ${type}(np.float32(values[0] + values[-1]) / 2)`, {
+    factor: '1/2',
+  });
+
 const onNumbers = (code: string, rule = {}) =>
   projectIn(
     folder(),
@@ -48,10 +58,6 @@ const onNumbers = (code: string, rule = {}) =>
   );
 
 (hasNumPy ? describe : describe.skip)('a rule in Python', () => {
-  const attacked = (name: string, code: string) => ({
-    files: { [name]: code },
-    faults: { liars: { nodes: 2, strategy: { file: `./${name}` } } },
-  });
   const LIE = attacked(
     'lie.py',
     "def attacker(heard, to):\n    return None if to == 'n1' else -heard.max(axis=0)",
@@ -182,10 +188,6 @@ const onNumbers = (code: string, rule = {}) =>
       vectors: { validity: 'box', inputs },
     });
     expect((await json('run', file)).verdict).to.equal('pass');
-    const middle = (type: string) =>
-      onNumbers(`def rule(values): return ${type}(np.float32(values[0] + values[-1]) / 2)`, {
-        factor: '1/2',
-      });
     expect([
       (await middle('np.float32').run()).verdict,
       (await middle('float').run()).verdict,

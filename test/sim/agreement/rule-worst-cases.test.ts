@@ -33,7 +33,7 @@ const KRUM = `(given, { n, f, settings: { keep = n - f, sample = given[0].length
 const MEDIAN = perCoordinate('return xs[xs.length >> 1];');
 
 const found = ({ worstCases }: { worstCases: { goal: string; value: number }[] }, goal: string) =>
-  worstCases.find((it) => it.goal === goal)?.value;
+  worstCases.find((each) => each.goal === goal)?.value;
 
 describe('the worst case of a rule on points', () => {
   // These cases were built by hand, and confirmed with the ByzFL library.
@@ -145,13 +145,14 @@ describe('a lie that is not finite', () => {
     });
 });
 
-describe('rounding', () => {
-  const run = async (code: string, inputs: object) =>
-    checkIn(await json('run', saved(code, { vectors: { validity: 'hull', inputs } })), 'validity')
-      .verdict;
-  const line = (more: (i: number) => number[]) =>
-    Array.from({ length: 7 }, (_, i) => [0.1, ...more(i)]);
+const run = async (code: string, inputs: object) =>
+  checkIn(await json('run', saved(code, { vectors: { validity: 'hull', inputs } })), 'validity')
+    .verdict;
 
+const line = (more: (i: number) => number[]) =>
+  Array.from({ length: 7 }, (_, i) => [0.1, ...more(i)]);
+
+describe('rounding', () => {
   for (const step of [0, 1e9])
     it(`doesn't hide an escape beside timestamps that are ${step} apart`, async () => {
       const inputs = line((i) => [1.7e12 + i * step]);
@@ -223,10 +224,13 @@ describe('a failed claim', () => {
   });
 });
 
-describe('points on a graph', () => {
-  const ring = (code: string, vectors: object, more: object) =>
-    saved(code, { vectors: { f: 1, topology: 'ring', inputs: cube(2), ...vectors }, ...more });
+const ring = (code: string, vectors: object, more: object) =>
+  saved(code, { vectors: { f: 1, topology: 'ring', inputs: cube(2), ...vectors }, ...more });
 
+const file = (nodes: string[]) =>
+  ring(TRIMMED, { fPer: 'neighbourhood', validity: 'box' }, { faults: { liars: { nodes } } });
+
+describe('points on a graph', () => {
   it("show a rule and an attacker the user's graph", async () => {
     const rule = '(_, { graph, self }) => [graph[self].length, graph.n7.length]';
     const files = {
@@ -239,8 +243,6 @@ describe('points on a graph', () => {
   });
 
   it('can have f Byzantine nodes in each neighborhood, but no more', async () => {
-    const file = (nodes: string[]) =>
-      ring(TRIMMED, { fPer: 'neighbourhood', validity: 'box' }, { faults: { liars: { nodes } } });
     expect((await searched(file(['n1', 'n4']), 3)).verdict).to.equal('pass');
     expect((await call('run', [file(['n1', 'n3'])])).stderr).to.include(
       'n2 has 2 Byzantine neighbors',
@@ -255,17 +257,17 @@ describe('points on a graph', () => {
   });
 });
 
-describe('a table for a paper', () => {
-  const exported = async (faults: object, ...args: string[]) => {
-    const files = { 'mean.mjs': `export default ${MEAN};` };
-    const sweep = { repeat: 1, 'vectors.rule.file': ['./rule.mjs', './mean.mjs'] };
-    const file = saved(TRIMMED, { files, faults, sweep, vectors: { inputs: cube(2) } });
-    const [out, made] = [join(folder(), 'out'), join(folder(), `a.${args[1]}`)];
-    const { stdout } = await call('run', [file, '--jobs', '1', '--out', out]);
-    await call('murmuration', ['report', out, ...args, '--out', made]);
-    return { stdout, text: readFileSync(made, 'utf8') };
-  };
+const exported = async (faults: object, ...args: string[]) => {
+  const files = { 'mean.mjs': `export default ${MEAN};` };
+  const sweep = { repeat: 1, 'vectors.rule.file': ['./rule.mjs', './mean.mjs'] };
+  const file = saved(TRIMMED, { files, faults, sweep, vectors: { inputs: cube(2) } });
+  const [out, made] = [join(folder(), 'out'), join(folder(), `a.${args[1]}`)];
+  const { stdout } = await call('run', [file, '--jobs', '1', '--out', out]);
+  await call('murmuration', ['report', out, ...args, '--out', made]);
+  return { stdout, text: readFileSync(made, 'utf8') };
+};
 
+describe('a table for a paper', () => {
   it('says "at least" and "unbounded", as the terminal does', async () => {
     const { stdout, text } = await exported(
       { worstCase: true },
@@ -297,19 +299,20 @@ describe('a table for a paper', () => {
   });
 });
 
-describe('a search of a rule on numbers', () => {
-  const failedCheck = async (code: string, nodes: object, rule = {}, f = 1) => {
-    const agreement = { model: 'sync-byzantine', f, rule: { file: 'rule.mjs', ...rule } };
-    const experiment = {
-      experiment: 'agreement',
-      nodes,
-      agreement,
-      faults: { liars: { nodes: f } },
-    };
-    const here = folder();
-    projectIn(here, experiment, { 'rule.mjs': `export default ${code};` });
-    return failedCheckOf(join(here, 'a.yaml'), 1);
+const failedCheck = async (code: string, nodes: object, rule = {}, f = 1) => {
+  const agreement = { model: 'sync-byzantine', f, rule: { file: 'rule.mjs', ...rule } };
+  const experiment = {
+    experiment: 'agreement',
+    nodes,
+    agreement,
+    faults: { liars: { nodes: f } },
   };
+  const here = folder();
+  projectIn(here, experiment, { 'rule.mjs': `export default ${code};` });
+  return failedCheckOf(join(here, 'a.yaml'), 1);
+};
+
+describe('a search of a rule on numbers', () => {
   const UNSORTED = '(_, { heard }) => { const xs = heard.toSorted(); return (xs[1] + xs[2]) / 2; }';
   const POSITIVE = '(values) => (values[0] + Math.max(0, ...values)) / 2';
 

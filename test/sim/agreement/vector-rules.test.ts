@@ -153,6 +153,8 @@ describe("a search of a rule's worst cases on points", () => {
       ['kappa', '0.6667'],
       ['box', '0.0000'],
       ['hull', '1.0000'],
+      ['nan', '1.0000'],
+      ['infinity', '0.0000'],
     ]);
     for (const engine of quickOrLong(['sim'], ['sim', 'tcp'])) {
       const sets = ['--set', 'vectors.rule.kappa=0.66', '--set', 'network.roundMs=60000'];

@@ -149,7 +149,7 @@ export function needles(space: Space, cast: Cast, count: number, random: Random)
  */
 export function poisoned(space: Space, cast: Cast, value: number, random: Random): RoundCase[] {
   const { inputs, mean, far } = ordinaryPoints(space, cast, random);
-  const poisons = [mean.with(0, value), mean.with(-1, value), mean.map(() => value)];
+  const poisons = [mean.with(0, value), mean.with(mean.length - 1, value), mean.map(() => value)];
   return poisons.flatMap((poison) =>
     [...new Set([0, cast.liars.length - 1]), 'all'].map((sender) => {
       const lies = (x: number): Vector[] =>

@@ -143,7 +143,7 @@ describe('vector experiment validation', () => {
         'inputs: [[0, 0], [1, 1], [2, 2]], f: 1, outsideModel: label',
         'faults: {liars: {nodes: [n1]}, plan: [{node: n1, afterSends: 1}]}',
       ),
-      [['4: faults.plan[0].node = "n1"'], ['4: faults.liars', 'vectors.f', 1]],
+      [['4: faults.plan[0].node = "n1"'], ['4: faults.plan', 'vectors.f', 1]],
     ],
     [
       "rejects a Byzantine strategy that doesn't support vectors",
