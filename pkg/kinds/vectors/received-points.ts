@@ -7,6 +7,7 @@ import {
 } from '../../algorithms/vectors/vector.ts';
 import { compareNodeIds, type NodeId } from '../../core/ids.ts';
 import { joinWords, names, shortList } from '../../core/wording.ts';
+import { digitsFor } from '../../core/digits.ts';
 
 export interface ReceivedPoint {
   readonly from: NodeId;
@@ -25,11 +26,23 @@ export interface PointWriter {
 
 const GROUPS_MAX = 12;
 
-/** @param ranked All of the coordinates, with the ones to show first. */
-export function pointWriter(ranked: readonly number[], all: readonly ReceivedPoint[]): PointWriter {
+/**
+ * Prints enough digits to tell the honest points and the results apart.
+ * @param ranked All of the coordinates, with the ones to show first.
+ */
+export function pointWriter(
+  ranked: readonly number[],
+  all: readonly ReceivedPoint[],
+  results: readonly Vector[] = [],
+): PointWriter {
   const axes = ranked.slice(0, COORDINATES_SHOWN).toSorted((a, b) => a - b);
+  const near = [...all.filter(({ isLie }) => !isLie).map(({ point }) => point), ...results];
+  const spreads = axes.map((k) => {
+    const xs = near.map((point) => point[k] ?? 0);
+    return Math.max(...xs) - Math.min(...xs);
+  });
   const pointText = (point: Vector): string =>
-    `(${axes.map((k) => coordinateText(point[k])).join(', ')})`;
+    `(${axes.map((k, i) => coordinateText(point[k], spreads[i])).join(', ')})`;
   const receivedText = (received: readonly ReceivedPoint[]): string => {
     const groups = Map.groupBy(
       received.toSorted((a, b) => Number(b.isLie) - Number(a.isLie)),
@@ -49,8 +62,8 @@ export function pointWriter(ranked: readonly number[], all: readonly ReceivedPoi
   return { pointText, receivedText, remarks: [shown || [], overflow ?? []].flat() };
 }
 
-function coordinateText(x: number | undefined): string {
+function coordinateText(x: number | undefined, spread = 0): string {
   if (x === undefined) return '?';
-  const rounded = Number(x.toPrecision(4));
+  const rounded = Number(x.toPrecision(digitsFor(x, spread, 4)));
   return Math.abs(x) < 1e6 ? String(rounded) : rounded.toExponential().replace('+', '');
 }

@@ -61,6 +61,16 @@ describe('the worst case of a rule on points', () => {
     expect(worst.factor).to.be.closeTo(Math.SQRT2, 0.01);
   });
 
+  it('has lies that are a little off in every coordinate', async () => {
+    const filter = `(points, context) => {
+      const median = (${MEDIAN})(points, context);
+      const gap = (point) => Math.max(...point.map((x, k) => Math.abs(x - median[k])));
+      return (${MEAN})(points.toSorted((p, q) => gap(p) - gap(q)).slice(0, 5), context);
+    }`;
+    const file = saved(filter, { vectors: { inputs: cube(50), stop: { after: 1 } } });
+    expect(found(await searched(file, 1), 'kappa')).to.be.above(9);
+  });
+
   it("doesn't depend on how the rule breaks ties", async () => {
     const report = await searched(saved(KRUM, { vectors: { inputs: cube(2) } }), 1);
     const claim = [
@@ -222,6 +232,14 @@ describe('a failed claim', () => {
       .to.include(CALL)
       .and.include("n2's rule returned (1, 0)");
   });
+
+  it('has enough digits to tell the result from the honest points', async () => {
+    const vectors = { validity: 'box', inputs: Array.from({ length: 7 }, () => [100, 100]) };
+    const result = await json('run', saved('([[x, y]]) => [x + 0.0025, y]', { vectors }));
+    expect(checkIn(result, 'validity').detail).to.include(
+      'returned (100.0025, 100) for (100, 100)',
+    );
+  });
 });
 
 const ring = (code: string, vectors: object, more: object) =>
@@ -240,6 +258,12 @@ describe('points on a graph', () => {
     const faults = { liars: { nodes: 1, strategy: { file: './lie.mjs' } } };
     const { verdict, nodes } = await json('run', ring(rule, {}, { files, faults }));
     expect([verdict, nodes[0].decision]).to.deep.equal(['pass', [2, 2]]);
+  });
+
+  it("give a Byzantine node's rule only its neighbors' points", async () => {
+    const rule = '(points) => { if (points.length !== 3) throw points.length; return points[0]; }';
+    const result = await json('run', ring(rule, {}, { faults: { liars: { nodes: 1 } } }));
+    expect(checkIn(result, 'integrity').verdict).to.equal('pass');
   });
 
   it('can have f Byzantine nodes in each neighborhood, but no more', async () => {

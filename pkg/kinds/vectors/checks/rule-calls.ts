@@ -85,6 +85,7 @@ export function callsText(calls: readonly RuleCall[]): string {
   const { pointText, receivedText, remarks } = pointWriter(
     keyAxes(calls),
     calls.flatMap(({ received }) => received),
+    calls.map(({ result }) => result),
   );
   const sentences = calls.map(
     ({ id, round, received, result }) =>

@@ -132,6 +132,18 @@ export function scattered(space: Space, cast: Cast, ends: number, random: Random
   return reachesOf(cast).map((reach) => pulledApart(space, shares, { cast, reach, span }));
 }
 
+/**
+ * Each node stands out in a coordinate of its own, and the lies stand out a little less in all of them. That's the worst
+ * case of a rule that measures a point by its largest coordinate.
+ */
+export function spikes(space: Space, cast: Cast): RoundCase[] {
+  const shares = cast.honest.map((_, node) =>
+    Array.from({ length: space.dimension }, (__, k) => Number(k === node % space.dimension)),
+  );
+  const span = space.range[1] - space.range[0];
+  return [-1e-3, -0.5].map((reach) => pulledApart(space, shares, { cast, reach, span }));
+}
+
 /** Random inputs, and lies that equal their mean except in one coordinate, which a rule may never look at. */
 export function needles(space: Space, cast: Cast, count: number, random: Random): RoundCase[] {
   const { inputs, mean, far } = ordinaryPoints(space, cast, random);

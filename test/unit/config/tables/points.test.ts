@@ -47,6 +47,12 @@ describe('pointsIn', () => {
       expect(() => read(PLANTS, { columns })).to.throw(advice);
     });
 
+  it("doesn't take the numbers that pandas uses as titles for positions", () => {
+    const [text, header] = [',0,1,2\n0,5,6,7\n1,8,9,4\n', true];
+    expect(() => read(text, { header, columns: [1, 2] })).to.throw('use quotes');
+    expect(pointsIn(text, { columns: ['1', '2'] }).points[0]).to.deep.equal(['6', '7']);
+  });
+
   it('reads a column of whole numbers as a coordinate', () => {
     expect(read('x,y,z\n0.5,2,1\n-1,4,0\n')[0]).to.deep.equal([0.5, 2, 1]);
   });
