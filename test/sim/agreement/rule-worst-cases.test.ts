@@ -245,7 +245,7 @@ describe('a failed claim', () => {
 const ring = (code: string, vectors: object, more: object) =>
   saved(code, { vectors: { f: 1, topology: 'ring', inputs: cube(2), ...vectors }, ...more });
 
-const file = (nodes: string[]) =>
+const lyingOnRing = (nodes: string[]) =>
   ring(TRIMMED, { fPer: 'neighbourhood', validity: 'box' }, { faults: { liars: { nodes } } });
 
 describe('points on a graph', () => {
@@ -267,8 +267,8 @@ describe('points on a graph', () => {
   });
 
   it('can have f Byzantine nodes in each neighborhood, but no more', async () => {
-    expect((await searched(file(['n1', 'n4']), 3)).verdict).to.equal('pass');
-    expect((await call('run', [file(['n1', 'n3'])])).stderr).to.include(
+    expect((await searched(lyingOnRing(['n1', 'n4']), 3)).verdict).to.equal('pass');
+    expect((await call('run', [lyingOnRing(['n1', 'n3'])])).stderr).to.include(
       'n2 has 2 Byzantine neighbors',
     );
   });

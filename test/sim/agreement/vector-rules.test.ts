@@ -262,11 +262,8 @@ describe("a search of a rule's worst cases on points", () => {
   });
 
   it('fails a false claim, however few seeds it has', async () => {
-    const { verdict, failedCheck } = await searched(
-      saved(TRIMMED, { seed: 5, rule: { kappa: 0.66 } }),
-      2,
-    );
-    expect([verdict, failedCheck]).to.deep.equal(['fail', 'robustness']);
+    const file = saved(TRIMMED, { seed: 5, rule: { kappa: 0.66 } });
+    expect(await failedCheckOf(file, 2)).to.equal('robustness');
   });
 });
 

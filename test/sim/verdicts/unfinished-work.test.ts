@@ -31,6 +31,7 @@ const LOAD = { rate: 20, forMs: 1000, operations: { read: 1, write: 1 } };
 const partitioned = (fields: object = {}) => ({
   protocol: { load: { ...LOAD, clients: 3, timeoutMs: 100 }, ...fields },
   nodes: { count: 3 },
+  master: { runMs: 120_000 },
   faults: { schedule: [{ fault: 'partition', nodes: ['n2'], atMs: 200, forMs: 500 }] },
 });
 
