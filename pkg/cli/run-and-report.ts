@@ -9,11 +9,17 @@ import type { Page } from '../report/page.ts';
 import { displayPath } from './shell/invocation.ts';
 import { openReport, tryWriteReport } from './browser/publish-report.ts';
 import { hasColour, terminalWidth } from './view/terminal.ts';
-import { canExplain } from '../lab/report/page.ts';
+import { canExplain, isStuck } from '../lab/report/page.ts';
 import { causeOf } from './view/cause-lines.ts';
 import { LiveView } from './browser/live-view.ts';
 import { createProgressView } from './view/progress.ts';
-import { repeatCommandText, runFindings, runFooter, verdictLine } from './view/summary.ts';
+import {
+  repeatCommandText,
+  runFindings,
+  runFooter,
+  verdictLine,
+  exportCommandText,
+} from './view/summary.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 interface RunAndReportOptions extends OutputArguments {
@@ -64,7 +70,8 @@ async function runInLockedFolder(options: RunAndReportOptions): Promise<number> 
     if (!quiet) {
       const findings = runFindings(result, screen);
       const verdict = findings + runFooter(result, path, screen);
-      if (canExplain(result)) out.write(await causeOf(madePage(), screen, verdict));
+      if (canExplain(result) || isStuck(result))
+        out.write(await causeOf(madePage(), screen, verdict));
       out.write(findings);
     }
     if (json) process.stdout.write(`${JSON.stringify(result)}\n`);
@@ -74,6 +81,7 @@ async function runInLockedFolder(options: RunAndReportOptions): Promise<number> 
     const withCommand = async (): Promise<Page> => ({
       ...(await madePage()),
       repeat: repeatCommandText(path, launch),
+      exportCommand: exportCommandText(path),
     });
     const report =
       unwritten === undefined ? await tryWriteReport(folder.path, withCommand, config) : undefined;

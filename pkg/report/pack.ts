@@ -15,7 +15,7 @@ const COLUMNS = 7;
 
 /** A message diagram as stored in the JSON, without its numeric columns. */
 interface PackedMessagesFigure extends Omit<MessagesFigure, 'messages'> {
-  readonly messages: Pick<MessageColumns, 'texts'> & { readonly count: number };
+  readonly messages: Pick<MessageColumns, 'texts' | 'bodies'> & { readonly count: number };
 }
 
 type PackedPage = Omit<Page, 'figures'> & {
@@ -27,8 +27,8 @@ export function packPage(page: Page): Uint8Array {
   const figures = page.figures.map((figure) => {
     if (figure.kind !== 'messages') return figure;
     columns.push(...columnsOf(figure.messages));
-    const { texts, from } = figure.messages;
-    return { ...figure, messages: { texts, count: from.length } };
+    const { texts, bodies, from } = figure.messages;
+    return { ...figure, messages: { texts, ...(bodies && { bodies }), count: from.length } };
   });
   const packed: PackedPage = { ...page, figures };
   const json = new TextEncoder().encode(JSON.stringify(packed));
@@ -41,13 +41,13 @@ export function unpackPage(bytes: Uint8Array): Page {
   const page: PackedPage = JSON.parse(new TextDecoder().decode(bytes.subarray(NUMBER_BYTES, at)));
   const figures = page.figures.map((figure): Figure => {
     if (figure.kind !== 'messages') return figure;
-    const { texts, count } = figure.messages;
+    const { count, ...labels } = figure.messages;
     const columns = Array.from({ length: COLUMNS }, () => {
       const start = at;
       at += NUMBER_BYTES * count;
       return decodeColumn(bytes.subarray(start, at));
     });
-    return { ...figure, messages: { texts, ...messagesOf(columns) } };
+    return { ...figure, messages: { ...labels, ...messagesOf(columns) } };
   });
   return { ...page, figures };
 }

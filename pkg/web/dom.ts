@@ -43,7 +43,11 @@ export function setOptions(
 }
 
 /** @param name The accessible name and tooltip, for a button whose text isn't self-explanatory. */
-export function button(text: string, onClick: () => void, name?: string): HTMLButtonElement {
+export function button(
+  text: string,
+  onClick: (event: MouseEvent) => void,
+  name?: string,
+): HTMLButtonElement {
   const created = element('button', {
     type: 'button',
     ...(name === undefined ? {} : { 'aria-label': name, title: name }),
@@ -67,8 +71,7 @@ export function download(name: string, text: string, type: string): void {
 
 /** Turns a title into a file name without an extension. */
 export function fileNameOf(title: string): string {
-  return title
-    .replaceAll(/[^\w]+/g, '-')
-    .toLowerCase()
-    .slice(0, 60);
+  const words = title.toLowerCase().match(/\w+/g) ?? ['data'];
+  const ending = words.at(-1) === 'sample' ? `-${words.pop()}` : '';
+  return words.join('-').slice(0, 60) + ending;
 }

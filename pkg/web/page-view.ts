@@ -28,7 +28,11 @@ export function showPage(root: HTMLElement, page: Page): void {
       : [checksView({ checks: page.checks.filter((check) => !later.includes(check)) })]),
     figures.element,
     ...(later.length === 0 ? [] : [checksView({ checks: later })]),
-    ...(page.repeat === undefined ? [] : [repeatView(page.repeat, page.canVary)]),
+    ...commandView(page.canVary ? 'Run again: ' : 'Reproduce these results: ', page.repeat),
+    ...commandView(
+      'A file with "sample" in its name has only the data on this page. Export everything: ',
+      page.figures.some(({ isSample }) => isSample) ? page.exportCommand : undefined,
+    ),
   );
   enableTooltips(root);
 }
@@ -38,21 +42,17 @@ export function installPalette(): void {
   document.head.append(element('style', {}, paletteCss()));
 }
 
-function repeatView(command: string, canVary = false): HTMLElement {
-  const label = canVary ? 'Run again: ' : 'Reproduce these results: ';
+function commandView(label: string, command: string | undefined): readonly HTMLElement[] {
+  if (command === undefined) return [];
   const path = decodeURIComponent(new URL('.', location.href).pathname).replace(
     /^\/(?=\w:)|\/$/g,
     '',
   );
   const folder = location.protocol === 'file:' ? posixWord(path) : '.';
-  return element(
-    'footer',
+  const code = element(
+    'code',
     {},
-    label,
-    element(
-      'code',
-      {},
-      command.replaceAll(OWN_FOLDER, () => folder),
-    ),
+    command.replaceAll(OWN_FOLDER, () => folder),
   );
+  return [element('footer', {}, label, code)];
 }

@@ -104,7 +104,8 @@ export function statesLines(
   const table = figures.find(isStateTable);
   if (table === undefined) return [];
   const { title, columns: head, rows } = printableData(table);
-  const cells = rows.map((row) => row.map((cell) => truncate(String(cell), STATE_CELL_CHARS)));
+  const cellChars = head.length > 2 ? STATE_CELL_CHARS : LINE_CHARS_MAX;
+  const cells = rows.map((row) => row.map((cell) => truncate(String(cell), cellChars)));
   const byField = fittedTable(head, cells, 1, columns, false);
   // If the nodes don't fit side by side, a row for each one may be shorter.
   const [fields = [], ...nodes] = head.map((name, i) => [

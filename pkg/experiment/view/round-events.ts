@@ -11,6 +11,7 @@ import { numberOf, formatShort } from '../../core/rounding.ts';
 import { indicesById, roundPageMs } from './time-axis.ts';
 import type { ReceivedValueJson } from '../../algorithms/agreement/facts.ts';
 import { COORDINATES_SHOWN } from '../../algorithms/vectors/vector.ts';
+import type { ValuedEvent } from './messages-figure.ts';
 
 /** The maximum number of digits in a round number that fits inside a marker. */
 const LABEL_CHARS_MAX = 2;
@@ -23,15 +24,24 @@ export function roundEventsOf(
   ids: readonly NodeId[],
   records: readonly TraceRecord[],
   resolution = 1,
-): readonly NodeEvent[] {
+): readonly ValuedEvent[] {
   const indices = indicesById(ids);
-  return records.flatMap((record): NodeEvent[] => {
+  return records.flatMap((record): ValuedEvent[] => {
     const step = eventOf(record, resolution);
     const { node: id } = record;
     const node = indices.get(id);
     if (step === undefined || node === undefined) return [];
     const { label = '', text, role } = step;
-    return [{ node, atMs: roundPageMs(record.at), label, text: `${id} ${text}`, role }];
+    return [
+      {
+        node,
+        atMs: roundPageMs(record.at),
+        label,
+        text: `${id} ${text}`,
+        role,
+        value: record['value'],
+      },
+    ];
   });
 }
 

@@ -12,7 +12,29 @@ export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[]
   ).filter((item) => item !== undefined);
 }
 
-/** Returns a caption sentence that says how many items are shown, or '' if all are. It starts with a space. */
-export function samplingNote(shown: number, all: number, nouns: string): string {
-  return shown === all ? '' : ` Showing ${shown} of ${all} ${nouns}.`;
+/** Returns a figure's caption, and says so in both if it shows only some of its items. */
+export function sampledCaption(
+  caption: string,
+  shown: number,
+  all: number,
+  nouns: string,
+): { readonly caption: string; readonly isSample?: true } {
+  return shown === all
+    ? { caption }
+    : { caption: `${caption} Showing ${shown} of ${all} ${nouns}.`, isSample: true };
+}
+
+/** The most text that a page carries only so that a saved file can have it. More would make the page slow to load. */
+const SAVED_CHARS_MAX = 4_000_000;
+
+/** Writes each value as JSON, or returns undefined if that's too much for a page. */
+export function savedJson(values: Iterable<unknown>): readonly string[] | undefined {
+  const texts: string[] = [];
+  let chars = 0;
+  for (const value of values) {
+    const text = JSON.stringify(value) ?? '';
+    if ((chars += text.length) > SAVED_CHARS_MAX) return undefined;
+    texts.push(text);
+  }
+  return texts;
 }

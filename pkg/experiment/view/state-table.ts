@@ -3,6 +3,7 @@ import { objectOf } from '../../checkers/record-fields.ts';
 import { isSameJson, type Json, type JsonObject } from '../../core/json.ts';
 import type { Figure, TableFigure } from '../../report/page.ts';
 import { truncate } from './text.ts';
+import { savedJson } from './sample.ts';
 
 type Format = (value: unknown) => string;
 
@@ -41,6 +42,16 @@ export function statesFigures(
       ? [...cells, [`${field[0]} (${more || 'and'} more)`, ...shown.map(() => '…')]]
       : cells;
   });
+  const keys = partsOf(['', states.map(([, state]) => objectOf(state) ?? { state })]);
+  const jsons = savedJson(keys.values().flatMap(([, values]) => values));
+  const data = jsons && {
+    name: 'states',
+    columns: ['Node', ...keys.map(([key]) => key)],
+    rows: states.map(([node], i) => [
+      node,
+      ...keys.map((_, k) => jsons[k * states.length + i] ?? null),
+    ]),
+  };
   const share =
     shown.length < states.length ? ` for ${shown.length} of ${states.length} nodes` : '';
   return [
@@ -50,6 +61,7 @@ export function statesFigures(
       caption: `Fields of node.state${share}. For long values, only the last part and those that differ between nodes are shown.`,
       columns: ['state', ...shown.map(([node]) => node)],
       rows,
+      ...(data ? { data } : { isSample: true }),
     },
   ];
 }

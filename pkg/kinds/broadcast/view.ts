@@ -11,7 +11,7 @@ import type { Figure, LinesFigure, TableFigure } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { namesOrCount } from '../../experiment/view/fault-text.ts';
 import { messagesFigure } from '../../experiment/view/messages-figure.ts';
-import { samplingNote, sampleOf } from '../../experiment/view/sample.ts';
+import { sampledCaption, sampleOf } from '../../experiment/view/sample.ts';
 import { bandsOf, indicesById, roundPageMs } from '../../experiment/view/time-axis.ts';
 import { BroadcastHistory, type BroadcastNodeHistory } from './history.ts';
 import {
@@ -144,9 +144,13 @@ function missingValuesFigure(history: BroadcastHistory): LinesFigure {
       behind.length === 0
         ? `${reads}, and ${unread.length === 0 ? 'the final reads were complete' : `there was no final read from ${namesOrCount(unread)}`}`
         : `Values were missing from the final read on ${namesOrCount(behind)}`,
-    caption:
+    ...sampledCaption(
       'Each dot shows how many previously broadcast values were missing from one read. ' +
-      `Clients broadcast ${count(broadcastTimes.length, 'value')} in total.${samplingNote(shown.length, answers.length, 'reads')}`,
+        `Clients broadcast ${count(broadcastTimes.length, 'value')} in total.`,
+      shown.length,
+      answers.length,
+      'reads',
+    ),
     x: { name: 'time', unit: 'ms' },
     y: { name: 'missing values', counted: true, fromZero: true },
     series: [{ name: 'reads', role: 'correct', scattered: true, points: shown }],

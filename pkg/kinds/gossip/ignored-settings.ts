@@ -53,6 +53,13 @@ export const GOSSIP_IGNORED: readonly IgnoredSettings<GossipExperiment>[] = [
       `${LARGE_SCALE}, unless network.delayMs is set`,
   },
   {
+    paths: ['trace.level'],
+    when: (experiment) =>
+      experiment.trace.level === 'full' &&
+      isLargeScale(experiment) &&
+      `${LARGE_SCALE}, which records only totals and crashes`,
+  },
+  {
     paths: ['network.ordered'],
     when: (experiment) =>
       isLargeScale(experiment) &&

@@ -54,6 +54,8 @@ export interface LargeScaleResult {
   /** The total number of nodes, including the ones that `crashed`. */
   readonly nodes: number;
   readonly crashed: number;
+  /** Which nodes crashed, and when. */
+  readonly crashes?: readonly { readonly atMs: number; readonly ids: readonly string[] }[];
   readonly rumors?: readonly LargeScaleRumorResult[];
   /**
    * Quantiles of the final estimates. A `[fraction, value]` pair means that this fraction of the nodes ended at or

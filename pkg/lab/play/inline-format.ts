@@ -15,7 +15,7 @@ export function formatFields(fields: object): string {
 export function formatInline(value: unknown): string {
   if (typeof value === 'number') return `${Number(value.toPrecision(DIGITS))}`;
   if (typeof value === 'string') return abbreviate(value);
-  if (Array.isArray(value)) return `[${value.map(formatInline).join(', ')}]`;
+  if (Array.isArray(value)) return `[${abbreviateList(value).map(formatInline).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
   const fields = Object.entries(value).map(([name, inner]) => `${name}: ${formatInline(inner)}`);
   return fields.length === 0 ? '{}' : `(${fields.join(', ')})`;
@@ -26,4 +26,14 @@ export function abbreviate(text: string): string {
   return text.length > TEXT_MAX
     ? `${text.slice(0, PREFIX_CHARS)}… (${text.length} characters)`
     : text;
+}
+
+/** Lists of more numbers than this are cut to a few. */
+const NUMBERS_MAX = 30;
+
+/** Abbreviates a long list of numbers, such as a point's coordinates. */
+export function abbreviateList(list: readonly unknown[]): readonly unknown[] {
+  return list.length > NUMBERS_MAX && list.every((it) => typeof it === 'number')
+    ? [...list.slice(0, 4), `… (${list.length} numbers)`]
+    : list;
 }

@@ -2,7 +2,12 @@
 import { canExplain, explainedPageOf } from '../report/page.ts';
 import { buildResult } from '../result.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
-import type { Figure, MessagesFigure, Page } from '../../report/page.ts';
+import {
+  type Figure,
+  type MessagesFigure,
+  type Page,
+  type LinesFigure,
+} from '../../report/page.ts';
 import { sortRecords, type TraceRecord, recordFilter } from '../../trace/record.ts';
 import { simEngine } from '../sim/simulate.ts';
 import { flightsOf, type Flight } from './flights.ts';
@@ -16,7 +21,7 @@ import { resolveRun } from '../resolve.ts';
 import { MESSAGE_FACTS } from '../../trace/facts.ts';
 import { withoutMessages } from '../../trace/messages.ts';
 import { withTrace } from '../../experiment/schema/nodes.ts';
-import type { RunPlan } from '../../experiment/plan.ts';
+import { withStates } from '../report/recorded-states.ts';
 
 export interface PlayOptions {
   readonly seed: number;
@@ -35,6 +40,8 @@ export interface PlayedRun {
   readonly stage: Stage;
   /** The run's first chart over time, which a failure's page may leave out. */
   readonly chart: Figure | undefined;
+  /** If the nodes' values are points, their paths in the plane. */
+  readonly paths: LinesFigure | undefined;
   readonly steps: Steps;
   /** The messages in flight during `steps`. */
   readonly flights: readonly Flight[];
@@ -103,17 +110,11 @@ export async function play(
       times.at(-1) ?? 0,
     ),
     chart: all.find((one) => one.kind === 'lines' && one.x.unit === 'ms'),
+    paths: kindOf(plan.setup.plan).view.paths?.(plan.setup.plan, timed),
     steps: steps.steps,
     flights: flightsOf(timed, steps.steps),
     messages: figure && withStepTimes(figure, timed),
     violation: violationStepOf(result, plan.setup.plan, { records, timed, times }),
     crowded,
   };
-}
-
-/** Makes a custom protocol record its states even if no invariant reads them, so that the page can chart them. */
-function withStates(run: RunPlan): RunPlan {
-  const { plan } = run.setup;
-  if (!('watched' in plan) || plan.watched) return run;
-  return { ...run, setup: { ...run.setup, plan: { ...plan, watched: true } } };
 }

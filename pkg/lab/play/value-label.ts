@@ -23,7 +23,8 @@ const LARGE = new Intl.NumberFormat('en', {
 export function formatValueLabel(value: number, spread: number): string {
   const isRound = Math.abs(value) >= MILLION && Number(value.toPrecision(1)) === value;
   if (isRound || digitsFor(value, spread, DIGITS) === DIGITS) {
-    return Math.abs(value) < MILLION ? `${Number(value.toPrecision(DIGITS))}` : LARGE.format(value);
+    const short = `${Number(value.toPrecision(DIGITS))}`;
+    return Math.abs(value) < 1 || short.length <= CHARS_MAX ? short : LARGE.format(value);
   }
   const text = Number.isInteger(value) ? `${value}` : value.toFixed(decimalsFor(spread));
   return text.length <= CHARS_MAX ? text : `…${text.slice(-4)}`;

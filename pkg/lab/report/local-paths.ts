@@ -25,11 +25,14 @@ export function withoutLocalPaths(page: Page, folder: string, files: readonly st
     .map(([root = '', short = '']) => [root.replaceAll(sep, '/'), short] as const);
   // A top-level folder, such as /app, says nothing about its owner, and a protocol's data may well start with it.
   const telling = roots.filter(([root]) => root.lastIndexOf('/') > 0);
-  const { repeat, ...rest } = page;
-  const command = repeat === undefined ? undefined : pastable(repeat, shortener(roots), own);
+  const { repeat, exportCommand, ...rest } = page;
+  const [again, exported] = [repeat, exportCommand].map(
+    (command) => command && pastable(command, shortener(roots), own),
+  );
   return {
     ...mapTexts(rest, shortener(telling)),
-    ...(command !== undefined && { repeat: command }),
+    ...(again && { repeat: again }),
+    ...(exported && { exportCommand: exported }),
   };
 }
 
@@ -63,7 +66,8 @@ function pastable(
     if (short === path) return word;
     // A shell doesn't expand a tilde inside quotes.
     if (short.startsWith('~/')) return `~/${shellWord(short.slice(2))}`;
-    if (short.startsWith(own)) return `${OWN_FOLDER}/${shellWord(short.slice(own.length))}`;
+    if (short.startsWith(own))
+      return `${OWN_FOLDER}/${short === own ? '' : shellWord(short.slice(own.length))}`;
     isUsable &&= !/\.\.\.\/|~\//.test(short);
     return word.replace(path, () => short);
   });

@@ -22,7 +22,7 @@ import { nodesTable } from './nodes-table.ts';
 import { violationIn } from './violation.ts';
 import type { ExperimentPlan, Result, ExperimentConfig } from '../../experiment/experiment.ts';
 import { exercisedSentence } from '../exercised/text.ts';
-import { warningsField } from '../../checkers/check.ts';
+import { warningsField, verdictOfCheck } from '../../checkers/check.ts';
 import {
   curveFigure,
   customNumbersOf,
@@ -131,6 +131,12 @@ function replay(
 /** Whether this run's page starts with the steps that led to a failure. */
 export function canExplain(result: Result): boolean {
   return result.verdict === 'fail' && kindOf(result).view.failureFigures !== undefined;
+}
+
+/** Whether this run's page may start with the states of nodes that were still waiting. */
+export function isStuck(result: Result): boolean {
+  const isOpen = verdictOfCheck(result.checks, LIVENESS) === 'unknown';
+  return isOpen && kindOf(result).view.failureFigures !== undefined;
 }
 
 /** Returns the earliest safety violation, or the liveness violation if there's no safety violation. */
@@ -270,6 +276,7 @@ function lastStepsOf(
       kind: 'table',
       title: 'What led to the failure',
       caption: 'The last faults and steps before the failure.',
+      isSample: true,
       columns: ['Time', 'Event'],
       rows,
     },

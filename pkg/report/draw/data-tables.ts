@@ -14,6 +14,19 @@ const ROWS_MAX = 500;
 
 /** @param view For a message diagram, restricts the tables of events and messages to what's in view. */
 export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly DataTable[] {
+  const tables = tablesOf(figure, view);
+  if (figure.isSample !== true) return tables;
+  return tables.map(({ whole, ...table }) => ({
+    ...asSample(table),
+    ...(whole && { whole: () => asSample(whole()) }),
+  }));
+}
+
+function asSample(table: NamedCells): NamedCells {
+  return { ...table, name: `${table.name} (sample)` };
+}
+
+function tablesOf(figure: Figure, view?: MessageViewport): readonly DataTable[] {
   switch (figure.kind) {
     case 'lines':
       return linesTables(figure);
@@ -28,7 +41,9 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
         changes.join('; '),
         effects.join('; '),
       ]);
-      return [{ name: 'Steps', columns: ['When', 'Event', 'Changes', 'Effects'], rows }];
+      return [
+        { name: 'Summary of the steps', columns: ['When', 'Event', 'Changes', 'Effects'], rows },
+      ];
     }
     case 'trees':
       return [
@@ -112,20 +127,27 @@ function trafficTable({ nodes, messages: all, areInferred }: MessagesFigure): Da
       };
 }
 
+/** Without a view, the table also has each event's whole value. */
 function eventTable(figure: MessagesFigure, view?: MessageViewport): DataTable {
   const { fromMs = -Infinity, untilMs = Infinity, node: chosen } = view ?? {};
+  const hasJson = view === undefined && figure.events.some(({ json }) => json !== undefined);
+  const columns = ['Time (ms)', 'Node', 'Event', ...(hasJson ? ['Value'] : [])];
   return {
     name: view === undefined ? 'Events' : 'Events in view',
-    columns: ['Time (ms)', 'Node', 'Event'],
+    columns,
     rows: figure.events
       .filter(({ atMs, node }) => atMs >= fromMs && atMs <= untilMs && node === (chosen ?? node))
-      .map(({ atMs, node, text }) => [atMs, figure.nodes[node]?.id ?? '', text]),
+      .map(({ atMs, node, text, json = null }) =>
+        [atMs, figure.nodes[node]?.id ?? '', text, json].slice(0, columns.length),
+      ),
     ...(view && { whole: () => eventTable(figure) }),
   };
 }
 
+/** Without a view, the table has the whole messages instead of their labels. */
 function messageTable(figure: MessagesFigure, view?: MessageViewport): DataTable {
   const { nodes, messages: all, areInferred = false } = figure;
+  const texts = (view === undefined ? all.bodies : undefined) ?? all.texts;
   const columns = areInferred
     ? ['Ready (ms)', 'From', 'To', 'Value', 'Used (ms)']
     : ['Sent (ms)', 'From', 'To', 'Message', 'Received (ms)', 'Status'];
@@ -137,7 +159,7 @@ function messageTable(figure: MessagesFigure, view?: MessageViewport): DataTable
         all.sentMs[i] ?? null,
         nodes[all.from[i] ?? 0]?.id ?? '',
         nodes[all.to[i] ?? 0]?.id ?? '',
-        all.texts[all.text[i] ?? 0] ?? '',
+        texts[all.text[i] ?? 0] ?? '',
         all.receivedMs[i] ?? null,
         all.fate[i] ?? '',
       ].slice(0, columns.length),

@@ -6,11 +6,12 @@ import { axisTitle, axisValue } from './axes.ts';
 const SERIES_COLUMNS_MAX = 40;
 
 export function linesTables(figure: LinesFigure): readonly NamedCells[] {
+  if (figure.data !== undefined) return [figure.data];
   const { x, y, marks = [], areas = [], levels = [], bands = [] } = figure;
   const [xTitle, yTitle] = [axisTitle(x), axisTitle(y)];
   const main = columnPerSeries(figure) ?? rowPerPoint(figure);
   const tables: readonly NamedCells[] = [
-    figure.isSample ? { ...main, name: `${main.name} (sample)` } : main,
+    main,
     {
       name: 'Markers',
       columns: [xTitle, yTitle || 'Row', 'Description'],

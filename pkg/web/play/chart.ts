@@ -1,6 +1,13 @@
 /** The line chart next to the player, which shows each node's value over time. */
 import type { Curve, Stage } from '../../lab/play/stage.ts';
-import type { Figure, LinesFigure, Role, Series } from '../../report/page.ts';
+import {
+  type Figure,
+  type LinesFigure,
+  type Role,
+  type Series,
+  type Mark,
+} from '../../report/page.ts';
+import { xRange, yRange } from '../../report/draw/extent.ts';
 
 /** If there are more nodes than this, the curves are drawn faintly. */
 const DISTINCT_CURVES_MAX = 25;
@@ -19,6 +26,27 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[], own?: Fig
     y: { name: unit, ...(curves === undefined ? {} : { fromZero: true, counted: true }) },
     series: curves?.map((curve) => curveOf(curve, endMs)) ?? seriesOf(nodes, endMs),
     bands: messages?.bands ?? [],
+  };
+}
+
+/** Cuts off a figure of paths in the plane at a time, and marks where each node is. The axes stay as they are. */
+export function pathsUntil(figure: LinesFigure, nowMs: number): LinesFigure {
+  const series = figure.series.map((one) => ({
+    ...one,
+    points: one.points.filter((_, i) => i === 0 || (one.timesMs?.[i] ?? 0) <= nowMs),
+  }));
+  const places = series.flatMap(({ name, role, points }): Mark[] => {
+    const [x, y] = points.at(-1) ?? [];
+    return x === undefined || typeof y !== 'number'
+      ? []
+      : [{ x, y, shape: 'dot', name: 'current point', role, text: name }];
+  });
+  const past = (figure.marks ?? []).filter(({ atMs = Infinity }) => atMs <= nowMs);
+  return {
+    ...figure,
+    series,
+    marks: [...past, ...places],
+    span: { x: xRange(figure), y: yRange(figure) },
   };
 }
 

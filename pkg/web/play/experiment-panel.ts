@@ -12,7 +12,7 @@ const SAVED_FILE = 'experiment.yaml';
 export class ExperimentPanel {
   readonly element: HTMLElement;
   readonly #opened: PlayLaunch;
-  readonly #onChange: () => void;
+  readonly #onChange: (text?: string) => void;
   readonly #editor: Editor;
   readonly #command = element('div', { class: 'command' });
   readonly #warnings = element('div', { class: 'warnings', 'aria-live': 'polite' });
@@ -22,11 +22,11 @@ export class ExperimentPanel {
   /** Saving waits for a run in progress, which may add a seed. */
   #run: { isSaveDue: boolean } | undefined;
 
-  /** @param onChange Called when the text changes. */
-  constructor(opened: PlayLaunch, onChange: () => void) {
+  /** @param onChange Called when the user has typed, or with the text of a file that they opened. */
+  constructor(opened: PlayLaunch, onChange: (text?: string) => void) {
     this.#opened = opened;
     this.#onChange = onChange;
-    this.#editor = new Editor(onChange);
+    this.#editor = new Editor(() => onChange());
     this.element = element(
       'section',
       { class: 'text' },
@@ -127,8 +127,7 @@ export class ExperimentPanel {
 
   async #loadFile(file: File | undefined): Promise<void> {
     if (file === undefined) return;
-    this.text = await file.text();
-    this.#onChange();
+    this.#onChange(await file.text());
   }
 
   async #copyLink(): Promise<void> {
@@ -226,11 +225,14 @@ class Editor {
   }
 
   #renderLineNumbers(): void {
-    const count = this.text.split('\n').length;
-    this.#gutter.replaceChildren(
-      ...Array.from({ length: count }, (_, i) =>
-        element('span', this.#errorLines.has(i + 1) ? { class: 'wrong' } : {}, `${i + 1}\n`),
-      ),
-    );
+    // An element for every line would freeze the page for a long file.
+    const parts: (HTMLElement | string)[] = [];
+    let plain = '';
+    for (let line = 1, lines = this.text.split('\n').length; line <= lines; line++) {
+      if (this.#errorLines.has(line))
+        parts.push(plain, element('span', { class: 'wrong' }, `${line}\n`));
+      plain = this.#errorLines.has(line) ? '' : `${plain}${line}\n`;
+    }
+    this.#gutter.replaceChildren(...parts, plain);
   }
 }

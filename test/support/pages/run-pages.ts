@@ -78,7 +78,8 @@ function expectLines({ series, areas = [], plane, title, y, marks = [] }: LinesF
 }
 
 function expectMessages({ nodes, messages, bands, events, endMs, from }: MessagesFigure): void {
-  const { texts, ...columns } = messages;
+  const { texts, bodies = texts, ...columns } = messages;
+  expect(bodies).to.have.length(texts.length);
   const { length } = messages.from;
   for (const [name, column] of Object.entries(columns)) expect(column, name).to.have.length(length);
   const places = [...messages.from, ...messages.to, ...events.map(({ node }) => node)];

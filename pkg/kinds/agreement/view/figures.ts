@@ -17,7 +17,7 @@ import { indicesById } from '../../../experiment/view/time-axis.ts';
 import { messagesFigure } from '../../../experiment/view/messages-figure.ts';
 import { inferMessages } from '../../../experiment/view/paired-messages.ts';
 import { numberOf, formatShort } from '../../../core/rounding.ts';
-import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { sampledCaption, sampleOf } from '../../../experiment/view/sample.ts';
 import { roundEventsOf, wasValueUsedIn } from '../../../experiment/view/round-events.ts';
 import { AgreementHistory, type NodeHistory } from '../checks/history.ts';
 import { byzantineNodesOf } from '../../../algorithms/agreement/bounds/resilience.ts';
@@ -123,18 +123,22 @@ function valuesFigure(
   return {
     kind: 'lines',
     title: valuesTitle(history, rows, allowed),
-    caption:
+    ...sampledCaption(
       'Each line is a node. ' +
-      (overshoots
-        ? 'The rule may leave the band that shows the range of honest inputs.'
-        : proven.length === 0
-          ? 'Values must stay inside the band, which is the range of honest inputs.'
-          : 'Values must stay inside the outer band, which is the range of honest inputs. The width of the inner band is the proven bound on the spread.') +
-      (lies.length === 0 ? '' : ' Diamonds are values sent by Byzantine nodes.') +
-      (rest === 0
-        ? ''
-        : ` ${count(rest, 'later round')} ${rest === 1 ? "isn't" : "aren't"} shown because the values are too close to tell apart.`) +
-      samplingNote(nodes.length, honest.length, 'nodes'),
+        (overshoots
+          ? 'The rule may leave the band that shows the range of honest inputs.'
+          : proven.length === 0
+            ? 'Values must stay inside the band, which is the range of honest inputs.'
+            : 'Values must stay inside the outer band, which is the range of honest inputs. The width of the inner band is the proven bound on the spread.') +
+        (lies.length === 0 ? '' : ' Diamonds are values sent by Byzantine nodes.') +
+        (rest === 0
+          ? ''
+          : ` ${count(rest, 'later round')} ${rest === 1 ? "isn't" : "aren't"} shown because the values are too close to tell apart.`),
+      nodes.length,
+      honest.length,
+      'nodes',
+    ),
+    ...((rest > 0 || lies.length < allLies.length) && { isSample: true }),
     x: { name: rest === 0 ? 'round' : `round (first ${last} of ${last + rest})`, counted: true },
     y: { name: 'value' },
     areas: [

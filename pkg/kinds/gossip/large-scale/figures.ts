@@ -3,7 +3,7 @@ import { count } from '../../../core/wording.ts';
 import { expectedGrowth } from '../../../algorithms/gossip/theory/growth.ts';
 import type { Figure, LinesFigure, Series } from '../../../report/page.ts';
 import { declineFigure } from '../../../experiment/view/decline-figure.ts';
-import { CURVES_MAX, samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { CURVES_MAX, sampledCaption, sampleOf } from '../../../experiment/view/sample.ts';
 import { largeScaleAverages, spreadingModelOf, largeScaleTheory } from './measures.ts';
 import { largeScaleMeasures } from './result.ts';
 import { hasMillisecondSteps } from './delays.ts';
@@ -11,7 +11,7 @@ import type { LargeScaleHistory } from './history.ts';
 import { averagingTitle, varianceFigure } from '../view/averaging-figures.ts';
 import { duration } from '../../../core/rounding.ts';
 
-const NOT_SHOWN = 'This run is too large to show individual nodes or messages.';
+const NOT_SHOWN = 'This run is too large to show each node or message.';
 
 export function largeScaleFigures(history: LargeScaleHistory): readonly Figure[] {
   return [
@@ -39,24 +39,27 @@ function growthFigure(history: LargeScaleHistory): LinesFigure {
   const most = Math.max(...rumors.map(({ missed }) => missed));
   const points = growth.map((nodes, i) => [i, Math.round(nodes)] as const);
   const expected: Series = { name: 'expected', role: 'bound', points };
-  const curves = shown.map(({ id, steps }): Series => {
-    let knowing = 0;
-    return {
-      name: id,
-      role: shown.length === 1 ? 'chosen' : 'correct',
-      points: steps.map((fact) => [fact.step, (knowing += fact.heard)]),
-    };
-  });
+  const curves = shown.map(({ id, steps, missed }): Series => ({
+    name: id,
+    role: shown.length === 1 ? 'chosen' : 'correct',
+    // Nodes can also crash after a rumor's last step.
+    points: steps.map((fact, i) => [
+      fact.step,
+      i === steps.length - 1 ? living - missed : fact.living - fact.lacking + fact.heard,
+    ]),
+  }));
   return {
     kind: 'lines',
-    ...(shown.length < rumors.length && { isSample: true }),
     title:
       most === 0
         ? `All live nodes were reached${timeText(history)}`
         : `${rumors.length === 1 ? 'The rumor missed' : 'Each rumor missed at most'} ${most} of ${living} live nodes`,
-    caption:
-      `The number of nodes that have received a rumor after each ${step}. Each line represents one rumor. ${NOT_SHOWN}` +
-      samplingNote(shown.length, rumors.length, 'rumors'),
+    ...sampledCaption(
+      `The number of live nodes that have a rumor after each ${step}. Each line represents one rumor. ${NOT_SHOWN}`,
+      shown.length,
+      rumors.length,
+      'rumors',
+    ),
     x: { name: `${step}s since the rumor started`, counted: true },
     y: { name: 'nodes reached', counted: true },
     series: growth.length === 0 ? curves : [expected, ...curves],

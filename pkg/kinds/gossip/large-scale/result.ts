@@ -36,6 +36,7 @@ export function reportLargeScale(history: LargeScaleHistory): KindReport<GossipR
     crowd: {
       nodes: crowd.nodes,
       crashed: crowd.nodes - living,
+      ...(history.crashes.length > 0 && { crashes: history.crashes }),
       ...(plan.rumors === undefined ? {} : { rumors: [...rumors.values()].map(rumorResult) }),
       ...(held === undefined ? {} : { averages: held.quantiles }),
       ...(emitted && {

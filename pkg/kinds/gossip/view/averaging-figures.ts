@@ -5,7 +5,7 @@ import { expectedVarianceFactor } from '../../../algorithms/gossip/theory/averag
 import type { Figure, Series, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../../experiment/view/decline-figure.ts';
 import { formatShort, formatRoundedUp } from '../../../core/rounding.ts';
-import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { sampledCaption, sampleOf } from '../../../experiment/view/sample.ts';
 import type { AveragingReport } from '../checks/averaging-report.ts';
 import { averagingOutcome } from '../checks/averaging-report.ts';
 import { averagingReport, factorPerCycle } from '../checks/averaging.ts';
@@ -24,9 +24,12 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
     {
       kind: 'lines',
       title: averagingTitle(report),
-      caption:
-        "Each line shows one node's estimate of the mean at the end of each cycle." +
-        samplingNote(nodes.length, all.length, 'nodes'),
+      ...sampledCaption(
+        "Each line shows one node's estimate of the mean at the end of each cycle.",
+        nodes.length,
+        all.length,
+        'nodes',
+      ),
       x: { name: 'cycle', counted: true },
       y: { name: 'estimate' },
       series: nodes.map((node): Series => ({

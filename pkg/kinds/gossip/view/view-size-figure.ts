@@ -1,6 +1,6 @@
 /** Shows how the nodes' views of the group grow as newcomers join, next to the group's actual size. */
 import { count } from '../../../core/wording.ts';
-import { sampleOf, samplingNote } from '../../../experiment/view/sample.ts';
+import { sampleOf, sampledCaption } from '../../../experiment/view/sample.ts';
 import { endMsOf, roundPageMs } from '../../../experiment/view/time-axis.ts';
 import type { LinesFigure, Series } from '../../../report/page.ts';
 import type { Timeline } from '../../../trace/timeline.ts';
@@ -19,9 +19,13 @@ export function viewSizeFigure({ plan, nodes, timeline }: GossipHistory): LinesF
   return {
     kind: 'lines',
     title: `The group started with ${count(first, 'node')}, and ${timeline.end === undefined ? 'now has' : 'ended with'} ${actual.at(-1)?.[1]}`,
-    caption:
-      'Each thin line is the number of members that one node knew of, including itself and those it suspected. The bold line is the number of running nodes.' +
-      samplingNote(shown.length, joined.length, 'nodes'),
+    ...sampledCaption(
+      'Each thin line is the number of members that one node knew of, including itself and those it suspected. The bold line is the number of running nodes.',
+      shown.length,
+      joined.length,
+      'nodes',
+    ),
+    ...(actual.length > STEPS_MAX && { isSample: true }),
     x: { name: 'time', unit: 'ms' },
     y: { name: 'members', counted: true },
     series: [

@@ -6,6 +6,7 @@ import { capitalize } from '../../../core/wording.ts';
 import type { VectorsHistory } from '../history.ts';
 import type { Ratio } from './yardstick.ts';
 import { pointWriter, type ReceivedPoint } from '../received-points.ts';
+import { numberOf } from '../../../core/rounding.ts';
 
 export interface RuleCall {
   readonly id: NodeId;
@@ -29,7 +30,7 @@ export function callsIn(history: VectorsHistory, round: number): readonly RuleCa
       return {
         from,
         isLie: plan.liars.includes(from),
-        point: isArray(json) ? json.map(Number) : [],
+        point: isArray(json) ? json.map((x) => numberOf(x) ?? Number(x)) : [],
       };
     });
     return history.vectors([fact.value]).map((result) => ({ id, round, received, result }));

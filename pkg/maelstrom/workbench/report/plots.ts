@@ -89,7 +89,7 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
     },
     {
       ...frame,
-      title: `Latency ${windows}`,
+      title: `Request latency ${windows}`,
       caption: 'Each panel shows one type of request. A window without requests leaves a gap.',
       y: latency,
       ...panelsOf((some) => quantileSeries(some, windowS)),

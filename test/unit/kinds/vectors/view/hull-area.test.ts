@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { hullArea } from '../../../../pkg/kinds/vectors/hull-area.ts';
+import { hullArea } from '../../../../../pkg/kinds/vectors/view/hull-area.ts';
 
 describe('hullArea', () => {
   it('returns the convex hull or bounding box as a y range for each x coordinate', () => {
