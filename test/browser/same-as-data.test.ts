@@ -138,6 +138,7 @@ const RUNS: readonly (readonly [kind: string, verdict: string, args: readonly st
       ['examples/million.yaml', ...LARGE],
       ({ crowd, measures }) => [
         [measures.rumors.coverage, crowd.nodes - crowd.crashed],
+        [crowd.crashed, crowd.nodes],
         [crowd.rumors[0].missed, crowd.nodes - crowd.crashed],
       ],
     ],
@@ -145,7 +146,11 @@ const RUNS: readonly (readonly [kind: string, verdict: string, args: readonly st
       'a large-scale rumor in rounds',
       'pass',
       ['examples/million.yaml', ...LARGE, ...set('gossip.mode=push-pull')],
-      ({ crowd, measures }) => [[crowd.nodes - crowd.crashed], [measures.rumors.rounds]],
+      ({ crowd, measures }) => [
+        [crowd.nodes - crowd.crashed],
+        [crowd.crashed, crowd.nodes],
+        [measures.rumors.rounds],
+      ],
     ],
     [
       'large-scale averaging',

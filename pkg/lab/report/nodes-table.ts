@@ -132,7 +132,10 @@ function crashesTable({ nodes, crashes = [] }: LargeScaleResult): TableFigure | 
     ids.map((id) => [id, 'crashed', roundPageMs(atMs)]),
   );
   const columns = ['Node', 'Fate', 'Crash time (ms)'];
-  const rest = rows.length > ROWS_MAX ? ` Showing ${ROWS_MAX}. The CSV file has them all.` : '';
+  const rest =
+    rows.length > ROWS_MAX
+      ? ` Showing ${ROWS_MAX} of ${formatInteger(rows.length)}. The CSV file has them all.`
+      : '';
   if (rows.length === 0) return undefined;
   return {
     kind: 'table',

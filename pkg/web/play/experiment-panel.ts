@@ -187,6 +187,7 @@ class Editor {
 
   set text(text: string) {
     if (text === this.#area.value) return;
+    clearTimeout(this.#timer);
     const { scrollTop } = this.#area;
     this.#area.value = text;
     this.#area.scrollTop = scrollTop;

@@ -77,7 +77,7 @@ describe('a gossip run with a restart and a partition', () => {
 
 describe('a deadlock', () => {
   const WAITS_FOR_ALL = `export default {
-    state: () => ({ heard: {} }),
+    state: ({ input }) => ({ heard: {}, far: 1e9 + input }),
     start: (node) => node.broadcast(node.input),
     message(node, value, from) {
       node.state.heard[from] = value;
@@ -99,7 +99,9 @@ describe('a deadlock', () => {
       );
       expect(page.verdict).to.equal(verdict);
       expect(columnOf(page, 'Fate')).to.include({ n3: 'crashed', n12: "didn't decide" });
-      expect(String(Object(figureTitled(page, /the 1\d nodes/)).rows)).to.include('n3');
+      expect(String(Object(figureTitled(page, /the 1\d nodes/)).rows))
+        .to.include('n3')
+        .and.include('11 different');
     });
 });
 
@@ -110,6 +112,13 @@ describe("the page of a user's consensus", () => {
     const { series } = Object(figureTitled(pageOfStored(StoredRun.open(out)), /"value"/));
     expect(series).to.have.length(5);
     for (const { points } of series) expect(points).to.have.length.above(1);
+  });
+
+  it('records only the numbers, because a state can have a long log', async () => {
+    const out = folder();
+    await run(STARTER, { engine: 'sim', seed: 1, out, set: { 'faults.crash.probability': 0 } });
+    const states = readFileSync(join(out, 'trace.jsonl'), 'utf8').match(/.*"kind":"state".*/g)!;
+    expect(Object.keys(JSON.parse(states.at(-1)!).state)).to.deep.equal(['round', 'value']);
   });
 
   it('changes nothing else about the run', async () => {

@@ -1,5 +1,5 @@
 /** Says what the nodes that never decided have in common, and how they differ, however many they are. */
-import { isArray, isRecord, type Json } from '../../../core/json.ts';
+import { isArray, isRecord, type Json, isSameJson } from '../../../core/json.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { count, ellipsize, names } from '../../../core/wording.ts';
 import { namesOrCount } from '../../../experiment/view/fault-text.ts';
@@ -51,7 +51,10 @@ function rowsOf(
   values: Values,
   ids: readonly NodeId[],
 ): readonly (readonly string[])[] {
-  const texts = values.map(([id, value]) => [id, describe(value, id, ids)] as const);
+  // Rounding could make different values look the same.
+  const isShared = values.every(([, value]) => isSameJson(value ?? null, values[0]?.[1] ?? null));
+  const write = isShared ? roundedJson : JSON.stringify;
+  const texts = values.map(([id, value]) => [id, describe(value, id, ids, write)] as const);
   const groups = [...Map.groupBy(texts, ([, text]) => text)].toSorted(
     ([, a], [, b]) => b.length - a.length,
   );
@@ -77,9 +80,14 @@ function rowsOf(
   ];
 }
 
-function describe(value: Json | undefined, self: NodeId, ids: readonly NodeId[]): string {
+function describe(
+  value: Json | undefined,
+  self: NodeId,
+  ids: readonly NodeId[],
+  write: (value: Json) => string,
+): string {
   if (value === undefined) return 'missing';
-  const text = roundedJson(value);
+  const text = write(value);
   if (
     !isCollection(value) ||
     (text.length <= STATE_CELL_CHARS && absentFrom(value, self, ids).length === 0)

@@ -157,6 +157,11 @@ export function attackFigures(history: VectorsHistory): readonly LinesFigure[] {
       title: `In round ${first.round}, ${main.text}`,
       caption: [
         `The honest points before the round, the lies, and what the rule returned. The shaded area is the ${REGIONS[region]} of the honest inputs.`,
+        ...(first === escapeOf(history)?.call && first.round + 2 < history.roundCount
+          ? [
+              'This is the first round in which a result was outside, and later ones can be farther out.',
+            ]
+          : []),
         ...(dimensionOf(history.plan) > 2
           ? [
               `These are the two coordinates in which the result strays most${region === 'hull' ? ', so a point that looks inside the hull can be outside it' : ''}.`,
@@ -266,7 +271,7 @@ export function pathsFigure(
   const caption =
     "Each line traces one node's path from its input to its decision, round by round. " +
     `The shaded area is the ${REGIONS[region]} of the honest inputs${plan.validity === 'none' ? '' : ', and all points must stay inside it'}.` +
-    (lies.length === 0 ? '' : ` Diamonds are the lies of the first ${LIE_ROUNDS_MAX} rounds.`);
+    (lies.length === 0 ? '' : ' Diamonds are the lies of the first few rounds.');
   const drawn = broughtNear(distinct, visited);
   return {
     ...planeOf(history, axes, region),
