@@ -49,6 +49,7 @@ const VALUES: Readonly<Record<string, readonly unknown[]>> = {
   'averaging.stop': [{ below: 0.1, cycles: 1 }],
   'agreement.weights': ['metropolis'],
   'agreement.fPer': ['neighbourhood'],
+  'vectors.fPer': ['neighbourhood'],
   'agreement.maxRounds': [1, 100],
   'agreement.mixed': [{ benign: 1 }],
   'agreement.delphi': [{ rho0: 0.5, delta: 1 }],

@@ -67,7 +67,8 @@ describe('the data that 0.13.0 stored', () => {
     await call('run', ['sweep/repeat.yaml', '--out', 'again', '--jobs', '1'], { cwd });
     const roundsIn = (name: string) =>
       JSON.parse(textOf(cwd, name, 'sweep.json')).cells.map(
-        ({ rounds }: { rounds: object }) => rounds,
+        // That release didn't store `max`.
+        ({ rounds }: { rounds: object }) => ({ ...rounds, max: undefined }),
       );
     expect(roundsIn('again')).to.deep.equal(roundsIn('sweep'));
   });

@@ -9,6 +9,7 @@ import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import type { ExperimentConfig, ExperimentPlan } from '../../../pkg/experiment/experiment.ts';
 import { resolveRun } from '../../../pkg/lab/resolve.ts';
+import { withPlottedStates } from '../../../pkg/lab/report/recorded-states.ts';
 
 const LEFT = ['trace.jsonl', 'config.yaml', 'result.json'];
 
@@ -38,7 +39,12 @@ export async function simulateAndSave(
     signal: new AbortController().signal,
     log: () => {},
   }).finally(() => run.release());
-  return { ...report, plan: (await resolveRun(config, seed)).setup.plan, records, folder };
+  return {
+    ...report,
+    plan: withPlottedStates(await resolveRun(config, seed)).setup.plan,
+    records,
+    folder,
+  };
 }
 
 /** Asserts that a run folder's config.yaml is enough to reproduce the run byte for byte. */

@@ -157,6 +157,7 @@ describe('pageOf', () => {
       text: [0],
       matters: [true],
       texts: ['value round 0, value 2'],
+      bodies: ['{"kind":"value","round":0,"value":2}'],
     });
     expect(events.map(({ node, label }) => `${node} ${label}`)).to.deep.equal([
       '0 0',
